@@ -1,6 +1,6 @@
 using NetVips;
 
-// No limits, no queue, no isolation, no metering: what the service is measured against.
+// The baseline for the service benchmarks: a resizing server without limits, queue, isolation or metering.
 const int AnyHeight = 10_000_000;
 
 NetVips.NetVips.Concurrency = 1;

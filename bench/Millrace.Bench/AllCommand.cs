@@ -2,14 +2,15 @@ using System.CommandLine;
 
 namespace Millrace.Bench;
 
-/// <summary>The four comparisons that issue 2 has goals for, one after the other.</summary>
+/// <summary>Runs the kernel, service, memory and death benchmarks in sequence.</summary>
 internal static class AllCommand
 {
     private static readonly string[] Parts = ["kernel", "service", "memory", "death"];
 
     public static Command Create()
     {
-        var command = new Command("all", "kernel, service, memory and death: at most 12 minutes, 3 with --short.");
+        var command = new Command(
+            "all", "Run the kernel, service, memory and death benchmarks. Takes up to 12 minutes, or 3 with --short.");
         command.SetAction(RunAsync);
         return command;
     }

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Millrace.Bench;
 
-/// <summary>Makes meters that nobody listens to.</summary>
+/// <summary>Creates meters that have no listeners.</summary>
 internal sealed class BenchMeters : IMeterFactory
 {
     public Meter Create(MeterOptions options) => new(options);

@@ -2,18 +2,18 @@ using System.CommandLine;
 
 namespace Millrace.Bench;
 
-/// <summary>What every subcommand takes.</summary>
+/// <summary>Options shared by all subcommands.</summary>
 internal static class BenchOptions
 {
     public static readonly Option<bool> Short = new("--short")
     {
-        Description = "A fraction of the rounds: for a first look, not for figures.",
+        Description = "Run fewer rounds. Suitable for a quick check, not for published results.",
         Recursive = true,
     };
 
     public static readonly Option<string> Root = new("--root")
     {
-        Description = "The repository.",
+        Description = "Root directory of the repository.",
         DefaultValueFactory = _ => Directory.GetCurrentDirectory(),
         Recursive = true,
     };
@@ -22,16 +22,16 @@ internal static class BenchOptions
 
     public static string RootOf(ParseResult parsed) => parsed.GetRequiredValue(Root);
 
-    /// <summary>A number that has one default for a whole run and one for a short one.</summary>
+    /// <summary>Creates an integer option that has separate defaults for full and short runs.</summary>
     public static Option<int?> Count(string name, string description, int whole, int brief) => new(name)
     {
-        Description = $"{description}. Default: {whole}, with --short {brief}.",
+        Description = $"{description}. Default: {whole} ({brief} with --short).",
     };
 
     public static int Get(ParseResult parsed, Option<int?> option, int whole, int brief) =>
         parsed.GetValue(option) ?? (IsShort(parsed) ? brief : whole);
 
-    /// <summary>The first lines of each report: what was run, and on what.</summary>
+    /// <summary>Prints the report's title, the command line and the processor count.</summary>
     public static void PrintTitle(string title, string command)
     {
         Console.Out.WriteLine();

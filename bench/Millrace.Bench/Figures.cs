@@ -5,7 +5,7 @@ internal static class Figures
 {
     public static double Median(IEnumerable<double> values) => Quantile(values, 0.5);
 
-    /// <summary>The smallest value that at least this part of all values does not exceed (nearest rank).</summary>
+    /// <summary>Returns the quantile of the values, using the nearest-rank method.</summary>
     public static double Quantile(IEnumerable<double> values, double part)
     {
         var sorted = values.Order().ToArray();
@@ -16,7 +16,7 @@ internal static class Figures
             : sorted[Math.Clamp(rank, 0, sorted.Length - 1)];
     }
 
-    /// <summary>Median of the ratios of two series, round by round.</summary>
+    /// <summary>Returns the median of the per-round ratios of two series.</summary>
     public static double Ratio(IEnumerable<double> ours, IEnumerable<double> theirs) =>
         Median(ours.Zip(theirs, (our, their) => our / their));
 }

@@ -1,14 +1,14 @@
 namespace Millrace.Bench;
 
-/// <summary>One file of the corpus.</summary>
+/// <summary>An image file from the test corpus.</summary>
 internal sealed record Photo(string Name, byte[] Bytes)
 {
-    /// <summary>The 24 JPEGs, by name.</summary>
-    public static IReadOnlyList<Photo> Jpegs(Places places) => Load(places.Corpus, "*.jpg");
+    /// <summary>Loads the 24 JPEGs, sorted by name.</summary>
+    public static IReadOnlyList<Photo> Jpegs(Places paths) => Load(paths.Corpus, "*.jpg");
 
-    /// <summary>Those and the photographs of other formats.</summary>
-    public static IReadOnlyList<Photo> All(Places places) =>
-        [.. Jpegs(places), .. Load(Path.Combine(places.Corpus, "other"), "*")];
+    /// <summary>Loads the JPEGs and the photos in other formats.</summary>
+    public static IReadOnlyList<Photo> All(Places paths) =>
+        [.. Jpegs(paths), .. Load(Path.Combine(paths.Corpus, "other"), "*")];
 
     private static List<Photo> Load(string folder, string pattern) =>
     [

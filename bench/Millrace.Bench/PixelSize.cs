@@ -2,15 +2,18 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Bench;
 
-/// <summary>Width and height of a result: who gives other ones has done other work.</summary>
+/// <summary>The dimensions of a result, used to check that all compared servers do the same work.</summary>
 internal readonly record struct PixelSize(int Width, int Height)
 {
-    /// <summary>libvips rounds the height that it was not told after its decoder has scaled; we tell it.</summary>
+    /// <summary>
+    /// Tolerance in pixels. libvips derives the height from the shrunk image, whereas Millrace specifies it.
+    /// </summary>
     private const int RoundingMax = 1;
 
     public static PixelSize Of(byte[] encoded)
     {
-        var header = HeaderProbe.Read(encoded).Header ?? throw new InvalidOperationException("A result is no image.");
+        var header = HeaderProbe.Read(encoded).Header
+            ?? throw new InvalidOperationException("The result is not a valid image.");
         return new PixelSize(header.Width, header.Height);
     }
 

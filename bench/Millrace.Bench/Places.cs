@@ -2,7 +2,7 @@ using Millrace.Worker.Kernels;
 
 namespace Millrace.Bench;
 
-/// <summary>Where bench/run put what is measured.</summary>
+/// <summary>Paths of the programs that bench/run publishes, and of the test corpus.</summary>
 internal sealed record Places(string Root)
 {
     public string Service => Published("millrace", "millrace");
@@ -15,7 +15,7 @@ internal sealed record Places(string Root)
 
     public string IpxServer => Existing(Path.Combine(Root, "bench", "sharp", "ipx.mjs"));
 
-    /// <summary>The kernel as an ordinary .NET process: the build puts it beside this program.</summary>
+    /// <summary>The JIT-compiled kernel, which the build copies next to this program.</summary>
     public static string ManagedKernel =>
         Existing(Path.Combine(AppContext.BaseDirectory, "kernel", "Millrace.Kernel.dll"));
 
@@ -25,5 +25,5 @@ internal sealed record Places(string Root)
 
     private static string Existing(string path) => File.Exists(path)
         ? path
-        : throw new FileNotFoundException($"'{path}' is missing; bench/run makes it.", path);
+        : throw new FileNotFoundException($"'{path}' is missing. Run bench/run to create it.", path);
 }

@@ -2,19 +2,18 @@ using System.Globalization;
 
 namespace Millrace.Bench;
 
-/// <summary>One process as /proc tells of it.</summary>
-/// <param name="Id">Process id.</param>
-/// <param name="Parent">Its parent's id.</param>
-/// <param name="State">R while it runs, S while it sleeps.</param>
-/// <param name="Own">CPU time of its threads.</param>
-/// <param name="Reaped">CPU time of its children that have ended.</param>
-/// <param name="ResidentBytes">Its memory, shared pages included.</param>
+/// <summary>Statistics of one process, read from /proc.</summary>
+/// <param name="Parent">ID of the parent process.</param>
+/// <param name="State">R if running, S if sleeping.</param>
+/// <param name="Own">CPU time of the process's threads.</param>
+/// <param name="Reaped">CPU time of child processes that have exited.</param>
+/// <param name="ResidentBytes">Resident memory, including shared pages.</param>
 internal sealed record ProcessFigures(
     int Id, int Parent, char State, TimeSpan Own, TimeSpan Reaped, long ResidentBytes)
 {
     private const int TicksPerSecond = 100;
 
-    /// <returns>Null when there is no such process.</returns>
+    /// <returns>Null if the process does not exist.</returns>
     public static ProcessFigures? Read(int id)
     {
         if (ReadText($"/proc/{id}/stat") is not { } text) return null;
@@ -24,7 +23,7 @@ internal sealed record ProcessFigures(
             Ticks(fields[13]) + Ticks(fields[14]), Number(fields[21]) * Environment.SystemPageSize);
     }
 
-    /// <summary>A process and all that descend from it.</summary>
+    /// <summary>Returns a process and all its descendants.</summary>
     public static IReadOnlyList<ProcessFigures> Tree(int root)
     {
         var all = Directory.EnumerateDirectories("/proc")
@@ -38,11 +37,11 @@ internal sealed record ProcessFigures(
         return tree;
     }
 
-    /// <summary>CPU time of a tree, of children that have ended too.</summary>
+    /// <summary>Returns the CPU time of a process tree, including children that have exited.</summary>
     public static TimeSpan CpuOf(int root) =>
         Tree(root).Aggregate(TimeSpan.Zero, (sum, process) => sum + process.Own + process.Reaped);
 
-    /// <summary>Proportional memory: what several processes share is counted once. 0 when it is gone.</summary>
+    /// <summary>Returns the proportional set size (PSS), or 0 if the process has exited.</summary>
     public long ProportionalBytes()
     {
         var line = ReadText($"/proc/{Id}/smaps_rollup")?.Split('\n')
@@ -50,7 +49,7 @@ internal sealed record ProcessFigures(
         return line is null ? 0 : Number(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1]) * 1024;
     }
 
-    /// <summary>Whether a seccomp filter is on: in a kernel, whether it is warm.</summary>
+    /// <summary>Returns whether a seccomp filter is active. A kernel installs its filter after warming up.</summary>
     public bool IsSandboxed() =>
         ReadText($"/proc/{Id}/status")?.Contains("Seccomp:\t2", StringComparison.Ordinal) ?? false;
 

@@ -24,7 +24,7 @@ Command[] sideBySide =
     QueueCommand.Create(), RegionCommand.Create(), DurableCommand.Create(), IdentityCommand.Create(),
     FairnessCommand.Create(), MeteringCommand.Create(), PicturesCommand.Create(), ScaleCommand.Create(),
 ];
-var root = new RootCommand("Measures Millrace side by side with others; every figure is a ratio inside one run.")
+var root = new RootCommand("Benchmark Millrace and compare it with alternatives within the same run.")
 {
     BenchOptions.Short, BenchOptions.Root, MicroCommand.Create(), EncodersCommand.Create(), StoreCommand.Create(),
     SweepCommand.Create(),
@@ -36,7 +36,7 @@ foreach (var command in sideBySide)
     root.Add(command);
 }
 
-// A stop by Ctrl-C waits until the servers that were started here have ended.
+// After Ctrl+C, allow time for the child servers to stop.
 var invocation = new InvocationConfiguration { ProcessTerminationTimeout = TimeSpan.FromSeconds(20) };
 root.SetAction(AllCommand.RunAsync);
 return await root.Parse(args).InvokeAsync(invocation);

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Millrace.Bench;
 
-/// <summary>A markdown table, printed when it is whole.</summary>
+/// <summary>Collects rows and prints them as a Markdown table.</summary>
 internal sealed class Table(params string[] headers)
 {
     private readonly List<string[]> _rows = [];
@@ -17,7 +17,9 @@ internal sealed class Table(params string[] headers)
         Console.Out.WriteLine();
     }
 
-    /// <summary>Three figures are as many as a shared machine gives; a ratio gets two decimals.</summary>
+    /// <summary>
+    /// Formats a cell with about three significant digits, which is the precision of a shared machine.
+    /// </summary>
     private static string Text(object cell) => cell switch
     {
         double number when Math.Abs(number) >= 100 => number.ToString("0", CultureInfo.InvariantCulture),

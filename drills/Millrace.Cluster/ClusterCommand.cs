@@ -5,57 +5,57 @@ using Millrace.Region.Running;
 
 namespace Millrace.Cluster;
 
-/// <summary>The command line: starts a region, and keeps it until Ctrl-C or runs checks against it.</summary>
+/// <summary>Starts a local region, and either keeps it running until Ctrl+C or runs checks against it.</summary>
 internal static class ClusterCommand
 {
     private static readonly Option<string> Root = new("--root")
     {
-        Description = "The repository.",
+        Description = "Root directory of the repository.",
         DefaultValueFactory = _ => Directory.GetCurrentDirectory(),
     };
 
     private static readonly Option<string?> Folder = new("--folder")
     {
-        Description = "Where logs and brokers' data go; emptied first. Default: artifacts/cluster.",
+        Description = "Directory for logs and broker data. It is emptied first. Default: artifacts/cluster.",
     };
 
     private static readonly Option<string?> ProgramPath = new("--program")
     {
-        Description = "The published millrace to run. Default: what a plain build made.",
+        Description = "Path of the millrace executable. Default: the debug build.",
     };
 
-    private static readonly Option<int> Edges = Count("--edges", "Edges.", 3);
+    private static readonly Option<int> Edges = Count("--edges", "Number of edges.", 3);
 
-    private static readonly Option<int> Workers = Count("--workers", "Workers.", 2);
+    private static readonly Option<int> Workers = Count("--workers", "Number of workers.", 2);
 
-    private static readonly Option<int> Brokers = Count("--brokers", "RabbitMQ nodes.", 3);
+    private static readonly Option<int> Brokers = Count("--brokers", "Number of RabbitMQ nodes.", 3);
 
-    private static readonly Option<int> Jobs = Count("--jobs", "Durable jobs of the check of that name.", 5000);
+    private static readonly Option<int> Jobs = Count("--jobs", "Number of durable jobs in the 'jobs' check.", 5000);
 
     private static readonly Option<bool> Long = new("--long")
     {
-        Description = "The long form of checks that have one: identity, ten minutes instead of two.",
+        Description = "Run the 'identity' and 'billing' checks for ten minutes each.",
     };
 
     private static readonly Option<int?> Kernels = new("--kernels")
     {
-        Description = "Images that each worker converts at the same time. Default: the worker's own.",
+        Description = "Number of concurrent conversions per worker. Default: the worker's default.",
     };
 
     private static readonly Option<string[]> ChecksToRun = new("--check")
     {
-        Description = "Runs checks and ends with 0 or 1: "
+        Description = "Run these checks, and exit with 0 if all pass or 1 otherwise: "
             + string.Join(" ", Check.All.Select(check => $"{check.Name} ({check.Description})")),
         AllowMultipleArgumentsPerToken = true,
     };
 
-    private static readonly Option<bool> Lists = new("--list") { Description = "Lists the checks." };
+    private static readonly Option<bool> Lists = new("--list") { Description = "List the checks." };
 
     public static RootCommand Create()
     {
         ChecksToRun.AcceptOnlyFromAmong([.. Check.All.Select(check => check.Name)]);
         var root = new RootCommand(
-            "A region on this machine: RabbitMQ nodes, PostgreSQL, management, edges and workers, on loopback.")
+            "Run a local region (RabbitMQ, PostgreSQL, management, edges and workers) on the loopback interface.")
         {
             Root, Folder, ProgramPath, Edges, Workers, Brokers, Kernels, Jobs, Long,
             ChecksToRun, Lists,
@@ -85,8 +85,8 @@ internal static class ClusterCommand
     private static async Task<bool> JudgeAsync(Check check, RegionOptions options, CancellationToken cancellationToken)
     {
         await using var region = await StartAsync(options, cancellationToken);
-        var ground = new Ground(region, new Photos(options.Root), TimeProvider.System);
-        var verdict = await check.RunAsync(ground, cancellationToken);
+        var context = new Ground(region, new Photos(options.Root), TimeProvider.System);
+        var verdict = await check.RunAsync(context, cancellationToken);
         verdict.Print();
         return verdict.Passed;
     }
@@ -98,10 +98,10 @@ internal static class ClusterCommand
         var management = region.Management!;
         var tenant = await management.TenantAsync("first", cancellationToken);
         var (key, _) = await management.KeyAsync(tenant, cancellationToken);
-        Console.Out.WriteLine($"management: {management.Addresses}; the owner's token: {management.Token}");
+        Console.Out.WriteLine($"management: {management.Addresses}; owner token: {management.Token}");
         Console.Out.WriteLine($"try: curl -H 'Authorization: Bearer {key}' --data-binary @tests/corpus/p10-wine.jpg "
             + $"'{edge}v1/images:convert?width=300&format=webp' -o out.webp");
-        Console.Out.WriteLine("Ctrl-C ends all of it.");
+        Console.Out.WriteLine("Press Ctrl+C to stop the region.");
         try
         {
             await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken);
@@ -117,7 +117,7 @@ internal static class ClusterCommand
     {
         Console.Out.WriteLine(
             $"starting {options.Brokers} brokers, {options.Workers} workers, {options.Edges} edges and "
-            + $"{options.Management} of management; logs in {options.Folder}");
+            + $"{options.Management} management replicas; logs in {options.Folder}");
         var region = await RunningRegion.StartAsync(options, cancellationToken);
         foreach (var node in region.Brokers.Nodes)
             Console.Out.WriteLine($"  broker {node.Name}  pid {node.ProcessId}  127.0.0.1:{node.Port}");

@@ -4,30 +4,30 @@ using Millrace.Drills.Reporting;
 
 namespace Millrace.Drills;
 
-/// <summary>The command line: starts a region, runs drills in it, and says what held.</summary>
+/// <summary>Starts a region, runs drills in it and reports the results.</summary>
 internal static class DrillCommand
 {
     private static readonly Argument<string[]> Names = new("drill")
     {
-        Description = "Which; without a name the short selection: " + string.Join(", ", AllDrills.Short),
+        Description = "Drills to run. Default: " + string.Join(", ", AllDrills.Short),
         Arity = ArgumentArity.ZeroOrMore,
     };
 
     private static readonly Option<int> Seed = new("--seed")
     {
-        Description = "Chooses whom faults hit. Default: 1.",
+        Description = "Random seed that selects the targets of faults. Default: 1.",
         DefaultValueFactory = _ => 1,
     };
 
     private static readonly Option<double> Minutes = new("--minutes")
     {
-        Description = "Goes on with the drills in turn, with further seeds, until so many are over; the drill 'mix' "
-            + "lasts until then. Default: 0.",
+        Description = "Repeat the drills with increasing seeds for this many minutes. The 'mix' drill runs once for "
+            + "the whole duration. Default: 0.",
     };
 
     private static readonly Option<bool> Reports = new("--report")
     {
-        Description = "Prints the table of all runs so far, and runs nothing.",
+        Description = "Print the results of all recorded runs without running any drill.",
     };
 
     private static readonly Option<bool> Writes = new("--guarantees")
@@ -35,28 +35,28 @@ internal static class DrillCommand
         Description = "Write the latest result of each drill to docs/internals/guarantees.md. Runs no drills.",
     };
 
-    private static readonly Option<bool> Lists = new("--list") { Description = "Lists the drills." };
+    private static readonly Option<bool> Lists = new("--list") { Description = "List the drills." };
 
     private static readonly Option<bool> Short = new("--short")
     {
-        Description = "With --list: those alone that run without a name.",
+        Description = "With --list, show only the drills that run by default.",
     };
 
     private static readonly Option<string?> Sabotage = new("--sabotage")
     {
-        Description = "Breaks edges and workers from outside their build: ack-early (quorum-loss must catch it) says "
-            + "that tickets are stored before they are, outcome-twice (worker-pause must) writes outcomes again, "
-            + "unsequenced (shipper-kill must) ships usage under another number each time.",
+        Description = "Inject a bug into edges and workers to test that a drill detects it. ack-early acknowledges "
+            + "tickets before they are stored (detected by quorum-loss), outcome-twice overwrites outcomes "
+            + "(worker-pause), and unsequenced ships usage with new sequence numbers each time (shipper-kill).",
     };
 
     private static readonly Option<string?> Results = new("--results")
     {
-        Description = "A file that gets a line as each drill ends: drill:NAME, verdict, seconds.",
+        Description = "Append a line to this file after each drill, with drill:NAME, the verdict and the seconds.",
     };
 
     private static readonly Option<string> Root = new("--root")
     {
-        Description = "The repository.",
+        Description = "Root directory of the repository.",
         DefaultValueFactory = _ => Directory.GetCurrentDirectory(),
     };
 
@@ -64,7 +64,7 @@ internal static class DrillCommand
     {
         Sabotage.AcceptOnlyFromAmong("ack-early", "outcome-twice", "unsequenced");
         Names.AcceptOnlyFromAmong([.. AllDrills.List.Select(drill => drill.Name)]);
-        var root = new RootCommand("Drills: faults made on purpose in a region of real processes, and a judgement.")
+        var root = new RootCommand("Inject faults into a region of real processes and verify its guarantees.")
         {
             Names, Seed, Minutes, Reports, Writes, Lists, Short, Sabotage, Results, Root,
         };

@@ -6,36 +6,36 @@ using Millrace.Region.Running;
 
 namespace Millrace.Drills;
 
-/// <summary>Drills one after the other, in as few regions as can be, and what they came to.</summary>
-/// <param name="root">The repository.</param>
-/// <param name="drills">Where regions and runs have their folders.</param>
-/// <param name="table">Gets a line for each run.</param>
-/// <param name="time">Of all waits.</param>
+/// <summary>Runs drills in sequence, reusing regions where possible, and reports the results.</summary>
+/// <param name="root">Root directory of the repository.</param>
+/// <param name="drills">Parent directory of the region and run directories.</param>
+/// <param name="table">Receives one line per run.</param>
 internal sealed class DrillSession(string root, string drills, RunTable table, TimeProvider time)
 {
     private readonly List<(string Text, bool Passed)> _results = [];
 
-    /// <summary>Chooses whom faults hit; further rounds have the next ones.</summary>
+    /// <summary>The seed of the first round, which selects the targets of faults. Each later round adds one.</summary>
     public required int Seed { get; init; }
 
-    /// <summary>Rounds go on for so long; at least one.</summary>
+    /// <summary>How long to repeat the rounds. At least one round always runs.</summary>
     public required TimeSpan Length { get; init; }
 
-    /// <summary>Which part is broken on purpose; null: none.</summary>
+    /// <summary>Name of the bug to inject, or null for none.</summary>
     public required string? Sabotage { get; init; }
 
-    /// <summary>Is told as each drill ends.</summary>
+    /// <summary>Receives the result of each drill.</summary>
     public required ResultFile Results { get; init; }
 
-    /// <summary>Runs them, and says what they came to.</summary>
-    /// <returns>Whether all passed.</returns>
+    /// <summary>Runs the drills and prints the results.</summary>
+    /// <returns>Whether all drills passed.</returns>
     public async Task<bool> RunAsync(List<Drill> wanted, CancellationToken cancellationToken)
     {
         using var only = TakeLock();
         if (only is null) return false;
         var left = Leftovers.End();
-        if (left > 0) Console.Out.WriteLine($"ended {left} processes of an earlier run");
-        // Those that want a store of nodes, or senders, have regions of their own: the others have neither.
+        if (left > 0) Console.Out.WriteLine($"killed {left} processes left over from an earlier run");
+        // Drills that need storage nodes or webhook senders run in separate regions, because the default region has
+        // neither.
         var groups = wanted.GroupBy(drill => (drill.WantsStoreNodes, drill.WantsWebhooks)).ToList();
         foreach (var group in groups)
         {
@@ -46,7 +46,7 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
             }
             catch (Exception exception) when (IsOfTheMachine(exception))
             {
-                _results.Add(($"no region for {waiting.Count} drills: {exception.Message}", false));
+                _results.Add(($"could not start a region for {waiting.Count} drills: {exception.Message}", false));
                 foreach (var drill in waiting) Results.Add(drill.Name, "no region", TimeSpan.Zero);
             }
         }
@@ -57,7 +57,7 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         return passed == _results.Count;
     }
 
-    // Another session would take this one's region for a leftover.
+    // Only one session may run at a time, because another would treat this session's region as a leftover.
     private FileStream? TakeLock()
     {
         Directory.CreateDirectory(drills);
@@ -67,7 +67,7 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         }
         catch (IOException)
         {
-            Console.Out.WriteLine($"Other drills run in {drills}: wait until they are done, or stop them.");
+            Console.Out.WriteLine($"Other drills are running in {drills}. Wait for them to finish, or stop them.");
             return null;
         }
     }
@@ -87,14 +87,15 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         },
     };
 
-    // Ends at the first drill that does not pass: what it left broken would fail the others, which get a new region.
+    // Stops at the first drill that does not pass. That drill may have damaged the region, so the remaining drills get
+    // a new one.
     private async Task RunGroupAsync(Queue<Drill> waiting, TimeSpan length, CancellationToken cancellationToken)
     {
         var (options, wanted) = (OptionsOf(waiting.Peek()), waiting.ToList());
         var start = time.GetTimestamp();
         Console.Out.WriteLine($"starting a region in network namespaces; logs in {options.Folder}");
         await using var region = await DrillRegion.StartAsync(options, cancellationToken);
-        Console.Out.WriteLine($"  up after {time.GetElapsedTime(start).TotalSeconds:0} s");
+        Console.Out.WriteLine($"  ready after {time.GetElapsedTime(start).TotalSeconds:0} s");
         var (up, seed) = (time.GetTimestamp(), Seed);
         do
         {
@@ -111,10 +112,10 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
             seed++;
         }
         while (time.GetElapsedTime(up) < length);
-        Console.Out.WriteLine($"  {time.GetElapsedTime(start).TotalSeconds:0} s in all");
+        Console.Out.WriteLine($"  {time.GetElapsedTime(start).TotalSeconds:0} s in total");
     }
 
-    // A drill that breaks off has shown nothing, and the next one is still worth running.
+    // An aborted drill has no verdict, but the remaining drills should still run.
     private async Task<(string Verdict, bool Passed)> TryOneAsync(
         DrillRegion region, Drill drill, int seed, DrillRun run, CancellationToken cancellationToken)
     {
@@ -130,10 +131,10 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         }
         catch (Exception exception) when (IsOfTheMachine(exception))
         {
-            Console.Out.WriteLine($"drill {drill.Name} broke off: {exception.Message}");
+            Console.Out.WriteLine($"drill {drill.Name} aborted: {exception.Message}");
             var minutes = drill.IsAsLongAsTold ? Length.TotalMinutes : 0;
-            Console.Out.WriteLine($"  again: {DrillVerdict.AgainOf(drill.Name, seed, minutes)}");
-            return ("broke off", false);
+            Console.Out.WriteLine($"  to reproduce: {DrillVerdict.AgainOf(drill.Name, seed, minutes)}");
+            return ("aborted", false);
         }
     }
 

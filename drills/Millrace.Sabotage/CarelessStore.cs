@@ -2,7 +2,7 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Sabotage;
 
-/// <summary>Writes outcomes whether or not there is one.</summary>
+/// <summary>A deliberately broken store that overwrites existing job outcomes.</summary>
 internal sealed class CarelessStore(IObjectStore store) : IObjectStore
 {
     private const string Outcome = ".outcome";

@@ -3,7 +3,7 @@ using Millrace.Core.Usage;
 namespace Millrace.Sabotage;
 
 /// <summary>
-/// Forgets the sequence of what is shipped, and numbers each shipment by the clock: sent again, it is another one.
+/// A deliberately broken ledger that numbers each batch by the clock, so that a resent batch is counted twice.
 /// </summary>
 internal sealed class ForgetfulLedger(IUsageLedger ledger) : IUsageLedger
 {

@@ -2,7 +2,7 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Sabotage;
 
-/// <summary>Says that a ticket is stored before the queue has confirmed it, and does not look again.</summary>
+/// <summary>A deliberately broken queue that reports a ticket as stored before it is confirmed.</summary>
 internal sealed class HastyQueue(IJobQueue queue) : IJobQueue
 {
     private static readonly TimeSpan Haste = TimeSpan.FromMilliseconds(100);
@@ -28,7 +28,7 @@ internal sealed class HastyQueue(IJobQueue queue) : IJobQueue
         }
         catch (Exception exception) when (exception is OperationCanceledException or TimeoutException or IOException)
         {
-            // This is what is broken: whoever was told that it is stored will never hear of it.
+            // This is the injected bug: the caller never learns that the ticket was lost.
         }
     }
 }

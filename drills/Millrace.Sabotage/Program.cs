@@ -1,11 +1,11 @@
 using Millrace.Sabotage;
 
-Console.Error.WriteLine($"Name this in DOTNET_STARTUP_HOOKS, and what is to be broken in {Saboteur.Switch}.");
+Console.Error.WriteLine($"Add this assembly to DOTNET_STARTUP_HOOKS and set {Saboteur.Switch} to the bug to inject.");
 return 2;
 
 /// <summary>
-/// The runtime runs this before the program when DOTNET_STARTUP_HOOKS names this assembly, and wants it outside all
-/// namespaces: the product has no code for it, no switch, and does not ship it.
+/// The runtime calls this hook before the program starts if DOTNET_STARTUP_HOOKS names this assembly. The class must be
+/// in the global namespace. The product has no code or switch for these bugs and does not ship this assembly.
 /// </summary>
 internal static class StartupHook
 {

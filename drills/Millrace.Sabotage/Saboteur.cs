@@ -7,17 +7,17 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Sabotage;
 
-/// <summary>Listens for hosts being built, and puts a broken part in the place of a sound one.</summary>
+/// <summary>Intercepts host construction and replaces a service with a deliberately broken one.</summary>
 internal sealed class Saboteur(Action<IServiceCollection> sabotage)
     : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>
 {
-    /// <summary>Names what is broken.</summary>
+    /// <summary>The environment variable that selects the bug.</summary>
     public const string Switch = "MILLRACE_SABOTAGE";
 
     private const string Hosting = "Microsoft.Extensions.Hosting";
     private const string Building = "HostBuilding";
 
-    /// <exception cref="ArgumentException">There is no such sabotage.</exception>
+    /// <exception cref="ArgumentException">The name is unknown.</exception>
     public static void Start(string? name)
     {
         Action<IServiceCollection> sabotage = name switch
@@ -25,7 +25,7 @@ internal sealed class Saboteur(Action<IServiceCollection> sabotage)
             "ack-early" => services => Wrap<IJobQueue>(services, queue => new HastyQueue(queue)),
             "outcome-twice" => services => Wrap<IObjectStore>(services, store => new CarelessStore(store)),
             "unsequenced" => services => Wrap<IUsageLedger>(services, ledger => new ForgetfulLedger(ledger)),
-            _ => throw new ArgumentException($"There is no sabotage '{name}'."),
+            _ => throw new ArgumentException($"Unknown sabotage '{name}'."),
         };
         DiagnosticListener.AllListeners.Subscribe(new Saboteur(sabotage));
     }
@@ -42,12 +42,12 @@ internal sealed class Saboteur(Action<IServiceCollection> sabotage)
 
     public void OnCompleted()
     {
-        // A listener that ends needs nothing.
+        // There is nothing to clean up.
     }
 
     public void OnError(Exception error)
     {
-        // Listeners do not fail.
+        // Diagnostic listeners do not report errors.
     }
 
     private static void Wrap<T>(IServiceCollection services, Func<T, T> wrap)

@@ -5,7 +5,7 @@ namespace Millrace.Cluster.Tests;
 public sealed class CopiesTests
 {
     [Fact]
-    public void Read_OfABrokersList_NamesTheCopiesThatDoNotLive()
+    public void Read_WhenReplicasAreOffline_ReturnsThem()
     {
         const string list = """
             millrace.v1.0.bulk	quorum	[r1@broker-1, r3@broker-3, r2@broker-2]	[r1@broker-1, r2@broker-2]
@@ -23,7 +23,7 @@ public sealed class CopiesTests
             new("millrace.v1.dead", "r2@broker-2"),
         ], dead);
         Assert.Equal(
-            "1 copies of queues are dead: millrace.v1.0.bulk at r3@broker-3", Copies.Tell([dead[0]]));
-        Assert.Equal("0 copies of queues are dead", Copies.Tell([]));
+            "1 queue replicas are dead: millrace.v1.0.bulk at r3@broker-3", Copies.Tell([dead[0]]));
+        Assert.Equal("0 queue replicas are dead", Copies.Tell([]));
     }
 }

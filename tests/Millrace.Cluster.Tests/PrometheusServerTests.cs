@@ -8,6 +8,6 @@ public sealed class PrometheusServerTests
     [InlineData("for: 2m", "for: 12s")]
     [InlineData("expr: sum(increase(x_total[1h])) > 3600", "expr: sum(increase(x_total[360s])) > 3600")]
     [InlineData("expr: rate(x[5m]) / rate(y[90s]) > 0.01", "expr: rate(x[30s]) / rate(y[9s]) > 0.01")]
-    public void Hasten_OfARule_DividesItsTimesAndLeavesItsThreshold(string rule, string expected) =>
+    public void ScaleDurations_DividesDurationsAndKeepsThresholds(string rule, string expected) =>
         Assert.Equal(expected, PrometheusServer.Hasten(rule, 10));
 }

@@ -11,9 +11,7 @@ using Millrace.Storage.Files;
 
 namespace Millrace.Bench.Billing;
 
-/// <summary>
-/// What a day of usage costs to bill: sealing its hours and making its invoices, time and peak memory.
-/// </summary>
+/// <summary>Measures the time and peak memory needed to seal one day of usage and generate its invoices.</summary>
 internal static class BillingCommand
 {
     private const int WholeRecords = 10_000_000;
@@ -23,13 +21,13 @@ internal static class BillingCommand
     private const double RegionDay = 864e6;
 
     private static readonly Option<int?> Records =
-        BenchOptions.Count("--records", "Records of one day", WholeRecords, BriefRecords);
+        BenchOptions.Count("--records", "Number of usage records in the day", WholeRecords, BriefRecords);
 
-    private static readonly Option<bool> Long = new("--long") { Description = "Also five times as many records." };
+    private static readonly Option<bool> Long = new("--long") { Description = "Also measure 50 million records." };
 
     public static Command Create()
     {
-        var command = new Command("billing", "Sealing and billing a generated day, of 10,000 tenants.")
+        var command = new Command("billing", "Measure sealing and billing of one generated day with 10,000 tenants.")
         {
             Records, Long,
         };
@@ -47,7 +45,7 @@ internal static class BillingCommand
         int[] sizes = parsed.GetValue(Long) ? [records / 4, records, LongRecords] : [records / 4, records];
         foreach (var size in sizes)
         {
-            // Not in /tmp, which may be memory.
+            // Avoid /tmp, which may be a RAM-backed file system.
             var folder = Path.Combine(BenchOptions.RootOf(parsed), "artifacts", "bench-billing");
             if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
             Directory.CreateDirectory(folder);
@@ -105,7 +103,7 @@ internal static class BillingCommand
             """;
     }
 
-    // The kernel's own high-water mark of this process's memory; writing 5 sets it to what is used now.
+    // Writing 5 to clear_refs resets the process's peak resident memory (VmHWM) to its current value.
     private static void ResetPeak()
     {
         GC.Collect();

@@ -7,8 +7,8 @@ using Millrace.Core.Usage;
 namespace Millrace.Bench.Billing;
 
 /// <summary>
-/// Raw segments of the last day of a month, as two recorders write them: 250,000 records each, a tenth durable jobs, in
-/// the order of time.
+/// Generates the usage segments of two recorders for the last day of a month. Each segment has up to 250,000 records in
+/// time order, and a tenth of the records are durable jobs.
 /// </summary>
 internal static class GeneratedDay
 {
@@ -19,8 +19,8 @@ internal static class GeneratedDay
 
     public static string Tenant(int number) => $"tenant-{number.ToString("D6", CultureInfo.InvariantCulture)}";
 
-    /// <summary>Writes them, with their manifests and the epochs' words.</summary>
-    /// <returns>Bytes of all segments.</returns>
+    /// <summary>Writes the segments, their manifests and the epoch checkpoints.</summary>
+    /// <returns>The total size of the segments in bytes.</returns>
     public static async Task<long> WriteAsync(
         IObjectStore store, string folder, int records, int tenants, CancellationToken cancellationToken)
     {

@@ -3,30 +3,30 @@ using Millrace.Bench.SideBySide;
 
 namespace Millrace.Bench.Deaths;
 
-/// <summary>One request of the drill's load.</summary>
-/// <param name="Photo">Its photograph's name.</param>
-/// <param name="Sent">Timestamp before it was sent.</param>
-/// <param name="Answered">Timestamp after its answer was read.</param>
-/// <param name="Failed">Whether the answer was no success.</param>
+/// <summary>The result of one request.</summary>
+/// <param name="Photo">Name of the photo.</param>
+/// <param name="Sent">Timestamp taken before the request was sent.</param>
+/// <param name="Answered">Timestamp taken after the response was read.</param>
 internal sealed record Answer(string Photo, long Sent, long Answered, bool Failed);
 
-/// <summary>What the drill saw.</summary>
-/// <param name="Own">What each death cost the image that the kernel had, in milliseconds.</param>
-/// <param name="Next">What it cost the next image, sent right after the kill, in milliseconds.</param>
-/// <param name="Noise">What the machine cost answers without a death: beyond their usual time, in milliseconds.</param>
-/// <param name="Answers">Answers in all.</param>
-/// <param name="Failed">Those that were no success.</param>
+/// <summary>The measurements of one drill run.</summary>
+/// <param name="Own">Extra latency of each image whose kernel was killed, in milliseconds.</param>
+/// <param name="Next">Extra latency of the image sent right after each kill, in milliseconds.</param>
+/// <param name="Noise">Latency above the median when no kernel is killed, in milliseconds.</param>
+/// <param name="Answers">Total number of responses.</param>
+/// <param name="Failed">Number of failed requests.</param>
 internal sealed record DrillResult(
     IReadOnlyList<double> Own, IReadOnlyList<double> Next, IReadOnlyList<double> Noise, int Answers, int Failed);
 
 /// <summary>
-/// Steady load on one service, and kills of the kernels that work for it. Every request has an image of its own, as one
-/// that was struck would be kept from the others.
+/// Kills the kernels of one server under steady load. Every request uses a unique image, because an image that has a
+/// strike would be sent to a quarantine kernel.
 /// </summary>
 internal sealed class DeathDrill(RunningServer server, IReadOnlyList<Photo> photos, int concurrency, TimeProvider time)
 {
     /// <summary>
-    /// Past these a tenant's images are kept from the others' kernels: the next deaths are another service's.
+    /// Maximum number of kills per server. After more crashes, the tenant's images run in quarantine kernels, so
+    /// further kills need a new server.
     /// </summary>
     public const int DeathsMax = 5;
 
@@ -42,7 +42,7 @@ internal sealed class DeathDrill(RunningServer server, IReadOnlyList<Photo> phot
     private int _killed;
     private long _images;
 
-    /// <summary>Kills so many kernels, at most <see cref="DeathsMax"/>.</summary>
+    /// <summary>Kills the given number of kernels, which must not exceed <see cref="DeathsMax"/>.</summary>
     public async Task<DrillResult> RunAsync(int deaths, CancellationToken cancellationToken)
     {
         using var load = new LoadGenerator(time);
@@ -71,7 +71,9 @@ internal sealed class DeathDrill(RunningServer server, IReadOnlyList<Photo> phot
             _answers.Concat(kills.Select(kill => kill.Next)).Count(answer => answer.Failed));
     }
 
-    /// <summary>The one in flight that the death held up most; the others were not touched.</summary>
+    /// <summary>
+    /// Returns the largest delay among the requests in flight at the kill. Only that request was affected.
+    /// </summary>
     private double Own(long kill, Dictionary<string, double> usual) => _answers
         .Where(answer => answer.Sent < kill && kill < answer.Answered)
         .Select(answer => Lost(kill, answer, usual))
@@ -98,10 +100,10 @@ internal sealed class DeathDrill(RunningServer server, IReadOnlyList<Photo> phot
         }
     }
 
-    // Not cancelled: a request that was sent is waited for, so that none ends as a failure of our own doing.
+    // The request is never canceled, so that the benchmark does not cause failures itself.
     private async Task<Answer> AskAsync(LoadGenerator load, Photo photo)
     {
-        // Bytes after a JPEG's end mean nothing to its decoder, and make another image of it.
+        // Decoders ignore bytes after the end of a JPEG, but the bytes give the image a different hash.
         byte[] bytes = [.. photo.Bytes, .. BitConverter.GetBytes(Interlocked.Increment(ref _images))];
         var sent = time.GetTimestamp();
         try
@@ -115,7 +117,7 @@ internal sealed class DeathDrill(RunningServer server, IReadOnlyList<Photo> phot
         }
     }
 
-    /// <summary>Waits until the killed kernel is gone and there are as many warm ones as there should be.</summary>
+    /// <summary>Waits until the killed kernel is gone and the pool has its full number of warm kernels.</summary>
     private async Task<IReadOnlyList<int>> SettleAsync(CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
@@ -126,11 +128,11 @@ internal sealed class DeathDrill(RunningServer server, IReadOnlyList<Photo> phot
                 return [.. kernels.Select(kernel => kernel.Id)];
             await Task.Delay(SettleInterval, time, cancellationToken);
         }
-        throw new TimeoutException($"There are not {_kernels} warm kernels again after {SettleTimeout}.");
+        throw new TimeoutException($"The pool did not return to {_kernels} warm kernels within {SettleTimeout}.");
     }
 
-    /// <summary>Kills the first kernel that is seen to work after a random pause.</summary>
-    /// <returns>The timestamp right after the kill.</returns>
+    /// <summary>Waits for a random time and then kills the first busy kernel.</summary>
+    /// <returns>The timestamp taken right after the kill.</returns>
     private async Task<long> KillBusyAsync(IReadOnlyList<int> kernels, CancellationToken cancellationToken)
     {
         await Task.Delay(PauseMax * _random.NextDouble(), time, cancellationToken);

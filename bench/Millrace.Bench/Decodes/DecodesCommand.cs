@@ -9,10 +9,7 @@ using NetVips;
 
 namespace Millrace.Bench.Decodes;
 
-/// <summary>
-/// What a job of several transforms saves by the decodes that they share: the ground of
-/// docs/adr/2026-12-18-shared-decodes.md.
-/// </summary>
+/// <summary>Measures the CPU time that a job saves when its transforms share one decode.</summary>
 internal static class DecodesCommand
 {
     private const int WholeRounds = 9;
@@ -21,9 +18,9 @@ internal static class DecodesCommand
     private const int Height = 3000;
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Rounds, each of one job made in both ways", WholeRounds, BriefRounds);
+        BenchOptions.Count("--rounds", "Number of rounds; each runs the job both ways", WholeRounds, BriefRounds);
 
-    /// <summary>Sizes of a page, those of a srcset, near ones; one size for whichever browser.</summary>
+    /// <summary>Typical jobs: page sizes, a srcset, similar sizes, and one size in several formats.</summary>
     private static readonly (string Name, string[] Transforms)[] Jobs =
     [
         ("200, 800, 2000 wide", Webp(200, 800, 2000)),
@@ -35,7 +32,7 @@ internal static class DecodesCommand
 
     public static Command Create()
     {
-        const string Text = "CPU of three transforms of one photograph, each with a decode of its own and shared.";
+        const string Text = "Compare the CPU time of three transforms of a photo with separate and shared decodes.";
         var command = new Command("decodes", Text) { Rounds };
         command.SetAction(RunAsync);
         return command;
@@ -44,16 +41,16 @@ internal static class DecodesCommand
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
-        var places = new Places(BenchOptions.RootOf(parsed));
+        var paths = new Places(BenchOptions.RootOf(parsed));
         BenchOptions.PrintTitle("Decodes", $"decodes --rounds {rounds}");
         PlainNetVips.Initialize();
-        using var photo = Enlarged(Photo.Jpegs(places)[0].Bytes);
+        using var photo = Enlarged(Photo.Jpegs(paths)[0].Bytes);
         Console.Out.WriteLine(
-            $"One native kernel, a photograph of {Width} × {Height}. ms: its CPU time for the whole job, the mean. "
-            + "Apart: a request for each transform. Shared: as a worker asks for a job's.\n");
-        var table = new Table("source", "job", "requests", "ms apart", "ms shared", "saved", "same bytes");
+            $"One native kernel and a {Width} × {Height} photo. Times are the kernel's mean CPU time per job. "
+            + "Separate: one request per transform. Shared: transforms grouped as a worker groups them.\n");
+        var table = new Table("source", "job", "requests", "ms separate", "ms shared", "saved", "identical");
         await using var kernel = await Lane.StartKernelAsync(
-            places.NativeKernel, TimeProvider.System, cancellationToken);
+            paths.NativeKernel, TimeProvider.System, cancellationToken);
         foreach (var (format, source) in Sources(photo))
         {
             foreach (var (name, transforms) in Jobs)
@@ -82,7 +79,7 @@ internal static class DecodesCommand
         return [shared.Count, msApart, msShared, saved, isSame ? "yes" : "**no**"];
     }
 
-    /// <summary>As a worker asks for a job's results.</summary>
+    /// <summary>Groups the transforms into kernel requests in the same way as a worker.</summary>
     private static List<ConversionRequest> Requests(byte[] source, Transform?[] job)
     {
         var header = HeaderProbe.Read(source).Header!;

@@ -7,7 +7,10 @@ using Millrace.Worker.Kernels;
 
 namespace Millrace.Bench.Encoders;
 
-/// <summary>What each format costs and gives, by quality and effort: the ground of EncodingDefaults.</summary>
+/// <summary>
+/// Measures time, size and similarity for each format, quality and effort. The results are the basis for
+/// <c>EncodingDefaults</c>.
+/// </summary>
 internal static class EncodersCommand
 {
     private const int WholePhotos = 12;
@@ -15,7 +18,7 @@ internal static class EncodersCommand
     private static readonly int[] Widths = [300, 1024];
 
     private static readonly Option<int?> Photos =
-        BenchOptions.Count("--photos", "JPEGs of the corpus, spread over it", WholePhotos, BriefPhotos);
+        BenchOptions.Count("--photos", "Number of JPEGs to sample evenly from the corpus", WholePhotos, BriefPhotos);
 
     /// <summary>The first quality is tried with every effort, the others with the default effort.</summary>
     private static readonly (ImageFormat Format, int?[] Qualities, int?[] Efforts)[] Trials =
@@ -30,7 +33,7 @@ internal static class EncodersCommand
 
     public static Command Create()
     {
-        const string Text = "Time, bytes and likeness of every format by quality and effort.";
+        const string Text = "Measure time, size and similarity for each format, quality and effort.";
         var command = new Command("encoders", Text) { Photos };
         command.SetAction(RunAsync);
         return command;
@@ -39,15 +42,15 @@ internal static class EncodersCommand
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var count = BenchOptions.Get(parsed, Photos, WholePhotos, BriefPhotos);
-        var places = new Places(BenchOptions.RootOf(parsed));
-        var all = Photo.Jpegs(places);
+        var paths = new Places(BenchOptions.RootOf(parsed));
+        var all = Photo.Jpegs(paths);
         var photos = Enumerable.Range(0, count).Select(i => all[i * all.Count / count]).ToList();
         BenchOptions.PrintTitle("Encoders", $"encoders --photos {count}");
         Console.Out.WriteLine(
-            "One kernel, native. ms: CPU of the whole conversion. SSIM: mean likeness of the luminance to the same "
-            + "result as PNG. Bold: the default.\n");
+            "One native kernel. ms: CPU time of the whole conversion. SSIM: mean similarity of the luminance to the "
+            + "lossless PNG result. Defaults are in bold.\n");
         await using var kernel =
-            await Lane.StartKernelAsync(places.NativeKernel, TimeProvider.System, cancellationToken);
+            await Lane.StartKernelAsync(paths.NativeKernel, TimeProvider.System, cancellationToken);
         foreach (var width in Widths)
         {
             await CompareAsync(kernel, photos, width, cancellationToken);
@@ -92,7 +95,7 @@ internal static class EncodersCommand
         KernelProcess kernel, List<Photo> photos, int width, string query)
     {
         var transform = TransformParser.Parse($"width={width}{query}").Transform
-            ?? throw new InvalidOperationException($"'{query}' is no transform.");
+            ?? throw new InvalidOperationException($"'{query}' is not a valid transform.");
         var results = new List<byte[]>();
         foreach (var photo in photos)
         {

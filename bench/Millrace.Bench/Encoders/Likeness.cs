@@ -2,14 +2,16 @@ using NetVips;
 
 namespace Millrace.Bench.Encoders;
 
-/// <summary>How alike two pictures are to the eye.</summary>
+/// <summary>Measures the perceptual similarity of two images.</summary>
 internal static class Likeness
 {
     private const double Sigma = 1.5;
     private const double LuminanceFloor = 6.5025;
     private const double ContrastFloor = 58.5225;
 
-    /// <summary>Mean structural similarity of the luminance (Wang et al. 2004); 1 for equal ones.</summary>
+    /// <summary>
+    /// Returns the mean structural similarity of the luminance (Wang et al. 2004). Identical images score 1.
+    /// </summary>
     public static double Ssim(byte[] one, byte[] other)
     {
         var (a, b) = (Luminance(one), Luminance(other));

@@ -7,8 +7,8 @@ using Millrace.Core.Plans;
 namespace Millrace.Bench.Fairness;
 
 /// <summary>
-/// Well-behaved tenants with and without one beside them that sends ten times what it may, in turns: at its own rate,
-/// and, without one, at an edge that it fills.
+/// Measures well-behaved tenants with and without a greedy tenant. In one case the greedy tenant sends ten times its
+/// rate limit. In the other it has no rate limit and saturates the edge.
 /// </summary>
 internal static class FairnessCommand
 {
@@ -25,11 +25,11 @@ internal static class FairnessCommand
     private static readonly TimeSpan Conversion = TimeSpan.FromMilliseconds(20);
 
     private static readonly Option<int?> Rounds = BenchOptions.Count(
-        "--rounds", "Rounds; in each, the others send with and without the greedy one", WholeRounds, BriefRounds);
+        "--rounds", "Number of rounds; each runs with and without the greedy tenant", WholeRounds, BriefRounds);
 
     public static Command Create()
     {
-        const string Text = "What well-behaved tenants notice of one that sends ten times what it may.";
+        const string Text = "Measure how a tenant that sends ten times its rate limit affects other tenants.";
         var command = new Command("fairness", Text) { Rounds };
         command.SetAction(RunAsync);
         return command;
@@ -41,15 +41,15 @@ internal static class FairnessCommand
         var span = TimeSpan.FromSeconds(BenchOptions.IsShort(parsed) ? BriefSeconds : WholeSeconds);
         BenchOptions.PrintTitle("Fairness", $"fairness --rounds {rounds}");
         Console.Out.WriteLine(FormattableString.Invariant(
-            $"{Others} tenants send {PerSecond}/s each, and one {HogPerSecond}/s; the edge alone, with a stand-in for ")
-            + FormattableString.Invariant($"{KernelsAtOnce} kernels of {Conversion.TotalMilliseconds} ms an image ")
-            + "(400/s); load from this process.\n");
+            $"{Others} tenants send {PerSecond}/s each and one sends {HogPerSecond}/s. The edge uses a stub for ")
+            + FormattableString.Invariant($"{KernelsAtOnce} kernels at {Conversion.TotalMilliseconds} ms per image ")
+            + "(400/s). This process generates the load.\n");
         var table = new Table(
-            "edge", "beside", "others sent", "answered", "to without", "p50 ms", "p99 ms", "greedy: 200", "429", "503",
-            "429 p50 ms", "p99 ms", "at the edge", "p99 ms");
-        await CompareAsync("it may send 50/s", TenHundredths, [], rounds, span, table, cancellationToken);
+            "edge", "greedy tenant", "others sent", "succeeded", "vs. baseline", "p50 ms", "p99 ms", "greedy: 200",
+            "429", "503", "429 p50 ms", "p99 ms", "server-side p50 ms", "p99 ms");
+        await CompareAsync("rate limit of 50/s", TenHundredths, [], rounds, span, table, cancellationToken);
         (string, string)[] small = [("Edge:Admission:RequestsMax", "64"), ("Edge:Admission:Lanes", "8")];
-        await CompareAsync("no rate, edge of 64 places", NoLimits, small, rounds, span, table, cancellationToken);
+        await CompareAsync("no rate limit, 64 slots", NoLimits, small, rounds, span, table, cancellationToken);
         table.Print();
         await PrintAloneAsync(cancellationToken);
         PlacesFigures.Print();
@@ -58,7 +58,7 @@ internal static class FairnessCommand
     private static TenantLimits TenHundredths(int tenant) =>
         BenchTenants.Limits with { RequestsPerSecond = HogPerSecond / 10, Burst = 50, InFlight = 50 };
 
-    // All with one claim, as tenants of one plan have.
+    // All tenants have the same quota, like tenants on the same plan.
     private static TenantLimits NoLimits(int tenant) => BenchTenants.Limits with { InFlight = 1_000 };
 
     private static async Task CompareAsync(
@@ -78,16 +78,16 @@ internal static class FairnessCommand
             await with.RunAsync(span, isGreedy: true, cancellationToken);
             if (round >= 0) continue;
 
-            // The first only warmed up.
+            // The first round is a warm-up.
             without.Forget();
             with.Forget();
             refusals.Clear();
         }
-        without.Add(table, name, "nobody", without, []);
-        with.Add(table, name, "the greedy one", without, refusals);
+        without.Add(table, name, "no", without, []);
+        with.Add(table, name, "yes", without, refusals);
     }
 
-    // One request at a time of a tenant whose rate is spent, at an edge that does nothing else.
+    // Measures 429 responses on an idle edge by sending sequential requests for a tenant that is over its rate limit.
     private static async Task PrintAloneAsync(CancellationToken cancellationToken)
     {
         var tenants = new BenchTenants(1, _ => BenchTenants.Limits with { RequestsPerSecond = 0.001, Burst = 1 });
@@ -98,13 +98,13 @@ internal static class FairnessCommand
         await load.RunAsync(Alone, cancellationToken);
         var times = load.Answers.Where(answer => answer.Status == HttpStatusCode.TooManyRequests)
             .Select(answer => answer.Milliseconds).ToList();
-        var figures = new Table("a 429 on an idle edge", "answers", "p50 ms", "p99 ms");
+        var figures = new Table("429 on an idle edge", "responses", "p50 ms", "p99 ms");
         figures.Add(
-            "one at a time, a new connection each", times.Count, Figures.Median(times), Figures.Quantile(times, 0.99));
+            "sequential, new connection each", times.Count, Figures.Median(times), Figures.Quantile(times, 0.99));
         figures.Print();
     }
 
-    /// <summary>The others, and the greedy one beside them.</summary>
+    /// <summary>The load of the well-behaved tenants and the greedy tenant.</summary>
     private sealed class Crowd : IDisposable
     {
         private readonly List<PacedLoad> _others;

@@ -5,8 +5,8 @@ using Millrace.Bench.Identity;
 namespace Millrace.Bench.Fairness;
 
 /// <summary>
-/// One tenant that sends at its own rate, whatever becomes of what it sent: an open loop, up to a number of requests
-/// without an answer, beyond which what is due counts as sent and failed.
+/// Open-loop load for one tenant: requests are sent at a fixed rate regardless of the responses. When too many requests
+/// are in flight, further requests are counted as sent and failed.
 /// </summary>
 internal sealed class PacedLoad(Uri address, string key, double perSecond, TimeProvider time) : IDisposable
 {
@@ -24,7 +24,7 @@ internal sealed class PacedLoad(Uri address, string key, double perSecond, TimeP
 
     public IReadOnlyCollection<(HttpStatusCode Status, double Milliseconds)> Answers => _answers;
 
-    /// <summary>Sends for a time, and waits for the answers.</summary>
+    /// <summary>Sends requests for the given duration and waits for the responses.</summary>
     public async Task RunAsync(TimeSpan span, CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(Tick, time);
@@ -42,14 +42,14 @@ internal sealed class PacedLoad(Uri address, string key, double perSecond, TimeP
         Sent += sent;
     }
 
-    /// <summary>Sends one at a time.</summary>
+    /// <summary>Sends the given number of requests sequentially.</summary>
     public async Task RunAsync(int requests, CancellationToken cancellationToken)
     {
         for (var i = 0; i < requests; i++) await SendAsync(cancellationToken);
         Sent += requests;
     }
 
-    /// <summary>Forgets what it has seen.</summary>
+    /// <summary>Clears the recorded results.</summary>
     public void Forget() => (Sent, _) = (0, Clear());
 
     public void Dispose() => _client.Dispose();
@@ -73,7 +73,7 @@ internal sealed class PacedLoad(Uri address, string key, double perSecond, TimeP
         }
         catch (HttpRequestException)
         {
-            // No answer: it counts as sent.
+            // A request without a response still counts as sent.
         }
     }
 }

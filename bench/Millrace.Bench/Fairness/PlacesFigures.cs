@@ -4,7 +4,7 @@ using Millrace.Edge.Admission.State;
 
 namespace Millrace.Bench.Fairness;
 
-/// <summary>What the decisions themselves cost, with 100,000 tenants that are all active.</summary>
+/// <summary>Measures the cost of admission decisions with 100,000 active tenants.</summary>
 internal static class PlacesFigures
 {
     private const int Tenants = 100_000;
@@ -18,31 +18,31 @@ internal static class PlacesFigures
         string[] names = [.. Enumerable.Range(0, Tenants).Select(
             number => "t-" + number.ToString("D20", CultureInfo.InvariantCulture))];
         var before = GC.GetTotalMemory(forceFullCollection: true);
-        var places = new TenantSlots(Limits);
-        foreach (var name in names) places.TakeToken(name, Share, TimeSpan.Zero);
+        var slots = new TenantSlots(Limits);
+        foreach (var name in names) slots.TakeToken(name, Share, TimeSpan.Zero);
         var held = (GC.GetTotalMemory(forceFullCollection: true) - before) / Megabyte;
-        var figures = new Table("100,000 active tenants", "found");
+        var figures = new Table("100,000 active tenants", "result");
         figures.Add("memory MB", held);
-        figures.Add("a request counted against a rate, ns", Nanoseconds(Tenants, index =>
-            places.TakeToken(names[index], Share, TimeSpan.FromMilliseconds(1))));
-        figures.Add("a place taken and given back, ns", Nanoseconds(Tenants, index =>
+        figures.Add("rate limit check, ns", Nanoseconds(Tenants, index =>
+            slots.TakeToken(names[index], Share, TimeSpan.FromMilliseconds(1))));
+        figures.Add("acquire and release a slot, ns", Nanoseconds(Tenants, index =>
         {
-            var place = places.Arrive(Requested(names[index]), TimeSpan.FromMilliseconds(2)).Place!;
-            places.Finish(place, TimeSpan.FromMilliseconds(2), TimeSpan.Zero);
+            var place = slots.Arrive(Requested(names[index]), TimeSpan.FromMilliseconds(2)).Place!;
+            slots.Finish(place, TimeSpan.FromMilliseconds(2), TimeSpan.Zero);
         }));
-        Fill(places, names);
-        figures.Add("refused at a full edge, above its share, ns", Nanoseconds(Tenants, _ =>
-            places.Arrive(Requested(names[0]), TimeSpan.FromMilliseconds(3))));
-        figures.Add("a place taken from the furthest above, of 10,000 tenants with two, ns", Nanoseconds(
-            Places / 4, index => places.Arrive(Requested(names[Places + index]), TimeSpan.FromMilliseconds(4))));
+        Fill(slots, names);
+        figures.Add("reject a tenant over its quota at a full edge, ns", Nanoseconds(Tenants, _ =>
+            slots.Arrive(Requested(names[0]), TimeSpan.FromMilliseconds(3))));
+        figures.Add("preempt a slot (10,000 tenants with two slots each), ns", Nanoseconds(
+            Places / 4, index => slots.Arrive(Requested(names[Places + index]), TimeSpan.FromMilliseconds(4))));
         figures.Print();
-        GC.KeepAlive(places);
+        GC.KeepAlive(slots);
     }
 
-    // Half as many tenants as places, with two each.
-    private static void Fill(TenantSlots places, string[] names)
+    // Fills every slot, with two slots per tenant.
+    private static void Fill(TenantSlots slots, string[] names)
     {
-        for (var i = 0; i < Places; i++) places.Arrive(Requested(names[i / 2]), TimeSpan.FromMilliseconds(3));
+        for (var i = 0; i < Places; i++) slots.Arrive(Requested(names[i / 2]), TimeSpan.FromMilliseconds(3));
     }
 
     private static AdmissionRequest Requested(string tenant) =>

@@ -3,7 +3,7 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Bench.Fairness;
 
-/// <summary>Takes its time for each image, and has so many at once.</summary>
+/// <summary>A stub converter with a fixed conversion time and limited concurrency.</summary>
 internal sealed class SlowConverter(int kernels, TimeSpan conversion) : IConverter, IDisposable
 {
     private readonly SemaphoreSlim _kernels = new(kernels);

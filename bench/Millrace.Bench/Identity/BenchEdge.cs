@@ -17,13 +17,13 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Bench.Identity;
 
-/// <summary>An edge in this process whose converter answers at once.</summary>
+/// <summary>An in-process edge. By default, its converter returns immediately.</summary>
 internal sealed class BenchEdge : IAsyncDisposable
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(20);
     private static readonly byte[] Result = new byte[1024];
 
-    /// <summary>A picture of which only the header is true.</summary>
+    /// <summary>A fake PNG that has a valid header but no valid pixel data.</summary>
     public static readonly Photo Picture = new("made.png", Png());
 
     private readonly WebApplication _app;
@@ -37,22 +37,20 @@ internal sealed class BenchEdge : IAsyncDisposable
 
     public string Name { get; }
 
-    /// <summary>Where images are posted.</summary>
+    /// <summary>The URL of the convert endpoint.</summary>
     public Uri Address => _address;
 
     public List<double> PerSecond { get; } = [];
 
     public List<double> Milliseconds { get; } = [];
 
-    /// <summary>Starts one.</summary>
-    /// <param name="name">For the table.</param>
-    /// <param name="feed">Who tells of keys; null: everybody is served.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <param name="convert">Converts; null: answers at once.</param>
-    /// <param name="usage">Records; null: nobody does.</param>
-    /// <param name="refusals">Gets what the edge took for each 429, in ms, from its head to its end; or null.</param>
-    /// <param name="add">What it has beside conversions; null: nothing.</param>
-    /// <param name="settings">Of the edge.</param>
+    /// <summary>Starts an edge.</summary>
+    /// <param name="name">Label in the results table.</param>
+    /// <param name="feed">The identity feed, or null to disable authentication.</param>
+    /// <param name="convert">The converter, or null for one that returns immediately.</param>
+    /// <param name="usage">The usage recorder, or null to disable metering.</param>
+    /// <param name="refusals">Receives the server-side duration of each 429 response in milliseconds.</param>
+    /// <param name="add">Registers additional services.</param>
     public static async Task<BenchEdge> StartAsync(
         string name, IIdentityFeed? feed, CancellationToken cancellationToken, IConverter? convert = null,
         IUsageRecorder? usage = null, ConcurrentQueue<double>? refusals = null,
@@ -68,7 +66,7 @@ internal sealed class BenchEdge : IAsyncDisposable
         else builder.Services.AddSingleton(feed).AddEdgeIdentity(seed: 1);
         add?.Invoke(builder.Services);
 
-        // Last, as a dispatcher would convert by workers.
+        // Register the converter last so that it replaces the dispatcher, which would need workers.
         builder.Services.AddSingleton(convert ?? new InstantConverter());
         var app = builder.Build();
         if (refusals is not null) app.Use(next => context => WatchAsync(context, next, refusals));
@@ -92,7 +90,7 @@ internal sealed class BenchEdge : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();
 
-    /// <summary>A result of one kilobyte.</summary>
+    /// <summary>Creates a successful outcome with a 1 KB image.</summary>
     public static ConversionOutcome Answer() => ConversionOutcome.From(
         new ConvertedImage(Result, ImageFormat.Jpeg, 40, 30, 1, new ImageHeader(ImageFormat.Png, 40, 30), null),
         new ConversionTiming(TimeSpan.Zero, TimeSpan.FromMilliseconds(1), 1));
@@ -105,7 +103,7 @@ internal sealed class BenchEdge : IAsyncDisposable
             refusals.Enqueue(TimeProvider.System.GetElapsedTime(began).TotalMilliseconds);
     }
 
-    // Only its header is looked at.
+    // The edge reads only the header.
     private static byte[] Png()
     {
         var picture = new byte[1024];
@@ -122,7 +120,7 @@ internal sealed class BenchEdge : IAsyncDisposable
     }
 }
 
-/// <summary>Answers at once.</summary>
+/// <summary>A stub converter that returns immediately.</summary>
 internal sealed class InstantConverter : IConverter
 {
     public Task<ConversionOutcome> ConvertAsync(ConversionOrder order, CancellationToken cancellationToken) =>

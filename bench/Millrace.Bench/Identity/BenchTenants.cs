@@ -6,9 +6,7 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Bench.Identity;
 
-/// <summary>
-/// As many tenants as asked for, with two keys each, on five plans; and a feed of them that never changes.
-/// </summary>
+/// <summary>A static identity feed of generated tenants, spread over five plans, with two keys each.</summary>
 internal sealed class BenchTenants : IIdentityFeed
 {
     private const int Plans = 5;
@@ -17,9 +15,10 @@ internal sealed class BenchTenants : IIdentityFeed
     private readonly IdentityEntry[] _entries;
     private readonly IdentityDigest _digest;
 
-    /// <summary>Makes them.</summary>
-    /// <param name="tenants">How many.</param>
-    /// <param name="limitsOf">A tenant's own limits, by its number; null: its plan's, which are none.</param>
+    /// <summary>Generates the tenants.</summary>
+    /// <param name="limitsOf">
+    /// Returns a tenant's limits by index. Null selects the plan's limits, which are unlimited.
+    /// </param>
     public BenchTenants(int tenants, Func<int, TenantLimits?>? limitsOf = null)
     {
         Keys = [.. Enumerable.Range(0, tenants * KeysEach).Select(KeyText)];
@@ -28,7 +27,7 @@ internal sealed class BenchTenants : IIdentityFeed
         _digest = new IdentityDigest(_entries.Length, _entries.Length, sum);
     }
 
-    /// <summary>The texts of all keys.</summary>
+    /// <summary>The plaintext of all API keys.</summary>
     public string[] Keys { get; }
 
     public IReadOnlyList<IdentityEntry> Entries => _entries;
@@ -39,7 +38,7 @@ internal sealed class BenchTenants : IIdentityFeed
         var pages = _entries.Chunk(IdentityPages.EntriesMax).ToList();
         foreach (var (index, page) in pages.Index())
         {
-            // Through its text, as over the wire.
+            // Serialize and parse the page, as a real feed would.
             var text = IdentitySerializer.Write(
                 PageOf(page, page[^1].Revision) with { IsLast = index == pages.Count - 1 });
             yield return IdentitySerializer.ReadPage(text).Value!;
@@ -99,7 +98,7 @@ internal sealed class BenchTenants : IIdentityFeed
         LiveEdges = 1,
     };
 
-    // Names as long as management's own.
+    // The names have the same length as those that the management service generates.
     private static string NameOf(int tenant) => "t-" + Digits(tenant).PadLeft(20, '0');
 
     private static string PlanOf(int number) => "plan-" + Digits(number % Plans);
@@ -108,10 +107,10 @@ internal sealed class BenchTenants : IIdentityFeed
 
     private static string Digits(int number) => number.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>The first key of a tenant, by its number.</summary>
+    /// <summary>Returns the first key of the tenant with the given index.</summary>
     public string KeyOf(int tenant) => Keys[tenant * KeysEach];
 
-    /// <summary>No limits to speak of.</summary>
+    /// <summary>Limits that are effectively unlimited.</summary>
     public static TenantLimits Limits { get; } = new()
     {
         RequestsPerSecond = 1e9,

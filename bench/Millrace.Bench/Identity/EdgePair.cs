@@ -5,8 +5,8 @@ using Millrace.Imaging.Conversions;
 namespace Millrace.Bench.Identity;
 
 /// <summary>
-/// Two edges, one with something and one without, asked in turns: with a converter that answers at once, so that what
-/// is left is HTTP and the edge's own work; and with kernels that convert photographs, which is what a request is.
+/// Compares an edge that has a feature enabled with one that does not, in alternating rounds. A stub converter isolates
+/// the cost of HTTP and the edge, and real kernels show the effect on a typical request.
 /// </summary>
 internal sealed class EdgePair(EdgePair.StartEdge with, EdgePair.StartEdge without, LoadGenerator load, int rounds)
 {
@@ -14,19 +14,19 @@ internal sealed class EdgePair(EdgePair.StartEdge with, EdgePair.StartEdge witho
     private const int PassesPerRound = 20;
     private const int Concurrency = 8;
 
-    /// <summary>Starts one of the two.</summary>
-    /// <param name="convert">Its converter; null: answers at once.</param>
+    /// <summary>Starts one of the two edges.</summary>
+    /// <param name="convert">The converter, or null for one that returns immediately.</param>
     public delegate Task<BenchEdge> StartEdge(IConverter? convert);
 
-    /// <summary>Runs both ways and prints a table of each.</summary>
-    public async Task RunAsync(Places places, CancellationToken cancellationToken)
+    /// <summary>Runs the comparison with both converters and prints a table for each.</summary>
+    public async Task RunAsync(Places paths, CancellationToken cancellationToken)
     {
         Console.Out.WriteLine(FormattableString.Invariant(
-            $"The edge in this process, {Concurrency} requests at a time, load from the same process.\n"));
-        await MeasureAsync("answers at once", null, [BenchEdge.Picture], EmptyRequests, cancellationToken);
-        var photos = Photo.Jpegs(places);
+            $"In-process edge with {Concurrency} concurrent requests. The same process generates the load.\n"));
+        await MeasureAsync("stub", null, [BenchEdge.Picture], EmptyRequests, cancellationToken);
+        var photos = Photo.Jpegs(paths);
         using var meters = new BenchMeters();
-        await using var kernels = await BenchKernels.StartAsync(places, meters, cancellationToken);
+        await using var kernels = await BenchKernels.StartAsync(paths, meters, cancellationToken);
         await MeasureAsync(
             "native kernels", kernels, photos, photos.Count * PassesPerRound, cancellationToken);
     }
@@ -42,7 +42,7 @@ internal sealed class EdgePair(EdgePair.StartEdge with, EdgePair.StartEdge witho
             foreach (var edge in round % 2 == 0 ? new[] { first, second } : [second, first])
                 await edge.RunAsync(load, photos, requests, Concurrency, isCounted: round >= 0, cancellationToken);
         }
-        var figures = new Table("converter", "requests are", "requests/s", "to the other", "p50 ms", "its ratio");
+        var figures = new Table("converter", "variant", "requests/s", "vs. baseline", "p50 ms", "p50 vs. baseline");
         foreach (var edge in new[] { first, second })
         {
             figures.Add(

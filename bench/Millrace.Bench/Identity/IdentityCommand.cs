@@ -7,7 +7,7 @@ using Millrace.Identity.Snapshots;
 namespace Millrace.Bench.Identity;
 
 /// <summary>
-/// What an edge pays for knowing every tenant: memory, start, each request, and while nothing happens.
+/// Measures the cost of the edge's identity cache: memory, startup time, per-request time and idle CPU.
 /// </summary>
 internal static class IdentityCommand
 {
@@ -21,14 +21,14 @@ internal static class IdentityCommand
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(20);
 
     private static readonly Option<int?> Tenants =
-        BenchOptions.Count("--tenants", "Tenants, with two keys each", WholeTenants, BriefTenants);
+        BenchOptions.Count("--tenants", "Number of tenants, each with two keys", WholeTenants, BriefTenants);
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Rounds of requests, with keys and without in turn", WholeRounds, BriefRounds);
+        BenchOptions.Count("--rounds", "Number of rounds with and without authentication", WholeRounds, BriefRounds);
 
     public static Command Create()
     {
-        const string Text = "Lookups, memory and load of all tenants; requests with authentication against without.";
+        const string Text = "Measure the identity cache (lookups, memory, load time) and the cost of authentication.";
         var command = new Command("identity", Text) { Tenants, Rounds };
         command.SetAction(RunAsync);
         return command;
@@ -60,7 +60,7 @@ internal static class IdentityCommand
             var table = copy.Read().Table!;
             var held = (GC.GetTotalMemory(forceFullCollection: true) - before) / Megabyte;
             var bytes = folder.EnumerateFiles().Sum(file => file.Length) / Megabyte;
-            var figures = new Table("tenants", "keys", "memory MB", "copy MB", "load s", "first load s", "write s");
+            var figures = new Table("tenants", "keys", "memory MB", "file MB", "load s", "first load s", "write s");
             figures.Add(
                 tenants.Keys.Length / 2, tenants.Keys.Length, held, bytes, Figures.Median(reads), reads[0], written);
             figures.Print();
@@ -86,8 +86,8 @@ internal static class IdentityCommand
         new Random(1).Shuffle(order);
         var hashes = order.Select(key => KeyHash.Compute(key)).ToArray();
         var figures = new Table("step", "ns", "million/s, one thread", "bytes allocated");
-        Add("key found by its hash", hashes.Length, index => table.Find(hashes[index], now));
-        Add("form, hash and find of a key's text", order.Length, index =>
+        Add("look up a key by hash", hashes.Length, index => table.Find(hashes[index], now));
+        Add("validate, hash and look up a key", order.Length, index =>
         {
             if (ApiKeyFormat.IsWellFormed(order[index])) table.Find(KeyHash.Compute(order[index]), now);
         });
@@ -101,21 +101,21 @@ internal static class IdentityCommand
             {
                 for (var i = 0; i < times; i++) step(i);
             })).Min();
-            // What the loop itself allocates, a few objects a round, is not a lookup's.
+            // The integer division discards the few objects that the loop itself allocates in each round.
             var each = (GC.GetAllocatedBytesForCurrentThread() - allocated) / (times * LookupRounds);
             figures.Add(name, seconds / times * 1e9, times / seconds / 1e6, each);
         }
     }
 
     private static async Task PrintServiceAsync(
-        BenchTenants tenants, int rounds, Places places, CancellationToken cancellationToken)
+        BenchTenants tenants, int rounds, Places paths, CancellationToken cancellationToken)
     {
         await PrintIdleAsync(tenants, cancellationToken);
         using var load = new LoadGenerator(TimeProvider.System, "Bearer " + tenants.Keys[^1]);
         var pair = new EdgePair(
             convert => BenchEdge.StartAsync("with keys", tenants, cancellationToken, convert),
             convert => BenchEdge.StartAsync("without (--open)", null, cancellationToken, convert), load, rounds);
-        await pair.RunAsync(places, cancellationToken);
+        await pair.RunAsync(paths, cancellationToken);
     }
 
     private static async Task PrintIdleAsync(BenchTenants tenants, CancellationToken cancellationToken)
@@ -127,7 +127,7 @@ internal static class IdentityCommand
         process.Refresh();
         var share = (process.TotalProcessorTime - before) / Idle * 100;
         Console.Out.WriteLine(
-            $"An edge that follows the feed, for {Idle.TotalSeconds} s in which nothing changes: "
+            $"CPU usage of an edge that follows an idle feed for {Idle.TotalSeconds} s: "
             + FormattableString.Invariant($"{share:0.00} % of one processor.\n"));
     }
 

@@ -2,7 +2,7 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Bench.Identity;
 
-/// <summary>Records nothing: what an edge costs without.</summary>
+/// <summary>A recorder that discards all records. Used as the baseline without metering.</summary>
 internal sealed class NoUsage : IUsageRecorder
 {
     /// <inheritdoc/>

@@ -8,7 +8,7 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Bench.Kernels;
 
-/// <summary>A pool of native kernels as the service has it, for an edge in this process.</summary>
+/// <summary>Converts images for an in-process edge with a production pool of native kernels.</summary>
 internal sealed class BenchKernels : IConverter, IAsyncDisposable
 {
     private readonly KernelPool _pool;
@@ -19,9 +19,9 @@ internal sealed class BenchKernels : IConverter, IAsyncDisposable
         _pool.ConvertAsync(order.Request, cancellationToken);
 
     public static async Task<BenchKernels> StartAsync(
-        Places places, IMeterFactory meters, CancellationToken cancellationToken)
+        Places paths, IMeterFactory meters, CancellationToken cancellationToken)
     {
-        var options = new KernelPoolOptions { KernelPath = places.NativeKernel };
+        var options = new KernelPoolOptions { KernelPath = paths.NativeKernel };
         var pool = new KernelPool(
             Options.Create(options), new ImageLimits(), new WorkerMetrics(meters), TimeProvider.System,
             NullLogger<KernelPool>.Instance);

@@ -5,8 +5,8 @@ using NetVips;
 namespace Millrace.Bench.Kernels;
 
 /// <summary>
-/// The least that a resizer on libjpeg-turbo must do: decode at a reduced scale, and encode pixels of the result's
-/// size, with plain Huffman tables. Nothing is scaled.
+/// A lower bound for any resizer based on libjpeg-turbo. Decodes at a reduced scale and encodes an image of the output
+/// size with standard Huffman tables, without resizing.
 /// </summary>
 internal sealed class CodecFloor : IDisposable
 {
@@ -21,7 +21,7 @@ internal sealed class CodecFloor : IDisposable
     public CodecFloor(IEnumerable<Photo> photos)
     {
         if (!NativeLibrary.TryLoad(Library, out _))
-            throw new InvalidOperationException($"{Library} is missing; as root: apt-get install -y libturbojpeg0");
+            throw new InvalidOperationException($"{Library} is missing. Run as root: apt-get install -y libturbojpeg0");
         (_decoder, _encoder) = (tjInitDecompress(), tjInitCompress());
         _pixels = photos.ToDictionary(photo => photo, Prepare);
     }

@@ -4,18 +4,18 @@ using System.Globalization;
 
 namespace Millrace.Bench.Kernels;
 
-/// <summary>One kernel process against libvips in this process, all on one core.</summary>
+/// <summary>Compares one kernel process with in-process libvips on a single core.</summary>
 internal static class KernelCommand
 {
     private const int WholeRounds = 30;
     private const int BriefRounds = 5;
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Rounds; each converts the corpus once on every lane", WholeRounds, BriefRounds);
+        BenchOptions.Count("--rounds", "Number of passes over the corpus per variant", WholeRounds, BriefRounds);
 
     public static Command Create()
     {
-        const string Text = "Conversions a second of one kernel against NetVips in process, one core.";
+        const string Text = "Compare the throughput of one kernel with in-process NetVips on a single core.";
         var command = new Command("kernel", Text) { Rounds };
         command.SetAction(RunAsync);
         return command;
@@ -24,16 +24,17 @@ internal static class KernelCommand
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
-        var places = new Places(BenchOptions.RootOf(parsed));
+        var paths = new Places(BenchOptions.RootOf(parsed));
         await PinAsync(Environment.ProcessorCount - 1, cancellationToken);
         try
         {
             BenchOptions.PrintTitle("Kernel", $"kernel --rounds {rounds}");
             Console.Out.WriteLine(
-                "One core; 24 JPEGs to 300 wide, upright, stripped, JPEG q80. Medians of rounds, ratios by round.\n");
+                "One core. 24 JPEGs are resized to width 300, auto-rotated, stripped and encoded as JPEG q80. "
+                + "Values are medians of the rounds, and ratios are computed per round.\n");
             PlainNetVips.Initialize();
-            await CompareAsync(places, "optimised Huffman tables (default)", "", true, rounds, cancellationToken);
-            await CompareAsync(places, "plain tables (effort=0)", "&effort=0", false, rounds, cancellationToken);
+            await CompareAsync(paths, "optimized Huffman tables (default)", "", true, rounds, cancellationToken);
+            await CompareAsync(paths, "standard tables (effort=0)", "&effort=0", false, rounds, cancellationToken);
         }
         finally
         {
@@ -42,17 +43,17 @@ internal static class KernelCommand
     }
 
     private static async Task CompareAsync(
-        Places places, string title, string effort, bool optimise, int rounds, CancellationToken cancellationToken)
+        Places paths, string title, string effort, bool optimise, int rounds, CancellationToken cancellationToken)
     {
-        var (photos, time) = (Photo.Jpegs(places), TimeProvider.System);
+        var (photos, time) = (Photo.Jpegs(paths), TimeProvider.System);
         var transform = "width=300&format=jpeg&quality=80" + effort;
-        await using var native = await Lane.StartKernelAsync(places.NativeKernel, time, cancellationToken);
+        await using var native = await Lane.StartKernelAsync(paths.NativeKernel, time, cancellationToken);
         await using var managed = await Lane.StartKernelAsync(Places.ManagedKernel, time, cancellationToken);
         using var floor = new CodecFloor(photos);
         Lane[] lanes =
         [
             Lane.InProcess(optimise), Lane.InProcessShrunk(optimise),
-            new("floor: libjpeg-turbo decodes and encodes", photo => Task.FromResult(floor.Convert(photo)), null),
+            new("floor: libjpeg-turbo decode and encode", photo => Task.FromResult(floor.Convert(photo)), null),
             Lane.Of("kernel, native", native, transform), Lane.Of("kernel, .NET", managed, transform),
         ];
         await WarmUpAsync(lanes, photos);
@@ -67,7 +68,7 @@ internal static class KernelCommand
         Print(title, lanes, photos.Count);
     }
 
-    /// <summary>Runs every lane until it is compiled, and holds the results against one another.</summary>
+    /// <summary>Runs every variant until it is JIT-compiled, and checks that the output dimensions agree.</summary>
     private static async Task WarmUpAsync(Lane[] lanes, IReadOnlyList<Photo> photos)
     {
         for (var pass = 0; pass < 3; pass++)
@@ -90,7 +91,7 @@ internal static class KernelCommand
         Console.Out.WriteLine($"JPEG with {title}:\n");
         var (plain, shrunk, floor) = (lanes[0], lanes[1], lanes[2]);
         var table = new Table(
-            "lane", "images/s", "to plain", "to the same decoding", "CPU ms/image", "time to the floor", "mean KB");
+            "variant", "images/s", "vs. NetVips", "vs. same decoding", "CPU ms/image", "time vs. floor", "mean KB");
         foreach (var lane in lanes)
         {
             table.Add(
@@ -102,7 +103,9 @@ internal static class KernelCommand
         table.Print();
     }
 
-    /// <summary>Pins every thread of this process, and so every child, to one core; null gives all back.</summary>
+    /// <summary>
+    /// Pins all threads of this process, and therefore its child processes, to one core. Null restores all cores.
+    /// </summary>
     private static async Task PinAsync(int? core, CancellationToken cancellationToken)
     {
         var cores = core?.ToString(CultureInfo.InvariantCulture) ?? $"0-{Environment.ProcessorCount - 1}";
@@ -110,6 +113,6 @@ internal static class KernelCommand
         var start = new ProcessStartInfo("taskset", arguments) { RedirectStandardOutput = true };
         using var taskset = Process.Start(start)!;
         await taskset.WaitForExitAsync(cancellationToken);
-        if (taskset.ExitCode != 0) throw new InvalidOperationException($"taskset to {cores} failed.");
+        if (taskset.ExitCode != 0) throw new InvalidOperationException($"taskset failed for cores {cores}.");
     }
 }

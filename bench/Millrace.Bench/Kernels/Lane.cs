@@ -5,18 +5,18 @@ using Millrace.Worker.Kernels;
 
 namespace Millrace.Bench.Kernels;
 
-/// <summary>One way to convert, and what its rounds cost.</summary>
+/// <summary>One conversion method under test, with its measurements.</summary>
 internal sealed class Lane(string name, Func<Photo, Task<byte[]>> convert, int? kernelId)
 {
     public string Name => name;
 
-    /// <summary>Seconds of each round.</summary>
+    /// <summary>Duration of each round in seconds.</summary>
     public List<double> Seconds { get; } = [];
 
-    /// <summary>CPU milliseconds a conversion, kernel and this process together, of each round.</summary>
+    /// <summary>CPU milliseconds per conversion in each round, for the kernel and this process combined.</summary>
     public List<double> CpuMilliseconds { get; } = [];
 
-    /// <summary>Sum of all results' sizes in the last round.</summary>
+    /// <summary>Total size of the results in the last round.</summary>
     public long Bytes { get; private set; }
 
     public async Task RunAsync(IReadOnlyList<Photo> photos, TimeProvider time)
@@ -53,7 +53,7 @@ internal sealed class Lane(string name, Func<Photo, Task<byte[]>> convert, int? 
             KernelProgram.Find(path), new KernelSettings(), KernelEnvironment.GetVariables(null),
             imageBytesMax: 256 << 20, TimeSpan.FromSeconds(60), MemoryCgroup.Current, time, cancellationToken);
 
-    /// <summary>The result's bytes, copied out of their rented array.</summary>
+    /// <summary>Converts a photo and returns a copy of the pooled result buffer.</summary>
     public static async Task<byte[]> ConvertAsync(KernelProcess kernel, Photo photo, Transform transform)
     {
         var answer = await kernel.ConvertAsync(new ConversionRequest(photo.Bytes, transform));

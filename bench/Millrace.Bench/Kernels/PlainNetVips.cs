@@ -2,13 +2,13 @@ using NetVips;
 
 namespace Millrace.Bench.Kernels;
 
-/// <summary>The kernel's yardstick: libvips in this process, as its documentation would have a user call it.</summary>
+/// <summary>The baseline for the kernel: in-process libvips, called as its documentation recommends.</summary>
 internal static class PlainNetVips
 {
     private const int Width = 300;
     public const int Quality = 80;
 
-    /// <summary>libvips wants a box; this one has no lid.</summary>
+    /// <summary>libvips requires a bounding box. This height is large enough never to constrain the result.</summary>
     private const int AnyHeight = 10_000_000;
 
     public static void Initialize()
@@ -23,7 +23,10 @@ internal static class PlainNetVips
         return Encode(image, optimise);
     }
 
-    /// <summary>The same, decoding no larger than the kernel does: what is left is isolation.</summary>
+    /// <summary>
+    /// Converts with the same shrink-on-load factor as the kernel, so that the remaining difference is the cost of
+    /// isolation.
+    /// </summary>
     public static byte[] ConvertShrunk(byte[] source, bool optimise)
     {
         using var decoded = Image.NewFromBuffer(source, $"shrink={Shrink(source)}", access: Enums.Access.Sequential);
@@ -31,7 +34,7 @@ internal static class PlainNetVips
         return Encode(image, optimise);
     }
 
-    /// <summary>By what the kernel has a JPEG's decoder divide it: see DecodeSize.Shrink.</summary>
+    /// <summary>Returns the JPEG shrink-on-load factor that the kernel uses. See <c>DecodeSize</c>.</summary>
     public static int Shrink(byte[] source)
     {
         const double ReserveMin = 1.25;

@@ -15,8 +15,8 @@ using Millrace.Ledger.Sqlite;
 namespace Millrace.Bench.Ledgers;
 
 /// <summary>
-/// Rows a second that both ledgers take and give. dynalite stands in for a store: its figure says that the client is
-/// not the limit, and nothing about DynamoDB.
+/// Measures the write and read throughput of both usage ledgers. The DynamoDB ledger runs against dynalite, so its
+/// result shows only that the client is not the bottleneck. It does not predict DynamoDB's performance.
 /// </summary>
 internal static class LedgerCommand
 {
@@ -27,17 +27,17 @@ internal static class LedgerCommand
     private static readonly int[] AtOnce = [1, 8];
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Rounds; in each, both get as many rows", WholeRounds, BriefRounds);
+        BenchOptions.Count("--rounds", "Number of rounds per ledger", WholeRounds, BriefRounds);
 
     private static readonly Option<int> Rows = new("--rows")
     {
-        Description = "Rows of a batch; a round has 16 batches.",
+        Description = "Number of rows per batch. Each round has 16 batches.",
         DefaultValueFactory = _ => 500,
     };
 
     public static Command Create()
     {
-        var command = new Command("ledger", "Usage rows put and read: SQLite, and the DynamoDB API on dynalite.")
+        var command = new Command("ledger", "Measure usage ledger throughput on SQLite and dynalite (DynamoDB API).")
         {
             Rounds, Rows,
         };
@@ -51,7 +51,7 @@ internal static class LedgerCommand
         var rows = parsed.GetValue(Rows);
         BenchOptions.PrintTitle("Usage ledger", $"ledger --rounds {rounds} --rows {rows}");
 
-        // Not in /tmp, which may be memory.
+        // Avoid /tmp, which may be a RAM-backed file system.
         var folder = Directory.CreateDirectory(Path.Combine(BenchOptions.RootOf(parsed), "artifacts", "bench-ledger"));
         try
         {
@@ -59,7 +59,7 @@ internal static class LedgerCommand
             await using var dynalite = await DynaliteServer.StartAsync(
                 Path.Combine(folder.FullName, "dynalite"), EngineHost.Loopback);
             using var dynamo = OpenDynamo(dynalite);
-            var table = new Table("ledger", "batches at once", "put, rows/s", "CPU here, µs a row", "read, rows/s");
+            var table = new Table("ledger", "concurrent batches", "put, rows/s", "client CPU, µs/row", "read, rows/s");
             foreach (var atOnce in AtOnce)
             {
                 table.Add(await MeasureAsync("SQLite", sqlite, rounds, rows, atOnce, cancellationToken));
@@ -86,7 +86,7 @@ internal static class LedgerCommand
             var found = 0L;
             var (reading, _) = await TimedAsync(async () => found = await ReadAsync(ledger, round, cancellationToken));
 
-            // The first warms up.
+            // The first round is a warm-up.
             if (round == 0) continue;
             put.Add(16 * rows / took);
             cpu.Add(used * 1e6 / (16 * rows));
@@ -103,7 +103,7 @@ internal static class LedgerCommand
         return (took, (Environment.CpuUsage.TotalTime - before).TotalSeconds);
     }
 
-    // A round has a day of its own; answers count rows, since each row has one.
+    // Each round writes to a separate day. Every row has one response, so the sum of responses is the row count.
     private static async Task<long> ReadAsync(IUsageLedger ledger, int round, CancellationToken cancellationToken)
     {
         var (from, rows) = (Start.AddDays(round), 0L);

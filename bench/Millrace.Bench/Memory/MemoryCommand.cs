@@ -3,7 +3,9 @@ using Millrace.Bench.SideBySide;
 
 namespace Millrace.Bench.Memory;
 
-/// <summary>Resident memory of the service and its kernels as conversions add up.</summary>
+/// <summary>
+/// Measures how the resident memory of the server and its kernels grows with the number of conversions.
+/// </summary>
 internal static class MemoryCommand
 {
     private const int WholeConversions = 10_000;
@@ -13,7 +15,9 @@ internal static class MemoryCommand
     private const double Megabyte = 1e6;
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(2);
 
-    /// <summary>Twenty in a row: 9 JPEG, 7 WebP, one each of the others.</summary>
+    /// <summary>
+    /// The repeating sequence of 20 output formats: 9 JPEG, 7 WebP and one each of the other formats.
+    /// </summary>
     private static readonly string[] Mix =
     [
         "jpeg", "webp", "jpeg", "webp", "jpeg", "png", "webp", "jpeg", "webp", "jpeg",
@@ -21,11 +25,11 @@ internal static class MemoryCommand
     ];
 
     private static readonly Option<int?> Conversions =
-        BenchOptions.Count("--conversions", "Conversions; a tenth first", WholeConversions, BriefConversions);
+        BenchOptions.Count("--conversions", "Total number of conversions", WholeConversions, BriefConversions);
 
     public static Command Create()
     {
-        const string Text = "Resident memory after 1,000 and after 10,000 conversions.";
+        const string Text = "Measure resident memory after a tenth of the conversions and after all of them.";
         var command = new Command("memory", Text) { Conversions };
         command.SetAction(RunAsync);
         return command;
@@ -34,18 +38,18 @@ internal static class MemoryCommand
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var conversions = BenchOptions.Get(parsed, Conversions, WholeConversions, BriefConversions);
-        var places = new Places(BenchOptions.RootOf(parsed));
+        var paths = new Places(BenchOptions.RootOf(parsed));
         BenchOptions.PrintTitle("Memory", $"memory --conversions {conversions}");
-        await using var server = await RunningServer.MillraceAsync(places, "width=300", cancellationToken);
+        await using var server = await RunningServer.MillraceAsync(paths, "width=300", cancellationToken);
         using var load = new LoadGenerator(TimeProvider.System);
-        var (photos, before) = (Photo.All(places), await LookAsync(server, cancellationToken));
+        var (photos, before) = (Photo.All(paths), await LookAsync(server, cancellationToken));
         var first = await ConvertAsync(server, load, photos, 0, conversions / FirstShare, cancellationToken);
         var last = await ConvertAsync(server, load, photos, conversions / FirstShare, conversions, cancellationToken);
         Console.Out.WriteLine(
-            $"{photos.Count} photographs of all formats (one of 16 MP) to 300 wide, {Concurrency} at a time; "
-            + $"of 20 results {Mix.Count(format => format == "jpeg")} JPEG, "
+            $"{photos.Count} photos in all formats (one is 16 MP), resized to width 300, concurrency {Concurrency}. "
+            + $"Every 20 results include {Mix.Count(format => format == "jpeg")} JPEG, "
             + $"{Mix.Count(format => format == "webp")} WebP and one each of "
-            + "PNG, AVIF, GIF and TIFF. Each look after 2 s of rest.\n");
+            + "PNG, AVIF, GIF and TIFF. Memory is sampled after 2 s of idle time.\n");
         Print(before, first, last, conversions);
     }
 
@@ -85,7 +89,7 @@ internal static class MemoryCommand
             table.Add(title, look.Server, look.Kernels, look.Count, look.Sum, look.Proportional);
     }
 
-    /// <summary>Memory at one moment, in megabytes.</summary>
+    /// <summary>A memory sample, in megabytes.</summary>
     private sealed record Look(double Server, double Kernels, double Proportional, int Count)
     {
         public double Sum => Server + Kernels;

@@ -4,16 +4,16 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Bench.Metering;
 
-/// <summary>A ledger and an object store that take everything at once and keep only how much it was.</summary>
+/// <summary>A stub usage ledger and object store that count what is written and discard it.</summary>
 internal sealed class CountingStores : IUsageLedger, IObjectStore
 {
-    /// <summary>Bytes of segments.</summary>
+    /// <summary>Total size of the segments.</summary>
     public long SegmentBytes { get; private set; }
 
-    /// <summary>Segments.</summary>
+    /// <summary>Number of segments.</summary>
     public int Segments { get; private set; }
 
-    /// <summary>Rows of sums.</summary>
+    /// <summary>Number of aggregated usage rows.</summary>
     public long Sums { get; private set; }
 
     public Task PutAsync(UsageBatch batch, CancellationToken cancellationToken)

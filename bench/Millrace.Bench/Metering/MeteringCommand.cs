@@ -11,7 +11,7 @@ using Millrace.Metering;
 
 namespace Millrace.Bench.Metering;
 
-/// <summary>What a record costs: the one who writes it, the request around it, and those who ship it.</summary>
+/// <summary>Measures the cost of writing and shipping usage records, and the effect of metering on requests.</summary>
 internal static class MeteringCommand
 {
     private const int WholeRecords = 1_000_000;
@@ -22,14 +22,14 @@ internal static class MeteringCommand
     private const int Tenants = 1_000;
 
     private static readonly Option<int?> Records =
-        BenchOptions.Count("--records", "Records that are written and shipped", WholeRecords, BriefRecords);
+        BenchOptions.Count("--records", "Number of records to write and ship", WholeRecords, BriefRecords);
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Rounds of requests, with and without in turn", WholeRounds, BriefRounds);
+        BenchOptions.Count("--rounds", "Number of rounds with and without metering", WholeRounds, BriefRounds);
 
     public static Command Create()
     {
-        var command = new Command("metering", "Recording, requests with it against without, shipping.")
+        var command = new Command("metering", "Measure usage recording, shipping and the overhead per request.")
         {
             Records, Rounds,
         };
@@ -43,7 +43,7 @@ internal static class MeteringCommand
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
         BenchOptions.PrintTitle("Metering", $"metering --records {records} --rounds {rounds}");
 
-        // Not in /tmp, which may be memory.
+        // Avoid /tmp, which may be a RAM-backed file system.
         var folder = Directory.CreateDirectory(Path.Combine(BenchOptions.RootOf(parsed), "artifacts", "bench-usage"));
         try
         {
@@ -62,7 +62,7 @@ internal static class MeteringCommand
         var (stores, made) = (new CountingStores(), Make(count));
         var recording = Start(folder, "records", stores);
         var figures = new Table(
-            "threads", "ns a record", "million/s", "p99 us", "slowest ms", "journal bytes a record");
+            "threads", "ns/record", "million/s", "p99 us", "max ms", "journal bytes/record");
         foreach (var threads in (int[])[1, 4])
         {
             var before = recording.Journal.Bytes;
@@ -88,7 +88,8 @@ internal static class MeteringCommand
             for (var i = thread * share; i < (thread + 1) * share; i++)
             {
                 var start = TimeProvider.System.GetTimestamp();
-                if (!recording.Journal.Record(made[i])) throw new InvalidOperationException("A record is not taken.");
+                if (!recording.Journal.Record(made[i]))
+                    throw new InvalidOperationException("The journal rejected a record.");
                 ticks[i] = TimeProvider.System.GetTimestamp() - start;
             }
         });
@@ -98,7 +99,7 @@ internal static class MeteringCommand
     private static void PrintShipping(TimeSpan cpu, long records, CountingStores stores)
     {
         var figures = new Table(
-            "records", "CPU us a record", "% of a core at 5,000/s", "Parquet bytes a record", "segments", "sums");
+            "records", "CPU us/record", "% of a core at 5,000/s", "Parquet bytes/record", "segments", "sums");
         figures.Add(
             records, cpu.TotalMicroseconds / records, cpu.TotalSeconds / records * RecordsPerSecond * 100,
             (double)stores.SegmentBytes / records, stores.Segments, stores.Sums);
@@ -106,7 +107,7 @@ internal static class MeteringCommand
     }
 
     private static async Task PrintServiceAsync(
-        string folder, int rounds, Places places, CancellationToken cancellationToken)
+        string folder, int rounds, Places paths, CancellationToken cancellationToken)
     {
         using var recording = Start(folder, "service", new CountingStores());
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -115,7 +116,7 @@ internal static class MeteringCommand
         var pair = new EdgePair(
             convert => BenchEdge.StartAsync("recorded", null, cancellationToken, convert, recording.Journal),
             convert => BenchEdge.StartAsync("not recorded", null, cancellationToken, convert), load, rounds);
-        await pair.RunAsync(places, cancellationToken);
+        await pair.RunAsync(paths, cancellationToken);
         await stop.CancelAsync();
         await shipping;
     }
@@ -133,7 +134,7 @@ internal static class MeteringCommand
             TimeProvider.System, NullLoggerFactory.Instance);
     }
 
-    // As production's: ids of now, many tenants, sizes of photographs that spread widely.
+    // Generates realistic records: time-based IDs, many tenants and a wide range of image sizes.
     private static UsageRecord[] Make(int count)
     {
         var (chance, now) = (new Random(1), TimeProvider.System.GetUtcNow());

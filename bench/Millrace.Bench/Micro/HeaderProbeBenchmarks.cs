@@ -5,14 +5,16 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Bench.Micro;
 
-/// <summary>What every request pays twice, at the edge and in the kernel.</summary>
+/// <summary>Measures the header probe, which runs twice per request: in the edge and in the kernel.</summary>
 public class HeaderProbeBenchmarks
 {
     private static readonly Transform Narrow = new() { Width = 300 };
     private static readonly ImageLimits Limits = new();
     private byte[] _bytes = [];
 
-    /// <summary>A photograph of each format: 304 KB, 10 scans in 175 KB, and the others.</summary>
+    /// <summary>
+    /// One photo per format, including a 304 KB baseline JPEG and a 175 KB progressive JPEG with 10 scans.
+    /// </summary>
     [Params("p10-wine.jpg", "p09-umang.jpg", "other/kodak23.png", "other/seeding.webp", "other/seeding.avif")]
     public string File { get; set; } = "";
 

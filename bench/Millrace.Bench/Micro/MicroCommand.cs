@@ -7,7 +7,7 @@ using BenchmarkDotNet.Toolchains.InProcess.Emit;
 
 namespace Millrace.Bench.Micro;
 
-/// <summary>Pieces by themselves, under BenchmarkDotNet.</summary>
+/// <summary>Runs the BenchmarkDotNet microbenchmarks.</summary>
 internal static class MicroCommand
 {
     private static readonly Type[] Pieces =
@@ -18,13 +18,13 @@ internal static class MicroCommand
 
     private static readonly Option<string> Only = new("--only")
     {
-        Description = "Pieces whose name has this in it. Default: all.",
+        Description = "Run only the benchmarks whose class name contains this text. Default: all.",
         DefaultValueFactory = _ => "",
     };
 
     public static Command Create()
     {
-        var command = new Command("micro", "Header probe, transform text, picture URLs, frame headers, in nanoseconds.")
+        var command = new Command("micro", "Measure header probing, transform parsing, image URLs and frame headers.")
         {
             Only,
         };
@@ -34,7 +34,7 @@ internal static class MicroCommand
 
     private static int Run(ParseResult parsed)
     {
-        BenchOptions.PrintTitle("Pieces", "micro");
+        BenchOptions.PrintTitle("Microbenchmarks", "micro");
         var config = ManualConfig.CreateEmpty()
             .AddJob(Job.ShortRun.WithToolchain(InProcessEmitToolchain.Instance))
             .AddColumnProvider(BenchmarkDotNet.Columns.DefaultColumnProviders.Instance)

@@ -6,12 +6,14 @@ using Millrace.Urls.Signing;
 
 namespace Millrace.Bench.Micro;
 
-/// <summary>What every picture by URL pays before anything is looked up: its signature and its options.</summary>
+/// <summary>
+/// Measures signature verification and option parsing, which every image URL request performs before the cache lookup.
+/// </summary>
 public class PictureUrlBenchmarks
 {
     private const string Options = "/rs:fill:300:200/g:sm/q:70/";
 
-    /// <summary>What stands behind the signature, by how the source is written.</summary>
+    /// <summary>The path after the signature, keyed by the encoding of the source URL.</summary>
     public static readonly IReadOnlyDictionary<string, string> Paths = new Dictionary<string, string>
     {
         ["plain"] = Options + "plain/https://example.com/photos/2026/harbour.jpg@webp",

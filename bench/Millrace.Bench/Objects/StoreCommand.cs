@@ -7,8 +7,8 @@ using Millrace.Storage.Files;
 namespace Millrace.Bench.Objects;
 
 /// <summary>
-/// Puts a second of the store of one machine, and beside it the least that a durable put can be: one file written,
-/// flushed and renamed, and its folder not.
+/// Compares the write throughput of the file object store with a minimal baseline that writes, flushes and renames one
+/// file without syncing its directory.
 /// </summary>
 internal static class StoreCommand
 {
@@ -19,17 +19,17 @@ internal static class StoreCommand
     private static readonly int[] AtOnce = [1, 4, 16];
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Rounds; in each, both get as many objects", WholeRounds, BriefRounds);
+        BenchOptions.Count("--rounds", "Number of rounds per variant", WholeRounds, BriefRounds);
 
     private static readonly Option<int> Objects = new("--objects")
     {
-        Description = "Objects a round.",
+        Description = "Number of objects per round.",
         DefaultValueFactory = _ => 400,
     };
 
     public static Command Create()
     {
-        var command = new Command("store", "Puts of 256 KB into files: the object store, and plain files.")
+        var command = new Command("store", "Compare 256 KB writes to the file object store with plain file writes.")
         {
             Rounds, Objects,
         };
@@ -43,14 +43,14 @@ internal static class StoreCommand
         var objects = parsed.GetValue(Objects);
         BenchOptions.PrintTitle("Object store", $"store --rounds {rounds} --objects {objects}");
 
-        // Not in /tmp, which may be memory.
+        // Avoid /tmp, which may be a RAM-backed file system.
         var folder = Directory.CreateDirectory(Path.Combine(BenchOptions.RootOf(parsed), "artifacts", "bench-store"));
         try
         {
             using var store = new FileObjectStore(
                 Options.Create(new FileObjectStoreOptions { Folder = Path.Combine(folder.FullName, "objects") }),
                 TimeProvider.System, () => new Guid(RandomNumberGenerator.GetBytes(16)));
-            var table = new Table("puts at once", "FileObjectStore, 1/s", "plain files, 1/s", "ratio");
+            var table = new Table("concurrent puts", "FileObjectStore, 1/s", "plain files, 1/s", "ratio");
             foreach (var atOnce in AtOnce)
             {
                 var (ours, plain) = await CompareAsync(store, folder, rounds, objects, atOnce, cancellationToken);
@@ -64,7 +64,7 @@ internal static class StoreCommand
         }
     }
 
-    // Medians of rounds in turn, so that a slow moment of the disk meets both.
+    // The rounds alternate so that a temporary disk slowdown affects both variants.
     private static async Task<(double Ours, double Plain)> CompareAsync(
         FileObjectStore store, DirectoryInfo folder, int rounds, int objects, int atOnce,
         CancellationToken cancellationToken)

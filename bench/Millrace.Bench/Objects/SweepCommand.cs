@@ -10,8 +10,8 @@ using Millrace.Queue.Sqlite;
 namespace Millrace.Bench.Objects;
 
 /// <summary>
-/// Durable jobs whose time is over that one edge deletes each second, by default and one at a time; and what callers of
-/// the same edge notice of it.
+/// Measures how many expired durable jobs an edge deletes per second, sequentially and with the default concurrency,
+/// and how the sweep affects request latency.
 /// </summary>
 internal static class SweepCommand
 {
@@ -20,16 +20,16 @@ internal static class SweepCommand
     private const int RequestsARound = 200;
     private const int Callers = 2;
 
-    // Swift on this machine takes some hundred requests a second.
+    // A local Swift server handles only a few hundred requests per second.
     private const int S3Share = 20;
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
 
     private static readonly Option<int?> Jobs =
-        BenchOptions.Count("--jobs", "Expired jobs in files; over S3 a twentieth of them", WholeJobs, BriefJobs);
+        BenchOptions.Count("--jobs", "Number of expired jobs (divided by 20 for S3)", WholeJobs, BriefJobs);
 
     public static Command Create()
     {
-        var command = new Command("sweep", "Expired durable jobs that an edge clears, in files and over S3.") { Jobs };
+        var command = new Command("sweep", "Measure the deletion of expired durable jobs from files and S3.") { Jobs };
         command.SetAction(RunAsync);
         return command;
     }
@@ -39,7 +39,7 @@ internal static class SweepCommand
         var jobs = BenchOptions.Get(parsed, Jobs, WholeJobs, BriefJobs);
         BenchOptions.PrintTitle("Sweep of expired jobs", $"sweep --jobs {jobs}");
 
-        // Not in /tmp, which may be memory.
+        // Avoid /tmp, which may be a RAM-backed file system.
         var folder = Directory.CreateDirectory(Path.Combine(BenchOptions.RootOf(parsed), "artifacts", "bench-sweep"));
         try
         {
@@ -59,14 +59,14 @@ internal static class SweepCommand
         SweptStore store, DirectoryInfo folder, int jobs, CancellationToken cancellationToken)
     {
         var table = new Table(
-            "store", "jobs in hand at once", "cleared, jobs/s", "a request beside it, ms (median)", "without, ms");
+            "store", "concurrency", "deleted, jobs/s", "median request during sweep, ms", "without sweep, ms");
         foreach (var atOnce in new[] { 1, new JobsOptions().SweepCallsMax })
         {
             await store.FillAsync(jobs, cancellationToken);
             using var load = new LoadGenerator(TimeProvider.System);
             await using var edge = await StartAsync(store.Store, folder, atOnce, cancellationToken);
 
-            // Until the first sweep, a second or so; the round before it warms up.
+            // Warm up, then measure the baseline in the second or so before the first sweep.
             await edge.RunAsync(load, [BenchEdge.Picture], RequestsARound, Callers, false, cancellationToken);
             await edge.RunAsync(load, [BenchEdge.Picture], RequestsARound, Callers, true, cancellationToken);
             var without = Figures.Median(edge.Milliseconds);
@@ -81,7 +81,7 @@ internal static class SweepCommand
         table.Print();
     }
 
-    // The newest job of the first tenant goes first.
+    // Detects the start of the sweep, which deletes the first tenant's newest job first.
     private static async Task BeginsAsync(SweptStore store, CancellationToken cancellationToken)
     {
         var first = await FirstAsync(store, cancellationToken);

@@ -12,7 +12,7 @@ using Millrace.Storage.S3;
 
 namespace Millrace.Bench.Objects;
 
-/// <summary>An object store full of durable jobs whose time is over.</summary>
+/// <summary>An object store that is filled with expired durable jobs.</summary>
 internal sealed class SweptStore : IAsyncDisposable
 {
     private const int Tenants = 20;
@@ -25,16 +25,16 @@ internal sealed class SweptStore : IAsyncDisposable
     private SweptStore(string name, ServiceProvider services, RegionStore? region) =>
         (Name, _services, _region) = (name, services, region);
 
-    /// <summary>For the table.</summary>
+    /// <summary>Label in the results table.</summary>
     public string Name { get; }
 
     public IObjectStore Store => _services.GetRequiredService<IObjectStore>();
 
-    /// <summary>Files in a folder.</summary>
+    /// <summary>Opens a file object store in the given directory.</summary>
     public static SweptStore OpenFiles(string folder) => new(
         "files", Provider(services => services.AddFileObjectStore(), ("Storage:Files:Folder", folder)), null);
 
-    /// <summary>The S3 API of OpenStack Swift with one node.</summary>
+    /// <summary>Starts a single-node OpenStack Swift server and opens it through the S3 API.</summary>
     public static async Task<SweptStore> OpenS3Async(string folder, CancellationToken cancellationToken)
     {
         var region = await RegionStore.StartAsync(
@@ -45,7 +45,7 @@ internal sealed class SweptStore : IAsyncDisposable
         return new("S3 (Swift)", Provider(services => services.AddS3ObjectStore(), settings), region);
     }
 
-    /// <summary>Stores jobs that ended long ago: each of record, claim, outcome, source and result.</summary>
+    /// <summary>Stores expired jobs, each with a record, claim, outcome, source image and result.</summary>
     public async Task FillAsync(int jobs, CancellationToken cancellationToken)
     {
         var (objects, source, result) =
@@ -69,7 +69,7 @@ internal sealed class SweptStore : IAsyncDisposable
         });
     }
 
-    /// <summary>Whether any job is left.</summary>
+    /// <summary>Returns whether any job remains in the store.</summary>
     public async Task<bool> HasJobsAsync(CancellationToken cancellationToken)
     {
         await foreach (var _ in Store.ListAsync(JobKeys.Jobs, null, cancellationToken)) return true;

@@ -5,8 +5,8 @@ using Millrace.Bench.SideBySide;
 namespace Millrace.Bench.Pictures;
 
 /// <summary>
-/// Pictures by URL: what a URL costs; kept ones beside nginx with the same bytes as files; new ones beside the same
-/// conversion by POST; and a thousand who ask for the same at once.
+/// Benchmarks image URLs: parsing cost, cache hits compared with nginx serving the same files, cache misses compared
+/// with POST conversions, and 1,000 concurrent requests for the same image.
 /// </summary>
 internal static class PicturesCommand
 {
@@ -15,25 +15,25 @@ internal static class PicturesCommand
     private const int Concurrency = 8;
     private const int Crowd = 1000;
 
-    // Of 24 photographs each: a round of either takes some two seconds.
+    // Passes over the 24 photos. With these counts, a round takes about two seconds.
     private const int KeptPasses = 800;
     private const int NewPasses = 15;
 
-    // A page of metrics is shown again for so long at most.
+    // Maximum time for which the server caches its metrics page.
     private static readonly TimeSpan MetricsAge = TimeSpan.FromSeconds(1);
 
-    // Until the server is compiled.
+    // Enough rounds for JIT compilation to finish.
     private const int WarmUpRounds = 3;
 
     private const string Query = "width=300&format=jpeg&quality=80";
     private const string Options = "w:300/f:jpg/q:80";
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Rounds; in each, all get the same requests", WholeRounds, BriefRounds);
+        BenchOptions.Count("--rounds", "Number of rounds per server", WholeRounds, BriefRounds);
 
     public static Command Create()
     {
-        const string Text = "Pictures by URL, beside nginx with files and beside conversions by POST.";
+        const string Text = "Compare image URLs with nginx serving static files and with POST conversions.";
         var command = new Command("pictures", Text) { Rounds };
         command.SetAction(RunAsync);
         return command;
@@ -41,12 +41,12 @@ internal static class PicturesCommand
 
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var places = new Places(BenchOptions.RootOf(parsed));
+        var paths = new Places(BenchOptions.RootOf(parsed));
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
-        BenchOptions.PrintTitle("Pictures by URL", $"pictures --rounds {rounds}");
+        BenchOptions.PrintTitle("Image URLs", $"pictures --rounds {rounds}");
         UrlCost.Print();
-        var photos = Photo.Jpegs(places);
-        await using var server = await RunningServer.MillraceAsync(places, Query, cancellationToken);
+        var photos = Photo.Jpegs(paths);
+        await using var server = await RunningServer.MillraceAsync(paths, Query, cancellationToken);
         using var load = new LoadGenerator(TimeProvider.System);
 
         var kept = photos.Select(photo => UrlOf(server, photo)).ToArray();
@@ -55,14 +55,14 @@ internal static class PicturesCommand
         await using var nginx = await RunningServer.NginxAsync(files, cancellationToken);
         await CompareAsync(
             [
-                new(server, "Millrace, kept pictures", index => (kept[index % kept.Length], null)),
+                new(server, "Millrace, cache hits", index => (kept[index % kept.Length], null)),
                 new(nginx, null, index => (new Uri(nginx.Address, photos[index % photos.Count].Name), null)),
             ],
             load, photos, KeptPasses, rounds, cancellationToken);
         await CompareAsync(
             [
-                new(server, "Millrace, new pictures", NewOnes(server, photos)),
-                new(server, "Millrace, the same by POST"),
+                new(server, "Millrace, cache misses", NewOnes(server, photos)),
+                new(server, "Millrace, POST"),
             ],
             load, photos, NewPasses, rounds, cancellationToken);
         await CrowdAsync(server, photos[0], load, cancellationToken);
@@ -71,7 +71,7 @@ internal static class PicturesCommand
     private static Uri UrlOf(RunningServer server, Photo photo, string more = "") =>
         new(server.Address, $"/unsafe/{Options}{more}/plain/local:///{photo.Name}");
 
-    // What a WebP's quality would be changes no JPEG, and makes it another picture for the cache.
+    // Varying the WebP and AVIF quality changes the cache key without affecting the JPEG output.
     private static Func<int, (Uri, Photo?)> NewOnes(RunningServer server, IReadOnlyList<Photo> photos)
     {
         var asked = -1;
@@ -92,7 +92,7 @@ internal static class PicturesCommand
             foreach (var one in contestants) await one.RunAsync(load, photos, passes, Concurrency, cancellationToken);
             if (round == 0) Array.ForEach(contestants, one => one.Forget());
         }
-        var table = new Table("who answers", "requests/s", "p50 ms", "p99 ms", "CPU ms/request", "mean KB out");
+        var table = new Table("server", "requests/s", "p50 ms", "p99 ms", "CPU ms/request", "mean KB out");
         foreach (var one in contestants)
         {
             table.Add(
@@ -101,7 +101,7 @@ internal static class PicturesCommand
         }
         var (ours, other) = (contestants[0], contestants[1]);
         table.Add(
-            "first to second", Figures.Ratio(ours.PerSecond, other.PerSecond),
+            "ratio, first to second", Figures.Ratio(ours.PerSecond, other.PerSecond),
             Figures.Ratio(ours.Median, other.Median), Figures.Ratio(ours.P99, other.P99),
             Figures.Ratio(ours.Cpu, other.Cpu), "");
         table.Print();
@@ -117,12 +117,12 @@ internal static class PicturesCommand
         var run = await load.RunAsync(_ => (url, null), Crowd, Crowd, cancellationToken);
         await Task.Delay(MetricsAge, TimeProvider.System, cancellationToken);
         var made = await ConversionsAsync(server, load, cancellationToken) - before;
-        var table = new Table("equal requests at once", "conversions", "all answered in ms");
+        var table = new Table("concurrent identical requests", "conversions", "total ms");
         table.Add(Crowd, made, run.Elapsed.TotalMilliseconds);
         table.Print();
     }
 
-    // Of kernels, whoever asked for them.
+    // Returns the total number of conversions that the kernels have performed.
     private static async Task<long> ConversionsAsync(
         RunningServer server, LoadGenerator load, CancellationToken cancellationToken)
     {

@@ -2,7 +2,7 @@ using Millrace.Bench.Micro;
 
 namespace Millrace.Bench.Pictures;
 
-/// <summary>What a URL costs before anything is looked up: its signature is checked and its options are read.</summary>
+/// <summary>Measures the cost of verifying a URL's signature and parsing its options.</summary>
 internal static class UrlCost
 {
     private const int Rounds = 20;
@@ -10,7 +10,7 @@ internal static class UrlCost
 
     public static void Print()
     {
-        var table = new Table("URL, signature checked and read", "µs", "bytes allocated");
+        var table = new Table("URL verification and parsing", "µs", "bytes allocated");
         foreach (var (name, path) in PictureUrlBenchmarks.Paths)
         {
             var piece = new PictureUrlBenchmarks { Path = path };
@@ -28,7 +28,7 @@ internal static class UrlCost
         var (allocated, began) = (GC.GetAllocatedBytesForCurrentThread(), TimeProvider.System.GetTimestamp());
         for (var i = 0; i < UrlsARound; i++)
         {
-            if (!piece.CheckAndRead()) throw new InvalidOperationException($"{piece.Path} is refused.");
+            if (!piece.CheckAndRead()) throw new InvalidOperationException($"The URL {piece.Path} was rejected.");
         }
         var took = TimeProvider.System.GetElapsedTime(began);
         return (

@@ -5,9 +5,9 @@ using RabbitMQ.Client.Events;
 namespace Millrace.Bench.Queues;
 
 /// <summary>
-/// What a user of RabbitMQ.Client would write: as many quorum queues as ours has cells, confirmed publishes, consumers
-/// that acknowledge each message. No second node, no check, no health: the floor. As many, since a majority writes
-/// fewer of four queues' tickets at once than of one's: one queue takes up to twice as many.
+/// The baseline: plain RabbitMQ.Client code with quorum queues, publisher confirms and per-message acknowledgements,
+/// without failover, validation or health checks. It uses one queue per cell, because a single queue batches
+/// replication better and would reach up to twice the throughput of four.
 /// </summary>
 internal sealed class BareRabbitLoop : ITicketLoop
 {

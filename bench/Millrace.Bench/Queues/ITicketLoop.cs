@@ -1,14 +1,16 @@
 namespace Millrace.Bench.Queues;
 
-/// <summary>What tickets go through in a round: enqueued, leased, completed.</summary>
+/// <summary>A queue under test, through which tickets are enqueued, leased and completed.</summary>
 internal interface ITicketLoop : IAsyncDisposable
 {
-    /// <summary>As it stands in the table.</summary>
+    /// <summary>Label in the results table.</summary>
     string Name { get; }
 
-    /// <summary>Processes beside this one that work for it.</summary>
+    /// <summary>IDs of the external processes, such as brokers, whose CPU time is counted.</summary>
     IReadOnlyList<int> Engines { get; }
 
-    /// <summary>Passes so many tickets through, so many at a time on their way in.</summary>
+    /// <summary>
+    /// Passes tickets through the queue, with at most <paramref name="inFlight"/> concurrent enqueues.
+    /// </summary>
     Task RunAsync(int tickets, int inFlight, CancellationToken cancellationToken);
 }

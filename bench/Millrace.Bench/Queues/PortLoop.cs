@@ -3,7 +3,7 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Bench.Queues;
 
-/// <summary>The same through <see cref="IJobQueue"/>, whichever its adapter.</summary>
+/// <summary>Passes tickets through any <see cref="IJobQueue"/> implementation.</summary>
 internal sealed class PortLoop : ITicketLoop
 {
     private const int Credit = 256;
@@ -21,16 +21,13 @@ internal sealed class PortLoop : ITicketLoop
     private int _number;
     private TaskCompletionSource _done = new();
 
-    // Between rounds nothing is leased, so that what waits goes on waiting.
+    // Leasing pauses between rounds so that the backlog stays in the queue.
     private TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>A loop over a queue.</summary>
-    /// <param name="name">As it stands in the table.</param>
-    /// <param name="queue">The port.</param>
-    /// <param name="lane">Of all tickets.</param>
-    /// <param name="cells">Cells that the tenants are spread over.</param>
-    /// <param name="engines">Processes beside this one that work for it.</param>
-    /// <param name="owner">What to dispose at the end.</param>
+    /// <summary>Creates a loop over a queue.</summary>
+    /// <param name="cells">Number of cells across which the tenants are spread.</param>
+    /// <param name="engines">IDs of the external processes whose CPU time is counted.</param>
+    /// <param name="owner">Disposed together with the loop.</param>
     public PortLoop(
         string name, IJobQueue queue, Lane lane, int cells, IReadOnlyList<int> engines, IAsyncDisposable owner)
     {
@@ -42,7 +39,7 @@ internal sealed class PortLoop : ITicketLoop
 
     public IReadOnlyList<int> Engines { get; }
 
-    /// <summary>A ticket as an edge would write it, 300 to 500 bytes.</summary>
+    /// <summary>Creates a realistic ticket of 300 to 500 bytes.</summary>
     public static Ticket Ticket(int number, Lane lane, int cells)
     {
         var tenant = $"tenant-{number % Tenants}";
@@ -71,7 +68,7 @@ internal sealed class PortLoop : ITicketLoop
         await _done.Task.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Enqueues tickets; those of further rounds wait behind them.</summary>
+    /// <summary>Enqueues tickets without consuming them, which creates a backlog for later rounds.</summary>
     public async Task EnqueueAsync(int tickets, int inFlight, CancellationToken cancellationToken)
     {
         var next = -1;
@@ -96,7 +93,7 @@ internal sealed class PortLoop : ITicketLoop
         }
         catch (OperationCanceledException)
         {
-            // As asked.
+            // Expected after the cancellation above.
         }
         await _owner.DisposeAsync();
         _stop.Dispose();

@@ -5,7 +5,7 @@ using Millrace.Engines;
 namespace Millrace.Bench.Queues;
 
 /// <summary>
-/// Tickets a second and CPU a ticket: embedded, RabbitMQ, and a bare RabbitMQ.Client loop beside them.
+/// Measures throughput and CPU time per ticket for the embedded queue, the RabbitMQ queue and plain RabbitMQ.Client.
 /// </summary>
 internal static class QueueCommand
 {
@@ -16,23 +16,23 @@ internal static class QueueCommand
     private const int Nodes = 3;
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Rounds; in each, all get as many tickets", WholeRounds, BriefRounds);
+        BenchOptions.Count("--rounds", "Number of rounds per queue", WholeRounds, BriefRounds);
 
     private static readonly Option<int> Tickets = new("--tickets")
     {
-        Description = "Tickets a round.",
+        Description = "Number of tickets per round.",
         DefaultValueFactory = _ => 10_000,
     };
 
     private static readonly Option<int> InFlight = new("--in-flight")
     {
-        Description = "Enqueues at a time.",
+        Description = "Number of concurrent enqueues.",
         DefaultValueFactory = _ => 128,
     };
 
     public static Command Create()
     {
-        var command = new Command("queue", "Enqueue, lease and complete tickets: embedded, RabbitMQ on three nodes.")
+        var command = new Command("queue", "Measure the embedded queue and a three-node RabbitMQ cluster.")
         {
             Rounds, Tickets, InFlight,
         };
@@ -83,7 +83,7 @@ internal static class QueueCommand
 
     private static void Print(QueueRounds[] all)
     {
-        var table = new Table("queue", "tickets/s", "to bare", "own CPU µs/ticket", "engines' CPU µs/ticket");
+        var table = new Table("queue", "tickets/s", "vs. bare", "own CPU µs/ticket", "broker CPU µs/ticket");
         foreach (var one in all)
         {
             table.Add(

@@ -9,12 +9,12 @@ using Millrace.Queue.Sqlite;
 
 namespace Millrace.Bench.Queues;
 
-/// <summary>Both adapters, composed as the executable composes them.</summary>
+/// <summary>Starts the queue implementations with the same service registrations as the executable.</summary>
 internal static class QueueHosts
 {
     private const int Seed = 1;
 
-    /// <summary>The embedded queue in a folder of its own.</summary>
+    /// <summary>Starts the embedded queue in the given directory.</summary>
     public static Task<PortLoop> EmbeddedAsync(string name, string folder, Lane lane) => StartAsync(
         name, lane, cells: 1, engines: [],
         new Dictionary<string, string?>
@@ -24,7 +24,7 @@ internal static class QueueHosts
         },
         services => services.AddSqliteQueue());
 
-    /// <summary>The queue of a cluster.</summary>
+    /// <summary>Starts a queue that is connected to a RabbitMQ cluster.</summary>
     public static Task<PortLoop> RabbitAsync(
         string name, RabbitCluster brokers, int cells, Lane lane = Lane.Interactive)
     {

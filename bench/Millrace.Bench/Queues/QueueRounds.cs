@@ -1,16 +1,16 @@
 namespace Millrace.Bench.Queues;
 
-/// <summary>A loop and what its rounds came to.</summary>
+/// <summary>The per-round measurements of one ticket loop.</summary>
 internal sealed class QueueRounds(ITicketLoop loop)
 {
     public string Name => loop.Name;
 
     public List<double> PerSecond { get; } = [];
 
-    /// <summary>Of this process, microseconds a ticket.</summary>
+    /// <summary>CPU time of this process, in microseconds per ticket.</summary>
     public List<double> OwnCpu { get; } = [];
 
-    /// <summary>Of the engines, microseconds a ticket.</summary>
+    /// <summary>CPU time of the brokers, in microseconds per ticket.</summary>
     public List<double> EngineCpu { get; } = [];
 
     public async Task RunAsync(int tickets, int inFlight, TimeProvider time, CancellationToken cancellationToken)
@@ -22,7 +22,7 @@ internal sealed class QueueRounds(ITicketLoop loop)
         EngineCpu.Add((EngineCpuTime() - engines).TotalMicroseconds / tickets);
     }
 
-    /// <summary>Forgets rounds that only warmed up.</summary>
+    /// <summary>Discards the warm-up rounds.</summary>
     public void Forget()
     {
         PerSecond.Clear();

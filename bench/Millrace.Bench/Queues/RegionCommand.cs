@@ -5,8 +5,8 @@ using Millrace.Region.Running;
 namespace Millrace.Bench.Queues;
 
 /// <summary>
-/// The whole way through a region on this machine (an edge, a worker, three brokers) against the embedded service, in
-/// turns on the same cores.
+/// Compares a local region (one edge, one worker and three brokers) with the embedded service, in alternating rounds on
+/// the same cores.
 /// </summary>
 internal static class RegionCommand
 {
@@ -14,33 +14,33 @@ internal static class RegionCommand
     private const int BriefRounds = 3;
     private const int Passes = 10;
 
-    /// <summary>Until three processes are compiled: some ten seconds under load.</summary>
+    /// <summary>Enough passes for JIT compilation to finish, which takes about ten seconds under load.</summary>
     private const int WarmUpPasses = 60;
 
     private const int Concurrency = 8;
     private const string Query = "width=300&format=jpeg&quality=80";
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Rounds; in each, both get the same requests", WholeRounds, BriefRounds);
+        BenchOptions.Count("--rounds", "Number of rounds per deployment", WholeRounds, BriefRounds);
 
     public static Command Create()
     {
-        var command = new Command("region", "Edge, worker and RabbitMQ against the embedded service.") { Rounds };
+        var command = new Command("region", "Compare edge, worker and RabbitMQ with the embedded service.") { Rounds };
         command.SetAction(RunAsync);
         return command;
     }
 
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var places = new Places(BenchOptions.RootOf(parsed));
+        var paths = new Places(BenchOptions.RootOf(parsed));
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
         BenchOptions.PrintTitle("Region", $"region --rounds {rounds}");
-        await using var embedded = await RunningServer.MillraceAsync(places, Query, cancellationToken);
+        await using var embedded = await RunningServer.MillraceAsync(paths, Query, cancellationToken);
         var options = new RegionOptions
         {
-            Root = places.Root,
-            Folder = Path.Combine(places.Root, "artifacts", "bench", "region"),
-            Program = places.Service,
+            Root = paths.Root,
+            Folder = Path.Combine(paths.Root, "artifacts", "bench", "region"),
+            Program = paths.Service,
             Edges = 1,
             Workers = 1,
         };
@@ -52,7 +52,7 @@ internal static class RegionCommand
                 [region.Edges[0].Id, region.Workers[0].Id], [.. region.Brokers.Nodes.Select(node => node.ProcessId)]),
         ];
         using var load = new LoadGenerator(TimeProvider.System);
-        var photos = Photo.Jpegs(places);
+        var photos = Photo.Jpegs(paths);
         await CompareAsync(ways, load, photos, rounds, cancellationToken);
         Print(ways);
     }
@@ -75,8 +75,8 @@ internal static class RegionCommand
     private static void Print(Way[] ways)
     {
         var table = new Table(
-            "way", "requests/s", "to embedded", "p50 ms", "p99 ms", "p50 ms, one at a time", "added ms",
-            "CPU ms/request", "brokers' CPU ms/request");
+            "deployment", "requests/s", "vs. embedded", "p50 ms", "p99 ms", "sequential p50 ms", "added ms",
+            "CPU ms/request", "broker CPU ms/request");
         foreach (var way in ways)
         {
             table.Add(
@@ -88,7 +88,7 @@ internal static class RegionCommand
         table.Print();
     }
 
-    /// <summary>One of both, and what its rounds came to.</summary>
+    /// <summary>One deployment under test, with its measurements.</summary>
     private sealed class Way(string name, Uri address, int[] processes, int[] engines)
     {
         public string Name { get; } = name;
@@ -99,7 +99,7 @@ internal static class RegionCommand
 
         public List<double> P99 { get; } = [];
 
-        /// <summary>Median with one request at a time.</summary>
+        /// <summary>Median latency of sequential requests.</summary>
         public List<double> Alone { get; } = [];
 
         public List<double> Cpu { get; } = [];
@@ -126,7 +126,7 @@ internal static class RegionCommand
             EngineCpu.Add((CpuOf(engines) - engine).TotalMilliseconds / requests);
         }
 
-        /// <summary>Forgets rounds that only warmed up.</summary>
+        /// <summary>Discards the warm-up rounds.</summary>
         public void Forget()
         {
             foreach (var figures in new[] { PerSecond, Median, P99, Alone, Cpu, EngineCpu }) figures.Clear();

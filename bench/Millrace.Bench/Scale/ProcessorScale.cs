@@ -2,7 +2,7 @@ using Millrace.Bench.SideBySide;
 
 namespace Millrace.Bench.Scale;
 
-/// <summary>The service bound to one processor and to two, in turns.</summary>
+/// <summary>Compares the service pinned to one processor with the service pinned to two.</summary>
 internal static class ProcessorScale
 {
     private const int Passes = 10;
@@ -21,7 +21,7 @@ internal static class ProcessorScale
             foreach (var contestant in contestants)
                 await contestant.RunAsync(load, photos, Passes, ScaleRun.Concurrency, cancellationToken);
         }
-        var table = new Table("processors", "requests/s", "CPU ms/request", "to the first");
+        var table = new Table("processors", "requests/s", "CPU ms/request", "vs. first row");
         foreach (var contestant in contestants)
         {
             table.Add(

@@ -4,7 +4,7 @@ using Millrace.Engines;
 
 namespace Millrace.Bench.Scale;
 
-/// <summary>Tickets that are enqueued, leased and completed while more and more others wait before them.</summary>
+/// <summary>Measures queue throughput as the backlog grows.</summary>
 internal static class QueueScale
 {
     private const int Nodes = 3;
@@ -16,13 +16,13 @@ internal static class QueueScale
     {
         var folder = Directory.CreateTempSubdirectory("millrace-bench-");
         var table = new Table(
-            "queue", "waiting", "tickets/s", "own CPU µs/ticket", "brokers' CPU µs/ticket", "all to the first");
+            "queue", "backlog", "tickets/s", "own CPU µs/ticket", "broker CPU µs/ticket", "total vs. first row");
         try
         {
             await using (var embedded = await QueueHosts.EmbeddedAsync(
                 "SqliteJobQueue, on disk", Path.Combine(folder.FullName, "disk"), Lane.Bulk))
             {
-                // A lane takes a million, those of a round among them.
+                // A lane holds one million tickets, including those of the current round.
                 int[] depths = run.IsShort ? [0, 20_000] : [0, 10_000, 100_000, 990_000];
                 await MeasureAsync(embedded, depths, run.Rounds, table, cancellationToken);
             }

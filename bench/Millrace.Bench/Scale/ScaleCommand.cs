@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Millrace.Bench.Scale;
 
-/// <summary>Whether a request costs the same however much there is of everything.</summary>
+/// <summary>Measures whether the cost per request stays constant as the system grows.</summary>
 internal static class ScaleCommand
 {
     private const int WholeRounds = 5;
@@ -15,17 +15,17 @@ internal static class ScaleCommand
     ];
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Rounds of each size", WholeRounds, BriefRounds);
+        BenchOptions.Count("--rounds", "Number of rounds per size", WholeRounds, BriefRounds);
 
     private static readonly Option<string[]> Only = new("--part")
     {
-        Description = "Only this, or these. Default: all.",
+        Description = "Run only the named parts. Default: all.",
         AllowMultipleArgumentsPerToken = true,
     };
 
     public static Command Create()
     {
-        const string Text = "CPU a request with more and more processors, workers, tenants and waiting tickets.";
+        const string Text = "Measure CPU time per request as processors, workers, tenants and the backlog increase.";
         Only.AcceptOnlyFromAmong([.. Parts.Select(part => part.Name)]);
         var command = new Command("scale", Text) { Rounds, Only };
         command.SetAction(RunAsync);
@@ -46,10 +46,9 @@ internal static class ScaleCommand
     }
 }
 
-/// <summary>What every part is told.</summary>
-/// <param name="Places">Of the programs.</param>
-/// <param name="Rounds">Of each size.</param>
-/// <param name="IsShort">Fewer and smaller sizes.</param>
+/// <summary>Settings shared by all parts of the scale benchmark.</summary>
+/// <param name="Rounds">Number of rounds per size.</param>
+/// <param name="IsShort">Whether to use fewer and smaller sizes.</param>
 internal sealed record ScaleRun(Places Places, int Rounds, bool IsShort)
 {
     public const string Query = "width=300&format=jpeg&quality=80";

@@ -4,8 +4,8 @@ using Millrace.Bench.SideBySide;
 namespace Millrace.Bench.Scale;
 
 /// <summary>
-/// An edge in this process, which knows more and more tenants and is asked by all of them in turn; its converter
-/// answers at once. The load's own work is in the figures, and the same in all.
+/// Measures an in-process edge with a stub converter as the number of active tenants grows. The results include the
+/// load generator's CPU time, which is the same for every size.
 /// </summary>
 internal static class TenantScale
 {
@@ -16,7 +16,7 @@ internal static class TenantScale
     {
         int[] sizes = run.IsShort ? [100, 10_000] : [100, 1_000, 10_000, 100_000];
         var requests = run.IsShort ? BriefRequests : WholeRequests;
-        var table = new Table("tenants", "requests/s", "CPU µs/request", "to the first");
+        var table = new Table("tenants", "requests/s", "CPU µs/request", "vs. first row");
         var first = double.NaN;
         foreach (var size in sizes)
         {

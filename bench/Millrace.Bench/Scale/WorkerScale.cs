@@ -3,7 +3,7 @@ using Millrace.Region.Running;
 
 namespace Millrace.Bench.Scale;
 
-/// <summary>Regions of one edge, three brokers and more and more workers with one kernel each.</summary>
+/// <summary>Measures a region with one edge and three brokers as the number of single-kernel workers grows.</summary>
 internal static class WorkerScale
 {
     private const int Passes = 10;
@@ -13,7 +13,7 @@ internal static class WorkerScale
     {
         int[] sizes = run.IsShort ? [1, 2] : [1, 2, 3, 4];
         var table = new Table(
-            "workers", "requests/s", "edge CPU ms/request", "workers'", "kernels'", "brokers'", "all to the first");
+            "workers", "requests/s", "edge CPU ms/request", "worker", "kernel", "broker", "total vs. first row");
         var first = double.NaN;
         foreach (var workers in sizes)
         {
@@ -57,7 +57,7 @@ internal static class WorkerScale
             cancellationToken);
     }
 
-    /// <summary>Milliseconds of a processor, by who took them.</summary>
+    /// <summary>CPU time in milliseconds, by component.</summary>
     private sealed record Cpu(double Edge, double Workers, double Kernels, double Brokers)
     {
         public static Cpu Read(RunningRegion region)

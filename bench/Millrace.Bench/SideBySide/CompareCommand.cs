@@ -5,7 +5,7 @@ using NetVips;
 
 namespace Millrace.Bench.SideBySide;
 
-/// <summary>Many jobs and loads over four servers, in turns: where Millrace stands, in one table.</summary>
+/// <summary>Compares Millrace with three other servers across several workloads and concurrency levels.</summary>
 internal static class CompareCommand
 {
     private const int WholeRounds = 5;
@@ -14,32 +14,32 @@ internal static class CompareCommand
     private const int BriefSeconds = 1;
     private const int RequestsMin = 8;
 
-    // Until the servers are compiled; what a later job does again, kernels and libraries have as native code.
+    // The first warm-up must cover JIT compilation. Later workloads differ only in native code and need less.
     private const int FirstWarmUp = 2400;
     private const int LaterWarmUp = 16;
 
     private static readonly Option<int[]> Concurrencies = new("--concurrency")
     {
-        Description = "Requests at a time.",
+        Description = "Numbers of concurrent requests to test.",
         AllowMultipleArgumentsPerToken = true,
         DefaultValueFactory = _ => [1, 8, 64],
     };
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Rounds; in each, all servers get the same requests", WholeRounds, BriefRounds);
+        BenchOptions.Count("--rounds", "Number of rounds per server", WholeRounds, BriefRounds);
 
     private static readonly Option<int?> Seconds =
-        BenchOptions.Count("--seconds", "What a round of one server takes, about", WholeSeconds, BriefSeconds);
+        BenchOptions.Count("--seconds", "Approximate duration of one round per server", WholeSeconds, BriefSeconds);
 
     private static readonly Option<string[]> Jobs = new("--job")
     {
-        Description = "Only jobs whose name has this in it. Default: all.",
+        Description = "Run only the workloads whose name contains this text. Default: all.",
         AllowMultipleArgumentsPerToken = true,
     };
 
     public static Command Create()
     {
-        const string Text = "Eight jobs at three loads: Millrace, bare ASP.NET + NetVips, node + sharp, ipx.";
+        const string Text = "Compare Millrace with bare ASP.NET + NetVips, node + sharp and ipx on eight workloads.";
         var command = new Command("compare", Text) { Rounds, Seconds, Jobs, Concurrencies };
         command.SetAction(RunAsync);
         return command;
@@ -47,18 +47,18 @@ internal static class CompareCommand
 
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var places = new Places(BenchOptions.RootOf(parsed));
+        var paths = new Places(BenchOptions.RootOf(parsed));
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
         var seconds = BenchOptions.Get(parsed, Seconds, WholeSeconds, BriefSeconds);
         var wanted = parsed.GetValue(Jobs) ?? [];
         BenchOptions.PrintTitle("Compare", $"compare --rounds {rounds} --seconds {seconds}");
-        await using var millrace = await RunningServer.MillraceAsync(places, "", cancellationToken);
-        await using var bare = await RunningServer.BareAsync(places, optimise: true, cancellationToken);
+        await using var millrace = await RunningServer.MillraceAsync(paths, "", cancellationToken);
+        await using var bare = await RunningServer.BareAsync(paths, optimise: true, cancellationToken);
         var settings = new SharpSettings(Processes: 2, Threads: 1, Fast: true);
-        await using var sharp = await RunningServer.SharpAsync(places, optimise: true, settings, cancellationToken);
-        var jobs = CompareJob.All(places);
+        await using var sharp = await RunningServer.SharpAsync(paths, optimise: true, settings, cancellationToken);
+        var jobs = CompareJob.All(paths);
         var photos = jobs.SelectMany(job => job.Photos).Distinct();
-        await using var ipx = await RunningServer.IpxAsync(places, photos, settings.Processes, cancellationToken);
+        await using var ipx = await RunningServer.IpxAsync(paths, photos, settings.Processes, cancellationToken);
         RunningServer[] servers = [millrace, bare, sharp, ipx];
         using var load = new LoadGenerator(TimeProvider.System);
         var warmUp = FirstWarmUp;
@@ -81,8 +81,8 @@ internal static class CompareCommand
     {
         RunningServer[] servers = [.. results.Select(result => result.Server)];
         var table = new Table(
-            "server", "at a time", "requests/s", "to Millrace", "p50 ms", "p99 ms", "CPU ms/request", "RSS MB",
-            "KB out", "likeness");
+            "server", "concurrency", "requests/s", "vs. Millrace", "p50 ms", "p99 ms", "CPU ms/request", "RSS MB",
+            "KB out", "SSIM");
         foreach (var concurrency in concurrencies)
         {
             var figures = servers.ToDictionary(server => server, _ => new CompareFigures());
@@ -105,11 +105,11 @@ internal static class CompareCommand
                     kilobytes, likeness);
             }
         }
-        Console.Out.WriteLine($"{job.Name}, {job.Width} wide, {job.Photos.Count} pictures; {Floor(job)}\n");
+        Console.Out.WriteLine($"{job.Name}, width {job.Width}, {job.Photos.Count} images; {Floor(job)}\n");
         table.Print();
     }
 
-    /// <summary>Warms up, then makes each result once.</summary>
+    /// <summary>Warms up the server, then converts each photo once to measure size and similarity.</summary>
     private static async Task<Made> WarmUpAsync(
         CompareJob job, RunningServer server, LoadGenerator load, int requests, CancellationToken cancellationToken)
     {
@@ -123,7 +123,7 @@ internal static class CompareCommand
         return new Made(server, results.Average(result => result.Length / 1000.0), job.Likeness(results));
     }
 
-    /// <summary>What libvips takes to decode as small as it can and to encode, without anything between.</summary>
+    /// <summary>Describes the time that libvips needs only to decode at the smallest scale and to encode.</summary>
     private static string Floor(CompareJob job)
     {
         const int passes = 5;
@@ -132,7 +132,7 @@ internal static class CompareCommand
             using var small = Image.ThumbnailBuffer(photo.Bytes, job.Width).CopyMemory();
             return Enumerable.Repeat(photo, passes).Min(source => MeasureFloor(source, small, job));
         });
-        return FormattableString.Invariant($"libvips decodes and encodes alone in {least.Average():0.0} CPU ms");
+        return FormattableString.Invariant($"libvips needs {least.Average():0.0} CPU ms only to decode and encode");
     }
 
     private static double MeasureFloor(Photo photo, Image small, CompareJob job)
@@ -146,6 +146,6 @@ internal static class CompareCommand
         return (Environment.CpuUsage.TotalTime - before).TotalMilliseconds;
     }
 
-    /// <summary>What a server makes of a job's photographs: mean size, and likeness to a reduction by light.</summary>
+    /// <summary>The mean size of a server's results and their similarity to a linear-light reference resize.</summary>
     private sealed record Made(RunningServer Server, double Kilobytes, double Likeness);
 }

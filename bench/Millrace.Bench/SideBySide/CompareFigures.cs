@@ -1,6 +1,6 @@
 namespace Millrace.Bench.SideBySide;
 
-/// <summary>What the rounds of one server, one job and one load came to.</summary>
+/// <summary>The per-round measurements for one server, workload and concurrency level.</summary>
 internal sealed class CompareFigures
 {
     private const double Megabyte = 1e6;
@@ -11,10 +11,10 @@ internal sealed class CompareFigures
 
     public List<double> P99 { get; } = [];
 
-    /// <summary>Server and children, milliseconds a request.</summary>
+    /// <summary>CPU time of the server and its children, in milliseconds per request.</summary>
     public List<double> Cpu { get; } = [];
 
-    /// <summary>Server and children after the round.</summary>
+    /// <summary>Resident memory of the server and its children after each round.</summary>
     public List<double> Megabytes { get; } = [];
 
     public async Task<LoadRun> RunAsync(

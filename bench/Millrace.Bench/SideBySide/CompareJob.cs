@@ -3,19 +3,19 @@ using NetVips;
 
 namespace Millrace.Bench.SideBySide;
 
-/// <summary>Photographs, and what all servers make of them.</summary>
-/// <param name="Name">For the table.</param>
-/// <param name="Photos">In the order in which they are sent.</param>
-/// <param name="Width">Of the results.</param>
-/// <param name="Format">Of the results, as all servers call it.</param>
+/// <summary>A workload: a set of photos and the conversion that every server applies to them.</summary>
+/// <param name="Width">Output width.</param>
+/// <param name="Format">Output format, by a name that all servers accept.</param>
 internal sealed record CompareJob(string Name, IReadOnlyList<Photo> Photos, int Width, string Format)
 {
     private const int Quality = 80;
 
-    // Of each photograph, for all servers: to reduce a large one by its light takes seconds.
+    // The reference images are cached, because resizing a large photo in linear light takes seconds.
     private readonly Dictionary<(Photo Photo, PixelSize Size), byte[]> _reductions = [];
 
-    /// <summary>One request of many, over the photographs in order; without a photograph, the server has it.</summary>
+    /// <summary>
+    /// Returns the request with the given index. The photo is null if the server reads it from its own disk.
+    /// </summary>
     public (Uri Address, Photo? Photo) Request(RunningServer server, int index)
     {
         var photo = Photos[index % Photos.Count];
@@ -25,12 +25,12 @@ internal sealed record CompareJob(string Name, IReadOnlyList<Photo> Photos, int 
         return (new Uri(server.Address, path), null);
     }
 
-    public static IReadOnlyList<CompareJob> All(Places places)
+    public static IReadOnlyList<CompareJob> All(Places paths)
     {
-        var jpegs = Photo.Jpegs(places);
+        var jpegs = Photo.Jpegs(paths);
         var progressive = jpegs.Where(IsProgressive).ToList();
         var baseline = jpegs.Except(progressive).ToList();
-        var others = Photo.All(places).Except(jpegs).ToList();
+        var others = Photo.All(paths).Except(jpegs).ToList();
         return
         [
             new("JPEG to JPEG", baseline, 300, "jpeg"),
@@ -40,14 +40,14 @@ internal sealed record CompareJob(string Name, IReadOnlyList<Photo> Photos, int 
             new("12 MP to JPEG", [Enlarged(baseline[0], 4000, 3000)], 300, "jpeg"),
             new("50 MP to JPEG", [Enlarged(baseline[0], 8600, 5800)], 300, "jpeg"),
             new("AVIF to JPEG", [.. others.Where(photo => Is(photo, ".avif"))], 300, "jpeg"),
-            new("all formats to JPEG", Photo.All(places), 300, "jpeg"),
+            new("all formats to JPEG", Photo.All(paths), 300, "jpeg"),
         ];
     }
 
     /// <summary>
-    /// Mean structural similarity of results to a reduction of the whole picture by its light.
+    /// Returns the mean structural similarity of the results to a full-resolution resize in linear light.
     /// </summary>
-    /// <param name="results">One for each photograph.</param>
+    /// <param name="results">One result per photo.</param>
     public double Likeness(IReadOnlyList<byte[]> results) => Photos.Zip(results)
         .Select(pair => LikenessOf(pair.First, pair.Second)).Average();
 

@@ -1,9 +1,8 @@
 namespace Millrace.Bench.SideBySide;
 
-/// <summary>A server and what its rounds came to.</summary>
-/// <param name="server">The server.</param>
-/// <param name="name">For the table; null: the server's.</param>
-/// <param name="asked">Its requests in their order; null: each photograph is posted.</param>
+/// <summary>A server under test, with its per-round measurements.</summary>
+/// <param name="name">Label in the results table. Defaults to the server's name.</param>
+/// <param name="asked">Returns the request for an index. By default, the photos are posted in order.</param>
 internal sealed class Contestant(
     RunningServer server, string? name = null, Func<int, (Uri Address, Photo? Photo)>? asked = null)
 {
@@ -19,21 +18,21 @@ internal sealed class Contestant(
 
     public List<double> P99 { get; } = [];
 
-    /// <summary>Server and children, milliseconds a request.</summary>
+    /// <summary>CPU time of the server and its children, in milliseconds per request.</summary>
     public List<double> Cpu { get; } = [];
 
     public List<double> ResidentMegabytes { get; } = [];
 
     public List<double> ProportionalMegabytes { get; } = [];
 
-    /// <summary>Over the requests of all rounds together.</summary>
+    /// <summary>The 99th percentile over the requests of all rounds.</summary>
     public double PooledP99 => Figures.Quantile(_all, 0.99);
 
     public double KilobytesOut { get; private set; }
 
     /// <summary>
-    /// Runs until it is compiled and its memory has settled, which takes .NET some eight seconds under load; returns
-    /// the sizes of all results.
+    /// Sends load until JIT compilation has finished and memory is stable, which takes about eight seconds for .NET.
+    /// Returns the dimensions of each result.
     /// </summary>
     public async Task<IReadOnlyList<PixelSize>> WarmUpAsync(
         LoadGenerator load, IReadOnlyList<Photo> photos, int concurrency, CancellationToken cancellationToken)
@@ -66,7 +65,7 @@ internal sealed class Contestant(
         ProportionalMegabytes.Add(tree.Sum(process => process.ProportionalBytes()) / Megabyte);
     }
 
-    /// <summary>Up to here it only warmed up.</summary>
+    /// <summary>Discards the warm-up rounds.</summary>
     public void Forget()
     {
         foreach (var figures in new[] { _all, PerSecond, Median, P99, Cpu, ResidentMegabytes, ProportionalMegabytes })

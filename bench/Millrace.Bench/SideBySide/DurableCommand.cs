@@ -5,15 +5,15 @@ using System.Text.Json;
 namespace Millrace.Bench.SideBySide;
 
 /// <summary>
-/// The same photographs and transform as durable jobs and as interactive calls, at one embedded service in turns: jobs
-/// are counted from the first that is handed in to the last that has ended, and asked after when they should have.
+/// Compares durable jobs with interactive requests for the same photos and transform on one embedded service. Jobs are
+/// timed from the first submission to the last completion, and verified afterwards.
 /// </summary>
 internal static class DurableCommand
 {
     private const int WholeRounds = 8;
     private const int BriefRounds = 3;
 
-    /// <summary>Until the server is compiled: its CPU time a job falls for that long.</summary>
+    /// <summary>CPU time per job keeps falling for this many rounds, until JIT compilation has finished.</summary>
     private const int WarmUpRounds = 4;
 
     private const int Passes = 20;
@@ -23,24 +23,24 @@ internal static class DurableCommand
     private static readonly TimeSpan EndTimeout = TimeSpan.FromMinutes(2);
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Rounds; in each, both get the same photographs", WholeRounds, BriefRounds);
+        BenchOptions.Count("--rounds", "Number of rounds per variant", WholeRounds, BriefRounds);
 
     public static Command Create()
     {
-        var command = new Command("durable", "Durable jobs against interactive calls of the same service.") { Rounds };
+        var command = new Command("durable", "Compare durable jobs with interactive requests.") { Rounds };
         command.SetAction(RunAsync);
         return command;
     }
 
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var places = new Places(BenchOptions.RootOf(parsed));
+        var paths = new Places(BenchOptions.RootOf(parsed));
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
         BenchOptions.PrintTitle("Durable jobs", $"durable --rounds {rounds}");
-        await using var server = await RunningServer.MillraceAsync(places, Query, cancellationToken);
+        await using var server = await RunningServer.MillraceAsync(paths, Query, cancellationToken);
         using var load = new LoadGenerator(TimeProvider.System);
         using var jobs = new JobLoad(new Uri(server.Address, "/v1/jobs?" + Query));
-        var photos = Photo.Jpegs(places);
+        var photos = Photo.Jpegs(paths);
         var (interactive, durable) = (new Way("interactive"), new Way("durable"));
         for (var round = 1 - WarmUpRounds; round <= rounds; round++)
         {
@@ -50,7 +50,7 @@ internal static class DurableCommand
             await jobs.VerifyAsync(cancellationToken);
             if (round != 0) continue;
 
-            // Up to here it only warmed up.
+            // Discard the warm-up rounds.
             interactive.Forget();
             durable.Forget();
         }
@@ -68,7 +68,7 @@ internal static class DurableCommand
 
     private static void Print(Way interactive, Way durable)
     {
-        var table = new Table("way", "images/s", "to interactive", "CPU ms/image");
+        var table = new Table("variant", "images/s", "vs. interactive", "CPU ms/image");
         foreach (var way in new[] { interactive, durable })
         {
             table.Add(
@@ -78,7 +78,7 @@ internal static class DurableCommand
         table.Print();
     }
 
-    /// <summary>One of both, and what its rounds came to.</summary>
+    /// <summary>One variant under test, with its measurements.</summary>
     private sealed class Way(string name)
     {
         public string Name { get; } = name;
@@ -102,7 +102,7 @@ internal static class DurableCommand
         }
     }
 
-    /// <summary>Hands all in, so many at a time, and waits for the ends.</summary>
+    /// <summary>Submits jobs concurrently and waits for them to finish.</summary>
     private sealed class JobLoad(Uri address) : IDisposable
     {
         private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false })
@@ -124,22 +124,22 @@ internal static class DurableCommand
             await Parallel.ForAsync(0, jobs.Length, parallel, async (number, cancelled) =>
                 jobs[number] = await SubmitAsync(photos[number % photos.Count], cancelled));
 
-            // They end in their order, but for those that kernels have at the same time. One is asked after at a time:
-            // each question is work that interactive calls do not have.
+            // Jobs finish in order, except for those that run concurrently, so only the last few are polled. Poll one
+            // at a time, because polling is extra work that interactive requests do not cause.
             foreach (var job in jobs[^Concurrency..].Reverse()) await EndAsync(job, cancellationToken);
             var took = TimeProvider.System.GetElapsedTime(start);
             _jobs = jobs;
             return took;
         }
 
-        /// <summary>Asks after each job of the last run.</summary>
-        /// <exception cref="InvalidOperationException">One has not succeeded, and those behind it have.</exception>
+        /// <summary>Checks that every job of the last run succeeded.</summary>
+        /// <exception cref="InvalidOperationException">A job has not succeeded although later jobs have.</exception>
         public async Task VerifyAsync(CancellationToken cancellationToken)
         {
             foreach (var job in _jobs)
             {
                 if (!await HasEndedAsync(job, cancellationToken))
-                    throw new InvalidOperationException($"The job {job} has not ended, those behind it have.");
+                    throw new InvalidOperationException($"Job {job} has not finished although later jobs have.");
             }
         }
 
@@ -160,7 +160,7 @@ internal static class DurableCommand
             while (!await HasEndedAsync(job, cancellationToken))
             {
                 if (TimeProvider.System.GetElapsedTime(start) > EndTimeout)
-                    throw new InvalidOperationException($"The job {job} has not ended in {EndTimeout.TotalSeconds} s.");
+                    throw new InvalidOperationException($"Job {job} did not finish in {EndTimeout.TotalSeconds} s.");
                 await Task.Delay(Look, TimeProvider.System, cancellationToken);
             }
         }
@@ -175,7 +175,7 @@ internal static class DurableCommand
             {
                 "succeeded" => true,
                 "accepted" or "working" => false,
-                var state => throw new InvalidOperationException($"The job {job} is {state}."),
+                var state => throw new InvalidOperationException($"Job {job} has the unexpected state '{state}'."),
             };
         }
     }

@@ -3,21 +3,20 @@ using System.Net.Http.Headers;
 
 namespace Millrace.Bench.SideBySide;
 
-/// <summary>What one round of load saw.</summary>
-/// <param name="Elapsed">From the first request to the last answer.</param>
-/// <param name="Milliseconds">Each request's time, from before it is sent until its body is read.</param>
-/// <param name="BytesOut">Sum of all results.</param>
+/// <summary>The measurements of one round of load.</summary>
+/// <param name="Elapsed">Time from the first request to the last response.</param>
+/// <param name="Milliseconds">Latency of each request, including reading the response body.</param>
+/// <param name="BytesOut">Total size of the responses.</param>
 internal sealed record LoadRun(TimeSpan Elapsed, IReadOnlyCollection<double> Milliseconds, long BytesOut)
 {
     public double PerSecond => Milliseconds.Count / Elapsed.TotalSeconds;
 }
 
 /// <summary>
-/// A closed loop: so many workers, each with one request at a time, over the photographs in order. What has no
-/// photograph is asked for.
+/// A closed-loop load generator, in which each client has one request in flight. Requests with a photo use POST, and
+/// the others use GET.
 /// </summary>
-/// <param name="time">The clock.</param>
-/// <param name="authorizations">Headers that posts have in turn; none: they have no such header.</param>
+/// <param name="authorizations">Authorization header values that POST requests use in rotation.</param>
 internal sealed class LoadGenerator(TimeProvider time, params string[] authorizations) : IDisposable
 {
     private static readonly MediaTypeHeaderValue AnyBytes = new("application/octet-stream");
@@ -52,13 +51,13 @@ internal sealed class LoadGenerator(TimeProvider time, params string[] authoriza
         }
     }
 
-    /// <summary>Posts a photograph, or asks for an address where there is none, and reads the result.</summary>
+    /// <summary>Posts the photo, or sends a GET request if there is no photo, and returns the response body.</summary>
     public Task<byte[]> AskAsync(Uri address, Photo? photo, CancellationToken cancellationToken) => photo is null
         ? GetAsync(address, cancellationToken)
         : ConvertAsync(address, photo, cancellationToken);
 
-    /// <summary>Posts one photograph and reads the result.</summary>
-    /// <exception cref="HttpRequestException">The answer was no success.</exception>
+    /// <summary>Posts a photo and returns the response body.</summary>
+    /// <exception cref="HttpRequestException">The response has an error status.</exception>
     public async Task<byte[]> ConvertAsync(Uri address, Photo photo, CancellationToken cancellationToken)
     {
         using var content = new ByteArrayContent(photo.Bytes);
@@ -74,8 +73,8 @@ internal sealed class LoadGenerator(TimeProvider time, params string[] authoriza
         return await response.Content.ReadAsByteArrayAsync(cancellationToken);
     }
 
-    /// <summary>Asks for an address.</summary>
-    /// <exception cref="HttpRequestException">The answer was no success.</exception>
+    /// <summary>Sends a GET request and returns the response body.</summary>
+    /// <exception cref="HttpRequestException">The response has an error status.</exception>
     public Task<byte[]> GetAsync(Uri address, CancellationToken cancellationToken) =>
         _client.GetByteArrayAsync(address, cancellationToken);
 

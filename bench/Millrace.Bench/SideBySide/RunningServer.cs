@@ -6,13 +6,15 @@ using System.Net.Sockets;
 
 namespace Millrace.Bench.SideBySide;
 
-/// <summary>How sharp runs.</summary>
-/// <param name="Processes">Node processes.</param>
-/// <param name="Threads">Its concurrency, threads an image.</param>
-/// <param name="Fast">Its default, fastShrinkOnLoad; false decodes as large as libvips' own thumbnail does.</param>
+/// <summary>Settings of the sharp server.</summary>
+/// <param name="Processes">Number of Node.js processes.</param>
+/// <param name="Threads">Threads per image (sharp's concurrency setting).</param>
+/// <param name="Fast">
+/// sharp's fastShrinkOnLoad option. If false, sharp decodes at the same size as the libvips thumbnail operation.
+/// </param>
 internal sealed record SharpSettings(int Processes, int Threads, bool Fast);
 
-/// <summary>A server that was started here on a free port of 127.0.0.1, and ends with this.</summary>
+/// <summary>A server process that listens on a free loopback port and is stopped on disposal.</summary>
 internal sealed class RunningServer : IAsyncDisposable
 {
     private const int LinesKept = 20;
@@ -36,62 +38,60 @@ internal sealed class RunningServer : IAsyncDisposable
 
     public string Name { get; }
 
-    /// <summary>Where images are posted.</summary>
+    /// <summary>The URL to which images are posted.</summary>
     public Uri Address { get; }
 
-    /// <summary>Photographs are asked for by name, and not posted.</summary>
+    /// <summary>Whether the server reads the photos from disk by name instead of receiving them by POST.</summary>
     public bool HasPhotos { get; private init; }
 
     public int ProcessId => _process.Id;
 
-    /// <summary>The service, whose URLs may name the photographs as <c>local:///</c>.</summary>
-    /// <param name="places">Of the program.</param>
-    /// <param name="query">The transform.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <param name="processors">Those that it may use, as taskset takes them.</param>
+    /// <summary>Starts Millrace, with the corpus available through <c>local:///</c> URLs.</summary>
+    /// <param name="query">The transform, as a query string.</param>
+    /// <param name="processors">The CPU list to pass to taskset.</param>
     public static Task<RunningServer> MillraceAsync(
-        Places places, string query, CancellationToken cancellationToken, string processors = "0-1023")
+        Places paths, string query, CancellationToken cancellationToken, string processors = "0-1023")
     {
         var folder = Directory.CreateTempSubdirectory("millrace-bench-");
         return StartAsync(
             "Millrace", "taskset",
             port =>
             [
-                "--cpu-list", processors, places.Service, "serve", "--open", "--urls", $"http://127.0.0.1:{port}",
-                "--data", folder.FullName, "--images", Path.GetFullPath(places.Corpus),
+                "--cpu-list", processors, paths.Service, "serve", "--open", "--urls", $"http://127.0.0.1:{port}",
+                "--data", folder.FullName, "--images", Path.GetFullPath(paths.Corpus),
             ],
             "/v1/images:convert?" + query, folder, cancellationToken);
     }
 
-    public static Task<RunningServer> BareAsync(Places places, bool optimise, CancellationToken cancellationToken) =>
+    public static Task<RunningServer> BareAsync(Places paths, bool optimise, CancellationToken cancellationToken) =>
         StartAsync(
-            "bare ASP.NET + NetVips", places.BareServer, port => ["--urls", $"http://127.0.0.1:{port}"],
+            "bare ASP.NET + NetVips", paths.BareServer, port => ["--urls", $"http://127.0.0.1:{port}"],
             "/?optimise=" + Word(optimise), Directory.CreateTempSubdirectory("millrace-bench-"), cancellationToken);
 
     public static Task<RunningServer> SharpAsync(
-        Places places, bool optimise, SharpSettings settings, CancellationToken cancellationToken) =>
+        Places paths, bool optimise, SharpSettings settings, CancellationToken cancellationToken) =>
         StartAsync(
             $"node + sharp, {settings.Processes} processes", "node",
             port =>
             [
-                places.SharpServer, $"{port}", Word(optimise), $"{settings.Processes}", $"{settings.Threads}",
+                paths.SharpServer, $"{port}", Word(optimise), $"{settings.Processes}", $"{settings.Threads}",
                 Word(settings.Fast),
             ],
             "/", Directory.CreateTempSubdirectory("millrace-bench-"), cancellationToken);
 
-    /// <summary>ipx, which takes no posts: pictures are asked for by their names, below the address.</summary>
+    /// <summary>Starts ipx, which does not accept uploads and serves the photos by name.</summary>
     public static Task<RunningServer> IpxAsync(
-        Places places, IEnumerable<Photo> photos, int processes, CancellationToken cancellationToken)
+        Places paths, IEnumerable<Photo> photos, int processes, CancellationToken cancellationToken)
     {
         var folder = Directory.CreateTempSubdirectory("millrace-bench-");
         foreach (var photo in photos) File.WriteAllBytes(Path.Combine(folder.FullName, photo.Name), photo.Bytes);
         return StartAsync(
             $"ipx, {processes} processes", "node",
-            port => [places.IpxServer, $"{port}", folder.FullName, $"{processes}"], "/", folder, cancellationToken,
+            port => [paths.IpxServer, $"{port}", folder.FullName, $"{processes}"], "/", folder, cancellationToken,
             hasPhotos: true);
     }
 
-    /// <summary>nginx, with a folder whose files it serves as they are.</summary>
+    /// <summary>Starts nginx to serve the given static files.</summary>
     public static Task<RunningServer> NginxAsync(
         IReadOnlyDictionary<string, byte[]> files, CancellationToken cancellationToken)
     {
@@ -118,10 +118,10 @@ internal sealed class RunningServer : IAsyncDisposable
             return ["-e", "stderr", "-c", configuration];
         }
 
-        return StartAsync("nginx, the same as files", "nginx", Arguments, "/", folder, cancellationToken);
+        return StartAsync("nginx, static files", "nginx", Arguments, "/", folder, cancellationToken);
     }
 
-    /// <summary>Asks it to stop, waits, and kills what is left.</summary>
+    /// <summary>Sends SIGTERM, and kills the process tree if the server does not exit in time.</summary>
     public async ValueTask DisposeAsync()
     {
         if (!_process.HasExited)
@@ -172,7 +172,7 @@ internal sealed class RunningServer : IAsyncDisposable
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         while (true)
         {
-            if (_process.HasExited) throw new InvalidOperationException($"{Name} ended: {string.Join('\n', _lines)}");
+            if (_process.HasExited) throw new InvalidOperationException($"{Name} exited: {string.Join('\n', _lines)}");
             try
             {
                 using var client = new TcpClient();

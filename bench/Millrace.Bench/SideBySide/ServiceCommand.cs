@@ -2,7 +2,9 @@ using System.CommandLine;
 
 namespace Millrace.Bench.SideBySide;
 
-/// <summary>Millrace, a bare ASP.NET Core server and node with sharp, in turn, with the same job.</summary>
+/// <summary>
+/// Compares Millrace with a bare ASP.NET Core server and with Node.js and sharp on the same workload.
+/// </summary>
 internal static class ServiceCommand
 {
     private const int WholeRounds = 14;
@@ -12,36 +14,36 @@ internal static class ServiceCommand
     private const int Concurrency = 8;
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Rounds; in each, all servers get the same requests", WholeRounds, BriefRounds);
+        BenchOptions.Count("--rounds", "Number of rounds per server", WholeRounds, BriefRounds);
 
     private static readonly Option<int?> Passes =
-        BenchOptions.Count("--passes", "Times that a round goes through the 24 photographs", WholePasses, BriefPasses);
+        BenchOptions.Count("--passes", "Number of passes over the 24 photos per round", WholePasses, BriefPasses);
 
     private static readonly Option<bool> Plain = new("--plain")
     {
-        Description = "Plain Huffman tables (effort=0) in all three; without it optimised ones, Millrace's default.",
+        Description = "Use standard Huffman tables (effort=0) in all servers instead of optimized tables.",
     };
 
     private static readonly Option<int> SharpProcesses = new("--sharp-processes")
     {
-        Description = "Node processes.",
+        Description = "Number of Node.js processes.",
         DefaultValueFactory = _ => 2,
     };
 
     private static readonly Option<int> SharpThreads = new("--sharp-threads")
     {
-        Description = "sharp's concurrency, threads an image.",
+        Description = "Threads per image (sharp's concurrency setting).",
         DefaultValueFactory = _ => 1,
     };
 
     private static readonly Option<bool> SharpExact = new("--sharp-exact")
     {
-        Description = "Without sharp's fastShrinkOnLoad: its decoder scales no further than libvips' thumbnail.",
+        Description = "Disable sharp's fastShrinkOnLoad, so that it decodes at the same size as libvips thumbnail.",
     };
 
     public static Command Create()
     {
-        const string Text = "Requests a second, latency, CPU and memory of three servers at concurrency 8.";
+        const string Text = "Compare the throughput, latency, CPU and memory of three servers at concurrency 8.";
         var command = new Command("service", Text)
         {
             Rounds, Passes, Plain, SharpProcesses, SharpThreads, SharpExact,
@@ -52,22 +54,23 @@ internal static class ServiceCommand
 
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var places = new Places(BenchOptions.RootOf(parsed));
+        var paths = new Places(BenchOptions.RootOf(parsed));
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
         var passes = BenchOptions.Get(parsed, Passes, WholePasses, BriefPasses);
         var optimise = !parsed.GetValue(Plain);
         BenchOptions.PrintTitle("Service", $"service --rounds {rounds} --passes {passes}{Switches(parsed)}");
         var query = "width=300&format=jpeg&quality=80" + (optimise ? "" : "&effort=0");
-        await using var millrace = await RunningServer.MillraceAsync(places, query, cancellationToken);
-        await using var bare = await RunningServer.BareAsync(places, optimise, cancellationToken);
+        await using var millrace = await RunningServer.MillraceAsync(paths, query, cancellationToken);
+        await using var bare = await RunningServer.BareAsync(paths, optimise, cancellationToken);
         var settings = new SharpSettings(
             parsed.GetValue(SharpProcesses), parsed.GetValue(SharpThreads), Fast: !parsed.GetValue(SharpExact));
-        await using var sharp = await RunningServer.SharpAsync(places, optimise, settings, cancellationToken);
+        await using var sharp = await RunningServer.SharpAsync(paths, optimise, settings, cancellationToken);
         Contestant[] contestants = [new(millrace), new(bare), new(sharp)];
-        await CompareAsync(contestants, Photo.Jpegs(places), rounds, passes, cancellationToken);
+        await CompareAsync(contestants, Photo.Jpegs(paths), rounds, passes, cancellationToken);
         Console.Out.WriteLine(
-            $"{Concurrency} requests at a time over 24 JPEGs, to 300 wide, upright, stripped, JPEG q80, "
-            + $"{(optimise ? "optimised" : "plain")} Huffman tables; load from the same machine.\n");
+            $"{Concurrency} concurrent requests. 24 JPEGs are resized to width 300, auto-rotated, stripped and encoded "
+            + $"as JPEG q80 with {(optimise ? "optimized" : "standard")} Huffman tables. "
+            + "The load generator runs on the same machine.\n");
         Print(contestants);
     }
 
@@ -101,7 +104,7 @@ internal static class ServiceCommand
     private static void Print(Contestant[] contestants)
     {
         var table = new Table(
-            "server", "requests/s", "p50 ms", "p99 ms", "p99 of all ms", "server CPU ms/request", "RSS MB", "PSS MB",
+            "server", "requests/s", "p50 ms", "p99 ms", "pooled p99 ms", "server CPU ms/request", "RSS MB", "PSS MB",
             "mean KB out");
         foreach (var one in contestants)
         {
@@ -116,7 +119,7 @@ internal static class ServiceCommand
 
     private static void PrintRatios(Contestant ours, Contestant[] others)
     {
-        var table = new Table("Millrace against", "requests/s", "p50", "p99", "CPU/request");
+        var table = new Table("Millrace vs.", "requests/s", "p50", "p99", "CPU/request");
         foreach (var other in others)
         {
             table.Add(

@@ -8,57 +8,58 @@ using Millrace.Region.Watch;
 namespace Millrace.Cluster.Checks;
 
 /// <summary>
-/// A real Prometheus has the project's alerts: none comes on an ordinary minute, five come when management, kernels and
-/// workers die, and they end once an operator has done what the runbook says. The dashboards are drawn of that time.
+/// Tests the alert rules in a real Prometheus. No alert may fire under normal load. Five alerts must fire when
+/// management, kernels and workers crash, and must resolve after the runbook's steps. The check also renders the
+/// dashboards for that period.
 /// </summary>
 internal static class AlertsCheck
 {
     /// <summary>
-    /// All times of the rules are divided by it: that of one minute is fifteen seconds. Thresholds are as they are, so
-    /// so many kernels must die in a quarter of the time.
+    /// All durations in the rules are divided by this factor, so one minute becomes 15 seconds. Thresholds do not
+    /// change, so the same number of kernels must crash in a quarter of the time.
     /// </summary>
     private const int Haste = 4;
 
     private static readonly TimeSpan Ordinary = TimeSpan.FromSeconds(45);
 
-    public static async Task<Verdict> RunAsync(Ground ground, CancellationToken cancellationToken)
+    public static async Task<Verdict> RunAsync(Ground context, CancellationToken cancellationToken)
     {
-        var (verdict, begun) = (new Verdict("alerts"), ground.Time.GetTimestamp());
+        var (verdict, begun) = (new Verdict("alerts"), context.Time.GetTimestamp());
         using var thread = new EngineThread();
-        await using var billing = await StartBillingAsync(ground.Region, thread, cancellationToken);
-        await using var prometheus = await StartPrometheusAsync(ground, billing, thread, cancellationToken);
-        using var load = await OrdinaryLoad.StartAsync(ground, cancellationToken);
-        Console.Out.WriteLine($"Prometheus at {prometheus.Address}, with all times of alerts.yml divided by {Haste}");
+        await using var billing = await StartBillingAsync(context.Region, thread, cancellationToken);
+        await using var prometheus = await StartPrometheusAsync(context, billing, thread, cancellationToken);
+        using var load = await OrdinaryLoad.StartAsync(context, cancellationToken);
+        Console.Out.WriteLine($"Prometheus at {prometheus.Address}; durations in alerts.yml are divided by {Haste}");
 
-        await Task.Delay(Ordinary, ground.Time, cancellationToken);
+        await Task.Delay(Ordinary, context.Time, cancellationToken);
         var early = await prometheus.FiringAsync(cancellationToken);
-        verdict.Expect(early.Count == 0, $"on an ordinary minute {early.Count} alerts fire {string.Join(' ', early)}");
+        verdict.Expect(early.Count == 0, $"{early.Count} alerts fired under normal load {string.Join(' ', early)}");
 
-        var shift = new OperatorShift(ground, prometheus, load, verdict);
+        var shift = new OperatorShift(context, prometheus, load, verdict);
         await shift.ManagementDiesAsync(cancellationToken);
         await shift.KernelsDieAsync(cancellationToken);
         await shift.WorkersDieAsync(cancellationToken);
         await shift.ManagementComesBackAsync(cancellationToken);
-        await shift.UntilAsync(firing => firing.Count == 0, "no alert fires any more", cancellationToken);
+        await shift.UntilAsync(firing => firing.Count == 0, "all alerts resolved", cancellationToken);
         await load.StopAsync();
         await DashboardPictures.TakeAsync(
-            ground, prometheus.Address, ground.Time.GetElapsedTime(begun), verdict, cancellationToken);
+            context, prometheus.Address, context.Time.GetElapsedTime(begun), verdict, cancellationToken);
         return verdict;
     }
 
     private static Task<RoleProcess> StartBillingAsync(
         RunningRegion region, EngineThread thread, CancellationToken cancellationToken)
     {
-        var office = new BillingRunner(
+        var runner = new BillingRunner(
             region, RegionSettings.Files(region.Options.ObjectsPath), Path.Combine(region.Folder, "billing"),
             TimeProvider.System.GetUtcNow());
-        return RoleProcess.StartAsync(office.Role(FreeAddress()), thread, cancellationToken);
+        return RoleProcess.StartAsync(runner.Role(FreeAddress()), thread, cancellationToken);
     }
 
     private static async Task<PrometheusServer> StartPrometheusAsync(
-        Ground ground, RoleProcess billing, EngineThread thread, CancellationToken cancellationToken)
+        Ground context, RoleProcess billing, EngineThread thread, CancellationToken cancellationToken)
     {
-        var region = ground.Region;
+        var region = context.Region;
         var rules = await File.ReadAllTextAsync(
             Path.Combine(region.Options.Root, "packaging/monitoring/alerts.yml"), cancellationToken);
         var members = region.Edges.Select(edge => ("edge", edge.Start.Address))

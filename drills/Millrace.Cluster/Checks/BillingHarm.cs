@@ -3,10 +3,10 @@ using Millrace.Region.Running;
 namespace Millrace.Cluster.Checks;
 
 /// <summary>
-/// What happens while usage is made: edges, with what ships in them, and workers are killed again and again, and the
-/// ledger is killed and falls silent.
+/// Injects faults while usage is generated. Edges (including their usage shippers) and workers are killed repeatedly,
+/// and the usage ledger is killed and paused.
 /// </summary>
-internal sealed class BillingHarm(Ground ground)
+internal sealed class BillingHarm(Ground context)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(4);
@@ -16,16 +16,15 @@ internal sealed class BillingHarm(Ground ground)
     private int _kills;
     private int _silences;
 
-    /// <summary>Whether each kind has happened.</summary>
-    public bool IsEnough => _edges >= ground.Region.Edges.Count && _workers > 0 && _kills > 0 && _silences > 0;
+    /// <summary>Whether every kind of fault has been injected.</summary>
+    public bool IsEnough => _edges >= context.Region.Edges.Count && _workers > 0 && _kills > 0 && _silences > 0;
 
-    /// <summary>What happened.</summary>
-    public string Told => $"{_edges} edges and {_workers} workers killed, the ledger killed {_kills} and silent "
+    /// <summary>A description of the injected faults.</summary>
+    public string Told => $"{_edges} edges and {_workers} workers killed; ledger killed {_kills} times and paused "
         + $"{_silences} times";
 
-    /// <summary>Harms until told to stop, and leaves everything running.</summary>
-    /// <param name="done">Ends it after the harm that is under way.</param>
-    /// <param name="cancellationToken">Breaks it off.</param>
+    /// <summary>Injects faults until the load ends, and leaves all processes running.</summary>
+    /// <param name="done">When this task completes, the method returns after the current fault.</param>
     public async Task RunAsync(Task done, CancellationToken cancellationToken)
     {
         Func<CancellationToken, Task>[] harms =
@@ -33,41 +32,41 @@ internal sealed class BillingHarm(Ground ground)
         for (var turn = 0; !done.IsCompleted; turn++)
         {
             await harms[turn % harms.Length](cancellationToken);
-            await Task.Delay(Pause, ground.Time, cancellationToken);
+            await Task.Delay(Pause, context.Time, cancellationToken);
         }
     }
 
     private async Task KillEdgeAsync(CancellationToken cancellationToken)
     {
-        await KillAsync(ground.Region.Edges[_edges % ground.Region.Edges.Count], cancellationToken);
+        await KillAsync(context.Region.Edges[_edges % context.Region.Edges.Count], cancellationToken);
         _edges++;
     }
 
     private async Task KillWorkerAsync(CancellationToken cancellationToken)
     {
-        await KillAsync(ground.Region.Workers[_workers % ground.Region.Workers.Count], cancellationToken);
+        await KillAsync(context.Region.Workers[_workers % context.Region.Workers.Count], cancellationToken);
         _workers++;
     }
 
     private async Task KillAsync(RoleProcess role, CancellationToken cancellationToken)
     {
         await role.KillAsync();
-        await ground.Region.RestartAsync(role, cancellationToken);
+        await context.Region.RestartAsync(role, cancellationToken);
     }
 
     private async Task KillLedgerAsync(CancellationToken cancellationToken)
     {
-        await ground.Region.Ledger!.Server.KillAsync();
-        await Task.Delay(Silence, ground.Time, cancellationToken);
-        await ground.Region.Ledger.Server.StartAsync();
+        await context.Region.Ledger!.Server.KillAsync();
+        await Task.Delay(Silence, context.Time, cancellationToken);
+        await context.Region.Ledger.Server.StartAsync();
         _kills++;
     }
 
     private async Task SilenceLedgerAsync(CancellationToken cancellationToken)
     {
-        ground.Region.Ledger!.Server.Pause();
-        await Task.Delay(Silence, ground.Time, cancellationToken);
-        ground.Region.Ledger.Server.Resume();
+        context.Region.Ledger!.Server.Pause();
+        await Task.Delay(Silence, context.Time, cancellationToken);
+        context.Region.Ledger.Server.Resume();
         _silences++;
     }
 }

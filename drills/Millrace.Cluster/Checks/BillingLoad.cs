@@ -5,10 +5,10 @@ using Millrace.Region.Load;
 namespace Millrace.Cluster.Checks;
 
 /// <summary>
-/// Mixed use by many tenants, each of which counts what it is given: four conversions that are waited for, then a
-/// durable job, and so on.
+/// Generates load for many tenants, with one durable job for every four interactive conversions. Each tenant counts the
+/// results that it receives.
 /// </summary>
-internal sealed class BillingLoad(Ground ground, IReadOnlyList<MeteredTenant> tenants) : IDisposable
+internal sealed class BillingLoad(Ground context, IReadOnlyList<MeteredTenant> tenants) : IDisposable
 {
     private const int Concurrency = 6;
     private const int Turn = 5;
@@ -17,30 +17,30 @@ internal sealed class BillingLoad(Ground ground, IReadOnlyList<MeteredTenant> te
     private static readonly TimeSpan EndLimit = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(200);
 
-    private readonly Balancer _balancer = new(() => ground.EdgeAddresses, TimeSpan.FromSeconds(30), ground.Time);
+    private readonly Balancer _balancer = new(() => context.EdgeAddresses, TimeSpan.FromSeconds(30), context.Time);
     private readonly ConcurrentBag<(MeteredTenant Tenant, Guid Job, int Bytes)> _jobs = [];
     private readonly JobClient _client = new(
-        () => ground.EdgeAddresses, Patience, ground.Time, tenants.ToDictionary(each => each.Id, each => each.Key)
+        () => context.EdgeAddresses, Patience, context.Time, tenants.ToDictionary(each => each.Id, each => each.Key)
             .GetValueOrDefault!);
 
-    /// <summary>Answers to what was waited for.</summary>
+    /// <summary>Responses to the interactive requests.</summary>
     public ConcurrentBag<Answer> Answers { get; } = [];
 
-    /// <summary>Durable jobs that were promised.</summary>
+    /// <summary>Number of accepted durable jobs.</summary>
     public int Jobs => _jobs.Count;
 
-    /// <summary>Makes use until the time is over, and waits for the end of every job.</summary>
-    /// <exception cref="TimeoutException">Something took too long.</exception>
+    /// <summary>Sends load for the given duration and then waits for every job to finish.</summary>
+    /// <exception cref="TimeoutException">A request or job took too long.</exception>
     public async Task RunAsync(TimeSpan time, CancellationToken cancellationToken)
     {
-        var start = ground.Time.GetTimestamp();
+        var start = context.Time.GetTimestamp();
         var next = -1;
         await Task.WhenAll(Enumerable.Range(0, Concurrency).Select(_ => WorkAsync()));
         foreach (var job in _jobs) await EndAsync(job.Tenant, job.Job, job.Bytes, cancellationToken);
 
         async Task WorkAsync()
         {
-            while (ground.Time.GetElapsedTime(start) < time)
+            while (context.Time.GetElapsedTime(start) < time)
                 await UseAsync(Interlocked.Increment(ref next), cancellationToken);
         }
     }
@@ -54,7 +54,7 @@ internal sealed class BillingLoad(Ground ground, IReadOnlyList<MeteredTenant> te
 
     private Task UseAsync(int number, CancellationToken cancellationToken)
     {
-        var (tenant, image) = (tenants[number / Turn % tenants.Count], ground.Photos[number]);
+        var (tenant, image) = (tenants[number / Turn % tenants.Count], context.Photos[number]);
         return number % Turn == 0
             ? SubmitAsync(tenant, image, number, cancellationToken)
             : ConvertAsync(tenant, image, cancellationToken);
@@ -78,7 +78,7 @@ internal sealed class BillingLoad(Ground ground, IReadOnlyList<MeteredTenant> te
 
     private async Task EndAsync(MeteredTenant tenant, Guid job, int bytes, CancellationToken cancellationToken)
     {
-        var start = ground.Time.GetTimestamp();
+        var start = context.Time.GetTimestamp();
         while (true)
         {
             using (var look = await _client.LookAsync(job, tenant.Id, cancellationToken))
@@ -86,11 +86,11 @@ internal sealed class BillingLoad(Ground ground, IReadOnlyList<MeteredTenant> te
                 var state = look.RootElement.GetProperty("state").GetString();
                 if (state is "succeeded") break;
                 if (state is not ("accepted" or "working"))
-                    throw new InvalidOperationException($"The job {job} ended as {state}.");
+                    throw new InvalidOperationException($"Job {job} finished in the state '{state}'.");
             }
-            if (ground.Time.GetElapsedTime(start) > EndLimit)
-                throw new TimeoutException($"The job {job} does not end.");
-            await Task.Delay(Look, ground.Time, cancellationToken);
+            if (context.Time.GetElapsedTime(start) > EndLimit)
+                throw new TimeoutException($"Job {job} did not finish in time.");
+            await Task.Delay(Look, context.Time, cancellationToken);
         }
         var result = await _client.FetchAsync($"/v1/jobs/{job}/result", tenant.Id, cancellationToken);
         tenant.Count.Give(bytes, result.Length);

@@ -5,52 +5,50 @@ using System.Text.RegularExpressions;
 namespace Millrace.Cluster.Checks;
 
 /// <summary>
-/// Pictures of the dashboards with what a check has made: Chromium opens packaging/monitoring/dashboards.html, which
-/// asks Prometheus for every panel.
+/// Takes screenshots of the dashboards. Chromium opens packaging/monitoring/dashboards.html, which queries Prometheus
+/// for every panel.
 /// </summary>
 internal static partial class DashboardPictures
 {
     private const string Size = "--window-size=1200,1250";
     private static readonly string[] Dashboards = ["service", "queue", "workers", "tenants", "billing"];
 
-    /// <summary>Takes one of each into the region's folder, and judges that Prometheus answered every panel.</summary>
-    /// <param name="ground">Whose folder it is.</param>
-    /// <param name="prometheus">That watched it.</param>
-    /// <param name="shown">How far back they go.</param>
-    /// <param name="verdict">Is told.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>
+    /// Saves a screenshot of each dashboard in the region's directory and verifies that every panel's query succeeded.
+    /// </summary>
+    /// <param name="shown">The time range to display.</param>
     public static async Task TakeAsync(
-        Ground ground, Uri prometheus, TimeSpan shown, Verdict verdict, CancellationToken cancellationToken)
+        Ground context, Uri prometheus, TimeSpan shown, Verdict verdict, CancellationToken cancellationToken)
     {
         foreach (var name in Dashboards)
         {
             var page = new UriBuilder("file", "")
             {
-                Path = Path.Combine(ground.Region.Options.Root, "packaging/monitoring/dashboards.html"),
+                Path = Path.Combine(context.Region.Options.Root, "packaging/monitoring/dashboards.html"),
                 Query = $"prometheus={prometheus.GetLeftPart(UriPartial.Authority)}&dashboard={name}&scrape=2&minutes="
                     + shown.TotalMinutes.ToString("0.0", CultureInfo.InvariantCulture),
             }.Uri;
-            var picture = Path.Combine(ground.Region.Folder, $"dashboard-{name}.png");
-            await BrowseAsync(ground, page, $"--screenshot={picture}", cancellationToken);
-            var text = await BrowseAsync(ground, page, "--dump-dom", cancellationToken);
+            var picture = Path.Combine(context.Region.Folder, $"dashboard-{name}.png");
+            await BrowseAsync(context, page, $"--screenshot={picture}", cancellationToken);
+            var text = await BrowseAsync(context, page, "--dump-dom", cancellationToken);
             var (panels, failures) = (Section().Count(text), Failure().Count(text));
             var empty = string.Join("; ", Empty().Matches(text).Select(match => match.Groups[1].Value));
             verdict.Expect(
                 File.Exists(picture) && panels > 0 && failures == 0,
-                $"{picture}: {panels} panels, {failures} failed{(empty.Length == 0 ? "" : ", nothing in: " + empty)}");
+                $"{picture}: {panels} panels, {failures} failed{(empty.Length == 0 ? "" : ", no data in: " + empty)}");
         }
     }
 
-    // It reaches this machine and nothing else.
+    // The browser can reach only the local machine.
     private static async Task<string> BrowseAsync(
-        Ground ground, Uri page, string what, CancellationToken cancellationToken)
+        Ground context, Uri page, string what, CancellationToken cancellationToken)
     {
         string[] arguments =
         [
             "--headless", "--no-sandbox", "--disable-gpu", "--disable-background-networking",
             "--disable-component-update", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1", Size,
             "--virtual-time-budget=20000",
-            $"--user-data-dir={Path.Combine(ground.Region.Folder, "browser")}", what, page.AbsoluteUri,
+            $"--user-data-dir={Path.Combine(context.Region.Folder, "browser")}", what, page.AbsoluteUri,
         ];
         var start = new ProcessStartInfo("chromium", arguments)
         {

@@ -3,7 +3,7 @@ using Millrace.Region.Watch;
 
 namespace Millrace.Cluster.Checks;
 
-/// <summary>100 requests a second while the queue's leader is killed, and while it hangs.</summary>
+/// <summary>Sends 100 requests per second while the queue leader is killed, and again while it is paused.</summary>
 internal static class FailoverCheck
 {
     private const int PerSecond = 100;
@@ -17,56 +17,56 @@ internal static class FailoverCheck
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan KilledWorst = TimeSpan.FromSeconds(3);
 
-    // Connections to a node that hangs are given up after two heartbeats, of 5 s by default.
+    // Connections to a paused node are closed after two missed heartbeats (5 s each by default).
     private static readonly TimeSpan PausedWorst = TimeSpan.FromSeconds(14.5);
 
-    public static async Task<Verdict> RunAsync(Ground ground, CancellationToken cancellationToken)
+    public static async Task<Verdict> RunAsync(Ground context, CancellationToken cancellationToken)
     {
         var verdict = new Verdict("failover");
-        await WarmUpAsync(ground, cancellationToken);
+        await WarmUpAsync(context, cancellationToken);
         await PartAsync("killed", KilledWorst, async () =>
         {
-            var leader = await Leaders.BusiestAsync(ground.Region.Brokers);
+            var leader = await Leaders.BusiestAsync(context.Region.Brokers);
             await leader.KillAsync();
-            await Task.Delay(HangFor, ground.Time, cancellationToken);
+            await Task.Delay(HangFor, context.Time, cancellationToken);
             await leader.StartAsync(cancellationToken);
         });
         await PartAsync("paused", PausedWorst, async () =>
         {
-            var leader = await Leaders.BusiestAsync(ground.Region.Brokers);
+            var leader = await Leaders.BusiestAsync(context.Region.Brokers);
             leader.Pause();
-            await Task.Delay(HangFor, ground.Time, cancellationToken);
+            await Task.Delay(HangFor, context.Time, cancellationToken);
             leader.Resume();
         });
         return verdict;
 
         async Task PartAsync(string harm, TimeSpan worstMax, Func<Task> harmAsync)
         {
-            using var balancer = new Balancer(() => ground.EdgeAddresses, Patience, ground.Time);
+            using var balancer = new Balancer(() => context.EdgeAddresses, Patience, context.Time);
             var load = ClosedLoop.AtRateAsync(
                 PerSecond * Seconds, PerSecond,
                 index => balancer.ConvertAsync(
-                    ground.Photos.Smallest, Query, $"tenant-{index % Tenants}", cancellationToken),
-                ground.Time);
-            await Task.Delay(HarmAt, ground.Time, cancellationToken);
+                    context.Photos.Smallest, Query, $"tenant-{index % Tenants}", cancellationToken),
+                context.Time);
+            await Task.Delay(HarmAt, context.Time, cancellationToken);
             await harmAsync();
             var answers = await load;
             Console.Out.WriteLine($"leader {harm}: {Summary.Of(answers)}");
             var failed = answers.Count(answer => !answer.IsConverted);
             var worst = answers.Max(answer => answer.Took);
-            verdict.Expect(failed == 0, $"leader {harm}: {failed} of {answers.Count} answers failed");
-            verdict.Expect(worst <= worstMax, $"leader {harm}: the worst answer took {worst.TotalSeconds:0.0} s");
+            verdict.Expect(failed == 0, $"leader {harm}: {failed} of {answers.Count} requests failed");
+            verdict.Expect(worst <= worstMax, $"leader {harm}: the slowest request took {worst.TotalSeconds:0.0} s");
         }
     }
 
-    // Programs that have just started compile while they serve, and are no measure of a failover.
-    private static async Task WarmUpAsync(Ground ground, CancellationToken cancellationToken)
+    // Warm up first, so that JIT compilation does not distort the failover latency.
+    private static async Task WarmUpAsync(Ground context, CancellationToken cancellationToken)
     {
-        using var balancer = new Balancer(() => ground.EdgeAddresses, Patience, ground.Time);
+        using var balancer = new Balancer(() => context.EdgeAddresses, Patience, context.Time);
         var answers = await ClosedLoop.RunAsync(
             WarmUpRequests, WarmUpConcurrency,
             index => balancer.ConvertAsync(
-                ground.Photos.Smallest, Query, $"tenant-{index % Tenants}", cancellationToken));
+                context.Photos.Smallest, Query, $"tenant-{index % Tenants}", cancellationToken));
         Console.Out.WriteLine($"warm-up: {Summary.Of(answers)}");
     }
 }

@@ -4,8 +4,8 @@ using Millrace.Region.Load;
 namespace Millrace.Cluster.Checks;
 
 /// <summary>
-/// Management and its database are killed under load: every key that is known goes on working, also at an edge that
-/// starts meanwhile. Afterwards keys are made and revoked, and it is measured how soon every edge knows.
+/// Kills management and its database under load. Every known key must keep working, including at an edge that starts
+/// during the outage. The check then creates and revokes keys and measures how quickly the changes reach every edge.
 /// </summary>
 internal static class IdentityCheck
 {
@@ -22,50 +22,50 @@ internal static class IdentityCheck
     private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
-    public static async Task<Verdict> RunAsync(Ground ground, CancellationToken cancellationToken)
+    public static async Task<Verdict> RunAsync(Ground context, CancellationToken cancellationToken)
     {
         var verdict = new Verdict("identity");
-        var management = ground.Region.Management!;
-        using var probe = new KeyProbe(ground.Time);
+        var management = context.Region.Management!;
+        using var probe = new KeyProbe(context.Time);
         var keys = new List<string>();
         for (var i = 0; i < Tenants; i++)
         {
             var tenant = await management.TenantAsync($"tenant {i}", cancellationToken);
             for (var j = 0; j < KeysEach; j++) keys.Add((await management.KeyAsync(tenant, cancellationToken)).Text);
         }
-        foreach (var edge in ground.EdgeAddresses)
+        foreach (var edge in context.EdgeAddresses)
         {
             foreach (var key in keys) await probe.UntilAsync(edge, key, true, KnownLimit, cancellationToken);
         }
-        await OutageAsync(ground, keys, verdict, probe, cancellationToken);
-        await CatchUpAsync(ground, verdict, probe, cancellationToken);
-        await PropagationAsync(ground, verdict, probe, cancellationToken);
+        await OutageAsync(context, keys, verdict, probe, cancellationToken);
+        await CatchUpAsync(context, verdict, probe, cancellationToken);
+        await PropagationAsync(context, verdict, probe, cancellationToken);
         return verdict;
     }
 
     private static async Task OutageAsync(
-        Ground ground, List<string> keys, Verdict verdict, KeyProbe probe, CancellationToken cancellationToken)
+        Ground context, List<string> keys, Verdict verdict, KeyProbe probe, CancellationToken cancellationToken)
     {
-        var management = ground.Region.Management!;
-        var length = ground.Region.IsLong ? Long : Short;
-        using var balancer = new Balancer(() => ground.EdgeAddresses, Patience, ground.Time);
+        var management = context.Region.Management!;
+        var length = context.Region.IsLong ? Long : Short;
+        using var balancer = new Balancer(() => context.EdgeAddresses, Patience, context.Time);
         var load = ClosedLoop.AtRateAsync(
             (int)length.TotalSeconds * PerSecond, PerSecond,
             index => balancer.ConvertAsync(
-                ground.Photos.Smallest, Query, $"key {index % keys.Count}", cancellationToken,
+                context.Photos.Smallest, Query, $"key {index % keys.Count}", cancellationToken,
                 keys[index % keys.Count]),
-            ground.Time);
-        await Task.Delay(KillAt, ground.Time, cancellationToken);
+            context.Time);
+        await Task.Delay(KillAt, context.Time, cancellationToken);
         await management.KillAsync();
-        Console.Out.WriteLine("PostgreSQL and management are killed.");
-        await Task.Delay(ColdStartAt - KillAt - Patience, ground.Time, cancellationToken);
-        // Drained first: a kill breaks the connections that it has, which says nothing about identity.
-        var cold = ground.Region.Edges[^1];
-        ground.Withdrawn = [cold.Name];
-        await Task.Delay(Patience, ground.Time, cancellationToken);
+        Console.Out.WriteLine("Killed PostgreSQL and management.");
+        await Task.Delay(ColdStartAt - KillAt - Patience, context.Time, cancellationToken);
+        // Drain the edge first. Otherwise the kill would break open connections, which is unrelated to identity.
+        var cold = context.Region.Edges[^1];
+        context.Withdrawn = [cold.Name];
+        await Task.Delay(Patience, context.Time, cancellationToken);
         await cold.KillAsync();
-        cold = await ground.Region.RestartAsync(cold, cancellationToken);
-        ground.Withdrawn = [];
+        cold = await context.Region.RestartAsync(cold, cancellationToken);
+        context.Withdrawn = [];
         var known = 0;
         foreach (var key in keys)
         {
@@ -74,53 +74,53 @@ internal static class IdentityCheck
         var answers = await load;
         Console.Out.WriteLine($"without management: {Summary.Of(answers)}");
         var failed = answers.Count(answer => !answer.IsConverted);
-        verdict.Expect(failed == 0, $"{failed} of {answers.Count} answers failed while management was away");
+        verdict.Expect(failed == 0, $"{failed} of {answers.Count} requests failed while management was down");
         verdict.Expect(
-            known == keys.Count, $"{known} of {keys.Count} keys known at {cold.Name}, started while it was away");
+            known == keys.Count, $"{known} of {keys.Count} keys work at {cold.Name}, which started during the outage");
         await management.RestartAsync(cancellationToken);
-        Console.Out.WriteLine("PostgreSQL and management are back.");
+        Console.Out.WriteLine("Restarted PostgreSQL and management.");
     }
 
-    // Edges ask a management that is away ever more rarely: the first word after its return takes longer than those
-    // that follow, and is a figure of its own.
+    // Edges back off while management is down, so the first change after the outage takes longer than later changes. It
+    // is therefore measured separately.
     private static async Task CatchUpAsync(
-        Ground ground, Verdict verdict, KeyProbe probe, CancellationToken cancellationToken)
+        Ground context, Verdict verdict, KeyProbe probe, CancellationToken cancellationToken)
     {
-        var management = ground.Region.Management!;
+        var management = context.Region.Management!;
         var tenant = await management.TenantAsync("first after", cancellationToken);
         var (key, id) = await management.KeyAsync(tenant, cancellationToken);
-        await EverywhereAsync(ground, probe, key, true, cancellationToken);
+        await EverywhereAsync(context, probe, key, true, cancellationToken);
         await management.AskAsync(
             HttpMethod.Delete, $"/admin/v1/tenants/{tenant}/keys/{id}", null, cancellationToken);
-        var took = (await EverywhereAsync(ground, probe, key, false, cancellationToken)).Max();
+        var took = (await EverywhereAsync(context, probe, key, false, cancellationToken)).Max();
         verdict.Expect(
             took <= CatchUpLimit,
-            $"the first key revoked after the return ended everywhere in {took.TotalSeconds:0.0} s");
+            $"the first revocation after the outage reached every edge in {took.TotalSeconds:0.0} s");
     }
 
     private static async Task PropagationAsync(
-        Ground ground, Verdict verdict, KeyProbe probe, CancellationToken cancellationToken)
+        Ground context, Verdict verdict, KeyProbe probe, CancellationToken cancellationToken)
     {
-        var management = ground.Region.Management!;
+        var management = context.Region.Management!;
         var tenant = await management.TenantAsync("after", cancellationToken);
         var (made, revoked) = (new List<TimeSpan>(), new List<TimeSpan>());
         for (var round = 0; round < Rounds; round++)
         {
-            // Each replica in turn: what one has changed, edges hear from the other too.
+            // Alternate between the replicas. A change made on one must also reach edges that follow the other.
             var replica = round % management.Replicas.Count;
             var (key, id) = await management.KeyAsync(tenant, cancellationToken, replica);
-            made.AddRange(await EverywhereAsync(ground, probe, key, true, cancellationToken));
+            made.AddRange(await EverywhereAsync(context, probe, key, true, cancellationToken));
             await management.AskAsync(
                 HttpMethod.Delete, $"/admin/v1/tenants/{tenant}/keys/{id}", null, cancellationToken, replica);
-            revoked.AddRange(await EverywhereAsync(ground, probe, key, false, cancellationToken));
+            revoked.AddRange(await EverywhereAsync(context, probe, key, false, cancellationToken));
         }
         Judge("a new key works", made, verdict);
-        Judge("a revoked key ends", revoked, verdict);
+        Judge("a revoked key is rejected", revoked, verdict);
     }
 
     private static Task<TimeSpan[]> EverywhereAsync(
-        Ground ground, KeyProbe probe, string key, bool taken, CancellationToken cancellationToken) =>
-        Task.WhenAll(ground.EdgeAddresses.Select(
+        Ground context, KeyProbe probe, string key, bool taken, CancellationToken cancellationToken) =>
+        Task.WhenAll(context.EdgeAddresses.Select(
             edge => probe.UntilAsync(edge, key, taken, KnownLimit, cancellationToken)));
 
     private static void Judge(string what, List<TimeSpan> took, Verdict verdict)

@@ -4,24 +4,23 @@ using Millrace.Region.Watch;
 namespace Millrace.Cluster.Checks;
 
 /// <summary>
-/// What happens to a region while jobs are handed in: each in turn, one after the other, when so many of them have
-/// been.
+/// Injects a sequence of faults while jobs are submitted. Each fault is triggered at a fixed number of submissions.
 /// </summary>
 internal sealed class JobHarm
 {
-    /// <summary>How many there are.</summary>
+    /// <summary>Number of steps in the sequence.</summary>
     public const int Harms = 6;
 
-    private readonly Ground _ground;
+    private readonly Ground _context;
     private readonly CancellationToken _cancellationToken;
     private readonly Dictionary<int, Func<Task>> _harms;
     private Task _last = Task.CompletedTask;
     private RabbitNode? _leader;
 
-    /// <summary>Harms, spread over so many jobs.</summary>
-    public JobHarm(Ground ground, int jobs, CancellationToken cancellationToken)
+    /// <summary>Spreads the steps over the given number of jobs.</summary>
+    public JobHarm(Ground context, int jobs, CancellationToken cancellationToken)
     {
-        (_ground, _cancellationToken) = (ground, cancellationToken);
+        (_context, _cancellationToken) = (context, cancellationToken);
         _harms = new()
         {
             [jobs * 1 / 10] = KillLeaderAsync,
@@ -35,13 +34,13 @@ internal sealed class JobHarm
 
     public List<string> Happened { get; } = [];
 
-    /// <summary>So many jobs are being handed in.</summary>
+    /// <summary>Reports the number of submitted jobs, and starts the step that is due at that count.</summary>
     public void At(int count)
     {
         if (_harms.TryGetValue(count, out var harm)) _last = After(_last, harm);
     }
 
-    /// <summary>Ends when the last of them has been done.</summary>
+    /// <summary>Returns a task that completes when the last step has finished.</summary>
     public Task EndAsync() => _last;
 
     private static async Task After(Task before, Func<Task> harm)
@@ -52,7 +51,7 @@ internal sealed class JobHarm
 
     private async Task KillLeaderAsync()
     {
-        _leader = await Leaders.BusiestAsync(_ground.Region.Brokers, "bulk");
+        _leader = await Leaders.BusiestAsync(_context.Region.Brokers, "bulk");
         await _leader.KillAsync();
         Note($"leader {_leader.Name} killed");
     }
@@ -65,25 +64,25 @@ internal sealed class JobHarm
 
     private async Task KillWorkerAsync()
     {
-        await _ground.Region.Workers[0].KillAsync();
-        Note($"{_ground.Region.Workers[0].Name} killed");
+        await _context.Region.Workers[0].KillAsync();
+        Note($"{_context.Region.Workers[0].Name} killed");
     }
 
     private async Task RestartWorkerAsync()
     {
-        var worker = await _ground.Region.RestartAsync(_ground.Region.Workers[0], _cancellationToken);
+        var worker = await _context.Region.RestartAsync(_context.Region.Workers[0], _cancellationToken);
         Note($"{worker.Name} restarted");
     }
 
     private async Task KillStorageAsync()
     {
-        await _ground.Region.Store!.Cluster.Nodes[0].KillAsync();
+        await _context.Region.Store!.Cluster.Nodes[0].KillAsync();
         Note("storage node 1 killed");
     }
 
     private async Task RestartStorageAsync()
     {
-        await _ground.Region.Store!.Cluster.Nodes[0].StartAsync(_cancellationToken);
+        await _context.Region.Store!.Cluster.Nodes[0].StartAsync(_cancellationToken);
         Note("storage node 1 restarted");
     }
 

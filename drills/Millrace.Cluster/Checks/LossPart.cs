@@ -5,9 +5,8 @@ using Millrace.Region.Watch;
 namespace Millrace.Cluster.Checks;
 
 /// <summary>
-/// 2,000 conversions, 16 at a time, while the queue's leader is killed and restarted, a worker is killed, and an edge
-/// is
-/// drained: no answer may fail, and each tenant's order must hold.
+/// Runs 2,000 conversions at concurrency 16 while the queue leader is killed and restarted, a worker is killed and an
+/// edge is drained. No request may fail, and each tenant's tickets must be delivered in order.
 /// </summary>
 internal static class LossPart
 {
@@ -21,38 +20,38 @@ internal static class LossPart
     private const int DrainEdgeAt = 1600;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    public static async Task RunAsync(Ground ground, Verdict verdict, CancellationToken cancellationToken)
+    public static async Task RunAsync(Ground context, Verdict verdict, CancellationToken cancellationToken)
     {
-        using var balancer = new Balancer(() => ground.EdgeAddresses, Patience, ground.Time);
-        var losses = new Losses(ground, cancellationToken);
-        Console.Out.WriteLine($"{Requests} conversions, {Concurrency} at a time:");
+        using var balancer = new Balancer(() => context.EdgeAddresses, Patience, context.Time);
+        var losses = new Losses(context, cancellationToken);
+        Console.Out.WriteLine($"{Requests} conversions, concurrency {Concurrency}:");
         var answers = await ClosedLoop.RunAsync(
             Requests, Concurrency,
             index => balancer.ConvertAsync(
-                ground.Photos[index], "width=300&format=jpeg", $"tenant-{index % Tenants}", cancellationToken),
+                context.Photos[index], "width=300&format=jpeg", $"tenant-{index % Tenants}", cancellationToken),
             losses.At);
         await losses.EndAsync();
         Console.Out.WriteLine("  " + Summary.Of(answers));
         foreach (var bad in answers.Where(answer => !answer.IsConverted))
             Console.Out.WriteLine($"  {bad.Status} {bad.Code}: job {bad.Job} of {bad.Tenant}");
         var failed = answers.Count(answer => !answer.IsConverted);
-        verdict.Expect(failed == 0, $"{failed} of {Requests} answers failed");
-        verdict.Expect(losses.Happened.Count == 5, $"faults that happened: {string.Join(", ", losses.Happened)}");
-        JudgeOrder(ground, verdict);
+        verdict.Expect(failed == 0, $"{failed} of {Requests} requests failed");
+        verdict.Expect(losses.Happened.Count == 5, $"injected faults: {string.Join(", ", losses.Happened)}");
+        JudgeOrder(context, verdict);
     }
 
-    private static void JudgeOrder(Ground ground, Verdict verdict)
+    private static void JudgeOrder(Ground context, Verdict verdict)
     {
-        var logs = ground.Region.Edges.Concat(ground.Region.Workers).Select(role => role.Start.LogPath);
+        var logs = context.Region.Edges.Concat(context.Region.Workers).Select(role => role.Start.LogPath);
         var order = OrderJudge.Judge(logs.SelectMany(File.ReadLines).Select(TicketTrace.Read).OfType<TicketTrace>());
         verdict.Expect(
             order is { Violations: 0, Pairs: > 0 },
-            $"{order.Violations} of {order.Pairs} pairs of one tenant and lane were handed out in the wrong order "
-            + $"({order.Tickets} tickets, {order.Redelivered} handed out again and so not judged)");
+            $"{order.Violations} of {order.Pairs} ticket pairs of the same tenant and lane were delivered out of order "
+            + $"({order.Tickets} tickets; {order.Redelivered} were redelivered and not checked)");
     }
 
-    /// <summary>Does the harm when the load has come so far; each in turn, one after the other.</summary>
-    private sealed class Losses(Ground ground, CancellationToken cancellationToken)
+    /// <summary>Injects the faults in sequence as the load progresses.</summary>
+    private sealed class Losses(Ground context, CancellationToken cancellationToken)
     {
         private Task _last = Task.CompletedTask;
         private RabbitNode? _leader;
@@ -83,7 +82,7 @@ internal static class LossPart
 
         private async Task KillLeaderAsync()
         {
-            _leader = await Leaders.BusiestAsync(ground.Region.Brokers);
+            _leader = await Leaders.BusiestAsync(context.Region.Brokers);
             await _leader.KillAsync();
             Note($"leader {_leader.Name} killed");
         }
@@ -96,21 +95,21 @@ internal static class LossPart
 
         private async Task KillWorkerAsync()
         {
-            await ground.Region.Workers[0].KillAsync();
-            Note($"{ground.Region.Workers[0].Name} killed");
+            await context.Region.Workers[0].KillAsync();
+            Note($"{context.Region.Workers[0].Name} killed");
         }
 
         private async Task RestartWorkerAsync()
         {
-            var worker = await ground.Region.RestartAsync(ground.Region.Workers[0], cancellationToken);
+            var worker = await context.Region.RestartAsync(context.Region.Workers[0], cancellationToken);
             Note($"{worker.Name} restarted");
         }
 
         private async Task DrainEdgeAsync()
         {
-            var edge = ground.Region.Edges[^1];
+            var edge = context.Region.Edges[^1];
             var exitCode = await edge.StopAsync();
-            ground.Withdrawn = [edge.Name];
+            context.Withdrawn = [edge.Name];
             if (exitCode == 0) Note($"{edge.Name} drained");
         }
 

@@ -2,9 +2,7 @@ using Millrace.Region.Bills;
 
 namespace Millrace.Cluster.Checks;
 
-/// <summary>A tenant with its own count of what it was given.</summary>
-/// <param name="Id">As management has it.</param>
-/// <param name="Key">Its API key.</param>
+/// <summary>A tenant with a client-side count of the results that it received.</summary>
 internal sealed record MeteredTenant(string Id, string Key)
 {
     public OwnCount Count { get; } = new();

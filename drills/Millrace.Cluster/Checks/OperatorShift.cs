@@ -5,17 +5,17 @@ using Millrace.Region.Watch;
 namespace Millrace.Cluster.Checks;
 
 /// <summary>
-/// An operator who is woken by alerts, does what docs/runbook.md says under their names, and sees them end.
+/// Simulates an operator who waits for alerts, follows the runbook for each one, and checks that the alerts resolve.
 /// </summary>
-internal sealed class OperatorShift(Ground ground, PrometheusServer prometheus, OrdinaryLoad load, Verdict verdict)
+internal sealed class OperatorShift(Ground context, PrometheusServer prometheus, OrdinaryLoad load, Verdict verdict)
 {
     private const int PillsAtOnce = 4;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
 
-    private RunningRegion Region => ground.Region;
+    private RunningRegion Region => context.Region;
 
-    /// <summary>Management and its database are killed; nothing is done about it yet.</summary>
+    /// <summary>Kills management and its database, and leaves them down.</summary>
     public async Task ManagementDiesAsync(CancellationToken cancellationToken)
     {
         await Region.Management!.KillAsync();
@@ -23,7 +23,9 @@ internal sealed class OperatorShift(Ground ground, PrometheusServer prometheus, 
         await IsAwayAsync(Region.Management.Replicas[0], cancellationToken);
     }
 
-    /// <summary>Pictures that kill kernels come until it is noticed; the runbook has their sender named.</summary>
+    /// <summary>
+    /// Sends poison images until the alert fires, then checks that the runbook's command names the sender.
+    /// </summary>
     public async Task KernelsDieAsync(CancellationToken cancellationToken)
     {
         using var noticed = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -37,7 +39,7 @@ internal sealed class OperatorShift(Ground ground, PrometheusServer prometheus, 
             "poison", "list", "--edge", edge.ToString(), "--secret-file", Region.SecretPath);
     }
 
-    /// <summary>All workers are killed, and started again.</summary>
+    /// <summary>Kills all workers and restarts them after the alerts fire.</summary>
     public async Task WorkersDieAsync(CancellationToken cancellationToken)
     {
         string[] alerts = ["MillraceNoWorkers", "MillraceServerErrors"];
@@ -45,14 +47,14 @@ internal sealed class OperatorShift(Ground ground, PrometheusServer prometheus, 
         foreach (var alert in alerts) await ComesAsync(alert, cancellationToken);
         var reasons = await prometheus.QueryAsync(
             "sum by (reason) (rate(millrace_edge_refusals_total[1m])) > 0", cancellationToken);
-        verdict.Expect(reasons.Count > 0, "the dashboard has why requests are refused: "
+        verdict.Expect(reasons.Count > 0, "the dashboard shows why requests are rejected: "
             + string.Join(", ", reasons.Select(reason => reason.Labels["reason"])));
         await IsAwayAsync(Region.Workers[0], cancellationToken);
         foreach (var worker in Region.Workers) await Region.RestartAsync(worker, cancellationToken);
         foreach (var alert in alerts) await EndsAsync(alert, cancellationToken);
     }
 
-    /// <summary>Management is away for so long that revoked keys still work, and is started again.</summary>
+    /// <summary>Waits for the stale identity alert, restarts management, and waits for the alerts to resolve.</summary>
     public async Task ManagementComesBackAsync(CancellationToken cancellationToken)
     {
         await ComesAsync("MillraceIdentityOld", cancellationToken);
@@ -62,33 +64,33 @@ internal sealed class OperatorShift(Ground ground, PrometheusServer prometheus, 
         await EndsAsync("MillraceKernelsDie", cancellationToken);
     }
 
-    /// <summary>Waits for what fires to be as wanted.</summary>
+    /// <summary>Waits until the firing alerts satisfy the predicate.</summary>
     public async Task UntilAsync(
         Func<IReadOnlyList<string>, bool> isWanted, string what, CancellationToken cancellationToken)
     {
-        var start = ground.Time.GetTimestamp();
+        var start = context.Time.GetTimestamp();
         var firing = await prometheus.FiringAsync(cancellationToken);
-        while (!isWanted(firing) && ground.Time.GetElapsedTime(start) < Patience)
+        while (!isWanted(firing) && context.Time.GetElapsedTime(start) < Patience)
         {
-            await Task.Delay(Look, ground.Time, cancellationToken);
+            await Task.Delay(Look, context.Time, cancellationToken);
             firing = await prometheus.FiringAsync(cancellationToken);
         }
         verdict.Expect(
             isWanted(firing),
-            $"{what} after {ground.Time.GetElapsedTime(start).TotalSeconds:0} s (firing: {string.Join(' ', firing)})");
+            $"{what} after {context.Time.GetElapsedTime(start).TotalSeconds:0} s (firing: {string.Join(' ', firing)})");
     }
 
     private async Task SendPillsAsync(int sender, CancellationToken noticed)
     {
         for (var number = sender; !noticed.IsCancellationRequested; number += PillsAtOnce)
-            await load.SendAsOtherAsync(ground.Photos.Pill("crash", number), "width=300", CancellationToken.None);
+            await load.SendAsOtherAsync(context.Photos.Pill("crash", number), "width=300", CancellationToken.None);
     }
 
     private Task ComesAsync(string alert, CancellationToken cancellationToken) =>
-        UntilAsync(firing => firing.Contains(alert), $"{alert} fires", cancellationToken);
+        UntilAsync(firing => firing.Contains(alert), $"{alert} fired", cancellationToken);
 
     private Task EndsAsync(string alert, CancellationToken cancellationToken) =>
-        UntilAsync(firing => !firing.Contains(alert), $"{alert} has ended", cancellationToken);
+        UntilAsync(firing => !firing.Contains(alert), $"{alert} resolved", cancellationToken);
 
     private Task IsAwayAsync(RoleProcess member, CancellationToken cancellationToken)
     {
@@ -110,6 +112,6 @@ internal sealed class OperatorShift(Ground ground, PrometheusServer prometheus, 
         await process.WaitForExitAsync(cancellationToken);
         var isSaid = said.Contains(expected, StringComparison.Ordinal);
         verdict.Expect(
-            isSaid, $"millrace {string.Join(' ', arguments.Take(2))} says {expected}" + (isSaid ? "" : $": {said}"));
+            isSaid, $"millrace {string.Join(' ', arguments.Take(2))} prints {expected}" + (isSaid ? "" : $": {said}"));
     }
 }

@@ -4,8 +4,8 @@ using Millrace.Region.Load;
 namespace Millrace.Cluster.Checks;
 
 /// <summary>
-/// What a tenant sends on any day: photographs at a steady rate, some of them as durable jobs. Another tenant is known
-/// beside it, and sends what it is told to.
+/// Typical load from one tenant: photos at a steady rate, some as durable jobs. A second tenant sends images only on
+/// demand.
 /// </summary>
 internal sealed class OrdinaryLoad : IDisposable
 {
@@ -15,7 +15,7 @@ internal sealed class OrdinaryLoad : IDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private static readonly string[] Formats = ["jpeg", "webp", "png"];
 
-    private readonly Ground _ground;
+    private readonly Ground _context;
     private readonly (string Id, string Key) _tenant;
     private readonly (string Id, string Key) _other;
     private readonly Balancer _balancer;
@@ -23,33 +23,35 @@ internal sealed class OrdinaryLoad : IDisposable
     private readonly CancellationTokenSource _stopping = new();
     private Task _sending = Task.CompletedTask;
 
-    private OrdinaryLoad(Ground ground, (string Id, string Key) tenant, (string Id, string Key) other)
+    private OrdinaryLoad(Ground context, (string Id, string Key) tenant, (string Id, string Key) other)
     {
-        (_ground, _tenant, _other) = (ground, tenant, other);
-        _balancer = new Balancer(() => ground.EdgeAddresses, Patience, ground.Time);
-        _jobs = new JobClient(() => ground.EdgeAddresses, Patience, ground.Time, _ => tenant.Key);
+        (_context, _tenant, _other) = (context, tenant, other);
+        _balancer = new Balancer(() => context.EdgeAddresses, Patience, context.Time);
+        _jobs = new JobClient(() => context.EdgeAddresses, Patience, context.Time, _ => tenant.Key);
     }
 
-    /// <summary>The tenant beside it.</summary>
+    /// <summary>ID of the second tenant.</summary>
     public string Other => _other.Id;
 
-    /// <summary>Makes both tenants and a receiver of webhooks, and begins once every edge knows them.</summary>
-    public static async Task<OrdinaryLoad> StartAsync(Ground ground, CancellationToken cancellationToken)
+    /// <summary>
+    /// Creates both tenants and a webhook endpoint, and starts the load when every edge accepts their keys.
+    /// </summary>
+    public static async Task<OrdinaryLoad> StartAsync(Ground context, CancellationToken cancellationToken)
     {
-        var (management, ear) = (ground.Region.Management!, ground.Region.Ear!);
-        var tenant = await TenantAsync(ground, "ordinary", cancellationToken);
-        var secret = await management.EndpointAsync(tenant.Id, Receiver, ear.AddressOf(tenant.Id), cancellationToken);
-        ear.Know(tenant.Id, secret);
-        var load = new OrdinaryLoad(ground, tenant, await TenantAsync(ground, "other", cancellationToken));
+        var (management, listener) = (context.Region.Management!, context.Region.Ear!);
+        var tenant = await TenantAsync(context, "ordinary", cancellationToken);
+        var secret = await management.EndpointAsync(tenant.Id, Receiver, listener.AddressOf(tenant.Id), cancellationToken);
+        listener.Know(tenant.Id, secret);
+        var load = new OrdinaryLoad(context, tenant, await TenantAsync(context, "other", cancellationToken));
         load._sending = load.SendAsync();
         return load;
     }
 
-    /// <summary>Has the other tenant send an image.</summary>
+    /// <summary>Sends an image as the second tenant.</summary>
     public Task<Answer> SendAsOtherAsync(byte[] image, string query, CancellationToken cancellationToken) =>
         _balancer.ConvertAsync(image, query, _other.Id, cancellationToken, _other.Key);
 
-    /// <summary>Ends it, with what is under way.</summary>
+    /// <summary>Stops the load and waits for the requests in flight.</summary>
     public async Task StopAsync()
     {
         await _stopping.CancelAsync();
@@ -65,12 +67,12 @@ internal sealed class OrdinaryLoad : IDisposable
     }
 
     private static async Task<(string Id, string Key)> TenantAsync(
-        Ground ground, string name, CancellationToken cancellationToken)
+        Ground context, string name, CancellationToken cancellationToken)
     {
-        var id = await ground.Region.Management!.TenantAsync(name, cancellationToken);
-        var (key, _) = await ground.Region.Management.KeyAsync(id, cancellationToken);
-        using var probe = new KeyProbe(ground.Time);
-        foreach (var edge in ground.EdgeAddresses)
+        var id = await context.Region.Management!.TenantAsync(name, cancellationToken);
+        var (key, _) = await context.Region.Management.KeyAsync(id, cancellationToken);
+        using var probe = new KeyProbe(context.Time);
+        foreach (var edge in context.EdgeAddresses)
             await probe.UntilAsync(edge, key, true, Patience, cancellationToken);
         return (id, key);
     }
@@ -82,14 +84,14 @@ internal sealed class OrdinaryLoad : IDisposable
         {
             sent.RemoveAll(each => each.IsCompletedSuccessfully);
             sent.Add(SendAsync(number));
-            await Task.Delay(Pause, _ground.Time, CancellationToken.None);
+            await Task.Delay(Pause, _context.Time, CancellationToken.None);
         }
         await Task.WhenAll(sent);
     }
 
     private async Task SendAsync(int number)
     {
-        var image = _ground.Photos[number];
+        var image = _context.Photos[number];
         var query = string.Create(
             CultureInfo.InvariantCulture, $"width={200 + (number % 400)}&format={Formats[number % Formats.Length]}");
         if (number % JobEvery != 0)
@@ -104,7 +106,7 @@ internal sealed class OrdinaryLoad : IDisposable
         }
         catch (TimeoutException)
         {
-            // Nobody could promise it while workers and management were away; what clients see is other checks' affair.
+            // The job could not be accepted while workers and management were down. Other checks verify client errors.
         }
     }
 }

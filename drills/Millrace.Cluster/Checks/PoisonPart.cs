@@ -7,8 +7,8 @@ using Millrace.Region.Watch;
 namespace Millrace.Cluster.Checks;
 
 /// <summary>
-/// A crash image, 1,000 times from 5 tenants through all edges: first in turn, then another one 30 at a time; meanwhile
-/// others convert their photographs.
+/// Sends poison images 1,000 times from five tenants through all edges: one image sequentially, then another at
+/// concurrency 30. Other tenants convert normal photos at the same time.
 /// </summary>
 internal static class PoisonPart
 {
@@ -21,57 +21,57 @@ internal static class PoisonPart
     private static readonly TimeSpan CountedWithin = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    public static async Task RunAsync(Ground ground, Verdict verdict, CancellationToken cancellationToken)
+    public static async Task RunAsync(Ground context, Verdict verdict, CancellationToken cancellationToken)
     {
         using var client = new HttpClient();
-        using var balancer = new Balancer(() => ground.EdgeAddresses, Patience, ground.Time);
+        using var balancer = new Balancer(() => context.EdgeAddresses, Patience, context.Time);
         using var calm = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var bystanders = BystandAsync(ground, balancer, calm.Token, cancellationToken);
+        var bystanders = BystandAsync(context, balancer, calm.Token, cancellationToken);
 
         var before = await DeathsAsync();
-        var inTurn = await SendPillsAsync(ground, balancer, variant: 1, concurrency: 1, cancellationToken);
+        var inTurn = await SendPillsAsync(context, balancer, variant: 1, concurrency: 1, cancellationToken);
         var between = await DeathsAsync();
-        var atOnce = await SendPillsAsync(ground, balancer, variant: 2, AtOnce, cancellationToken);
+        var atOnce = await SendPillsAsync(context, balancer, variant: 2, AtOnce, cancellationToken);
         var after = await DeathsAsync();
         await calm.CancelAsync();
         var others = await bystanders;
 
-        Console.Out.WriteLine($"a pill {Sendings} times in turn: {Summary.Of(inTurn)}");
-        Console.Out.WriteLine($"a pill {Sendings} times, {AtOnce} at a time: {Summary.Of(atOnce)}");
-        Console.Out.WriteLine($"others meanwhile: {Summary.Of(others)}");
-        verdict.Expect(between - before == DeathsInTurn, $"{between - before} kernels died of the pill sent in turn");
+        Console.Out.WriteLine($"poison image sent {Sendings} times sequentially: {Summary.Of(inTurn)}");
+        Console.Out.WriteLine($"poison image sent {Sendings} times at concurrency {AtOnce}: {Summary.Of(atOnce)}");
+        Console.Out.WriteLine($"other tenants: {Summary.Of(others)}");
+        verdict.Expect(between - before == DeathsInTurn, $"{between - before} kernels crashed on sequential requests");
         verdict.Expect(
             after - between is >= DeathsInTurn and <= DeathsAtOnceMax,
-            $"{after - between} kernels died of the pill sent {AtOnce} at a time");
+            $"{after - between} kernels crashed at concurrency {AtOnce}");
         var let = inTurn.Concat(atOnce).Count(answer => answer.Status != 422);
-        verdict.Expect(let == 0, $"{let} pills were answered by anything but 422");
+        verdict.Expect(let == 0, $"{let} poison requests had a status other than 422");
         var failed = others.Count(answer => !answer.IsConverted);
-        verdict.Expect(failed == 0 && others.Count > 0, $"{failed} of {others.Count} requests of others failed");
-        var listed = await ListedAsync(ground, client, cancellationToken);
+        verdict.Expect(failed == 0 && others.Count > 0, $"{failed} of {others.Count} requests of other tenants failed");
+        var listed = await ListedAsync(context, client, cancellationToken);
         verdict.Expect(listed == 2, $"{listed} fingerprints are listed as quarantined");
 
         async Task<double> DeathsAsync()
         {
-            // A death is counted when the kernel is reaped, and a scrape is kept for a moment.
-            await Task.Delay(CountedWithin, ground.Time, cancellationToken);
+            // A crash is counted only when the kernel is reaped, and the metrics page is cached briefly.
+            await Task.Delay(CountedWithin, context.Time, cancellationToken);
             return await new Metrics(client).SumAsync(
-                ground.Region.Workers.Select(worker => worker.Start.Address), Deaths,
+                context.Region.Workers.Select(worker => worker.Start.Address), Deaths,
                 labels => labels.Contains("cause=\"signal\"", StringComparison.Ordinal), cancellationToken);
         }
     }
 
     private static Task<IReadOnlyList<Answer>> SendPillsAsync(
-        Ground ground, Balancer balancer, int variant, int concurrency, CancellationToken cancellationToken)
+        Ground context, Balancer balancer, int variant, int concurrency, CancellationToken cancellationToken)
     {
-        var pill = ground.Photos.Pill("crash", variant);
+        var poison = context.Photos.Pill("crash", variant);
         return ClosedLoop.RunAsync(
             Sendings, concurrency,
             index => balancer.ConvertAsync(
-                pill, $"width={100 + index}", $"pill-{index % Tenants}", cancellationToken));
+                poison, $"width={100 + index}", $"pill-{index % Tenants}", cancellationToken));
     }
 
     private static async Task<IReadOnlyList<Answer>> BystandAsync(
-        Ground ground, Balancer balancer, CancellationToken calm, CancellationToken cancellationToken)
+        Ground context, Balancer balancer, CancellationToken calm, CancellationToken cancellationToken)
     {
         const int Bystanders = 4;
         var loops = Enumerable.Range(0, Bystanders).Select(async number =>
@@ -79,7 +79,7 @@ internal static class PoisonPart
             var answers = new List<Answer>();
             while (!calm.IsCancellationRequested)
             {
-                var photo = ground.Photos[(answers.Count * Bystanders) + number];
+                var photo = context.Photos[(answers.Count * Bystanders) + number];
                 answers.Add(await balancer.ConvertAsync(photo, "width=300", $"other-{number}", cancellationToken));
             }
             return answers;
@@ -87,11 +87,11 @@ internal static class PoisonPart
         return [.. (await Task.WhenAll(loops)).SelectMany(answers => answers)];
     }
 
-    private static async Task<int> ListedAsync(Ground ground, HttpClient client, CancellationToken cancellationToken)
+    private static async Task<int> ListedAsync(Ground context, HttpClient client, CancellationToken cancellationToken)
     {
-        var edge = ground.Region.Edges[0].Start.InternalAddress!;
+        var edge = context.Region.Edges[0].Start.InternalAddress!;
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(edge, "/internal/v1/poison"));
-        var secret = (await File.ReadAllTextAsync(ground.Region.SecretPath, cancellationToken)).Trim();
+        var secret = (await File.ReadAllTextAsync(context.Region.SecretPath, cancellationToken)).Trim();
         request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", secret);
         using var response = await client.SendAsync(request, cancellationToken);
         var list = await response.Content.ReadFromJsonAsync<JsonElement[]>(cancellationToken);

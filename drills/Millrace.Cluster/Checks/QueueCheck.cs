@@ -1,13 +1,13 @@
 namespace Millrace.Cluster.Checks;
 
-/// <summary>Both parts of what issue 3 shows: losses under load, and poison.</summary>
+/// <summary>Checks the queue in two parts: process failures under load, and poison images.</summary>
 internal static class QueueCheck
 {
-    public static async Task<Verdict> RunAsync(Ground ground, CancellationToken cancellationToken)
+    public static async Task<Verdict> RunAsync(Ground context, CancellationToken cancellationToken)
     {
         var verdict = new Verdict("queue");
-        await LossPart.RunAsync(ground, verdict, cancellationToken);
-        await PoisonPart.RunAsync(ground, verdict, cancellationToken);
+        await LossPart.RunAsync(context, verdict, cancellationToken);
+        await PoisonPart.RunAsync(context, verdict, cancellationToken);
         return verdict;
     }
 }

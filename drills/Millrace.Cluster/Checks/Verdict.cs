@@ -1,6 +1,6 @@
 namespace Millrace.Cluster.Checks;
 
-/// <summary>What a check came to: each promise with the figure found.</summary>
+/// <summary>The result of a check, made up of individual expectations.</summary>
 internal sealed class Verdict(string name)
 {
     private readonly List<bool> _lines = [];
@@ -9,7 +9,7 @@ internal sealed class Verdict(string name)
 
     public bool Passed => _lines.Count > 0 && _lines.All(holds => holds);
 
-    /// <summary>Notes whether a promise holds, and prints it: who watches sees it before the end.</summary>
+    /// <summary>Records whether an expectation holds, and prints it immediately to show progress.</summary>
     public void Expect(bool holds, string text)
     {
         _lines.Add(holds);

@@ -2,10 +2,10 @@ using Millrace.Drills.Running;
 
 namespace Millrace.Drills.Drills;
 
-/// <summary>Every drill there is.</summary>
+/// <summary>The catalog of drills.</summary>
 internal static class AllDrills
 {
-    /// <summary>The selection that fits CI: four minutes with the region's start.</summary>
+    /// <summary>The drills that run by default and in CI. They take four minutes, including region startup.</summary>
     public static readonly IReadOnlyList<string> Short = ["leader-kill", "worker-kill", "ledger-down"];
 
     public static IReadOnlyList<Drill> List { get; } =
@@ -16,6 +16,6 @@ internal static class AllDrills
         .. MixDrill.All,
     ];
 
-    /// <summary>A drill by its name; null when there is none.</summary>
+    /// <summary>Returns the drill with the given name, or null if there is none.</summary>
     public static Drill? Named(string name) => List.FirstOrDefault(drill => drill.Name == name);
 }

@@ -7,7 +7,7 @@ using Millrace.Drills.Running;
 
 namespace Millrace.Drills.Drills;
 
-/// <summary>Clients that have no patience, and clients that have too much.</summary>
+/// <summary>Drills for clients that retry aggressively or send very slowly.</summary>
 internal static class ClientDrills
 {
     private const string Storm = "storm";
@@ -17,45 +17,45 @@ internal static class ClientDrills
 
     public static IReadOnlyList<Drill> All { get; } =
     [
-        new("retry-storm", "The queue stands still for 5 s while clients give up after 2 s and ask again at once, five "
-            + "times: it is as before within 30 s.", StormAsync)
+        new("retry-storm", "When the queue is paused for 5 s and clients time out after 2 s and retry immediately, up "
+            + "to five attempts each, the service recovers within 30 s.", StormAsync)
         {
             Limits = new() { FailedShareMax = 0.1 },
             Judge = JudgeStorm,
         },
-        new("slow-clients", "Hundreds of connections that say nothing, send a header a second or ten bytes of a body, "
-            + "and requests with others hidden in them: nobody else notices, and none of the hidden is answered.",
+        new("slow-clients", "Hundreds of idle or very slow connections do not affect other clients, and requests "
+            + "smuggled inside other requests are never served.",
             SlowAsync)
         {
             Judge = JudgeSlow,
         },
     ];
 
-    private static async Task StormAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task StormAsync(Scene context, CancellationToken cancellationToken)
     {
-        // All five tries of each are three times the usual load; of 20 a second they were more than these cores can
-        // even refuse, and it stayed so.
+        // With all five attempts, this rate is about three times the normal load. At 20 per second, two cores cannot
+        // even reject the requests fast enough and never recover.
         const double perSecond = 10;
         const int underWayMax = 400;
-        var patience = TimeSpan.FromSeconds(2);
-        using var client = new ApiClient(() => scene.Region.EdgeAddresses, patience);
-        var impatient = new Conversions(client, scene.Book, cancellationToken);
-        var storm = new Pump(underWayMax, scene.Time);
+        var timeout = TimeSpan.FromSeconds(2);
+        using var client = new ApiClient(() => context.Region.EdgeAddresses, timeout);
+        var impatient = new Conversions(client, context.Book, cancellationToken);
+        var storm = new Pump(underWayMax, context.Time);
         await Meanwhile.RunAsync(
-            stop => storm.RunAsync(() => perSecond, number => InsistAsync(scene, impatient, number), stop),
+            stop => storm.RunAsync(() => perSecond, number => InsistAsync(context, impatient, number), stop),
             async () =>
             {
-                await scene.PassAsync(5, cancellationToken);
-                await scene.DoAsync(new PauseFault(scene.Region.BrokerTargets), 5, cancellationToken);
-                await scene.PassAsync(RecoverySeconds + 10, cancellationToken);
+                await context.PassAsync(5, cancellationToken);
+                await context.DoAsync(new PauseFault(context.Region.BrokerTargets), 5, cancellationToken);
+                await context.PassAsync(RecoverySeconds + 10, cancellationToken);
             },
             cancellationToken);
     }
 
-    private static async Task InsistAsync(Scene scene, Conversions conversions, int number)
+    private static async Task InsistAsync(Scene context, Conversions conversions, int number)
     {
         const int attemptsMax = 5;
-        var (callers, images) = (scene.Callers, scene.Region.Images);
+        var (callers, images) = (context.Callers, context.Region.Images);
         for (var attempt = 0; attempt < attemptsMax; attempt++)
         {
             var reply = await conversions.ConvertAsync(
@@ -64,7 +64,7 @@ internal static class ClientDrills
         }
     }
 
-    private static IEnumerable<Ruling> JudgeStorm(Scene scene, Facts facts)
+    private static IEnumerable<Ruling> JudgeStorm(Scene context, Facts facts)
     {
         var healed = facts.Of(Operation.Heal).Max(entry => entry.TNs);
         var spans = Spans.Of(facts, Storm).ToList();
@@ -73,62 +73,62 @@ internal static class ClientDrills
         var seconds = Math.Max(0, last - healed) / 1e9;
         var late = spans.Count(span => span.FromNs > healed + (RecoverySeconds * 1e9));
         yield return Ruling.Expect(
-            "as before", seconds <= RecoverySeconds && late > 0, string.Create(
+            "recovery", seconds <= RecoverySeconds && late > 0, string.Create(
                 CultureInfo.InvariantCulture,
-                $"{failed.Count} of {spans.Count} impatient attempts failed, the last {seconds:0.0} s after healing "
-                + $"(at most {RecoverySeconds:0}); {late} were begun later than that"));
-        // What the region itself makes of each of them.
+                $"{failed.Count} of {spans.Count} attempts failed, the last one {seconds:0.0} s after healing "
+                + $"(limit {RecoverySeconds:0}); {late} attempts started after the limit"));
+        // Check how much the region's own retries amplify the load.
         var begun = facts.Of(Operation.Enqueue).Where(entry => entry.Type is EntryType.Invoke).ToList();
         var tickets = begun.Select(entry => entry.Key).Distinct().Count();
         var each = (double)begun.Count / tickets;
         yield return Ruling.Expect("amplification", each <= 2, string.Create(
             CultureInfo.InvariantCulture,
-            $"{begun.Count} enqueueings of {tickets} tickets, {each:0.00} each (at most 2)"));
+            $"{begun.Count} enqueues for {tickets} tickets, {each:0.00} per ticket (limit 2)"));
     }
 
-    private static async Task SlowAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task SlowAsync(Scene context, CancellationToken cancellationToken)
     {
         const int ofEachKind = 100;
-        var caller = (await scene.Region.CallersAsync($"slow {scene.Random.Next()}", 1, cancellationToken))[0];
-        scene.Faults.Note(Slow, EntryType.Invoke, "");
-        var clients = new SlowClients(scene.Region.EdgeAddresses, caller.Key, scene.Time);
+        var caller = (await context.Region.CallersAsync($"slow {context.Random.Next()}", 1, cancellationToken))[0];
+        context.Faults.Note(Slow, EntryType.Invoke, "");
+        var clients = new SlowClients(context.Region.EdgeAddresses, caller.Key, context.Time);
         var (open, closed) = (0, 0);
         await Meanwhile.RunAsync(
             stop => clients.RunAsync(ofEachKind, stop),
             async () =>
             {
-                await scene.PassAsync(15, cancellationToken);
-                await SmuggleAsync(scene, caller.Key, cancellationToken);
-                await scene.PassAsync(10, cancellationToken);
+                await context.PassAsync(15, cancellationToken);
+                await SmuggleAsync(context, caller.Key, cancellationToken);
+                await context.PassAsync(10, cancellationToken);
                 (open, closed) = (clients.Open, clients.Closed);
             },
             cancellationToken);
-        var trace = string.Create(CultureInfo.InvariantCulture, $"{open} held open, {closed} cut off by edges");
-        scene.Faults.Note(Slow, open > 0 && closed > 0 ? EntryType.Ok : EntryType.Info, trace);
-        scene.Faults.Note(Slow, EntryType.Ok, "", Operation.Heal);
+        var trace = string.Create(CultureInfo.InvariantCulture, $"{open} held open, {closed} closed by edges");
+        context.Faults.Note(Slow, open > 0 && closed > 0 ? EntryType.Ok : EntryType.Info, trace);
+        context.Faults.Note(Slow, EntryType.Ok, "", Operation.Heal);
     }
 
-    private static async Task SmuggleAsync(Scene scene, string key, CancellationToken cancellationToken)
+    private static async Task SmuggleAsync(Scene context, string key, CancellationToken cancellationToken)
     {
         foreach (var (name, text) in SmuggledRequests.All)
         {
-            var edge = scene.Region.EdgeAddresses[scene.Random.Next(DrillRegion.Edges)];
+            var edge = context.Region.EdgeAddresses[context.Random.Next(DrillRegion.Edges)];
             var answers = await SmuggledRequests.AnswersAsync(edge, key, text, cancellationToken);
-            scene.Told[$"{Answers} {name}"] = string.Join(", ", answers);
+            context.Told[$"{Answers} {name}"] = string.Join(", ", answers);
         }
     }
 
-    private static IEnumerable<Ruling> JudgeSlow(Scene scene, Facts facts)
+    private static IEnumerable<Ruling> JudgeSlow(Scene context, Facts facts)
     {
         const double factorMax = 1.5;
         yield return Bystanders.Judge(facts, factorMax);
-        var told = scene.Told.Where(entry => entry.Key.StartsWith(Answers, StringComparison.Ordinal)).ToList();
+        var told = context.Told.Where(entry => entry.Key.StartsWith(Answers, StringComparison.Ordinal)).ToList();
         var wrong = told.Where(entry => entry.Value is not ("400" or "501"))
-            .Select(entry => $"{entry.Key}: answered {entry.Value}").ToList();
+            .Select(entry => $"{entry.Key}: responses {entry.Value}").ToList();
         yield return Ruling.Of(
             Answers, told.Count, string.Create(
                 CultureInfo.InvariantCulture,
-                $"{wrong.Count} of {told.Count} requests with another in them were answered by more than one refusal"),
+                $"{wrong.Count} of {told.Count} smuggling attempts got anything other than a single rejection"),
             wrong);
     }
 }

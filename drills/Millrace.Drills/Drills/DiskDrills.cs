@@ -9,7 +9,7 @@ using Millrace.Region.Watch;
 
 namespace Millrace.Drills.Drills;
 
-/// <summary>What happens to the disks, of the queue's nodes and of edges.</summary>
+/// <summary>Drills for disk faults on queue nodes and edges.</summary>
 internal static class DiskDrills
 {
     private const string Lane = "interactive";
@@ -17,119 +17,121 @@ internal static class DiskDrills
 
     public static IReadOnlyList<Drill> All { get; } =
     [
-        new("power-cut", "The power of the queue's leader is cut: what was acknowledged was on disks, and nobody sees "
-            + "an error.", PowerCutAsync),
-        new("power-cut-all", "The power of all of the queue's nodes is cut at one moment: every acknowledged job "
-            + "returns. The poison stream may have to be replaced by hand.", PowerCutAllAsync)
+        new("power-cut", "When the queue leader loses power, no acknowledged work is lost and no request fails.",
+            PowerCutAsync),
+        new("power-cut-all", "When all queue nodes lose power at the same time, every acknowledged job is recovered. "
+            + "An operator may have to replace the poison stream.", PowerCutAllAsync)
         {
             Limits = QueueDrills.Away,
         },
-        new("disk-hung", "The disk of the queue's leader hangs for a minute: nothing is lost, and the others go on.",
+        new("disk-hung", "When the queue leader's disk hangs for a minute, no work is lost and the other nodes "
+            + "continue to serve.",
             HangAsync) { Limits = new() { GapMax = TimeSpan.FromSeconds(15), FailedShareMax = 0.05 } },
-        new("disk-failing", "Every write of the queue's leader is answered with an I/O error: it acknowledges nothing "
-            + "more, and the others go on.", FailAsync)
+        new("disk-failing", "When every write on the queue leader fails with an I/O error, that node stops "
+            + "acknowledging and the other nodes continue to serve.", FailAsync)
         {
             Limits = new() { GapMax = TimeSpan.FromSeconds(15), FailedShareMax = 0.05 },
         },
-        new("disk-full", "The disk of the queue's leader is full: nothing is acknowledged that could not be written, "
-            + "work resumes by itself when there is room, and nothing is lost when the node is made anew by hand.",
+        new("disk-full", "When the queue leader's disk is full, only stored work is acknowledged. Processing resumes "
+            + "automatically when space is freed, and nothing is lost when an operator rebuilds the node.",
             FillAsync) { Limits = QueueDrills.Away },
-        new("edge-disk-slow", "The disk of an edge does ten writes a second: its answers go on, and each use is billed "
-            + "once.", SlowEdgeAsync) { IsBilled = true },
-        new("edge-disk-hung", "The disk of an edge hangs for 45 s: it answers for 30 s and refuses then, clients go to "
-            + "others, and each use is billed once.", HangEdgeAsync)
+        new("edge-disk-slow", "When an edge's disk is limited to ten writes per second, the edge keeps serving and all "
+            + "usage is billed exactly once.", SlowEdgeAsync) { IsBilled = true },
+        new("edge-disk-hung", "When an edge's disk hangs for 45 s, the edge serves for 30 s and then rejects requests. "
+            + "Clients move to other edges, and all usage is billed exactly once.", HangEdgeAsync)
         {
             IsBilled = true,
             Limits = new() { FailedShareMax = 0.01 },
             Judge = static (_, facts) => [JudgeSlowest(facts)],
         },
-        new("edge-disk-full", "The disk of an edge is full: its answers go on in the room that it took before, and "
-            + "each use is billed once.", FillEdgeAsync) { IsBilled = true },
+        new("edge-disk-full", "When an edge's disk is full, the edge keeps serving by using preallocated space, and "
+            + "all usage is billed exactly once.", FillEdgeAsync) { IsBilled = true },
     ];
 
-    private static async Task PowerCutAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task PowerCutAsync(Scene context, CancellationToken cancellationToken)
     {
-        var (target, disk) = Of(scene, await LeaderAsync(scene));
-        await scene.DoAsync(new PowerCutFault((target, disk)), DownSeconds, cancellationToken);
+        var (target, disk) = Of(context, await LeaderAsync(context));
+        await context.DoAsync(new PowerCutFault((target, disk)), DownSeconds, cancellationToken);
     }
 
-    // RabbitMQ does not flush streams: at times the poison stream is left damaged, and is then
-    // repaired as operators are told to.
-    private static async Task PowerCutAllAsync(Scene scene, CancellationToken cancellationToken)
+    // RabbitMQ does not flush streams, so a power cut can corrupt the poison stream. If it does, repair the stream as
+    // the runbook describes.
+    private static async Task PowerCutAllAsync(Scene context, CancellationToken cancellationToken)
     {
-        var nodes = scene.Region.Region.Brokers.Nodes.Select(node => Of(scene, node)).ToList();
-        await scene.DoAsync(new PowerCutFault(nodes), 5, cancellationToken);
-        if (await PoisonStream.StuckAsync(scene.Region.Region, scene.Time, cancellationToken) == 0) return;
-        Console.Out.WriteLine("  the poison stream is damaged, and is deleted as the runbook says");
-        await PoisonStream.DeleteAsync(scene.Region.Region);
+        var nodes = context.Region.Region.Brokers.Nodes.Select(node => Of(context, node)).ToList();
+        await context.DoAsync(new PowerCutFault(nodes), 5, cancellationToken);
+        if (await PoisonStream.StuckAsync(context.Region.Region, context.Time, cancellationToken) == 0) return;
+        Console.Out.WriteLine("  the poison stream is corrupt; deleting it as the runbook describes");
+        await PoisonStream.DeleteAsync(context.Region.Region);
     }
 
-    private static async Task HangAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task HangAsync(Scene context, CancellationToken cancellationToken)
     {
-        var (target, disk) = Of(scene, await LeaderAsync(scene));
-        await scene.DoAsync(new HungDiskFault(target, disk), 60, cancellationToken);
+        var (target, disk) = Of(context, await LeaderAsync(context));
+        await context.DoAsync(new HungDiskFault(target, disk), 60, cancellationToken);
     }
 
-    private static async Task FailAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task FailAsync(Scene context, CancellationToken cancellationToken)
     {
-        var (target, disk) = Of(scene, await LeaderAsync(scene));
-        await scene.DoAsync(new FailingDiskFault(target, disk), DownSeconds, cancellationToken);
+        var (target, disk) = Of(context, await LeaderAsync(context));
+        await context.DoAsync(new FailingDiskFault(target, disk), DownSeconds, cancellationToken);
     }
 
-    // RabbitMQ 3.10 gives its copies of queues up when it cannot write their logs, some of them for good, and takes
-    // part all the same: consumers leave it by themselves. Then it is repaired as operators are told to.
-    private static async Task FillAsync(Scene scene, CancellationToken cancellationToken)
+    // RabbitMQ 3.10 stops a queue replica, sometimes permanently, when it cannot write the replica's log, but the node
+    // stays in the cluster. Consumers move to other nodes automatically. The node is then rebuilt as the runbook
+    // describes.
+    private static async Task FillAsync(Scene context, CancellationToken cancellationToken)
     {
-        var (target, disk) = Of(scene, await LeaderAsync(scene));
-        await scene.DoAsync(new FullDiskFault(target, disk), 25, cancellationToken);
-        await scene.PassAsync(20, cancellationToken);
-        await scene.DoAsync(new RestartFault(target.Name, () => MendAsync(scene, target)), 1, cancellationToken);
+        var (target, disk) = Of(context, await LeaderAsync(context));
+        await context.DoAsync(new FullDiskFault(target, disk), 25, cancellationToken);
+        await context.PassAsync(20, cancellationToken);
+        await context.DoAsync(new RestartFault(target.Name, () => MendAsync(context, target)), 1, cancellationToken);
     }
 
-    private static async Task<string?> MendAsync(Scene scene, Target target)
+    private static async Task<string?> MendAsync(Scene context, Target target)
     {
-        await Copies.RebuildAsync(scene.Region.Region.Brokers, [target.Name], CancellationToken.None);
-        return "it was made anew";
+        await Copies.RebuildAsync(context.Region.Region.Brokers, [target.Name], CancellationToken.None);
+        return "the node was rebuilt";
     }
 
-    private static Task SlowEdgeAsync(Scene scene, CancellationToken cancellationToken)
+    private static Task SlowEdgeAsync(Scene context, CancellationToken cancellationToken)
     {
         const int writesPerSecond = 10;
-        var name = AnyEdge(scene);
+        var name = AnyEdge(context);
         var fault = new SlowDiskFault(
-            scene.Region.Role(name), writesPerSecond, scene.Region.Disks[name].Folder, scene.Time);
-        return scene.DoAsync(fault, 20, cancellationToken);
+            context.Region.Role(name), writesPerSecond, context.Region.Disks[name].Folder, context.Time);
+        return context.DoAsync(fault, 20, cancellationToken);
     }
 
-    private static Task HangEdgeAsync(Scene scene, CancellationToken cancellationToken)
+    private static Task HangEdgeAsync(Scene context, CancellationToken cancellationToken)
     {
-        var name = AnyEdge(scene);
-        var fault = new HungDiskFault(scene.Region.Role(name), scene.Region.Disks[name]);
-        return scene.DoAsync(fault, 45, cancellationToken);
+        var name = AnyEdge(context);
+        var fault = new HungDiskFault(context.Region.Role(name), context.Region.Disks[name]);
+        return context.DoAsync(fault, 45, cancellationToken);
     }
 
-    private static Task FillEdgeAsync(Scene scene, CancellationToken cancellationToken)
+    private static Task FillEdgeAsync(Scene context, CancellationToken cancellationToken)
     {
-        var name = AnyEdge(scene);
-        var fault = new FullDiskFault(scene.Region.Role(name), scene.Region.Disks[name]);
-        return scene.DoAsync(fault, 20, cancellationToken);
+        var name = AnyEdge(context);
+        var fault = new FullDiskFault(context.Region.Role(name), context.Region.Disks[name]);
+        return context.DoAsync(fault, 20, cancellationToken);
     }
 
-    // One may hang with the disk, and has no answer; no other is kept for long.
+    // One request may hang on the disk and never get a response. No other request may be delayed for long.
     private static Ruling JudgeSlowest(Facts facts)
     {
         const double mostMs = 8000;
         var worst = Phase.Of(facts, Operation.Convert)[1].WorstMs;
         return Ruling.Expect("slowest", worst <= mostMs, string.Create(
-            CultureInfo.InvariantCulture, $"the slowest answer took {worst:0} ms (at most {mostMs:0})"));
+            CultureInfo.InvariantCulture, $"the slowest response took {worst:0} ms (limit {mostMs:0})"));
     }
 
-    private static string AnyEdge(Scene scene) =>
-        FormattableString.Invariant($"edge-{scene.Random.Next(DrillRegion.Edges) + 1}");
+    private static string AnyEdge(Scene context) =>
+        FormattableString.Invariant($"edge-{context.Random.Next(DrillRegion.Edges) + 1}");
 
-    private static Task<RabbitNode> LeaderAsync(Scene scene) =>
-        Leaders.BusiestAsync(scene.Region.Region.Brokers, Lane);
+    private static Task<RabbitNode> LeaderAsync(Scene context) =>
+        Leaders.BusiestAsync(context.Region.Region.Brokers, Lane);
 
-    private static (Target Target, HostDisk Disk) Of(Scene scene, RabbitNode node) => (
-        scene.Region.BrokerTargets.Single(target => target.Name == node.Name), scene.Region.Disks[node.Host.Name]);
+    private static (Target Target, HostDisk Disk) Of(Scene context, RabbitNode node) => (
+        context.Region.BrokerTargets.Single(target => target.Name == node.Name), context.Region.Disks[node.Host.Name]);
 }

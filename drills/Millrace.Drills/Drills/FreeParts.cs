@@ -1,12 +1,12 @@
 namespace Millrace.Drills.Drills;
 
-/// <summary>Which parts nobody harms now. Safe for any number of threads.</summary>
+/// <summary>Tracks which components have no active fault. Thread-safe.</summary>
 internal sealed class FreeParts
 {
     private readonly Lock _lock = new();
     private readonly HashSet<MixedPart> _taken = [];
 
-    /// <summary>Draws a kind of fault of those whose part is free, and takes the part.</summary>
+    /// <summary>Randomly selects a fault whose component is free, and reserves that component.</summary>
     public MixedFault Take(IReadOnlyList<MixedFault> all, Random random)
     {
         lock (_lock)
@@ -18,7 +18,7 @@ internal sealed class FreeParts
         }
     }
 
-    /// <summary>The part may be harmed again.</summary>
+    /// <summary>Makes the component available for another fault.</summary>
     public void GiveBack(MixedPart part)
     {
         lock (_lock) _taken.Remove(part);

@@ -6,7 +6,7 @@ using Millrace.Drills.Running;
 
 namespace Millrace.Drills.Drills;
 
-/// <summary>More work than there may be.</summary>
+/// <summary>Drills for excessive load.</summary>
 internal static class LoadDrills
 {
     private const string Noise = "noise";
@@ -15,62 +15,64 @@ internal static class LoadDrills
 
     public static IReadOnlyList<Drill> All { get; } =
     [
-        new("noisy-tenant", "A tenant at ten times its quota leaves the others' goodput at 99 % or more.", NoiseAsync)
+        new("noisy-tenant", "When one tenant sends ten times its quota, at least 99% of other tenants' requests still "
+            + "succeed.", NoiseAsync)
         {
             Limits = new() { FailedShareMax = 0.01 },
             Judge = static (_, facts) => [Bystanders.Judge(facts, 1.5)],
         },
-        new("overload", "Far more than the region can do, and then no more: goodput stays, and it is as before "
-            + "within 30 s.", OverloadAsync)
+        new("overload", "Under load far above its capacity, the region maintains its goodput. It recovers within 30 s "
+            + "after the load returns to normal.", OverloadAsync)
         {
-            // As many must wait that the last of them cannot be done within their deadline.
+            // The backlog must grow until the last requests cannot finish within their deadline.
             Load = new() { UnderWayMax = 3_000 },
             Limits = new() { FailedShareMax = 1, RecoveryMax = TimeSpan.FromSeconds(30) },
             Judge = JudgeOverload,
         },
     ];
 
-    private static async Task NoiseAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task NoiseAsync(Scene context, CancellationToken cancellationToken)
     {
-        // A region has room for the quotas that it sells: these cores do 20 a second, of which the others send 8.
+        // The quotas must fit the region's capacity. The test machine handles 20 requests per second, and the other
+        // tenants send 8.
         const int quota = 3;
         const int sent = 10 * quota;
-        var management = scene.Region.Region.Management!;
-        var name = $"noisy {scene.Random.Next()}";
-        var noisy = (await scene.Region.CallersAsync(name, 1, cancellationToken, MakeAsync))[0];
-        scene.Faults.Note(Noise, EntryType.Invoke, "");
-        var pump = new Pump(sent, scene.Time);
+        var management = context.Region.Region.Management!;
+        var name = $"noisy {context.Random.Next()}";
+        var noisy = (await context.Region.CallersAsync(name, 1, cancellationToken, MakeAsync))[0];
+        context.Faults.Note(Noise, EntryType.Invoke, "");
+        var pump = new Pump(sent, context.Time);
         await Meanwhile.RunAsync(
             stop => pump.RunAsync(
                 () => sent,
-                number => scene.Conversions.ConvertAsync(noisy, scene.Region.Images[number % 2], Noise), stop),
-            () => scene.PassAsync(20, cancellationToken), cancellationToken);
-        var refused = scene.Book.Entries.Count(entry => entry is { F: Noise, Status: "429" });
-        var trace = string.Create(CultureInfo.InvariantCulture, $"{refused} requests of the noisy tenant were refused");
-        scene.Faults.Note(Noise, refused > 0 ? EntryType.Ok : EntryType.Info, trace);
-        scene.Faults.Note(Noise, EntryType.Ok, "", Operation.Heal);
+                number => context.Conversions.ConvertAsync(noisy, context.Region.Images[number % 2], Noise), stop),
+            () => context.PassAsync(20, cancellationToken), cancellationToken);
+        var refused = context.Book.Entries.Count(entry => entry is { F: Noise, Status: "429" });
+        var trace = string.Create(CultureInfo.InvariantCulture, $"{refused} of the noisy tenant's requests got a 429");
+        context.Faults.Note(Noise, refused > 0 ? EntryType.Ok : EntryType.Info, trace);
+        context.Faults.Note(Noise, EntryType.Ok, "", Operation.Heal);
 
         Task<string> MakeAsync(string tenant) => management.TenantAsync(tenant, quota, cancellationToken);
     }
 
-    private static async Task OverloadAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task OverloadAsync(Scene context, CancellationToken cancellationToken)
     {
         const double tooMany = 400;
         const string name = "overload";
-        var usual = scene.ConversionsPerSecond;
-        scene.Faults.Note(name, EntryType.Invoke, "");
-        scene.ConversionsPerSecond = tooMany;
-        await scene.PassAsync(OverloadSeconds, cancellationToken);
-        scene.ConversionsPerSecond = usual;
-        var refused = scene.Book.Entries.Count(entry => entry is { F: Operation.Convert, Status: "503" });
-        scene.Faults.Note(
+        var usual = context.ConversionsPerSecond;
+        context.Faults.Note(name, EntryType.Invoke, "");
+        context.ConversionsPerSecond = tooMany;
+        await context.PassAsync(OverloadSeconds, cancellationToken);
+        context.ConversionsPerSecond = usual;
+        var refused = context.Book.Entries.Count(entry => entry is { F: Operation.Convert, Status: "503" });
+        context.Faults.Note(
             name, refused > 0 ? EntryType.Ok : EntryType.Info,
-            string.Create(CultureInfo.InvariantCulture, $"{refused} requests were refused"));
-        scene.Faults.Note(name, EntryType.Ok, "", Operation.Heal);
-        await scene.PassAsync(20, cancellationToken);
+            string.Create(CultureInfo.InvariantCulture, $"{refused} requests were rejected"));
+        context.Faults.Note(name, EntryType.Ok, "", Operation.Heal);
+        await context.PassAsync(20, cancellationToken);
     }
 
-    private static IEnumerable<Ruling> JudgeOverload(Scene scene, Facts facts)
+    private static IEnumerable<Ruling> JudgeOverload(Scene context, Facts facts)
     {
         const long tailNs = 10_000_000_000;
         var spans = Spans.Of(facts, Operation.Convert).ToList();
@@ -78,13 +80,13 @@ internal static class LoadDrills
         var tail = spans.Where(span => span.FromNs > end - tailNs).ToList();
         var failed = tail.Count(span => span.Type is not EntryType.Ok);
         yield return Ruling.Expect(
-            "as before", failed == 0 && tail.Count > 0, $"{failed} of the last {tail.Count} conversions failed");
+            "recovery", failed == 0 && tail.Count > 0, $"{failed} of the last {tail.Count} conversions failed");
         var phases = Phase.Of(facts, Operation.Convert);
         var well = phases[1].Begun - phases[1].Failed;
-        var due = OverloadSeconds * scene.ConversionsPerSecond * GoodputShareMin;
+        var due = OverloadSeconds * context.ConversionsPerSecond * GoodputShareMin;
         yield return Ruling.Expect(
             "goodput", well >= due, string.Create(
                 CultureInfo.InvariantCulture,
-                $"{well} of {phases[1].Begun} conversions ended well; {due:0} are due, 90 % of the usual"));
+                $"{well} of {phases[1].Begun} conversions succeeded; {due:0} are required (90% of the normal rate)"));
     }
 }

@@ -2,7 +2,9 @@ using Millrace.Drills.Running;
 
 namespace Millrace.Drills.Drills;
 
-/// <summary>Faults of every kind and at every part, two at a time, drawn from the seed.</summary>
+/// <summary>
+/// A drill that injects random faults into all components, two at a time. The seed selects the faults.
+/// </summary>
 internal static class MixDrill
 {
     private const int AtOnce = 2;
@@ -13,8 +15,8 @@ internal static class MixDrill
 
     public static IReadOnlyList<Drill> All { get; } =
     [
-        new("mix", "Faults of every kind, two at a time, for as long as --minutes says (at least 2): nothing "
-            + "acknowledged is lost, no outcome comes twice, and each use is billed once.", ActAsync)
+        new("mix", "Under random faults, two at a time for the duration of --minutes (minimum 2), no acknowledged work "
+            + "is lost, no job has two outcomes, and all usage is billed exactly once.", ActAsync)
         {
             IsBilled = true,
             IsAsLongAsTold = true,
@@ -28,15 +30,15 @@ internal static class MixDrill
         },
     ];
 
-    // One that fails to make its fault ends the others, whose faults are healed.
-    private static async Task ActAsync(Scene scene, CancellationToken cancellationToken)
+    // If one loop fails to inject its fault, the other loops are canceled and heal their faults.
+    private static async Task ActAsync(Scene context, CancellationToken cancellationToken)
     {
-        var length = scene.Length < LengthMin ? LengthMin : scene.Length;
-        var start = scene.Time.GetTimestamp();
+        var length = context.Length < LengthMin ? LengthMin : context.Length;
+        var start = context.Time.GetTimestamp();
         var parts = new FreeParts();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var nemeses = Enumerable.Range(0, AtOnce)
-            .Select(_ => HarmAsync(scene, new Random(scene.Random.Next()), parts, IsOver, stop.Token)).ToList();
+            .Select(_ => HarmAsync(context, new Random(context.Random.Next()), parts, IsOver, stop.Token)).ToList();
         try
         {
             await await Task.WhenAny(nemeses);
@@ -51,11 +53,11 @@ internal static class MixDrill
             await Task.WhenAll(nemeses);
         }
 
-        bool IsOver() => scene.Time.GetElapsedTime(start) >= length;
+        bool IsOver() => context.Time.GetElapsedTime(start) >= length;
     }
 
     private static async Task HarmAsync(
-        Scene scene, Random random, FreeParts parts, Func<bool> isOver, CancellationToken cancellationToken)
+        Scene context, Random random, FreeParts parts, Func<bool> isOver, CancellationToken cancellationToken)
     {
         while (!isOver())
         {
@@ -63,13 +65,13 @@ internal static class MixDrill
             try
             {
                 var seconds = Between(random, SecondsMin, kind.SecondsMax);
-                await scene.DoAsync(kind.Make(scene, random), seconds, cancellationToken);
+                await context.DoAsync(kind.Make(context, random), seconds, cancellationToken);
             }
             finally
             {
                 parts.GiveBack(kind.Part);
             }
-            await scene.PassAsync(Between(random, RestMin, RestMax), cancellationToken);
+            await context.PassAsync(Between(random, RestMin, RestMax), cancellationToken);
         }
     }
 

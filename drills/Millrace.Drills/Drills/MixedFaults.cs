@@ -5,7 +5,8 @@ using Millrace.Engines;
 namespace Millrace.Drills.Drills;
 
 /// <summary>
-/// What a mix draws from: all that one part can be hit by while its like go on, so that answers are still promised.
+/// The faults that the mix drill selects from. Each leaves enough of the component running for the availability
+/// guarantee to apply.
 /// </summary>
 internal static class MixedFaults
 {
@@ -18,72 +19,75 @@ internal static class MixedFaults
 
     public static IReadOnlyList<MixedFault> All { get; } =
     [
-        new(MixedPart.Broker, 20, (scene, random) => new KillFault(Broker(scene, random))),
-        new(MixedPart.Broker, 15, (scene, random) => new PauseFault(Broker(scene, random))),
-        new(MixedPart.Broker, 20, (scene, random) => PacketFault.Loss(Loss, [Broker(scene, random).Host])),
+        new(MixedPart.Broker, 20, (context, random) => new KillFault(Broker(context, random))),
+        new(MixedPart.Broker, 15, (context, random) => new PauseFault(Broker(context, random))),
+        new(MixedPart.Broker, 20, (context, random) => PacketFault.Loss(Loss, [Broker(context, random).Host])),
         new(MixedPart.Broker, 15, PartBroker),
-        new(MixedPart.Broker, 15, (scene, random) => CutPower(scene, Broker(scene, random))),
-        new(MixedPart.Broker, 20, (scene, random) => HangDisk(scene, Broker(scene, random))),
-        new(MixedPart.Broker, 20, (scene, random) => SlowDisk(scene, Broker(scene, random))),
-        new(MixedPart.Worker, 10, (scene, random) => new KillFault(Worker(scene, random))),
-        new(MixedPart.Worker, 15, (scene, random) => new PauseFault(Worker(scene, random))),
-        new(MixedPart.Worker, 20, (scene, random) => new CpuCapFault(Worker(scene, random), SmallShareOfACore)),
-        new(MixedPart.Worker, 20, (scene, random) => PacketFault.Loss(Loss, [Worker(scene, random).Host])),
-        new(MixedPart.Worker, 15, (scene, random) => new SlowLinkFault(Worker(scene, random).Host, WorkerKilobits)),
-        new(MixedPart.Worker, 3, (scene, random) => Restart(scene, Worker(scene, random))),
-        new(MixedPart.Edge, 10, (scene, random) => new KillFault(Edge(scene, random))),
-        new(MixedPart.Edge, 15, (scene, random) => new PauseFault(Edge(scene, random))),
-        new(MixedPart.Edge, 20, (scene, random) => PacketFault.Loss(Loss, [Edge(scene, random).Host])),
-        new(MixedPart.Edge, 15, (scene, random) => new SlowLinkFault(Edge(scene, random).Host, EdgeKilobits)),
-        new(MixedPart.Edge, 20, (scene, random) => HangDisk(scene, Edge(scene, random))),
-        new(MixedPart.Edge, 20, (scene, random) => SlowDisk(scene, Edge(scene, random))),
-        new(MixedPart.Edge, 15, (scene, random) => FillDisk(scene, Edge(scene, random))),
-        new(MixedPart.Edge, 3, (scene, random) => Restart(scene, Edge(scene, random))),
-        new(MixedPart.Network, 20, (scene, _) => PacketFault.Loss(LossEverywhere, scene.Region.Network.Hosts)),
-        new(MixedPart.Ledger, 15, (scene, _) => new KillFault(scene.Region.Ledger)),
-        new(MixedPart.Ledger, 15, (scene, _) => new PauseFault(scene.Region.Ledger)),
-        new(MixedPart.Management, 15, (scene, _) => new ManagementFault(scene.Region.Region.Management!)),
+        new(MixedPart.Broker, 15, (context, random) => CutPower(context, Broker(context, random))),
+        new(MixedPart.Broker, 20, (context, random) => HangDisk(context, Broker(context, random))),
+        new(MixedPart.Broker, 20, (context, random) => SlowDisk(context, Broker(context, random))),
+        new(MixedPart.Worker, 10, (context, random) => new KillFault(Worker(context, random))),
+        new(MixedPart.Worker, 15, (context, random) => new PauseFault(Worker(context, random))),
+        new(MixedPart.Worker, 20, (context, random) => new CpuCapFault(Worker(context, random), SmallShareOfACore)),
+        new(MixedPart.Worker, 20, (context, random) => PacketFault.Loss(Loss, [Worker(context, random).Host])),
+        new(MixedPart.Worker, 15, (context, random) => new SlowLinkFault(Worker(context, random).Host, WorkerKilobits)),
+        new(MixedPart.Worker, 3, (context, random) => Restart(context, Worker(context, random))),
+        new(MixedPart.Edge, 10, (context, random) => new KillFault(Edge(context, random))),
+        new(MixedPart.Edge, 15, (context, random) => new PauseFault(Edge(context, random))),
+        new(MixedPart.Edge, 20, (context, random) => PacketFault.Loss(Loss, [Edge(context, random).Host])),
+        new(MixedPart.Edge, 15, (context, random) => new SlowLinkFault(Edge(context, random).Host, EdgeKilobits)),
+        new(MixedPart.Edge, 20, (context, random) => HangDisk(context, Edge(context, random))),
+        new(MixedPart.Edge, 20, (context, random) => SlowDisk(context, Edge(context, random))),
+        new(MixedPart.Edge, 15, (context, random) => FillDisk(context, Edge(context, random))),
+        new(MixedPart.Edge, 3, (context, random) => Restart(context, Edge(context, random))),
+        new(MixedPart.Network, 20, (context, _) => PacketFault.Loss(LossEverywhere, context.Region.Network.Hosts)),
+        new(MixedPart.Ledger, 15, (context, _) => new KillFault(context.Region.Ledger)),
+        new(MixedPart.Ledger, 15, (context, _) => new PauseFault(context.Region.Ledger)),
+        new(MixedPart.Management, 15, (context, _) => new ManagementFault(context.Region.Region.Management!)),
     ];
 
-    private static Target Broker(Scene scene, Random random) =>
-        scene.Region.BrokerTargets[random.Next(DrillRegion.Brokers)];
+    private static Target Broker(Scene context, Random random) =>
+        context.Region.BrokerTargets[random.Next(DrillRegion.Brokers)];
 
-    private static Target Worker(Scene scene, Random random) => Role(scene, "worker", random, DrillRegion.Workers);
+    private static Target Worker(Scene context, Random random) => Role(context, "worker", random, DrillRegion.Workers);
 
-    private static Target Edge(Scene scene, Random random) => Role(scene, "edge", random, DrillRegion.Edges);
+    private static Target Edge(Scene context, Random random) => Role(context, "edge", random, DrillRegion.Edges);
 
-    private static Target Role(Scene scene, string kind, Random random, int count) =>
-        scene.Region.Role($"{kind}-{random.Next(count) + 1}");
+    private static Target Role(Scene context, string kind, Random random, int count) =>
+        context.Region.Role($"{kind}-{random.Next(count) + 1}");
 
-    // From the other nodes alone: clients hear it.
-    private static PacketFault PartBroker(Scene scene, Random random)
+    // Partitions a broker from the other brokers only. Clients can still reach it.
+    private static PacketFault PartBroker(Scene context, Random random)
     {
-        var one = Broker(scene, random).Host;
+        var one = Broker(context, random).Host;
         List<EngineHost> others =
-            [.. scene.Region.BrokerTargets.Select(target => target.Host).Where(host => host != one)];
+            [.. context.Region.BrokerTargets.Select(target => target.Host).Where(host => host != one)];
         return PacketFault.Partition([one], others, oneWay: random.Next(2) == 0);
     }
 
-    private static PowerCutFault CutPower(Scene scene, Target target) =>
-        new((target, scene.Region.Disks[target.Host.Name]));
+    private static PowerCutFault CutPower(Scene context, Target target) =>
+        new((target, context.Region.Disks[target.Host.Name]));
 
-    private static HungDiskFault HangDisk(Scene scene, Target target) =>
-        new(target, scene.Region.Disks[target.Host.Name]);
+    private static HungDiskFault HangDisk(Scene context, Target target) =>
+        new(target, context.Region.Disks[target.Host.Name]);
 
-    private static FullDiskFault FillDisk(Scene scene, Target target) =>
-        new(target, scene.Region.Disks[target.Host.Name]);
+    private static FullDiskFault FillDisk(Scene context, Target target) =>
+        new(target, context.Region.Disks[target.Host.Name]);
 
-    private static SlowDiskFault SlowDisk(Scene scene, Target target) =>
-        new(target, WritesPerSecond, scene.Region.Disks[target.Host.Name].Folder, scene.Time);
+    private static SlowDiskFault SlowDisk(Scene context, Target target) =>
+        new(target, WritesPerSecond, context.Region.Disks[target.Host.Name].Folder, context.Time);
 
-    private static RestartFault Restart(Scene scene, Target target) =>
-        new(target.Name, () => scene.Region.RestartAsync(target.Name));
+    private static RestartFault Restart(Scene context, Target target) =>
+        new(target.Name, () => context.Region.RestartAsync(target.Name));
 }
 
-/// <summary>What a fault of a mix hits; two at a time hit different ones, so most of each part goes on.</summary>
+/// <summary>
+/// The component that a fault affects. Concurrent faults affect different components, so most instances of each
+/// component keep running.
+/// </summary>
 internal enum MixedPart
 {
-    /// <summary>One node of the queue.</summary>
+    /// <summary>One queue node.</summary>
     Broker,
 
     /// <summary>One worker.</summary>
@@ -92,18 +96,17 @@ internal enum MixedPart
     /// <summary>One edge.</summary>
     Edge,
 
-    /// <summary>Packets at all hosts.</summary>
+    /// <summary>The network of all hosts.</summary>
     Network,
 
     /// <summary>The usage ledger.</summary>
     Ledger,
 
-    /// <summary>Management with its database.</summary>
+    /// <summary>Management and its database.</summary>
     Management,
 }
 
-/// <summary>A kind of fault.</summary>
-/// <param name="Part">What it hits.</param>
-/// <param name="SecondsMax">How long it lasts at most.</param>
-/// <param name="Make">Chooses whom it hits by the random numbers.</param>
+/// <summary>A kind of fault that the mix drill can inject.</summary>
+/// <param name="SecondsMax">Maximum duration of the fault.</param>
+/// <param name="Make">Creates the fault for a randomly selected target.</param>
 internal sealed record MixedFault(MixedPart Part, double SecondsMax, Func<Scene, Random, IFault> Make);

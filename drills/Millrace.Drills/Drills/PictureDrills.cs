@@ -9,18 +9,18 @@ using Millrace.Drills.Running;
 
 namespace Millrace.Drills.Drills;
 
-/// <summary>Pictures by URL: what is wrong with their sources and with the cache is nobody else's.</summary>
+/// <summary>A drill for image URLs: faults in source servers and in the cache must not affect other requests.</summary>
 internal static class PictureDrills
 {
     private const string Shown = "picture";
     private const string Stuck = "stuck picture";
-    private const string Sources = "sources of pictures hang and fail";
+    private const string Sources = "source servers hang and fail";
     private const double FailedShareMax = 0.02;
 
     public static IReadOnlyList<Drill> All { get; } =
     [
-        new("pictures", "Sources of pictures hang and fail under load, the disk of an edge's cache is full, and an "
-            + "edge is killed while it writes there: other pictures and requests go on, and no picture is another.",
+        new("pictures", "When source servers hang or fail, an edge's cache disk is full, or an edge is killed while "
+            + "writing to its cache, other requests still succeed and no URL returns the wrong image.",
             ActAsync)
         {
             Limits = new() { FailedShareMax = FailedShareMax },
@@ -28,61 +28,62 @@ internal static class PictureDrills
         },
     ];
 
-    private static async Task ActAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task ActAsync(Scene context, CancellationToken cancellationToken)
     {
         const double perSecond = 4;
         const int underWayMax = 100;
         await using var sources = await PictureSources.StartAsync(
-            HostNetwork.ClientAddress, scene.Region.Images, cancellationToken);
-        var callers = await CallersAsync(scene, sources, cancellationToken);
-        using var client = new ApiClient(() => scene.Region.EdgeAddresses);
-        var pictures = new ShownPictures(client, scene.Book, cancellationToken);
-        var pump = new Pump(underWayMax, scene.Time);
+            HostNetwork.ClientAddress, context.Region.Images, cancellationToken);
+        var callers = await CallersAsync(context, sources, cancellationToken);
+        using var client = new ApiClient(() => context.Region.EdgeAddresses);
+        var pictures = new ShownPictures(client, context.Book, cancellationToken);
+        var pump = new Pump(underWayMax, context.Time);
         await Meanwhile.RunAsync(
-            // Many are asked for again, so that the cache is written all the time; others are there.
+            // The URLs vary enough that the cache is written continuously, and repeat enough to produce cache hits.
             stop => pump.RunAsync(
                 () => perSecond,
                 number => pictures.ShowAsync(callers[0], PictureOf(sources.Ports[0], number), Shown), stop),
             async () =>
             {
-                await HangAsync(scene, sources, pictures, callers[1], cancellationToken);
-                var edge = scene.Region.Role(AnyEdge(scene));
-                await scene.DoAsync(new FullDiskFault(edge, scene.Region.Disks[edge.Name]), 15, cancellationToken);
-                await scene.DoAsync(
-                    new KillFault(scene.Region.Role(AnyEdge(scene))), 5, cancellationToken);
-                await scene.PassAsync(10, cancellationToken);
+                await HangAsync(context, sources, pictures, callers[1], cancellationToken);
+                var edge = context.Region.Role(AnyEdge(context));
+                await context.DoAsync(new FullDiskFault(edge, context.Region.Disks[edge.Name]), 15, cancellationToken);
+                await context.DoAsync(
+                    new KillFault(context.Region.Role(AnyEdge(context))), 5, cancellationToken);
+                await context.PassAsync(10, cancellationToken);
             },
             cancellationToken);
     }
 
-    // More than one edge has turns for, if each held one as long as its source does not answer.
+    // Sends enough requests to exhaust an edge's fetch slots if each request held one while its source hangs.
     private static async Task HangAsync(
-        Scene scene, PictureSources sources, ShownPictures pictures, Caller culprit,
+        Scene context, PictureSources sources, ShownPictures pictures, Caller culprit,
         CancellationToken cancellationToken)
     {
         const double perSecond = 30;
         const int underWayMax = 1_000;
-        scene.Faults.Note(Sources, EntryType.Invoke, "");
-        var pump = new Pump(underWayMax, scene.Time);
-        using var client = new ApiClient(() => scene.Region.EdgeAddresses);
+        context.Faults.Note(Sources, EntryType.Invoke, "");
+        var pump = new Pump(underWayMax, context.Time);
+        using var client = new ApiClient(() => context.Region.EdgeAddresses);
         await Meanwhile.RunAsync(
             stop => pump.RunAsync(
                 () => perSecond,
                 number => pictures.ShowAsync(culprit, PictureOf(sources.Ports[1 + (number % 2)], number), Stuck), stop),
-            () => scene.PassAsync(20, cancellationToken), cancellationToken);
+            () => context.PassAsync(20, cancellationToken), cancellationToken);
         var trace = string.Create(
-            CultureInfo.InvariantCulture, $"{sources.Hung} requests of edges hung, {sources.Failed} failed");
-        scene.Faults.Note(Sources, sources is { Hung: > 0, Failed: > 0 } ? EntryType.Ok : EntryType.Info, trace);
-        scene.Faults.Note(Sources, EntryType.Ok, "", Operation.Heal);
+            CultureInfo.InvariantCulture, $"{sources.Hung} source fetches hung, {sources.Failed} failed");
+        context.Faults.Note(Sources, sources is { Hung: > 0, Failed: > 0 } ? EntryType.Ok : EntryType.Info, trace);
+        context.Faults.Note(Sources, EntryType.Ok, "", Operation.Heal);
     }
 
-    // Two tenants whose URLs need no signature, each of all three sources; edges know them when one is answered.
+    // Creates two tenants that may use unsigned URLs for all three sources. An edge that accepts their keys also has
+    // these settings.
     private static async Task<IReadOnlyList<Caller>> CallersAsync(
-        Scene scene, PictureSources sources, CancellationToken cancellationToken)
+        Scene context, PictureSources sources, CancellationToken cancellationToken)
     {
-        var management = scene.Region.Region.Management!;
-        return await scene.Region.CallersAsync(
-            $"pictures {scene.Random.Next()}", 2, cancellationToken, async name =>
+        var management = context.Region.Region.Management!;
+        return await context.Region.CallersAsync(
+            $"pictures {context.Random.Next()}", 2, cancellationToken, async name =>
             {
                 var tenant = await management.TenantAsync(name, cancellationToken);
                 var listed = new JsonArray([.. sources.Ports.Select(port => new JsonObject
@@ -108,22 +109,22 @@ internal static class PictureDrills
         var failed = ends.Where(entry => !Facts.IsOk(entry)).ToList();
         var phases = Phase.Of(facts, Shown);
         return Ruling.Expect(
-            "pictures", ends.Count > 0 && failed.Count <= ends.Count * FailedShareMax, string.Create(
+            "images", ends.Count > 0 && failed.Count <= ends.Count * FailedShareMax, string.Create(
                 CultureInfo.InvariantCulture,
-                $"{failed.Count} of {ends.Count} pictures of sources that are well failed (at most "
+                $"{failed.Count} of {ends.Count} requests for healthy sources failed (limit "
                 + $"{FailedShareMax:0.0 %}); p99 {phases[1].P99Ms:0} ms"));
     }
 
-    // What was half written when its edge was killed is never shown.
+    // A cache entry that was partially written when its edge was killed must never be served.
     private static Ruling JudgeBytes(Facts facts)
     {
         var urls = facts.Of(Shown).Where(entry => entry.Type is EntryType.Ok).GroupBy(entry => entry.Key).ToList();
         var wrong = urls.Where(url => url.Select(entry => entry.Sha256).Distinct().Count() > 1)
-            .Select(url => $"{url.Key}: {url.Select(entry => entry.Sha256).Distinct().Count()} pictures").ToList();
+            .Select(url => $"{url.Key}: {url.Select(entry => entry.Sha256).Distinct().Count()} images").ToList();
         return Ruling.Of(
-            "bytes", urls.Count, $"{urls.Count - wrong.Count} of {urls.Count} URLs had one picture each", wrong);
+            "bytes", urls.Count, $"{urls.Count - wrong.Count} of {urls.Count} URLs always had the same image", wrong);
     }
 
-    private static string AnyEdge(Scene scene) =>
-        FormattableString.Invariant($"edge-{scene.Random.Next(DrillRegion.Edges) + 1}");
+    private static string AnyEdge(Scene context) =>
+        FormattableString.Invariant($"edge-{context.Random.Next(DrillRegion.Edges) + 1}");
 }

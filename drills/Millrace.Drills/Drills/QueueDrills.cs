@@ -4,13 +4,16 @@ using Millrace.Region.Watch;
 
 namespace Millrace.Drills.Drills;
 
-/// <summary>What happens to the queue's nodes.</summary>
+/// <summary>Drills for faults on queue nodes.</summary>
 internal static class QueueDrills
 {
     private const string Lane = "interactive";
     private const double DownSeconds = 15;
 
-    /// <summary>There is no queue for a while: what matters is that nothing is lost, and that it resumes.</summary>
+    /// <summary>
+    /// Limits for drills in which the whole queue is down. Requests may fail, but no work may be lost and processing
+    /// must resume.
+    /// </summary>
     public static readonly DrillLimits Away = new()
     {
         GapMax = TimeSpan.FromSeconds(60),
@@ -20,105 +23,105 @@ internal static class QueueDrills
 
     public static IReadOnlyList<Drill> All { get; } =
     [
-        new("leader-kill", "The queue's leader is killed: nothing acknowledged is lost, and nobody sees an error.",
-            async (scene, token) => await scene.DoAsync(await KillLeaderAsync(scene), DownSeconds, token)),
-        new("follower-kill", "A follower of the queue is killed for 30 s: nobody notices.", KillFollowerAsync)
+        new("leader-kill", "When the queue leader is killed, no acknowledged work is lost and no request fails.",
+            async (context, token) => await context.DoAsync(await KillLeaderAsync(context), DownSeconds, token)),
+        new("follower-kill", "When a queue follower is down for 30 s, no request fails.", KillFollowerAsync)
         {
             Limits = new() { GapMax = TimeSpan.FromSeconds(3) },
         },
-        new("queue-kill", "All of the queue's nodes are killed, and start again: every acknowledged job returns.",
-            async (scene, token) => await scene.DoAsync(
-                new KillFault(scene.Region.BrokerTargets), DownSeconds, token)) { Limits = Away },
-        new("quorum-loss", "Most of the queue's nodes are killed: durable work is refused, not lied about, and resumes "
-            + "by itself.", KillMostAsync)
+        new("queue-kill", "When all queue nodes are killed and restarted, every acknowledged job is recovered.",
+            async (context, token) => await context.DoAsync(
+                new KillFault(context.Region.BrokerTargets), DownSeconds, token)) { Limits = Away },
+        new("quorum-loss", "When a majority of the queue nodes is killed, durable jobs are rejected rather than "
+            + "falsely acknowledged, and processing resumes automatically.", KillMostAsync)
         {
             Limits = Away,
         },
-        new("leader-pause", "The queue's leader hangs and wakes: no split brain, and nobody sees an error.",
-            async (scene, token) => await scene.DoAsync(await PauseLeaderAsync(scene), DownSeconds, token))
+        new("leader-pause", "When the queue leader is paused and resumed, no split brain occurs and no request fails.",
+            async (context, token) => await context.DoAsync(await PauseLeaderAsync(context), DownSeconds, token))
         {
             Limits = new() { GapMax = TimeSpan.FromSeconds(12) },
         },
-        new("slow-disk", "The disk of the queue's leader is slow, not dead: work goes on, and nothing is lost.",
-            async (scene, token) => await scene.DoAsync(await SlowDiskAsync(scene), 25, token))
+        new("slow-disk", "When the queue leader's disk is slow, processing continues and no work is lost.",
+            async (context, token) => await context.DoAsync(await SlowDiskAsync(context), 25, token))
         {
             Load = new() { ConversionsPerSecond = 5, JobsPerSecond = 0.5 },
             Limits = new() { FailedShareMax = 0.01 },
         },
-        new("loss-30", "Three tenths of all packets are lost at the node of the queue's leader: it is routed around.",
-            async (scene, token) => await scene.DoAsync(await LossAsync(scene), 25, token))
+        new("loss-30", "With 30% packet loss on the queue leader's host, traffic is routed around that node.",
+            async (context, token) => await context.DoAsync(await LossAsync(context), 25, token))
         {
             Load = new() { ConversionsPerSecond = 5, JobsPerSecond = 0.5 },
             Limits = new() { FailedShareMax = 0.01 },
         },
-        new("partition-ring", "The queue's leader and one follower do not hear each other, and the third hears both: "
-            + "nothing acknowledged is lost, and work goes on.", PartPairAsync)
+        new("partition-ring", "When the queue leader and one follower cannot reach each other but both reach the third "
+            + "node, processing continues and no acknowledged work is lost.", PartPairAsync)
         {
             Limits = new() { GapMax = TimeSpan.FromSeconds(15), FailedShareMax = 0.1 },
         },
-        new("partition", "The queue's leader, an edge and a worker are cut off from all others: what is cut off "
-            + "refuses, and clients move.", PartAsync)
+        new("partition", "When the queue leader, an edge and a worker are partitioned from the other hosts, the "
+            + "isolated edge rejects requests and clients move to other edges.", PartAsync)
         {
             Limits = new() { GapMax = TimeSpan.FromSeconds(15), FailedShareMax = 0.1 },
         },
     ];
 
-    private static Task<LeaderFault> KillLeaderAsync(Scene scene) => LeaderFault.OfAsync(
-        scene.Region.Region.Brokers, Lane, place => new KillFault(scene.Region.BrokerTargets[place]));
+    private static Task<LeaderFault> KillLeaderAsync(Scene context) => LeaderFault.OfAsync(
+        context.Region.Region.Brokers, Lane, place => new KillFault(context.Region.BrokerTargets[place]));
 
-    private static Task<LeaderFault> PauseLeaderAsync(Scene scene) => LeaderFault.OfAsync(
-        scene.Region.Region.Brokers, Lane, place => new PauseFault(scene.Region.BrokerTargets[place]));
+    private static Task<LeaderFault> PauseLeaderAsync(Scene context) => LeaderFault.OfAsync(
+        context.Region.Region.Brokers, Lane, place => new PauseFault(context.Region.BrokerTargets[place]));
 
-    private static async Task<SlowDiskFault> SlowDiskAsync(Scene scene)
+    private static async Task<SlowDiskFault> SlowDiskAsync(Scene context)
     {
         const int writesPerSecond = 10;
-        var leader = await Leaders.BusiestAsync(scene.Region.Region.Brokers, Lane);
-        var target = scene.Region.BrokerTargets.Single(broker => broker.Name == leader.Name);
+        var leader = await Leaders.BusiestAsync(context.Region.Region.Brokers, Lane);
+        var target = context.Region.BrokerTargets.Single(broker => broker.Name == leader.Name);
         return new SlowDiskFault(
-            target, writesPerSecond, scene.Region.Disks[leader.Host.Name].Folder, scene.Time);
+            target, writesPerSecond, context.Region.Disks[leader.Host.Name].Folder, context.Time);
     }
 
-    private static async Task KillFollowerAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task KillFollowerAsync(Scene context, CancellationToken cancellationToken)
     {
         const double longer = 30;
-        var leader = await Leaders.BusiestAsync(scene.Region.Region.Brokers, Lane);
-        var followers = scene.Region.BrokerTargets.Where(target => target.Name != leader.Name).ToList();
-        var follower = followers[scene.Random.Next(followers.Count)];
-        await scene.DoAsync(new KillFault(follower), longer, cancellationToken);
+        var leader = await Leaders.BusiestAsync(context.Region.Region.Brokers, Lane);
+        var followers = context.Region.BrokerTargets.Where(target => target.Name != leader.Name).ToList();
+        var follower = followers[context.Random.Next(followers.Count)];
+        await context.DoAsync(new KillFault(follower), longer, cancellationToken);
     }
 
-    private static async Task KillMostAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task KillMostAsync(Scene context, CancellationToken cancellationToken)
     {
-        var spared = scene.Random.Next(DrillRegion.Brokers);
-        var killed = scene.Region.BrokerTargets.Where((_, place) => place != spared).ToList();
-        await scene.DoAsync(new KillFault(killed), DownSeconds, cancellationToken);
+        var spared = context.Random.Next(DrillRegion.Brokers);
+        var killed = context.Region.BrokerTargets.Where((_, place) => place != spared).ToList();
+        await context.DoAsync(new KillFault(killed), DownSeconds, cancellationToken);
     }
 
-    private static async Task<PacketFault> LossAsync(Scene scene)
+    private static async Task<PacketFault> LossAsync(Scene context)
     {
         const double share = 0.3;
-        var leader = await Leaders.BusiestAsync(scene.Region.Region.Brokers, Lane);
+        var leader = await Leaders.BusiestAsync(context.Region.Region.Brokers, Lane);
         return PacketFault.Loss(share, [leader.Host]);
     }
 
-    private static async Task PartPairAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task PartPairAsync(Scene context, CancellationToken cancellationToken)
     {
-        var leader = await Leaders.BusiestAsync(scene.Region.Region.Brokers, Lane);
-        var others = scene.Region.Region.Brokers.Nodes.Where(node => node != leader).ToList();
-        var follower = others[scene.Random.Next(others.Count)];
-        await scene.DoAsync(PacketFault.Partition([leader.Host], [follower.Host]), DownSeconds, cancellationToken);
-        await scene.PassAsync(DownSeconds, cancellationToken);
+        var leader = await Leaders.BusiestAsync(context.Region.Region.Brokers, Lane);
+        var others = context.Region.Region.Brokers.Nodes.Where(node => node != leader).ToList();
+        var follower = others[context.Random.Next(others.Count)];
+        await context.DoAsync(PacketFault.Partition([leader.Host], [follower.Host]), DownSeconds, cancellationToken);
+        await context.PassAsync(DownSeconds, cancellationToken);
     }
 
-    private static async Task PartAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task PartAsync(Scene context, CancellationToken cancellationToken)
     {
-        var leader = await Leaders.BusiestAsync(scene.Region.Region.Brokers, Lane);
-        var cut = new[] { leader.Host.Name, "edge-1", "worker-1" }.Select(scene.Region.Network.Of).ToList();
-        var others = scene.Region.Network.Hosts.Except(cut).ToList();
-        await scene.DoAsync(PacketFault.Partition(cut, others), DownSeconds, cancellationToken);
-        await scene.PassAsync(DownSeconds, cancellationToken);
-        leader = await Leaders.BusiestAsync(scene.Region.Region.Brokers, Lane);
-        var rest = scene.Region.Region.Brokers.Nodes.Where(node => node != leader).Select(node => node.Host).ToList();
-        await scene.DoAsync(PacketFault.Partition([leader.Host], rest, oneWay: true), DownSeconds, cancellationToken);
+        var leader = await Leaders.BusiestAsync(context.Region.Region.Brokers, Lane);
+        var cut = new[] { leader.Host.Name, "edge-1", "worker-1" }.Select(context.Region.Network.Of).ToList();
+        var others = context.Region.Network.Hosts.Except(cut).ToList();
+        await context.DoAsync(PacketFault.Partition(cut, others), DownSeconds, cancellationToken);
+        await context.PassAsync(DownSeconds, cancellationToken);
+        leader = await Leaders.BusiestAsync(context.Region.Region.Brokers, Lane);
+        var rest = context.Region.Region.Brokers.Nodes.Where(node => node != leader).Select(node => node.Host).ToList();
+        await context.DoAsync(PacketFault.Partition([leader.Host], rest, oneWay: true), DownSeconds, cancellationToken);
     }
 }

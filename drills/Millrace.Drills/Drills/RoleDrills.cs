@@ -5,56 +5,58 @@ using Millrace.Drills.Running;
 
 namespace Millrace.Drills.Drills;
 
-/// <summary>What happens to edges, workers, the object store and the network between all.</summary>
+/// <summary>Drills for faults on edges, workers, the object store and the network.</summary>
 internal static class RoleDrills
 {
     private const double DownSeconds = 10;
 
     public static IReadOnlyList<Drill> All { get; } =
     [
-        new("worker-kill", "Workers are killed at work: what they had is done by others, with one outcome.",
+        new("worker-kill", "When busy workers are killed, other workers finish their jobs, each with one outcome.",
             KillWorkersAsync),
-        new("worker-pause", "A worker hangs until its work is done by others, and wakes: there is one outcome.",
+        new("worker-pause", "When a paused worker resumes after other workers have finished its jobs, each job still "
+            + "has one outcome.",
             PauseWorkerAsync),
-        new("ack-lost", "A worker stores its results, cannot say so to the queue, and is killed: each job has one "
-            + "outcome, and is billed once.", LoseAckAsync)
+        new("ack-lost", "When a worker stores its results but is killed before its acknowledgements reach the queue, "
+            + "each job has one outcome and is billed exactly once.", LoseAckAsync)
         {
             IsBilled = true,
             Limits = new() { FailedShareMax = 0.05 },
         },
-        new("worker-slow", "A worker limps on a tenth of a core: it takes less work by itself.",
-            async (scene, token) => await scene.DoAsync(
-                new CpuCapFault(scene.Region.Role(Any(scene, "worker", DrillRegion.Workers)), 0.1), 20, token)),
-        new("worker-memory", "The host of a worker has no memory left: what is killed there is done by others; of what "
-            + "it has in hand while it starves, some may be refused.",
-            async (scene, token) => await scene.DoAsync(
-                new MemoryCapFault(scene.Region.Role(Any(scene, "worker", DrillRegion.Workers))), 20, token))
+        new("worker-slow", "When a worker is limited to 10% of a core, it automatically takes less work.",
+            async (context, token) => await context.DoAsync(
+                new CpuCapFault(context.Region.Role(Any(context, "worker", DrillRegion.Workers)), 0.1), 20, token)),
+        new("worker-memory", "When a worker's host runs out of memory, other workers take over the work of the killed "
+            + "processes. Some of the requests in flight on that worker may be rejected.",
+            async (context, token) => await context.DoAsync(
+                new MemoryCapFault(context.Region.Role(Any(context, "worker", DrillRegion.Workers))), 20, token))
         {
             Limits = new() { FailedShareMax = 0.01 },
         },
-        new("edge-kill", "An edge is killed amid requests: clients go to another, durable jobs are unharmed.",
-            async (scene, token) => await scene.DoAsync(
-                new KillFault(scene.Region.Role(Any(scene, "edge", DrillRegion.Edges))), DownSeconds, token))
+        new("edge-kill", "When an edge is killed with requests in flight, clients move to another edge and no durable "
+            + "job is lost.",
+            async (context, token) => await context.DoAsync(
+                new KillFault(context.Region.Role(Any(context, "edge", DrillRegion.Edges))), DownSeconds, token))
         {
             Limits = new() { FailedShareMax = 0.02 },
         },
-        new("loss-10", "A tenth of all packets is lost at every host: slower, and correct.",
-            async (scene, token) => await scene.DoAsync(PacketFault.Loss(0.1, scene.Region.Network.Hosts), 30, token))
+        new("loss-10", "With 10% packet loss on every host, responses are slower but correct.",
+            async (context, token) => await context.DoAsync(PacketFault.Loss(0.1, context.Region.Network.Hosts), 30, token))
         {
             Load = new() { ConversionsPerSecond = 5, JobsPerSecond = 0.5 },
             Limits = new() { FailedShareMax = 0.01 },
         },
-        new("slow-link", "A worker sends at 50 kbit/s, then an edge at 1 Mbit/s: nothing is lost.",
+        new("slow-link", "When a worker is limited to 50 kbit/s or an edge to 1 Mbit/s, no work is lost.",
             SlowLinksAsync) { Limits = new() { FailedShareMax = 0.02 } },
-        new("store-down", "A node of the object store is killed, another hangs: work waits, and nothing is lost.",
+        new("store-down", "When one object store node is killed and another hangs, jobs wait and none is lost.",
             StoreDownAsync)
         {
             Load = new() { JobsPerSecond = 0.5 },
             WantsStoreNodes = true,
         },
-        new("rolling-restart", "Everything is restarted, one after the other, under load: nobody notices.",
+        new("rolling-restart", "During a rolling restart of all workers, edges and queue nodes, no request fails.",
             RollAsync),
-        new("rolling-balancer", "Edges behind HAProxy are restarted, one after another, under load: no request fails.",
+        new("rolling-balancer", "During a rolling restart of the edges behind HAProxy, no request fails.",
             RollBehindBalancerAsync)
         {
             HasBalancer = true,
@@ -63,32 +65,32 @@ internal static class RoleDrills
         },
     ];
 
-    private static string Any(Scene scene, string kind, int count) => $"{kind}-{scene.Random.Next(count) + 1}";
+    private static string Any(Scene context, string kind, int count) => $"{kind}-{context.Random.Next(count) + 1}";
 
-    private static async Task KillWorkersAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task KillWorkersAsync(Scene context, CancellationToken cancellationToken)
     {
         const int kills = 3;
         for (var i = 0; i < kills; i++)
         {
-            var worker = scene.Region.Role(Any(scene, "worker", DrillRegion.Workers));
-            await scene.DoAsync(new KillFault(worker), 5, cancellationToken);
+            var worker = context.Region.Role(Any(context, "worker", DrillRegion.Workers));
+            await context.DoAsync(new KillFault(worker), 5, cancellationToken);
         }
     }
 
-    // What it has in progress is done by then, and the queue has not heard of it.
-    private static async Task LoseAckAsync(Scene scene, CancellationToken cancellationToken)
+    // By the time of the kill, the worker has finished its jobs but the queue has not received the acknowledgements.
+    private static async Task LoseAckAsync(Scene context, CancellationToken cancellationToken)
     {
         const double deafSeconds = 8;
         const double untilDone = 6;
-        var name = await RushAsync(scene, cancellationToken);
-        var brokers = scene.Region.Region.Brokers.Nodes.Select(node => node.Host).ToList();
-        var deaf = scene.DoAsync(
-            PacketFault.Partition([scene.Region.Network.Of(name)], brokers, oneWay: true), deafSeconds,
+        var name = await RushAsync(context, cancellationToken);
+        var brokers = context.Region.Region.Brokers.Nodes.Select(node => node.Host).ToList();
+        var deaf = context.DoAsync(
+            PacketFault.Partition([context.Region.Network.Of(name)], brokers, oneWay: true), deafSeconds,
             cancellationToken);
         try
         {
-            await scene.PassAsync(untilDone, cancellationToken);
-            await scene.DoAsync(new KillFault(scene.Region.Role(name)), 5, cancellationToken);
+            await context.PassAsync(untilDone, cancellationToken);
+            await context.DoAsync(new KillFault(context.Region.Role(name)), 5, cancellationToken);
         }
         finally
         {
@@ -96,50 +98,50 @@ internal static class RoleDrills
         }
     }
 
-    private static async Task PauseWorkerAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task PauseWorkerAsync(Scene context, CancellationToken cancellationToken)
     {
-        var worker = scene.Region.Role(await RushAsync(scene, cancellationToken));
-        await scene.DoAsync(new PauseFault(worker), 15, cancellationToken);
+        var worker = context.Region.Role(await RushAsync(context, cancellationToken));
+        await context.DoAsync(new PauseFault(worker), 15, cancellationToken);
     }
 
-    // The worker that it chooses has jobs in progress when this returns.
-    private static async Task<string> RushAsync(Scene scene, CancellationToken cancellationToken)
+    // Sends a burst of jobs and returns the name of a worker, which then has jobs in progress.
+    private static async Task<string> RushAsync(Scene context, CancellationToken cancellationToken)
     {
         const double rush = 60;
-        var usual = scene.JobsPerSecond;
-        scene.JobsPerSecond = rush;
-        await scene.PassAsync(2, cancellationToken);
-        scene.JobsPerSecond = usual;
-        return Any(scene, "worker", DrillRegion.Workers);
+        var usual = context.JobsPerSecond;
+        context.JobsPerSecond = rush;
+        await context.PassAsync(2, cancellationToken);
+        context.JobsPerSecond = usual;
+        return Any(context, "worker", DrillRegion.Workers);
     }
 
-    private static async Task SlowLinksAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task SlowLinksAsync(Scene context, CancellationToken cancellationToken)
     {
         const int workerKilobits = 50;
         const int edgeKilobits = 1000;
-        var (worker, edge) = (scene.Region.Network.Of("worker-1"), scene.Region.Network.Of("edge-2"));
-        await scene.DoAsync(new SlowLinkFault(worker, workerKilobits), 12, cancellationToken);
-        await scene.DoAsync(new SlowLinkFault(edge, edgeKilobits), 12, cancellationToken);
+        var (worker, edge) = (context.Region.Network.Of("worker-1"), context.Region.Network.Of("edge-2"));
+        await context.DoAsync(new SlowLinkFault(worker, workerKilobits), 12, cancellationToken);
+        await context.DoAsync(new SlowLinkFault(edge, edgeKilobits), 12, cancellationToken);
     }
 
-    private static async Task StoreDownAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task StoreDownAsync(Scene context, CancellationToken cancellationToken)
     {
-        await scene.DoAsync(new KillFault(scene.Region.StoreNode(1)), DownSeconds, cancellationToken);
-        await scene.PassAsync(DownSeconds, cancellationToken);
-        await scene.DoAsync(new PauseFault(scene.Region.StoreNode(2)), DownSeconds, cancellationToken);
+        await context.DoAsync(new KillFault(context.Region.StoreNode(1)), DownSeconds, cancellationToken);
+        await context.PassAsync(DownSeconds, cancellationToken);
+        await context.DoAsync(new PauseFault(context.Region.StoreNode(2)), DownSeconds, cancellationToken);
     }
 
-    private static async Task RollBehindBalancerAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task RollBehindBalancerAsync(Scene context, CancellationToken cancellationToken)
     {
-        foreach (var name in scene.Region.Region.Edges.Select(edge => edge.Name))
+        foreach (var name in context.Region.Region.Edges.Select(edge => edge.Name))
         {
-            await scene.DoAsync(new RestartFault(name, () => scene.Region.RestartAsync(name)), 0, cancellationToken);
-            // As whoever rolls out a release does: the next goes when this one is back.
-            await scene.Balancer!.UntilReadyAsync(name, cancellationToken);
+            await context.DoAsync(new RestartFault(name, () => context.Region.RestartAsync(name)), 0, cancellationToken);
+            // As in a real rollout, wait until this edge is ready before restarting the next.
+            await context.Balancer!.UntilReadyAsync(name, cancellationToken);
         }
     }
 
-    // Conversions are judged in every drill; here nothing about jobs may fail either.
+    // Every drill checks conversions. In this drill, no job request may fail either.
     private static Ruling JudgeJobs(Facts facts)
     {
         var ends = facts.Of(Operation.Submit).Concat(facts.Of(Operation.Result))
@@ -147,23 +149,23 @@ internal static class RoleDrills
         var failed = ends.Where(entry => !Facts.IsOk(entry))
             .Select(entry => $"{entry.F}: {entry.Status} {entry.Error}").ToList();
         return Ruling.Of(
-            "jobs", ends.Count, $"{failed.Count} of {ends.Count} requests about durable jobs failed", failed);
+            "jobs", ends.Count, $"{failed.Count} of {ends.Count} durable job requests failed", failed);
     }
 
-    private static async Task RollAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task RollAsync(Scene context, CancellationToken cancellationToken)
     {
         string[] roles = ["worker-1", "worker-2", "worker-3", "edge-1", "edge-2", "edge-3"];
         foreach (var name in roles)
-            await scene.DoAsync(new RestartFault(name, () => scene.Region.RestartAsync(name)), 1, cancellationToken);
-        foreach (var broker in scene.Region.Region.Brokers.Nodes)
+            await context.DoAsync(new RestartFault(name, () => context.Region.RestartAsync(name)), 1, cancellationToken);
+        foreach (var broker in context.Region.Region.Brokers.Nodes)
         {
-            await scene.DoAsync(
+            await context.DoAsync(
                 new RestartFault(broker.Name, async () =>
                 {
                     await broker.ControlAsync("stop");
                     await broker.KillAsync();
                     await broker.StartAsync(cancellationToken);
-                    return "it ended and is back";
+                    return "stopped and restarted";
                 }),
                 1, cancellationToken);
         }

@@ -7,7 +7,7 @@ using Millrace.Region.Bills;
 
 namespace Millrace.Drills.Drills;
 
-/// <summary>What happens to usage on its way into a bill.</summary>
+/// <summary>Drills for faults between the recording of usage and its billing.</summary>
 internal static class UsageDrills
 {
     private const string Sealed = "sealed";
@@ -15,7 +15,7 @@ internal static class UsageDrills
     private const string Missing = "missing";
     private const string LostEdge = "edge-1";
 
-    // What is refused while an edge or a worker is away is edge-kill's and worker-kill's affair.
+    // These drills check only usage. The edge-kill and worker-kill drills check availability.
     private static readonly DrillLimits UsageAlone = new()
     {
         GapMax = TimeSpan.FromSeconds(60),
@@ -25,25 +25,25 @@ internal static class UsageDrills
 
     public static IReadOnlyList<Drill> All { get; } =
     [
-        new("ledger-down", "The usage ledger is killed, then hangs, under load: no request fails, and once it is back "
-            + "its sums and the bills are what was given, to the unit.", LedgerDownAsync)
+        new("ledger-down", "When the usage ledger is killed and then hangs, no request fails. After it recovers, its "
+            + "totals and the invoices match the delivered results exactly.", LedgerDownAsync)
         {
             IsBilled = true,
         },
-        new("shipper-kill", "Edges and a worker are killed amid a shipment that the ledger then takes, or never does: "
-            + "each use is in the ledger and in the bill once.", KillShippersAsync)
-        {
-            IsBilled = true,
-            Limits = UsageAlone,
-        },
-        new("clock-wrong", "The clock of an edge is an hour ahead: it serves as before, and every use is billed "
-            + "once.", SetClockAsync)
+        new("shipper-kill", "When edges and workers are killed while shipping usage, all usage appears exactly once in "
+            + "the ledger and on the invoice, whether or not the ledger stored the batch.", KillShippersAsync)
         {
             IsBilled = true,
             Limits = UsageAlone,
         },
-        new("disk-lost", "An edge is lost with its disk before its usage is shipped: the seal waits and names what is "
-            + "missing; once an operator has declared it lost, everything else is billed.", LoseDiskAsync)
+        new("clock-wrong", "When an edge's clock is an hour ahead, the edge keeps serving and all usage is billed "
+            + "exactly once.", SetClockAsync)
+        {
+            IsBilled = true,
+            Limits = UsageAlone,
+        },
+        new("disk-lost", "When an edge's disk is lost with unshipped usage, sealing waits and reports the missing "
+            + "records. After an operator declares them lost, all other usage is billed.", LoseDiskAsync)
         {
             IsBilled = true,
             BeforeBillAsync = DeclareAsync,
@@ -52,17 +52,17 @@ internal static class UsageDrills
         },
     ];
 
-    private static async Task LedgerDownAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task LedgerDownAsync(Scene context, CancellationToken cancellationToken)
     {
-        await scene.DoAsync(new KillFault(scene.Region.Ledger), 8, cancellationToken);
-        await scene.PassAsync(2, cancellationToken);
-        await scene.DoAsync(new PauseFault(scene.Region.Ledger), 6, cancellationToken);
+        await context.DoAsync(new KillFault(context.Region.Ledger), 8, cancellationToken);
+        await context.PassAsync(2, cancellationToken);
+        await context.DoAsync(new PauseFault(context.Region.Ledger), 6, cancellationToken);
     }
 
-    private static async Task KillShippersAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task KillShippersAsync(Scene context, CancellationToken cancellationToken)
     {
         string[] edges = ["edge-1", "edge-2", "edge-3"];
-        scene.Random.Shuffle(edges);
+        context.Random.Shuffle(edges);
         await KillAsync(edges[0], takes: true);
         await KillAsync(edges[1], takes: false);
         await KillAsync("worker-1", takes: true);
@@ -70,22 +70,22 @@ internal static class UsageDrills
         async Task KillAsync(string name, bool takes)
         {
             var fault = new ShipmentKillFault(
-                scene.Region.Ledger, scene.Region.Role(name), scene.Region.DiskOf(name), takes, scene.Time);
-            await scene.DoAsync(fault, 0, cancellationToken);
-            await scene.PassAsync(3, cancellationToken);
+                context.Region.Ledger, context.Region.Role(name), context.Region.DiskOf(name), takes, context.Time);
+            await context.DoAsync(fault, 0, cancellationToken);
+            await context.PassAsync(3, cancellationToken);
         }
     }
 
-    private static async Task SetClockAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task SetClockAsync(Scene context, CancellationToken cancellationToken)
     {
-        var edge = $"edge-{scene.Random.Next(DrillRegion.Edges) + 1}";
-        await scene.DoAsync(new ClockFault(scene.Region.Region, edge, TimeSpan.FromHours(1)), 20, cancellationToken);
+        var edge = $"edge-{context.Random.Next(DrillRegion.Edges) + 1}";
+        await context.DoAsync(new ClockFault(context.Region.Region, edge, TimeSpan.FromHours(1)), 20, cancellationToken);
     }
 
-    private static async Task LoseDiskAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task LoseDiskAsync(Scene context, CancellationToken cancellationToken)
     {
-        var fault = new LostDiskFault(scene.Region.Role(LostEdge), scene.Region.DiskOf(LostEdge), scene.Time);
-        await scene.DoAsync(fault, 5, cancellationToken);
+        var fault = new LostDiskFault(context.Region.Role(LostEdge), context.Region.DiskOf(LostEdge), context.Time);
+        await context.DoAsync(fault, 5, cancellationToken);
         if (fault.Lost is not { } lost) return;
         var loss = new HistoryEntry
         {
@@ -95,40 +95,40 @@ internal static class UsageDrills
             Status = lost.Missing,
             Units = lost.Last - lost.First + 1,
         };
-        scene.Book.AppendAt(loss, lost.From);
-        scene.Book.AppendAt(loss with { Type = EntryType.Ok }, lost.At);
-        (scene.Told[Missing], scene.Told["epoch"]) = (lost.Missing, loss.Key);
-        scene.Region.LostEpochs.Add((LostEdge, loss.Key));
+        context.Book.AppendAt(loss, lost.From);
+        context.Book.AppendAt(loss with { Type = EntryType.Ok }, lost.At);
+        (context.Told[Missing], context.Told["epoch"]) = (lost.Missing, loss.Key);
+        context.Region.LostEpochs.Add((LostEdge, loss.Key));
     }
 
-    // The month cannot be sealed first; what is missing is named, and declared.
-    private static async Task DeclareAsync(Scene scene, BillingRunner office, CancellationToken cancellationToken)
+    // The first attempt to seal must fail and report the missing records, which are then declared lost.
+    private static async Task DeclareAsync(Scene context, BillingRunner runner, CancellationToken cancellationToken)
     {
-        if (!scene.Told.TryGetValue("epoch", out var epoch)) return;
-        var seal = await office.SealAsync(cancellationToken);
-        scene.Told[Sealed] = seal.Said;
+        if (!context.Told.TryGetValue("epoch", out var epoch)) return;
+        var seal = await runner.SealAsync(cancellationToken);
+        context.Told[Sealed] = seal.Said;
         string[] declaration = ["bill", "declare-lost", LostEdge, epoch, "--reason", "its disk is lost"];
-        var declared = await office.RunAsync(office.At, declaration, cancellationToken);
-        scene.Told[Declared] = declared.Said;
+        var declared = await runner.RunAsync(runner.At, declaration, cancellationToken);
+        context.Told[Declared] = declared.Said;
     }
 
-    private static IEnumerable<Ruling> JudgeLostDisk(Scene scene, Facts facts)
+    private static IEnumerable<Ruling> JudgeLostDisk(Scene context, Facts facts)
     {
-        var (missing, epoch) = (scene.Told.GetValueOrDefault(Missing), scene.Told.GetValueOrDefault("epoch"));
+        var (missing, epoch) = (context.Told.GetValueOrDefault(Missing), context.Told.GetValueOrDefault("epoch"));
         var (seal, declared) = (
-            scene.Told.GetValueOrDefault(Sealed) ?? "nothing", scene.Told.GetValueOrDefault(Declared) ?? "nothing");
+            context.Told.GetValueOrDefault(Sealed) ?? "nothing", context.Told.GetValueOrDefault(Declared) ?? "nothing");
         var waits = $"{LostEdge}, epoch {epoch}: it has delivered up to";
         yield return Ruling.Expect(
             "seal", seal.Contains(waits, StringComparison.Ordinal)
-                && seal.Contains($"sequences {missing} ", StringComparison.Ordinal), $"the seal says {seal}");
+                && seal.Contains($"sequences {missing} ", StringComparison.Ordinal), $"bill seal: {seal}");
         yield return Ruling.Expect(
             "declared", declared.StartsWith("exit 0", StringComparison.Ordinal)
-                && declared.Contains($"sequences {missing},", StringComparison.Ordinal), $"declaring says {declared}");
+                && declared.Contains($"sequences {missing},", StringComparison.Ordinal), $"declare-lost: {declared}");
         var counts = BillJudge.Counts(facts);
         var given = counts.Values.Sum(count => count.Given.Results);
         var billed = facts.Of(Operation.Bill).Where(bill => bill.Key == "first").Sum(bill => bill.Units);
         yield return Ruling.Expect(
             "loss", billed > 0 && billed < given, string.Create(
-                CultureInfo.InvariantCulture, $"{given - billed} of {given} results that were given are not billed"));
+                CultureInfo.InvariantCulture, $"{given - billed} of {given} delivered results were not billed"));
     }
 }

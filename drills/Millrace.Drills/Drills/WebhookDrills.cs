@@ -8,75 +8,77 @@ using Millrace.Region.Running;
 
 namespace Millrace.Drills.Drills;
 
-/// <summary>Those who tell tenants of their jobs' ends, and those who are told.</summary>
+/// <summary>Drills for faults on webhook senders and receivers.</summary>
 internal static class WebhookDrills
 {
     private const double JobsPerSecond = 4;
 
     public static IReadOnlyList<Drill> All { get; } =
     [
-        new("sender-kill", "Senders of webhooks are killed at work, one by one and together, and one hangs: the end of "
-            + "each job is told, always under one id.", KillAsync)
+        new("sender-kill", "When webhook senders are killed or hang during delivery, every job's webhook is still "
+            + "delivered, always with the same message ID.", KillAsync)
         {
             WantsWebhooks = true,
             Load = new() { ConversionsPerSecond = 4, JobsPerSecond = JobsPerSecond },
             Judge = static (_, facts) => [HearingJudge.Judge(facts), JudgeAgain(facts)],
         },
-        new("receiver-hang", "A tenant's receiver hangs and another's fails: they are told once they listen again, and "
-            + "the others as before.", HangAsync)
+        new("receiver-hang", "When one tenant's webhook receiver hangs and another's fails, both get their webhooks "
+            + "after they recover, and other tenants are not delayed.", HangAsync)
         {
             WantsWebhooks = true,
             Load = new() { ConversionsPerSecond = 4, JobsPerSecond = JobsPerSecond },
-            Judge = static (scene, facts) => [HearingJudge.Judge(facts), JudgeOthers(scene, facts)],
+            Judge = static (context, facts) => [HearingJudge.Judge(facts), JudgeOthers(context, facts)],
         },
     ];
 
-    private static async Task KillAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task KillAsync(Scene context, CancellationToken cancellationToken)
     {
         const int kills = 4;
-        // Whoever is killed has messages under way then, which were taken, and comes again: under their own ids.
-        foreach (var caller in scene.Callers) scene.Region.Region.Ear!.Feel(caller.Tenant, EarMood.Ponders);
+        // Slow receivers ensure that a killed sender has messages in flight that were already received. Those messages
+        // must be delivered again with the same IDs.
+        foreach (var caller in context.Callers) context.Region.Region.Ear!.Feel(caller.Tenant, EarMood.Ponders);
         var senders = Enumerable.Range(1, RunningRegion.Senders)
-            .Select(number => scene.Region.Role(FormattableString.Invariant($"webhooks-{number}"))).ToList();
+            .Select(number => context.Region.Role(FormattableString.Invariant($"webhooks-{number}"))).ToList();
         for (var i = 0; i < kills; i++)
         {
-            var sender = senders[scene.Random.Next(senders.Count)];
-            await scene.DoAsync(new KillFault(sender), 2, cancellationToken);
-            await scene.PassAsync(1, cancellationToken);
+            var sender = senders[context.Random.Next(senders.Count)];
+            await context.DoAsync(new KillFault(sender), 2, cancellationToken);
+            await context.PassAsync(1, cancellationToken);
         }
-        // For longer than the broker waits for it: what it had in progress is told by the other, and again when it
-        // wakes.
-        await scene.DoAsync(new PauseFault(senders[scene.Random.Next(senders.Count)]), 12, cancellationToken);
-        await scene.DoAsync(new KillFault(senders), 5, cancellationToken);
+        // Pause for longer than the broker's timeout. The other sender then delivers the paused sender's messages, and
+        // the paused sender delivers them again when it resumes.
+        await context.DoAsync(new PauseFault(senders[context.Random.Next(senders.Count)]), 12, cancellationToken);
+        await context.DoAsync(new KillFault(senders), 5, cancellationToken);
     }
 
-    private static async Task HangAsync(Scene scene, CancellationToken cancellationToken)
+    private static async Task HangAsync(Scene context, CancellationToken cancellationToken)
     {
-        // Less than a first try waits, so that each second one, 5 to 6 s later, is heard; and before a third is due.
+        // The hang is shorter than the first attempt's timeout, so the second attempt, 5 to 6 s later, succeeds. The
+        // failure also ends before the second attempt, so no third attempt is needed.
         const double hangs = 14;
         const double fails = 4;
-        var (hanging, failing) = (scene.Callers[0].Tenant, scene.Callers[1].Tenant);
-        var ear = scene.Region.Region.Ear!;
-        scene.JobsPerSecond = 2 * JobsPerSecond;
+        var (hanging, failing) = (context.Callers[0].Tenant, context.Callers[1].Tenant);
+        var listener = context.Region.Region.Ear!;
+        context.JobsPerSecond = 2 * JobsPerSecond;
         await Task.WhenAll(
-            scene.DoAsync(new ReceiverFault(ear, hanging, EarMood.Hangs), hangs, cancellationToken),
-            scene.DoAsync(new ReceiverFault(ear, failing, EarMood.Fails), fails, cancellationToken));
-        scene.JobsPerSecond = JobsPerSecond;
+            context.DoAsync(new ReceiverFault(listener, hanging, EarMood.Hangs), hangs, cancellationToken),
+            context.DoAsync(new ReceiverFault(listener, failing, EarMood.Fails), fails, cancellationToken));
+        context.JobsPerSecond = JobsPerSecond;
     }
 
-    // Otherwise nothing was under way when they were killed, and nothing is shown.
+    // Without a redelivery, no message was in flight at a kill and the drill proves nothing.
     private static Ruling JudgeAgain(Facts facts)
     {
         var again = facts.Of(Operation.Hear).Where(Facts.IsOk).CountBy(entry => entry.JobId)
             .Count(job => job.Value > 1);
-        return Ruling.Expect("again", again > 0, $"{again} ends were told again, as their senders were killed");
+        return Ruling.Expect("redelivery", again > 0, $"{again} webhooks were redelivered after a sender was killed");
     }
 
-    private static Ruling JudgeOthers(Scene scene, Facts facts)
+    private static Ruling JudgeOthers(Scene context, Facts facts)
     {
-        // Behind a receiver that hangs, a message would wait for as long as its sender does: 15 s.
+        // A message queued behind a hanging receiver would wait for the sender's timeout of 15 s.
         const double mostMs = 5_000;
-        var harmed = scene.Callers.Take(2).Select(caller => caller.Tenant).ToHashSet();
+        var harmed = context.Callers.Take(2).Select(caller => caller.Tenant).ToHashSet();
         var heard = facts.Of(Operation.Hear).Where(Facts.IsOk).Where(entry => !harmed.Contains(entry.Tenant))
             .DistinctBy(entry => entry.JobId)
             .Where(entry => facts.Promised.ContainsKey(entry.JobId))
@@ -84,7 +86,7 @@ internal static class WebhookDrills
         var worst = heard.Count == 0 ? double.PositiveInfinity : heard[^1];
         return Ruling.Expect("others", worst <= mostMs, string.Create(
             CultureInfo.InvariantCulture,
-            $"from a job's promise to its message, {heard.Count} jobs of the others: at most {worst:0} ms "
-            + $"(at most {mostMs:0})"));
+            $"the longest time from acceptance to webhook for {heard.Count} jobs of other tenants was {worst:0} ms "
+            + $"(limit {mostMs:0})"));
     }
 }

@@ -4,10 +4,10 @@ using Millrace.Region.Running;
 
 namespace Millrace.Drills.Faults;
 
-/// <summary>An edge or a worker starts again with a wrong clock; healed by starting it with the right one.</summary>
+/// <summary>Restarts an edge or worker with a wrong clock. Healing restarts it with the correct clock.</summary>
 internal sealed class ClockFault(RunningRegion region, string name, TimeSpan ahead) : IFault
 {
-    // Its log in JSON has the time of each line.
+    // Every line of the JSON log has a timestamp.
     private const string Stamp = "\"Timestamp\":\"";
     private RoleStart? _right;
     private long _said;
@@ -38,7 +38,7 @@ internal sealed class ClockFault(RunningRegion region, string name, TimeSpan ahe
         if (end < 0) return null;
         var off = DateTimeOffset.Parse(text[at..end], CultureInfo.InvariantCulture) - TimeProvider.System.GetUtcNow();
         return off < ahead / 2 ? null : string.Create(
-            CultureInfo.InvariantCulture, $"its log is {off.TotalMinutes:0} minutes ahead");
+            CultureInfo.InvariantCulture, $"its log timestamps are {off.TotalMinutes:0} minutes ahead");
     }
 
     public Task HealAsync(CancellationToken cancellationToken) =>

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Millrace.Drills.Faults;
 
-/// <summary>A process and all its threads and children get a share of one core, by a group of the kernel's.</summary>
+/// <summary>Limits a process and its children to a fraction of one core by using a cgroup.</summary>
 internal sealed class CpuCapFault(Target target, double share) : IFault
 {
     private const string Root = "/sys/fs/cgroup/cpu";
@@ -11,10 +11,10 @@ internal sealed class CpuCapFault(Target target, double share) : IFault
 
     public string Name => string.Create(CultureInfo.InvariantCulture, $"{target.Name} has {share * 100:0} % of a core");
 
-    /// <exception cref="InvalidOperationException">This machine's kernel does not offer such groups here.</exception>
+    /// <exception cref="InvalidOperationException">The cgroup v1 CPU controller is not available.</exception>
     public async Task InjectAsync(CancellationToken cancellationToken)
     {
-        if (!Directory.Exists(Root)) throw new InvalidOperationException($"{Root} is missing: no cap can be set here.");
+        if (!Directory.Exists(Root)) throw new InvalidOperationException($"Cannot limit CPU time: {Root} is missing.");
         Directory.CreateDirectory(_group);
         await WriteAsync("cpu.cfs_period_us", PeriodMicroseconds);
         await WriteAsync("cpu.cfs_quota_us", (int)(PeriodMicroseconds * share));
@@ -26,7 +26,7 @@ internal sealed class CpuCapFault(Target target, double share) : IFault
         var stat = await File.ReadAllLinesAsync(Path.Combine(_group, "cpu.stat"), cancellationToken);
         var line = stat.First(entry => entry.StartsWith("nr_throttled ", StringComparison.Ordinal));
         var times = long.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture);
-        return times > 0 ? string.Create(CultureInfo.InvariantCulture, $"held back {times} times") : null;
+        return times > 0 ? string.Create(CultureInfo.InvariantCulture, $"throttled {times} times") : null;
     }
 
     public async Task HealAsync(CancellationToken cancellationToken)

@@ -3,8 +3,8 @@ using Millrace.Drills.Hosts;
 namespace Millrace.Drills.Faults;
 
 /// <summary>
-/// Every write and flush of a process is answered with an I/O error, while it runs on. Healed as an operator does:
-/// the process is ended, the disk mounted again, the process started.
+/// Makes every write and flush of a running process fail with an I/O error. Healing kills the process, remounts the
+/// disk and restarts the process, as an operator would.
 /// </summary>
 internal sealed class FailingDiskFault(Target target, HostDisk disk) : IFault
 {
@@ -19,7 +19,7 @@ internal sealed class FailingDiskFault(Target target, HostDisk disk) : IFault
     public async Task<string?> TraceAsync(CancellationToken cancellationToken)
     {
         if (await disk.IsWritableAsync()) return null;
-        return "a write is answered with an I/O error; " + (target.Runs ? "its process runs" : "its process ended");
+        return "writes fail with an I/O error; " + (target.Runs ? "the process is running" : "the process exited");
     }
 
     public async Task HealAsync(CancellationToken cancellationToken)

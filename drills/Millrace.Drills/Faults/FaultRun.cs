@@ -2,16 +2,18 @@ using Millrace.Drills.History;
 
 namespace Millrace.Drills.Faults;
 
-/// <summary>Makes faults, with what they leave in the history.</summary>
-internal sealed class FaultRun(HistoryRecorder book, Action<string> say, TimeProvider time)
+/// <summary>Injects faults and records them in the history.</summary>
+internal sealed class FaultRun(HistoryRecorder history, Action<string> say, TimeProvider time)
 {
     private const string Nemesis = "nemesis";
 
-    /// <summary>Makes a fault, leaves it for so long, notes its trace, and repairs it.</summary>
+    /// <summary>
+    /// Injects a fault for the given duration, records the evidence that it took effect, and heals it.
+    /// </summary>
     public Task DoAsync(IFault fault, TimeSpan length, CancellationToken cancellationToken) =>
         DoAsync(fault, () => Task.Delay(length, time, cancellationToken), cancellationToken);
 
-    /// <summary>Makes a fault, leaves it while something is done, notes its trace, and repairs it.</summary>
+    /// <summary>Injects a fault while an action runs, records the evidence that it took effect, and heals it.</summary>
     public async Task DoAsync(IFault fault, Func<Task> meanwhile, CancellationToken cancellationToken)
     {
         Note(fault.Name, EntryType.Invoke, "", Operation.Fault);
@@ -20,7 +22,7 @@ internal sealed class FaultRun(HistoryRecorder book, Action<string> say, TimePro
             await fault.InjectAsync(cancellationToken);
             await meanwhile();
             var trace = await fault.TraceAsync(cancellationToken);
-            if (trace is null) Note(fault.Name, EntryType.Info, "no trace", Operation.Fault);
+            if (trace is null) Note(fault.Name, EntryType.Info, "no evidence", Operation.Fault);
             else Note(fault.Name, EntryType.Ok, trace, Operation.Fault);
         }
         catch (Exception exception) when (IsTold(fault, exception))
@@ -34,10 +36,12 @@ internal sealed class FaultRun(HistoryRecorder book, Action<string> say, TimePro
         }
     }
 
-    /// <summary>Notes a fault that lies in the load itself, and its trace.</summary>
+    /// <summary>
+    /// Records a fault event and its evidence. Drills call this directly when the load itself is the fault.
+    /// </summary>
     public void Note(string name, EntryType type, string trace, string operation = Operation.Fault)
     {
-        book.Append(new HistoryEntry
+        history.Append(new HistoryEntry
         {
             Process = Nemesis,
             F = operation,
@@ -48,10 +52,11 @@ internal sealed class FaultRun(HistoryRecorder book, Action<string> say, TimePro
         say(operation == Operation.Heal ? $"healed: {name}" : $"fault: {name} {trace}".TrimEnd());
     }
 
-    // Told before it is healed: what could not be made may not be repaired either, and that would be all that is heard.
+    // An exception filter that logs before healing starts. If the injection failed, healing may also fail, and its
+    // exception would hide this one.
     private bool IsTold(IFault fault, Exception exception)
     {
-        say($"broke off: {fault.Name}: {exception.Message}");
+        say($"aborted: {fault.Name}: {exception.Message}");
         return false;
     }
 }

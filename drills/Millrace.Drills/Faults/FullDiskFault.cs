@@ -3,12 +3,11 @@ using Millrace.Drills.Hosts;
 
 namespace Millrace.Drills.Faults;
 
-/// <summary>
-/// Others take all the room of a process's disk. Healed by giving it back; a process that has ended of it is started.
-/// </summary>
+/// <summary>Fills a process's disk. Healing frees the space, and restarts the process if it has exited.</summary>
 internal sealed class FullDiskFault(Target target, HostDisk disk) : IFault
 {
-    // What has no room any more may take away files of its own: less than a journal or a log needs is left to it.
+    // The process may delete its own files when the disk fills up. The disk still counts as full below this amount,
+    // which is too small for a journal or log.
     private const long Nothing = 8 << 20;
 
     public string Name => $"the disk of {target.Name} is full";
@@ -18,7 +17,7 @@ internal sealed class FullDiskFault(Target target, HostDisk disk) : IFault
     public Task<string?> TraceAsync(CancellationToken cancellationToken)
     {
         var free = disk.Free;
-        var state = target.Runs ? "its process runs" : "its process ended";
+        var state = target.Runs ? "the process is running" : "the process exited";
         return Task.FromResult(
             free > Nothing ? null : string.Create(CultureInfo.InvariantCulture, $"{free} bytes are free; {state}"));
     }

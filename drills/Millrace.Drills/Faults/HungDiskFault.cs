@@ -2,7 +2,7 @@ using Millrace.Drills.Hosts;
 
 namespace Millrace.Drills.Faults;
 
-/// <summary>Every write and flush of a process waits until it is healed: the disk hangs, and does not fail.</summary>
+/// <summary>Blocks every write and flush of a process, without an error, until the fault is healed.</summary>
 internal sealed class HungDiskFault(Target target, HostDisk disk) : IFault
 {
     private Task<bool>? _write;
@@ -16,7 +16,7 @@ internal sealed class HungDiskFault(Target target, HostDisk disk) : IFault
     }
 
     public Task<string?> TraceAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(_write is { IsCompleted: false } ? "a write that was begun with it has not ended" : null);
+        Task.FromResult(_write is { IsCompleted: false } ? "a test write is still blocked" : null);
 
     public async Task HealAsync(CancellationToken cancellationToken)
     {

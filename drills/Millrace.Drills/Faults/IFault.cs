@@ -1,17 +1,19 @@
 namespace Millrace.Drills.Faults;
 
-/// <summary>Something that goes wrong, and is repaired again.</summary>
+/// <summary>A fault that can be injected and healed.</summary>
 internal interface IFault
 {
-    /// <summary>As the history has it: what is done to whom.</summary>
+    /// <summary>A description of the fault and its target, as recorded in the history.</summary>
     string Name { get; }
 
-    /// <summary>Makes it happen.</summary>
+    /// <summary>Injects the fault.</summary>
     Task InjectAsync(CancellationToken cancellationToken);
 
-    /// <summary>What shows that it bit, looked for just before healing; null when nothing does.</summary>
+    /// <summary>
+    /// Returns evidence that the fault took effect, or null if there is none. Called just before healing.
+    /// </summary>
     Task<string?> TraceAsync(CancellationToken cancellationToken);
 
-    /// <summary>Repairs it; what was killed runs again afterwards.</summary>
+    /// <summary>Removes the fault and restarts any processes that it killed.</summary>
     Task HealAsync(CancellationToken cancellationToken);
 }

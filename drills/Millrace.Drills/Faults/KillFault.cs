@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Millrace.Drills.Faults;
 
-/// <summary>kill -9 of processes at one moment; healed by starting them again.</summary>
+/// <summary>Kills processes simultaneously with SIGKILL. Healing restarts them.</summary>
 internal sealed class KillFault(params IReadOnlyList<Target> targets) : IFault
 {
     private readonly List<string> _ended = [];
@@ -18,9 +18,9 @@ internal sealed class KillFault(params IReadOnlyList<Target> targets) : IFault
     }
 
     public Task<string?> TraceAsync(CancellationToken cancellationToken) => Task.FromResult(
-        _ended.Count == targets.Count ? $"{string.Join(", ", _ended)} ended" : null);
+        _ended.Count == targets.Count ? $"{string.Join(", ", _ended)} exited" : null);
 
-    // At once: a node of a queue whose others are gone as well waits for them.
+    // Start the processes concurrently, because a queue node waits for its peers during startup.
     public Task HealAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(targets.Select(target => target.StartAsync(cancellationToken)));
 }

@@ -3,15 +3,15 @@ using Millrace.Region.Watch;
 
 namespace Millrace.Drills.Faults;
 
-/// <summary>A fault of the node that leads a lane's queues: it bit when another leads afterwards.</summary>
+/// <summary>
+/// A fault on the node that leads a lane's queues. It took effect if another node becomes the leader.
+/// </summary>
 internal sealed class LeaderFault(IFault fault, RabbitCluster brokers, RabbitNode leader, string lane) : IFault
 {
     public string Name => $"leader: {fault.Name}";
 
-    /// <summary>Finds who leads, and makes the fault of that node.</summary>
-    /// <param name="brokers">Whose leader.</param>
-    /// <param name="lane">Of which lane.</param>
-    /// <param name="make">The fault of the node at this place.</param>
+    /// <summary>Finds the lane's leader and creates a fault for that node.</summary>
+    /// <param name="make">Creates the fault for the node with the given index.</param>
     public static async Task<LeaderFault> OfAsync(RabbitCluster brokers, string lane, Func<int, IFault> make)
     {
         var leader = await Leaders.BusiestAsync(brokers, lane);
@@ -26,7 +26,7 @@ internal sealed class LeaderFault(IFault fault, RabbitCluster brokers, RabbitNod
         if (await fault.TraceAsync(cancellationToken) is not { } trace) return null;
         var asked = brokers.Nodes.First(node => node != leader);
         var now = await Leaders.BusiestAsync(brokers, asked, lane);
-        return now == leader ? null : $"{trace}; {now.Name} leads {lane} now";
+        return now == leader ? null : $"{trace}; {now.Name} is now the leader of {lane}";
     }
 
     public Task HealAsync(CancellationToken cancellationToken) => fault.HealAsync(cancellationToken);

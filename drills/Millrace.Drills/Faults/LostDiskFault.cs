@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Millrace.Drills.Faults;
 
 /// <summary>
-/// A recorder dies with its disk, at a moment at which the ledger has more of its usage than the object store, which
-/// bills are made from. Healed by an empty disk.
+/// Kills a recorder and erases its disk at a moment when the ledger has more of its usage than the object store, from
+/// which invoices are generated. Healing restarts the recorder with an empty disk.
 /// </summary>
 internal sealed class LostDiskFault(Target recorder, RecorderDisk disk, TimeProvider time) : IFault
 {
@@ -13,7 +13,7 @@ internal sealed class LostDiskFault(Target recorder, RecorderDisk disk, TimeProv
 
     public string Name => $"lose {recorder.Name} with its disk";
 
-    /// <summary>What was lost; null when no such moment came.</summary>
+    /// <summary>The lost records, or null if no suitable moment occurred.</summary>
     public LostDisk? Lost { get; private set; }
 
     public async Task InjectAsync(CancellationToken cancellationToken)
@@ -24,19 +24,19 @@ internal sealed class LostDiskFault(Target recorder, RecorderDisk disk, TimeProv
         {
             await Task.Delay(Look, time, cancellationToken);
             var now = Ahead();
-            // The same twice: its word, which follows each shipment, is told too.
+            // Require the same state twice, so that the checkpoint that follows each shipment has also been sent.
             if (now is not null && now == before) await LoseAsync(now);
             before = now;
         }
     }
 
     public Task<string?> TraceAsync(CancellationToken cancellationToken) => Task.FromResult(
-        Lost is null ? null : $"epoch {Number(Lost.Epoch)}: the sequences {Lost.Missing} are in the ledger alone");
+        Lost is null ? null : $"epoch {Number(Lost.Epoch)}: sequences {Lost.Missing} are only in the ledger");
 
     public Task HealAsync(CancellationToken cancellationToken) =>
         Lost is null ? Task.CompletedTask : recorder.StartAsync(cancellationToken);
 
-    // It stands still while it is looked at for the last time.
+    // Pause the recorder so that its state cannot change between the last check and the kill.
     private async Task LoseAsync(LostDisk wanted)
     {
         await recorder.PauseAsync();
@@ -64,15 +64,15 @@ internal sealed class LostDiskFault(Target recorder, RecorderDisk disk, TimeProv
     private static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 }
 
-/// <summary>What was on a disk that was lost.</summary>
-/// <param name="Epoch">The boot that recorded it.</param>
-/// <param name="First">First sequence that the ledger has and the object store has not.</param>
-/// <param name="Last">The last such.</param>
-/// <param name="From">No record that was lost is of a time before this.</param>
-/// <param name="At">When it was lost.</param>
+/// <summary>The usage records that were lost with a disk.</summary>
+/// <param name="Epoch">The epoch that recorded them.</param>
+/// <param name="First">First sequence number that is in the ledger but not in the object store.</param>
+/// <param name="Last">Last sequence number that is in the ledger but not in the object store.</param>
+/// <param name="From">Lower bound on the timestamps of the lost records.</param>
+/// <param name="At">When the disk was lost.</param>
 internal sealed record LostDisk(long Epoch, long First, long Last, DateTimeOffset From, DateTimeOffset At)
 {
-    /// <summary>The sequences, as billing names them.</summary>
+    /// <summary>The range of sequence numbers, in the format that billing prints.</summary>
     public string Missing => First == Last
         ? First.ToString(CultureInfo.InvariantCulture)
         : string.Create(CultureInfo.InvariantCulture, $"{First}-{Last}");

@@ -4,25 +4,25 @@ using Millrace.Drills.Hosts;
 namespace Millrace.Drills.Faults;
 
 /// <summary>
-/// A worker and its kernels get little more memory than they have, by a group of the kernel's, which kills among them
-/// when that is used up; and a kernel is killed, as there is no room for another. Healed by lifting the cap; a worker
-/// that was killed is started again.
+/// Limits a worker and its kernels to slightly more memory than they already use, by using a cgroup. One kernel is then
+/// killed so that its replacement triggers the OOM killer. Healing removes the limit, and restarts the worker if it was
+/// killed.
 /// </summary>
 internal sealed class MemoryCapFault(Target target) : IFault
 {
     private const string Root = "/sys/fs/cgroup/memory";
 
-    // What they have already is not counted.
+    // The cgroup does not count memory that the processes allocated before they joined it.
     private const long MoreBytes = 16 * 1024 * 1024;
     private readonly string _group = Path.Combine(Root, $"millrace-drill-{Environment.ProcessId}-{target.Name}");
 
     public string Name => string.Create(
-        CultureInfo.InvariantCulture, $"{target.Name} gets {MoreBytes >> 20} MiB of memory more, and no further");
+        CultureInfo.InvariantCulture, $"{target.Name} is limited to {MoreBytes >> 20} MiB of additional memory");
 
-    /// <exception cref="InvalidOperationException">This machine's kernel does not offer such groups here.</exception>
+    /// <exception cref="InvalidOperationException">The cgroup v1 memory controller is not available.</exception>
     public async Task InjectAsync(CancellationToken cancellationToken)
     {
-        if (!Directory.Exists(Root)) throw new InvalidOperationException($"{Root} is missing: no cap can be set here.");
+        if (!Directory.Exists(Root)) throw new InvalidOperationException($"Cannot limit memory: {Root} is missing.");
         Directory.CreateDirectory(_group);
         await WriteAsync("memory.limit_in_bytes", MoreBytes);
         foreach (var id in ProcessTree.Family(target.ProcessId())) await WriteAsync("cgroup.procs", id);
@@ -36,7 +36,7 @@ internal sealed class MemoryCapFault(Target target) : IFault
         const string killed = "oom_kill ";
         var control = await File.ReadAllLinesAsync(Path.Combine(_group, "memory.oom_control"), cancellationToken);
         var line = control.First(entry => entry.StartsWith(killed, StringComparison.Ordinal));
-        var state = target.Runs ? "the worker runs" : "the worker among them";
+        var state = target.Runs ? "but not the worker" : "including the worker";
         return line[killed.Length..] == "0" ? null : $"{line[killed.Length..]} processes were killed, {state}";
     }
 

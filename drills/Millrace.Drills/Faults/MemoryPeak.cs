@@ -2,17 +2,17 @@ using System.Globalization;
 
 namespace Millrace.Drills.Faults;
 
-/// <summary>The most that any child of some processes has in memory, looked at 20 times a second.</summary>
+/// <summary>Tracks the peak memory of any child of the given processes, sampled 20 times per second.</summary>
 internal sealed class MemoryPeak(IEnumerable<int> parents, TimeProvider time)
 {
     private const int BytesPerUnit = 1024;
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
     private readonly List<int> _parents = [.. parents];
 
-    /// <summary>Resident bytes, at most so far.</summary>
+    /// <summary>The peak resident memory so far, in bytes.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Watches until told to stop.</summary>
+    /// <summary>Samples memory until canceled.</summary>
     public async Task WatchAsync(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
@@ -22,7 +22,7 @@ internal sealed class MemoryPeak(IEnumerable<int> parents, TimeProvider time)
         }
     }
 
-    // One that has ended meanwhile has nothing any more.
+    // Returns 0 for a process that has exited.
     private static long Resident(int id)
     {
         try

@@ -5,8 +5,7 @@ using Millrace.Engines;
 namespace Millrace.Drills.Faults;
 
 /// <summary>
-/// Packets are dropped where they arrive: by chance, or all from certain hosts. The firewall's own counters are the
-/// trace.
+/// Drops incoming packets, either at random or from specific hosts. The firewall's counters are the evidence.
 /// </summary>
 internal sealed class PacketFault : IFault
 {
@@ -17,7 +16,7 @@ internal sealed class PacketFault : IFault
 
     public string Name { get; }
 
-    /// <summary>A share of all packets, at each of these hosts.</summary>
+    /// <summary>Drops a fraction of all packets on each of the given hosts.</summary>
     public static PacketFault Loss(double share, IReadOnlyCollection<EngineHost> hosts)
     {
         var probability = share.ToString("0.####", CultureInfo.InvariantCulture);
@@ -27,7 +26,9 @@ internal sealed class PacketFault : IFault
         return new PacketFault($"{percent} % loss at {where}", [.. hosts.Select(host => (host, match))]);
     }
 
-    /// <summary>Nothing from one side arrives at the other: both ways, or from the first to the second.</summary>
+    /// <summary>
+    /// Drops all packets between two groups of hosts, in both directions or only from the first to the second.
+    /// </summary>
     public static PacketFault Partition(
         IReadOnlyList<EngineHost> one, IReadOnlyList<EngineHost> other, bool oneWay = false)
     {

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Millrace.Drills.Faults;
 
-/// <summary>SIGSTOP: alive and silent; healed by SIGCONT.</summary>
+/// <summary>Pauses processes with SIGSTOP. Healing sends SIGCONT.</summary>
 internal sealed class PauseFault(params IReadOnlyList<Target> targets) : IFault
 {
     public string Name => $"pause {Names}";
@@ -20,7 +20,7 @@ internal sealed class PauseFault(params IReadOnlyList<Target> targets) : IFault
             var stat = await File.ReadAllTextAsync($"/proc/{id}/stat", cancellationToken);
             if (!stat[(stat.LastIndexOf(')') + 2)..].StartsWith('T')) return null;
         }
-        return $"{Names} stood still";
+        return $"{Names} paused";
     }
 
     public Task HealAsync(CancellationToken cancellationToken) =>

@@ -2,17 +2,16 @@ using Millrace.Region.Running;
 
 namespace Millrace.Drills.Faults;
 
-/// <summary>Management is stopped and has an older backup played back; healed by starting it again.</summary>
-/// <param name="management">Of the region.</param>
-/// <param name="path">The backup.</param>
+/// <summary>Stops management and restores its database from an older backup. Healing restarts management.</summary>
+/// <param name="path">Path of the backup.</param>
 internal sealed class PlayBackFault(RegionManagement management, string path) : IFault
 {
-    public string Name => "play back management's backup";
+    public string Name => "restore the management backup";
 
     public Task InjectAsync(CancellationToken cancellationToken) => management.PlayBackAsync(path, cancellationToken);
 
     public Task<string?> TraceAsync(CancellationToken cancellationToken) => Task.FromResult(
-        management.Replicas.Any(replica => replica.Runs) ? null : "it is played back, and management is away");
+        management.Replicas.Any(replica => replica.Runs) ? null : "the backup is restored and management is down");
 
     public Task HealAsync(CancellationToken cancellationToken) => management.StartReplicasAsync(cancellationToken);
 }

@@ -3,8 +3,8 @@ using Millrace.Drills.Hosts;
 namespace Millrace.Drills.Faults;
 
 /// <summary>
-/// The power of hosts is cut at one moment: what their processes had not flushed is lost, and they end. Healed by
-/// mounting their disks again and starting them.
+/// Simulates a simultaneous power loss on several hosts: their processes are killed and unflushed data is lost. Healing
+/// remounts the disks and restarts the processes.
 /// </summary>
 internal sealed class PowerCutFault(params IReadOnlyList<(Target Target, HostDisk Disk)> hosts) : IFault
 {
@@ -24,7 +24,7 @@ internal sealed class PowerCutFault(params IReadOnlyList<(Target Target, HostDis
         {
             if (target.Runs || await disk.IsWritableAsync()) return null;
         }
-        return $"{Names} ended, and what was not flushed is gone";
+        return $"{Names} exited and lost all unflushed data";
     }
 
     public async Task HealAsync(CancellationToken cancellationToken)

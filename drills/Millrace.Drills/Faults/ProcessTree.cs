@@ -2,13 +2,13 @@ using System.Globalization;
 
 namespace Millrace.Drills.Faults;
 
-/// <summary>Processes and those that they have started, as the kernel knows them.</summary>
+/// <summary>Reads the process hierarchy from /proc.</summary>
 internal static class ProcessTree
 {
-    /// <summary>A process, its children, theirs, and so on.</summary>
+    /// <summary>Returns a process and all its descendants.</summary>
     public static IEnumerable<int> Family(int id) => Children(id).SelectMany(Family).Prepend(id);
 
-    /// <summary>Its children now; none of one that has ended.</summary>
+    /// <summary>Returns the current children of a process, or an empty list if it has exited.</summary>
     public static IReadOnlyList<int> Children(int id)
     {
         try

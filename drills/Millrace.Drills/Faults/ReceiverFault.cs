@@ -3,8 +3,8 @@ using Millrace.Region.Load;
 
 namespace Millrace.Drills.Faults;
 
-/// <summary>A tenant's receiver of webhooks hangs or fails; healed by listening.</summary>
-internal sealed class ReceiverFault(RecordingReceiver ear, string receiver, EarMood mood) : IFault
+/// <summary>Makes a tenant's webhook receiver hang or fail. Healing restores normal behavior.</summary>
+internal sealed class ReceiverFault(RecordingReceiver listener, string receiver, EarMood mood) : IFault
 {
     private int _before;
 
@@ -12,21 +12,21 @@ internal sealed class ReceiverFault(RecordingReceiver ear, string receiver, EarM
 
     public Task InjectAsync(CancellationToken cancellationToken)
     {
-        _before = ear.Unheard(receiver);
-        ear.Feel(receiver, mood);
+        _before = listener.Unheard(receiver);
+        listener.Feel(receiver, mood);
         return Task.CompletedTask;
     }
 
     public Task<string?> TraceAsync(CancellationToken cancellationToken)
     {
-        var met = ear.Unheard(receiver) - _before;
+        var met = listener.Unheard(receiver) - _before;
         return Task.FromResult(
-            met > 0 ? string.Create(CultureInfo.InvariantCulture, $"{met} messages met it") : null);
+            met > 0 ? string.Create(CultureInfo.InvariantCulture, $"{met} deliveries were affected") : null);
     }
 
     public Task HealAsync(CancellationToken cancellationToken)
     {
-        ear.Feel(receiver, EarMood.Listens);
+        listener.Feel(receiver, EarMood.Listens);
         return Task.CompletedTask;
     }
 }

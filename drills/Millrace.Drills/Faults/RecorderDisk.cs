@@ -3,21 +3,20 @@ using System.Text.Json;
 
 namespace Millrace.Drills.Faults;
 
-/// <summary>
-/// The folder of one recorder of usage, as it stands on its host's disk: how far its last boot has shipped.
-/// </summary>
+/// <summary>Reads a usage recorder's directory to find out how much of its latest epoch has been shipped.</summary>
 internal sealed class RecorderDisk(string folder)
 {
-    /// <summary>Where it is.</summary>
     public string Folder => folder;
 
-    /// <summary>Its last boot; 0 when there is none.</summary>
+    /// <summary>The latest epoch, or 0 if there is none.</summary>
     public long Epoch => Directory.Exists(folder)
         ? Directory.EnumerateDirectories(folder)
             .Select(path => Number(Path.GetFileName(path))).DefaultIfEmpty().Max()
         : 0;
 
-    /// <summary>How far the last boot has shipped to a store; null while nothing is written of it.</summary>
+    /// <summary>
+    /// Returns the latest epoch's shipping progress for a store, or null if none has been written yet.
+    /// </summary>
     /// <param name="store"><c>ledger</c>, or <c>raw</c> for the object store.</param>
     public ShippedSoFar? Shipped(string store)
     {
@@ -34,8 +33,8 @@ internal sealed class RecorderDisk(string folder)
         long.TryParse(name, CultureInfo.InvariantCulture, out var number) ? number : 0;
 }
 
-/// <summary>How far a boot has shipped.</summary>
-/// <param name="Done">Sequence of the last record that the store has confirmed.</param>
-/// <param name="Reaches">No later record is of a time before this.</param>
-/// <param name="IsShipping">Whether something is on its way.</param>
+/// <summary>The shipping progress of an epoch.</summary>
+/// <param name="Done">Sequence number of the last record that the store has confirmed.</param>
+/// <param name="Reaches">Lower bound on the timestamps of all later records.</param>
+/// <param name="IsShipping">Whether a shipment is in flight.</param>
 internal sealed record ShippedSoFar(long Done, DateTimeOffset Reaches, bool IsShipping);

@@ -1,8 +1,9 @@
 namespace Millrace.Drills.Faults;
 
-/// <summary>A part is stopped and started again.</summary>
-/// <param name="name">Of the part.</param>
-/// <param name="restartAsync">Stops it, starts it, and says what came of it; null: it did not end in order.</param>
+/// <summary>Stops and restarts a component.</summary>
+/// <param name="restartAsync">
+/// Restarts the component and returns a description, or null if it did not stop gracefully.
+/// </param>
 internal sealed class RestartFault(string name, Func<Task<string?>> restartAsync) : IFault
 {
     private string? _trace;

@@ -4,14 +4,10 @@ using Millrace.Drills.Hosts;
 namespace Millrace.Drills.Faults;
 
 /// <summary>
-/// A recorder is killed while a shipment of its usage lies at the ledger, which hangs: afterwards the ledger takes it,
-/// without anybody left to hear of it, or it is killed too and never does.
+/// Kills a recorder while one of its usage batches is waiting at the paused ledger. The ledger then either resumes and
+/// stores the batch, whose confirmation the recorder never receives, or is killed and never stores it.
 /// </summary>
-/// <param name="ledger">Who is shipped to.</param>
-/// <param name="recorder">Who ships.</param>
-/// <param name="disk">The recorder's.</param>
-/// <param name="takes">Whether the ledger takes the shipment.</param>
-/// <param name="time">For waits.</param>
+/// <param name="takes">Whether the ledger stores the batch.</param>
 internal sealed class ShipmentKillFault(
     Target ledger, Target recorder, RecorderDisk disk, bool takes, TimeProvider time) : IFault
 {
@@ -21,25 +17,25 @@ internal sealed class ShipmentKillFault(
     private long _unread;
 
     public string Name =>
-        $"kill {recorder.Name} amid a shipment that the ledger {(takes ? "then takes" : "never takes")}";
+        $"kill {recorder.Name} while shipping a batch that the ledger {(takes ? "then stores" : "never stores")}";
 
     public async Task InjectAsync(CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
         while (!await IsCaughtAsync(cancellationToken) && time.GetElapsedTime(start) < Limit)
         {
-            // It hangs amid its word about itself, which comes between two shipments.
+            // The recorder is blocked on the checkpoint that it sends between two batches. Let that through.
             await ledger.ResumeAsync();
             await Task.Delay(Look, time, cancellationToken);
         }
         await recorder.KillAsync();
-        // Its disk does not change any more: what is on its way in these files was on its way when it died.
+        // The recorder's files no longer change, so they show what was in flight at the kill.
         _unread = await UnreadAsync();
     }
 
     public Task<string?> TraceAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(
         _unread == 0 ? null : string.Create(
-            CultureInfo.InvariantCulture, $"{_unread} bytes of {recorder.Name} were on their way when it ended"));
+            CultureInfo.InvariantCulture, $"{_unread} bytes from {recorder.Name} were in flight at the kill"));
 
     public async Task HealAsync(CancellationToken cancellationToken)
     {
@@ -69,7 +65,7 @@ internal sealed class ShipmentKillFault(
     private async Task<long> UnreadAsync() =>
         disk.Shipped("ledger") is { IsShipping: true } ? await BytesAsync() : 0;
 
-    // What the kernel has taken for the ledger, and it has not read.
+    // Returns the number of unread bytes in the ledger's socket receive buffers.
     private async Task<long> BytesAsync()
     {
         var said = await Shell.RunAsync(ledger.Host, "ss", "-Htn", "dst", recorder.Host.Address);

@@ -4,8 +4,8 @@ using Millrace.Drills.Hosts;
 namespace Millrace.Drills.Faults;
 
 /// <summary>
-/// A process's writes get so many operations a second of the disk that a folder lies on, by a group of the kernel's:
-/// each flush takes a multiple of that. Not dead: only slow.
+/// Limits a process's write operations per second on the disk that contains a directory, by using a cgroup. A flush
+/// takes several operations.
 /// </summary>
 internal sealed class SlowDiskFault(Target target, int writesPerSecond, string folder, TimeProvider time) : IFault
 {
@@ -14,12 +14,12 @@ internal sealed class SlowDiskFault(Target target, int writesPerSecond, string f
     private readonly string _group = Path.Combine(Root, $"millrace-drill-{Environment.ProcessId}-{target.Host.Name}");
 
     public string Name => string.Create(
-        CultureInfo.InvariantCulture, $"the disk of {target.Name} does {writesPerSecond} writes a second");
+        CultureInfo.InvariantCulture, $"the disk of {target.Name} is limited to {writesPerSecond} writes per second");
 
-    /// <exception cref="InvalidOperationException">This machine's kernel does not offer such groups here.</exception>
+    /// <exception cref="InvalidOperationException">The cgroup v1 blkio controller is not available.</exception>
     public async Task InjectAsync(CancellationToken cancellationToken)
     {
-        if (!Directory.Exists(Root)) throw new InvalidOperationException($"{Root} is missing: no disk can be slowed.");
+        if (!Directory.Exists(Root)) throw new InvalidOperationException($"Cannot throttle a disk: {Root} is missing.");
         Directory.CreateDirectory(_group);
         var device = (await Shell.RunAsync($"stat -c %Hd:%Ld {folder}")).Trim();
         await File.WriteAllTextAsync(
@@ -28,7 +28,7 @@ internal sealed class SlowDiskFault(Target target, int writesPerSecond, string f
         await JoinAsync(_group, target.ProcessId().ToString(CultureInfo.InvariantCulture));
     }
 
-    // A flush by a process of the same group shows how slow they are.
+    // Time a flush by another process in the same cgroup.
     public async Task<string?> TraceAsync(CancellationToken cancellationToken)
     {
         var file = Path.Combine(folder, "flush");

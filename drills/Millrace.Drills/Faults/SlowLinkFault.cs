@@ -5,7 +5,7 @@ using Millrace.Engines;
 
 namespace Millrace.Drills.Faults;
 
-/// <summary>A host sends no faster than so many kilobits a second; what waits too long is dropped.</summary>
+/// <summary>Limits a host's outgoing bandwidth. Packets that are queued for too long are dropped.</summary>
 internal sealed partial class SlowLinkFault(EngineHost host, int kilobits) : IFault
 {
     public string Name => string.Create(CultureInfo.InvariantCulture, $"{host.Name} sends at {kilobits} kbit/s");
@@ -18,7 +18,7 @@ internal sealed partial class SlowLinkFault(EngineHost host, int kilobits) : IFa
     {
         var said = await Shell.RunAsync(host, "tc", "-s", "qdisc", "show", "dev", "eth0");
         var held = long.Parse(Overlimits().Match(said).Groups[1].Value, CultureInfo.InvariantCulture);
-        return held > 0 ? string.Create(CultureInfo.InvariantCulture, $"{held} packets held up") : null;
+        return held > 0 ? string.Create(CultureInfo.InvariantCulture, $"{held} packets delayed") : null;
     }
 
     public Task HealAsync(CancellationToken cancellationToken) =>

@@ -4,22 +4,20 @@ using Millrace.Engines;
 
 namespace Millrace.Drills.Faults;
 
-/// <summary>A process of the region that faults are made with.</summary>
-/// <param name="Name">In the history.</param>
-/// <param name="Host">Where it runs.</param>
-/// <param name="ProcessId">Its process as it is now.</param>
-/// <param name="KillAsync">kill -9.</param>
-/// <param name="StartAsync">Starts it again after that, and waits until it is up.</param>
+/// <summary>A process into which faults can be injected.</summary>
+/// <param name="ProcessId">Returns the current process ID.</param>
+/// <param name="KillAsync">Kills the process with SIGKILL.</param>
+/// <param name="StartAsync">Restarts the process and waits until it is ready.</param>
 internal sealed record Target(
     string Name, EngineHost Host, Func<int> ProcessId, Func<Task> KillAsync, Func<CancellationToken, Task> StartAsync)
 {
-    /// <summary>Whether its process is there.</summary>
+    /// <summary>Whether the process exists.</summary>
     public bool Runs => Directory.Exists(string.Create(CultureInfo.InvariantCulture, $"/proc/{ProcessId()}"));
 
-    /// <summary>SIGSTOP: alive and silent.</summary>
+    /// <summary>Sends SIGSTOP.</summary>
     public Task PauseAsync() => SignalAsync("STOP");
 
-    /// <summary>SIGCONT.</summary>
+    /// <summary>Sends SIGCONT.</summary>
     public Task ResumeAsync() => SignalAsync("CONT");
 
     private async Task SignalAsync(string name) => await Shell.RunAsync(

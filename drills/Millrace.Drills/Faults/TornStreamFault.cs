@@ -4,11 +4,11 @@ using Millrace.Region.Watch;
 namespace Millrace.Drills.Faults;
 
 /// <summary>
-/// All brokers restart with the poison stream as a power cut sometimes leaves it. Healed by deleting the stream.
+/// Restarts all brokers with the poison stream corrupted as it can be after a power cut. Healing deletes the stream.
 /// </summary>
 internal sealed class TornStreamFault(RunningRegion region, TimeProvider time) : IFault
 {
-    public string Name => "damage the poison stream";
+    public string Name => "corrupt the poison stream";
 
     public async Task InjectAsync(CancellationToken cancellationToken)
     {
@@ -20,7 +20,7 @@ internal sealed class TornStreamFault(RunningRegion region, TimeProvider time) :
 
     public async Task<string?> TraceAsync(CancellationToken cancellationToken) =>
         await PoisonStream.BehindAsync(region, cancellationToken) is > 0 and var behind
-            ? $"{behind} members cannot read it"
+            ? $"{behind} processes cannot read the stream"
             : null;
 
     public async Task HealAsync(CancellationToken cancellationToken)

@@ -5,8 +5,9 @@ using Millrace.Region.Running;
 namespace Millrace.Drills.Faults;
 
 /// <summary>
-/// Kills any worker a kernel of which gets a picture of certain tenants, as an image would that got out of its kernel;
-/// each is started again at once, as its service would be. Whom the queue merely hands a ticket lives on.
+/// Simulates an image that escapes its kernel by killing any worker that passes an image of the given tenants to a
+/// kernel. The worker is restarted immediately, as a service manager would do. Leasing a ticket alone does not kill a
+/// worker.
 /// </summary>
 internal sealed class WorkerKiller(
     RunningRegion region, Func<string, Target> role, IReadOnlySet<string> tenants, TimeProvider time)
@@ -15,15 +16,15 @@ internal sealed class WorkerKiller(
     private readonly Dictionary<string, long> _read = [];
     private readonly StartReading _starts = new(tenants);
 
-    /// <summary>Workers that were killed.</summary>
+    /// <summary>Number of workers killed.</summary>
     public int Killed { get; private set; }
 
-    /// <summary>Watches what edges log of tickets until told to stop.</summary>
+    /// <summary>Follows the ticket events in the edges' logs until canceled.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        // Who is who stands before; what those tenants sent comes from now on.
+        // Read the existing log lines first to learn the workers' names.
         foreach (var edge in region.Edges) _ = NewLines(edge.Start.LogPath).Select(_starts.Hear).ToList();
-        // A start takes seconds, in which others may get it.
+        // A restart takes seconds, during which other workers may receive the image, so do not wait for it here.
         var starts = new List<Task>();
         while (!stop.IsCancellationRequested)
         {
@@ -46,22 +47,21 @@ internal sealed class WorkerKiller(
         stream.Seek(_read.GetValueOrDefault(path), SeekOrigin.Begin);
         using var reader = new StreamReader(stream);
         var text = reader.ReadToEnd();
-        // The last line may still be cut.
+        // The last line may be incomplete.
         var whole = text.LastIndexOf('\n') + 1;
         _read[path] = _read.GetValueOrDefault(path) + Encoding.UTF8.GetByteCount(text.AsSpan(0, whole));
         return text[..whole].Split('\n', StringSplitOptions.RemoveEmptyEntries);
     }
 }
 
-/// <summary>Reads from edges' logs which worker's kernels get the pictures of certain tenants.</summary>
-/// <param name="tenants">Whose.</param>
+/// <summary>Parses edge logs to detect when a worker passes an image of the given tenants to a kernel.</summary>
 internal sealed class StartReading(IReadOnlySet<string> tenants)
 {
     private readonly Dictionary<string, string> _names = [];
     private readonly HashSet<string> _jobs = [];
 
-    /// <summary>Reads the next line.</summary>
-    /// <returns>The worker's name, if the line says that a kernel of it gets such a picture.</returns>
+    /// <summary>Processes the next log line.</summary>
+    /// <returns>The worker's name if the line reports such an image; otherwise null.</returns>
     public string? Hear(string line)
     {
         if (!line.EndsWith('}')) return null;

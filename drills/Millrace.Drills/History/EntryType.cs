@@ -1,17 +1,21 @@
 namespace Millrace.Drills.History;
 
-/// <summary>What an entry tells of an operation.</summary>
+/// <summary>The state of an operation that a history entry records.</summary>
 internal enum EntryType
 {
-    /// <summary>It begins.</summary>
+    /// <summary>The operation started.</summary>
     Invoke,
 
-    /// <summary>It was done.</summary>
+    /// <summary>The operation succeeded.</summary>
     Ok,
 
-    /// <summary>It was not done, provably: refused before sending, a 4xx, or our own shed answer.</summary>
+    /// <summary>
+    /// The operation definitely had no effect: it was not sent, got a 4xx response, or was shed by the edge.
+    /// </summary>
     Fail,
 
-    /// <summary>Nobody knows: a timeout, a reset, or any other 5xx. It may still be done.</summary>
+    /// <summary>
+    /// The result is unknown after a timeout, a reset or another 5xx response. The operation may take effect.
+    /// </summary>
     Info,
 }

@@ -1,21 +1,21 @@
 namespace Millrace.Drills.History;
 
-/// <summary>One line of a history: an operation of a client begins or ends, or the harness saw something.</summary>
+/// <summary>One line of a history: the start or end of a client operation, or an observation by the harness.</summary>
 internal sealed record HistoryEntry
 {
-    /// <summary>Place in the history, from 0.</summary>
+    /// <summary>Zero-based position in the history.</summary>
     public int Index { get; init; }
 
-    /// <summary>Nanoseconds since the history began, on one monotonic clock.</summary>
+    /// <summary>Nanoseconds since the start of the history, on a monotonic clock.</summary>
     public long TNs { get; init; }
 
-    /// <summary>Who: a client, one operation at a time each, or the nemesis.</summary>
+    /// <summary>The actor: the fault injector ("nemesis") or a client, which runs one operation at a time.</summary>
     public string Process { get; init; } = "";
 
-    /// <summary>What: a value of <see cref="Operation"/>.</summary>
+    /// <summary>The operation, as one of the <see cref="Operation"/> constants.</summary>
     public string F { get; init; } = "";
 
-    /// <summary>Of a job its idempotency key, of a conversion the image, of a fault its name.</summary>
+    /// <summary>The idempotency key of a job, the image of a conversion, or the name of a fault.</summary>
     public string Key { get; init; } = "";
 
     public EntryType Type { get; init; }
@@ -26,26 +26,26 @@ internal sealed record HistoryEntry
 
     public string JobId { get; init; } = "";
 
-    /// <summary>HTTP status of a request, state of a job that was looked at.</summary>
+    /// <summary>The HTTP status of a request, or the state of a polled job.</summary>
     public string Status { get; init; } = "";
 
-    /// <summary>Of the bytes of a result, or of what may never change of an outcome.</summary>
+    /// <summary>Hash of a result, or of the immutable fields of an outcome.</summary>
     public string Sha256 { get; init; } = "";
 
     public string Error { get; init; } = "";
 
-    /// <summary>What was to be converted, and to what: the oracle's key.</summary>
+    /// <summary>Identifies the source image and transform. Used to look up the expected result in the oracle.</summary>
     public string Image { get; init; } = "";
 
-    /// <summary>Results that it costs, or that were billed.</summary>
+    /// <summary>Number of results that were requested or billed.</summary>
     public long Units { get; init; }
 
-    /// <summary>Bytes of its sources, sent or billed.</summary>
+    /// <summary>Source bytes that were sent or billed.</summary>
     public long BytesIn { get; init; }
 
-    /// <summary>Bytes of its results, got or billed.</summary>
+    /// <summary>Result bytes that were received or billed.</summary>
     public long BytesOut { get; init; }
 
-    /// <summary>Of a ticket: how many times it had been handed out.</summary>
+    /// <summary>Number of times that the ticket had been delivered.</summary>
     public int Deliveries { get; init; }
 }

@@ -1,9 +1,9 @@
 namespace Millrace.Drills.History;
 
-/// <summary>A history as it is written: numbers and stamps each entry, keeps it, and writes it as a line.</summary>
+/// <summary>Records a history. Each entry is numbered, timestamped, kept in memory and written as one line.</summary>
 internal sealed class HistoryRecorder(TextWriter lines, TimeProvider time)
 {
-    /// <summary>Entries that a book holds: an hour of a hundred operations a second, with room.</summary>
+    /// <summary>Maximum number of entries. Enough for more than an hour at 100 operations per second.</summary>
     public const int EntriesMax = 2_000_000;
 
     private readonly Lock _lock = new();
@@ -20,18 +20,18 @@ internal sealed class HistoryRecorder(TextWriter lines, TimeProvider time)
         }
     }
 
-    /// <summary>Nanoseconds since the beginning.</summary>
+    /// <summary>Nanoseconds since the start of the history.</summary>
     public long NowNs => Nanoseconds(time.GetElapsedTime(_start));
 
-    /// <summary>Adds an entry, which gets its number, and the time now.</summary>
-    /// <exception cref="InvalidOperationException">The book is full.</exception>
+    /// <summary>Appends an entry with the next index and the current time.</summary>
+    /// <exception cref="InvalidOperationException">The history is full.</exception>
     public void Append(HistoryEntry entry)
     {
         lock (_lock) Keep(entry with { TNs = NowNs });
     }
 
-    /// <summary>Adds an entry of something that a process of the region logged, at the time of its log.</summary>
-    /// <exception cref="InvalidOperationException">The book is full.</exception>
+    /// <summary>Appends an entry for an event from a process's log, with the logged time.</summary>
+    /// <exception cref="InvalidOperationException">The history is full.</exception>
     public void AppendAt(HistoryEntry entry, DateTimeOffset at)
     {
         lock (_lock) Keep(entry with { TNs = Nanoseconds(at - _startedAt) });
@@ -39,7 +39,8 @@ internal sealed class HistoryRecorder(TextWriter lines, TimeProvider time)
 
     private void Keep(HistoryEntry entry)
     {
-        if (_entries.Count == EntriesMax) throw new InvalidOperationException($"More than {EntriesMax} entries.");
+        if (_entries.Count == EntriesMax)
+            throw new InvalidOperationException($"The history is limited to {EntriesMax} entries.");
         entry = entry with { Index = _entries.Count };
         _entries.Add(entry);
         lines.WriteLine(HistoryText.Write(entry));

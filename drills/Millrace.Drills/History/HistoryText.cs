@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Millrace.Drills.History;
 
-/// <summary>Histories as JSON lines.</summary>
+/// <summary>Serializes history entries as JSON lines.</summary>
 internal static class HistoryText
 {
     private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
@@ -12,14 +12,14 @@ internal static class HistoryText
         Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase) },
     };
 
-    // What every line has, and what most leave empty.
+    // Always writes the index, time and type, and omits other fields when they are empty.
     private static readonly JsonSerializerOptions Written = Trimmed();
 
-    /// <summary>An entry as one line.</summary>
+    /// <summary>Serializes an entry as one line.</summary>
     public static string Write(HistoryEntry entry) => JsonSerializer.Serialize(entry, Written);
 
-    /// <summary>Reads what <see cref="Write"/> wrote.</summary>
-    /// <exception cref="JsonException">It is no entry.</exception>
+    /// <summary>Parses a line that <see cref="Write"/> produced.</summary>
+    /// <exception cref="JsonException">The line is not a valid entry.</exception>
     public static HistoryEntry Read(string line) =>
         JsonSerializer.Deserialize<HistoryEntry>(line, Options) ?? throw new JsonException("The line is null.");
 

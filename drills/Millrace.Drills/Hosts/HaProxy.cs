@@ -9,8 +9,8 @@ using Millrace.Region.Running;
 namespace Millrace.Drills.Hosts;
 
 /// <summary>
-/// HAProxy before the edges, where the clients are: it sends nobody to an edge whose <c>/health/ready</c> has said no
-/// twice, and nothing a second time.
+/// Runs HAProxy in front of the edges, in the clients' network namespace. It removes an edge after two failed
+/// <c>/health/ready</c> checks and never retries a request.
 /// </summary>
 internal sealed class HaProxy : IAsyncDisposable
 {
@@ -25,14 +25,12 @@ internal sealed class HaProxy : IAsyncDisposable
 
     private HaProxy(Uri address, string control) => (Address, _control) = (address, control);
 
-    /// <summary>Where clients are served.</summary>
+    /// <summary>The URL that clients connect to.</summary>
     public Uri Address { get; }
 
-    /// <summary>Starts it, and waits until it has found every edge ready.</summary>
-    /// <param name="edges">Behind it.</param>
-    /// <param name="folder">For its settings and its log.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="TimeoutException">It does not find them ready.</exception>
+    /// <summary>Starts HAProxy and waits until it reports every edge as ready.</summary>
+    /// <param name="folder">Directory for the configuration and log.</param>
+    /// <exception cref="TimeoutException">An edge did not become ready in time.</exception>
     public static async Task<HaProxy> StartAsync(
         IReadOnlyList<RoleProcess> edges, string folder, CancellationToken cancellationToken)
     {
@@ -56,15 +54,15 @@ internal sealed class HaProxy : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until it sends requests to an edge.</summary>
-    /// <exception cref="TimeoutException">It does not within 30 s.</exception>
+    /// <summary>Waits until HAProxy routes requests to the given edge.</summary>
+    /// <exception cref="TimeoutException">The edge did not become ready within 30 s.</exception>
     public async Task UntilReadyAsync(string edge, CancellationToken cancellationToken)
     {
         var start = TimeProvider.System.GetTimestamp();
         while (await StateAsync(edge, cancellationToken) != "UP")
         {
             if (TimeProvider.System.GetElapsedTime(start) > Limit)
-                throw new TimeoutException($"HAProxy does not find {edge} ready; its log stands beside {_control}.");
+                throw new TimeoutException($"HAProxy does not report {edge} as ready. See its log next to {_control}.");
             await Task.Delay(Look, TimeProvider.System, cancellationToken);
         }
     }
@@ -103,7 +101,7 @@ internal sealed class HaProxy : IAsyncDisposable
         return text.ToString();
     }
 
-    // "UP", "DOWN", "UP 1/2" and the like; empty while it has not opened its socket.
+    // Returns a status such as "UP", "DOWN" or "UP 1/2", or an empty string until the control socket is open.
     private async Task<string> StateAsync(string edge, CancellationToken cancellationToken)
     {
         try

@@ -6,12 +6,12 @@ using Microsoft.Win32.SafeHandles;
 namespace Millrace.Drills.Hosts;
 
 /// <summary>
-/// A disk of one host's own: an ext4 file system in a file, mounted where this program and its children alone see it.
-/// It can lose its power, hang and be full like any other, and nothing else of the machine notices.
+/// A host's private disk: an ext4 image mounted in this program's mount namespace. It can lose power, hang or fill up
+/// without affecting the rest of the machine.
 /// </summary>
 internal sealed partial class HostDisk : IAsyncDisposable
 {
-    // _IOR('X', 125, __u32) of linux/fs.h; 2: what is in memory is not written any more, not even the journal.
+    // _IOR('X', 125, __u32) from linux/fs.h. Flag 2 shuts down without flushing data or the journal.
     private const nuint Shutdown = 0x8004587d;
     private const int WithoutFlush = 2;
     private const int UnmountsMax = 20;
@@ -23,18 +23,17 @@ internal sealed partial class HostDisk : IAsyncDisposable
 
     private HostDisk(string folder) => (Folder, _image) = (folder, folder + ".ext4");
 
-    /// <summary>Where it is mounted.</summary>
+    /// <summary>The mount point.</summary>
     public string Folder { get; }
 
-    /// <summary>Bytes that can still be written.</summary>
+    /// <summary>Free space in bytes.</summary>
     public long Free => new DriveInfo(Folder).AvailableFreeSpace;
 
     private string Ballast => Path.Combine(Folder, "ballast");
 
-    /// <summary>Makes an empty one.</summary>
-    /// <param name="folder">Where it is mounted; the file lies beside it.</param>
-    /// <param name="megabytes">Of room.</param>
-    /// <exception cref="InvalidOperationException">This machine does not; the message has what it said.</exception>
+    /// <summary>Creates and mounts an empty disk.</summary>
+    /// <param name="folder">The mount point. The image file is created next to it.</param>
+    /// <exception cref="InvalidOperationException">A system command failed. The message has its output.</exception>
     public static async Task<HostDisk> MakeAsync(string folder, int megabytes)
     {
         var disk = new HostDisk(folder);
@@ -43,26 +42,26 @@ internal sealed partial class HostDisk : IAsyncDisposable
         await Shell.RunAsync(string.Create(CultureInfo.InvariantCulture, $"truncate -s {megabytes}M {disk._image}"));
         await Shell.RunAsync($"mkfs.ext4 -q -F -m 0 {disk._image}");
         await disk.MountAsync();
-        // Engines take a folder that holds anything for their own.
+        // Some servers treat a non-empty directory as already initialized.
         Directory.Delete(Path.Combine(folder, "lost+found"));
         return disk;
     }
 
     /// <summary>
-    /// Its power is cut, or its cable pulled: nothing is written any more, what was not flushed is lost, and whoever
-    /// writes is told of an I/O error. <see cref="MendAsync"/> repairs it once nobody has a file open.
+    /// Simulates a power loss. Unflushed data is lost, and further writes fail with an I/O error. Call
+    /// <see cref="MendAsync"/> to recover after all files are closed.
     /// </summary>
-    /// <exception cref="IOException">The file system does not let itself be shut down.</exception>
+    /// <exception cref="IOException">The file system could not be shut down.</exception>
     public void Cut()
     {
         using var folder = Open(Folder, 0);
         var how = WithoutFlush;
         if (folder.IsInvalid || Control(folder, Shutdown, ref how) != 0)
-            throw new IOException($"{Folder} is not shut down.", new Win32Exception(Marshal.GetLastPInvokeError()));
+            throw new IOException($"Cannot shut down {Folder}.", new Win32Exception(Marshal.GetLastPInvokeError()));
     }
 
-    /// <summary>Writes and flushes a little: of a disk that hangs, returns when it does not any more.</summary>
-    /// <returns>Whether it could be written.</returns>
+    /// <summary>Writes and flushes one byte. Blocks while the disk is frozen.</summary>
+    /// <returns>Whether the write succeeded.</returns>
     public Task<bool> IsWritableAsync() => Task.Run(() =>
     {
         var probe = Path.Combine(Folder, "probe");
@@ -80,24 +79,24 @@ internal sealed partial class HostDisk : IAsyncDisposable
         }
     });
 
-    /// <summary>Mounts it again, as after a start of its machine: its journal is replayed.</summary>
-    /// <exception cref="InvalidOperationException">Somebody has a file of it open, and keeps it for long.</exception>
+    /// <summary>Remounts the disk, which replays its journal as after a reboot.</summary>
+    /// <exception cref="InvalidOperationException">A process still has a file open on the disk.</exception>
     public async Task MendAsync()
     {
         await UnmountAsync();
         await MountAsync();
     }
 
-    /// <summary>It hangs: whoever writes waits.</summary>
+    /// <summary>Freezes the file system so that all writes block.</summary>
     public Task FreezeAsync() => Shell.RunAsync($"fsfreeze -f {Folder}");
 
-    /// <summary>It works on.</summary>
+    /// <summary>Unfreezes the file system.</summary>
     public Task ThawAsync() => Shell.RunAsync($"fsfreeze -u {Folder}");
 
-    /// <summary>Takes all its room.</summary>
+    /// <summary>Fills the disk.</summary>
     public async Task FillAsync()
     {
-        // Taking room costs some itself: most is taken at once, the rest until there is none.
+        // Allocation has some overhead, so allocate most of the space at once and then write until the disk is full.
         var most = Math.Max(Free - RestBytes, 1);
         await Shell.RunAsync(string.Create(CultureInfo.InvariantCulture, $"fallocate -l {most} {Ballast}"));
         using var file = File.OpenHandle(Ballast, FileMode.Open, FileAccess.Write);
@@ -108,11 +107,11 @@ internal sealed partial class HostDisk : IAsyncDisposable
         }
         catch (IOException)
         {
-            // Full.
+            // The disk is full.
         }
     }
 
-    /// <summary>Gives it back.</summary>
+    /// <summary>Frees the space that <see cref="FillAsync"/> allocated.</summary>
     public void Empty() => File.Delete(Ballast);
 
     /// <inheritdoc/>
@@ -128,7 +127,7 @@ internal sealed partial class HostDisk : IAsyncDisposable
         _mounted = true;
     }
 
-    // What the process that used it has started takes a moment to see that it is gone.
+    // Retry, because the children of a killed process take a moment to exit and close their files.
     private async Task UnmountAsync()
     {
         for (var attempt = 1; _mounted; attempt++)

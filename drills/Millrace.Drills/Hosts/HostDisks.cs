@@ -1,28 +1,26 @@
 namespace Millrace.Drills.Hosts;
 
-/// <summary>Disks of the hosts that have one of their own.</summary>
+/// <summary>The private disks of the hosts.</summary>
 internal sealed class HostDisks : IAsyncDisposable
 {
     private readonly Dictionary<string, HostDisk> _disks = [];
 
-    /// <param name="folder">Where all of them are mounted; emptied.</param>
+    /// <param name="folder">Parent directory of the mount points. It is emptied first.</param>
     public HostDisks(string folder)
     {
         Folder = folder;
         if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
     }
 
-    /// <summary>Where all of them are mounted.</summary>
+    /// <summary>Parent directory of the mount points.</summary>
     public string Folder { get; }
 
-    /// <summary>A host's.</summary>
-    /// <exception cref="KeyNotFoundException">It has none of its own.</exception>
+    /// <summary>Gets a host's disk.</summary>
+    /// <exception cref="KeyNotFoundException">The host has no private disk.</exception>
     public HostDisk this[string host] => _disks[host];
 
-    /// <summary>Makes one.</summary>
-    /// <param name="host">Whose.</param>
-    /// <param name="path">Where, within the folder.</param>
-    /// <param name="megabytes">Of room.</param>
+    /// <summary>Creates a disk for a host.</summary>
+    /// <param name="path">The mount point, relative to <see cref="Folder"/>.</param>
     public async Task<HostDisk> MakeAsync(string host, string path, int megabytes) =>
         _disks[host] = await HostDisk.MakeAsync(Path.Combine(Folder, path), megabytes);
 

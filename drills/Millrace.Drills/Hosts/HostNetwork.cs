@@ -4,15 +4,15 @@ using Millrace.Engines;
 namespace Millrace.Drills.Hosts;
 
 /// <summary>
-/// Hosts as network namespaces, each with an address on one bridge. The bridge stands in this program's own network
-/// namespace, where the clients are: the machine's network is not touched, and all of it is gone with the last process.
+/// Simulates hosts as network namespaces on one bridge. The bridge and the clients are in this program's own network
+/// namespace, so the machine's network is unaffected and everything disappears when the last process exits.
 /// </summary>
 internal sealed class HostNetwork : IAsyncDisposable
 {
-    /// <summary>Where the clients are.</summary>
+    /// <summary>The clients' IP address.</summary>
     public const string ClientAddress = "10.203.0.1";
 
-    /// <summary>The name of that.</summary>
+    /// <summary>The host name of <see cref="ClientAddress"/>.</summary>
     public const string ClientName = "clients";
 
     private const string Prefix = "10.203.0.";
@@ -27,11 +27,10 @@ internal sealed class HostNetwork : IAsyncDisposable
 
     public IReadOnlyCollection<EngineHost> Hosts => _hosts.Values;
 
-    /// <summary>Makes bridge and hosts.</summary>
-    /// <param name="run">Begins the names of the namespaces.</param>
-    /// <param name="folder">For the file that has the hosts' names.</param>
-    /// <param name="names">Of the hosts.</param>
-    /// <exception cref="InvalidOperationException">This program has no network namespace of its own.</exception>
+    /// <summary>Creates the bridge and the hosts.</summary>
+    /// <param name="run">Prefix for the namespace names.</param>
+    /// <param name="folder">Directory for the hosts file.</param>
+    /// <exception cref="InvalidOperationException">This program is not in its own network namespace.</exception>
     public static async Task<HostNetwork> MakeAsync(string run, string folder, IReadOnlyList<string> names)
     {
         await RequireOwnNamespaceAsync();
@@ -47,11 +46,13 @@ internal sealed class HostNetwork : IAsyncDisposable
         return network;
     }
 
-    /// <summary>A host by its name.</summary>
-    /// <exception cref="KeyNotFoundException">There is none.</exception>
+    /// <summary>Returns the host with the given name.</summary>
+    /// <exception cref="KeyNotFoundException">The host does not exist.</exception>
     public EngineHost Of(string name) => _hosts[name];
 
-    /// <summary>Gives a host a disk of its own: what starts there from now on keeps there what must survive.</summary>
+    /// <summary>
+    /// Attaches a private disk to a host. Processes started afterwards store their persistent data on it.
+    /// </summary>
     public void Give(string name, HostDisk disk) => _hosts[name] = _hosts[name] with { DiskFolder = disk.Folder };
 
     /// <inheritdoc/>
@@ -70,8 +71,8 @@ internal sealed class HostNetwork : IAsyncDisposable
         if (links.Contains(" eth", StringComparison.Ordinal) || links.Contains(" hub", StringComparison.Ordinal))
         {
             throw new InvalidOperationException(
-                "Drills want a network and a mount namespace of their own: start them by ./dev drill, or by unshare "
-                + "--net --mount.");
+                "Drills need their own network and mount namespaces. Start them with './dev drill' or with 'unshare "
+                + "--net --mount'.");
         }
     }
 
@@ -91,7 +92,7 @@ internal sealed class HostNetwork : IAsyncDisposable
         _hosts[name] = host;
     }
 
-    // In a mount namespace of our own, names can be given without touching the machine's.
+    // The private mount namespace allows replacing the hosts file without affecting the machine.
     private async Task NameAsync(string folder)
     {
         var path = Path.Combine(folder, "hosts");
@@ -100,7 +101,7 @@ internal sealed class HostNetwork : IAsyncDisposable
         await File.WriteAllLinesAsync(path, [.. known, .. own]);
         await Shell.RunAsync($"mount --bind {path} {HostsFile}");
 
-        // No name server can be reached from here: without one, a name that is not in the file is unknown at once.
+        // No name server is reachable, so make lookups of unknown names fail immediately.
         var nobody = Path.Combine(folder, "resolv.conf");
         await File.WriteAllTextAsync(nobody, "nameserver 127.0.0.1\noptions timeout:1 attempts:1\n");
         await Shell.RunAsync($"mount --bind {nobody} {ResolverFile}");

@@ -4,21 +4,24 @@ using System.Globalization;
 namespace Millrace.Drills.Hosts;
 
 /// <summary>
-/// What an earlier run has left that was killed: its processes carry a mark in their environment that names the
-/// harness they belonged to. Namespaces, bridge and mounts go with them.
+/// Cleans up the processes of an earlier run that was killed. An environment variable identifies the harness that
+/// started each process. The namespaces, bridge and mounts disappear with the processes.
 /// </summary>
 internal static class Leftovers
 {
-    /// <summary>Every process of a run has it: the harness's id, a dot, and when it started, in clock ticks.</summary>
+    /// <summary>
+    /// The variable that marks a run's processes. Its value is the harness's process ID and start time in clock ticks,
+    /// separated by a dot.
+    /// </summary>
     public const string Mark = "MILLRACE_DRILL_RUN";
 
     private const int StartTimeField = 19;
 
-    /// <summary>What marks this program's processes.</summary>
+    /// <summary>The marker value for this program's processes.</summary>
     public static string Own => $"{Environment.ProcessId}.{StartTicks(Environment.ProcessId)}";
 
-    /// <summary>Ends the processes of harnesses that are gone, by their ids.</summary>
-    /// <returns>How many there were.</returns>
+    /// <summary>Kills the marked processes whose harness no longer exists.</summary>
+    /// <returns>The number of processes killed.</returns>
     public static int End()
     {
         var ended = 0;
@@ -34,7 +37,7 @@ internal static class Leftovers
             }
             catch (Exception exception) when (exception is ArgumentException or InvalidOperationException)
             {
-                // It has ended by itself meanwhile.
+                // The process has already exited.
             }
         }
         return ended;
@@ -60,7 +63,7 @@ internal static class Leftovers
             && StartTicks(harness) == parts[1];
     }
 
-    // After the command's name, which may have spaces, the fields of proc(5) follow from the third on.
+    // The command name may contain spaces. The text after it starts with field 3 of proc(5).
     private static string StartTicks(int id)
     {
         try

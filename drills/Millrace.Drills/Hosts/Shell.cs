@@ -3,15 +3,15 @@ using Millrace.Engines;
 
 namespace Millrace.Drills.Hosts;
 
-/// <summary>Runs the system's own programs: short ones, that must succeed.</summary>
+/// <summary>Runs short system commands that must succeed.</summary>
 internal static class Shell
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
-    /// <summary>Runs a program here, or on a host.</summary>
-    /// <returns>What it wrote to stdout.</returns>
-    /// <exception cref="InvalidOperationException">It failed; the message has what it wrote.</exception>
-    /// <exception cref="TimeoutException">It did not end within 30 s, and was killed.</exception>
+    /// <summary>Runs a program on the given host.</summary>
+    /// <returns>The standard output.</returns>
+    /// <exception cref="InvalidOperationException">The program failed. The message has its output.</exception>
+    /// <exception cref="TimeoutException">The program did not exit within 30 s and was killed.</exception>
     public static async Task<string> RunAsync(EngineHost host, string program, params string[] arguments)
     {
         var start = host.Enter(new ProcessStartInfo(program, arguments)
@@ -32,11 +32,11 @@ internal static class Shell
         catch (OperationCanceledException exception)
         {
             process.Kill();
-            throw new TimeoutException($"{program} {string.Join(' ', arguments)} did not end.", exception);
+            throw new TimeoutException($"{program} {string.Join(' ', arguments)} timed out.", exception);
         }
     }
 
-    /// <summary>The same here, with the arguments in one text, separated by single spaces.</summary>
+    /// <summary>Runs a local command line whose arguments are separated by single spaces.</summary>
     public static Task<string> RunAsync(string line)
     {
         var words = line.Split(' ');

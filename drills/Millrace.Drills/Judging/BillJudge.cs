@@ -5,33 +5,33 @@ using Millrace.Region.Bills;
 namespace Millrace.Drills.Judging;
 
 /// <summary>
-/// J6: each tenant's bill is what it got, to the unit, billing again gives the same bytes, and the usage ledger tells
-/// the same results, with the sources of refused requests beside those of results. What nobody knows the end of may be
-/// billed once; what was declared lost need not be, and the ledger may have it all the same.
+/// J6: each tenant's invoice matches the results that it received, and billing again produces identical bytes. The
+/// usage ledger has the same results, but may also count the source bytes of rejected requests. A request with an
+/// unknown result may be billed once. Usage that was declared lost need not be billed, but may be in the ledger.
 /// </summary>
 internal static class BillJudge
 {
     public static Ruling Judge(Facts facts)
     {
         var told = facts.Of(Operation.Bill).Concat(facts.Of(Operation.Ledger)).ToList();
-        if (told.Count == 0) return Ruling.Of("J6", 0, "nothing is billed in this drill", []);
+        if (told.Count == 0) return Ruling.Of("J6", 0, "this drill does not run billing", []);
         var counts = Counts(facts);
         var bills = told.Where(entry => entry.F == Operation.Bill && Facts.IsOk(entry)).ToLookup(bill => bill.Tenant);
         List<string> violations =
         [
-            .. told.Where(entry => !Facts.IsOk(entry)).Select(entry => $"nothing was billed: {entry.Error}"),
+            .. told.Where(entry => !Facts.IsOk(entry)).Select(entry => $"billing failed: {entry.Error}"),
             .. bills.SelectMany(runs => runs).Where(bill => !Of(counts, bill.Tenant).Agrees(Use(bill)))
                 .Select(bill => $"{bill.Tenant}: billed {Use(bill)}; {Of(counts, bill.Tenant)}"),
             .. bills.Where(runs => runs.Select(bill => bill.Sha256).Distinct().Count() > 1)
-                .Select(runs => $"{runs.Key}: billed again, and it was another bill"),
+                .Select(runs => $"{runs.Key}: the second billing run produced a different invoice"),
             .. counts.Where(count => count.Value.Given.Results > count.Value.Risked.Results)
-                .Where(count => !bills.Contains(count.Key)).Select(count => $"{count.Key}: {count.Value}, and no bill"),
+                .Where(count => !bills.Contains(count.Key)).Select(count => $"{count.Key}: {count.Value}; no invoice"),
             .. LedgerFaults(facts, counts, bills),
         ];
         return Ruling.Of("J6", told.Count, Text(counts, bills, violations.Count), violations);
     }
 
-    /// <summary>What each tenant counts itself.</summary>
+    /// <summary>Computes each tenant's client-side usage count.</summary>
     public static IReadOnlyDictionary<string, OwnCount> Counts(Facts facts)
     {
         var counts = new Dictionary<string, OwnCount>();
@@ -68,7 +68,7 @@ internal static class BillJudge
             var fits = isLost
                 ? IsBetween(billed.Results, told.Results, count.Given.Results + count.Doubtful.Results)
                 : told.Results == billed.Results && told.BytesOut == billed.BytesOut && told.BytesIn >= billed.BytesIn;
-            if (!fits) yield return $"{tenant}: the ledger has {told}, the bill {billed}; {count}";
+            if (!fits) yield return $"{tenant}: the ledger has {told}, but the invoice has {billed}; {count}";
         }
     }
 
@@ -76,7 +76,7 @@ internal static class BillJudge
 
     private static List<(long FromNs, long ToNs)> Losses(Facts facts)
     {
-        // A client has its answer a moment after the record of it was made.
+        // The client receives a response shortly after its usage record is created.
         const long blurNs = 1_000_000_000;
         var from = facts.Of(Operation.Loss).Where(entry => entry.Type is EntryType.Invoke);
         var to = facts.Of(Operation.Loss).Where(Facts.IsOk).ToDictionary(entry => entry.Key, entry => entry.TNs);
@@ -98,7 +98,7 @@ internal static class BillJudge
             counts.Values.Sum(count => count.Risked.Results));
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{billed} results billed to {bills.Count} tenants, {given} given, {doubtful} in doubt, {lost} perhaps "
-            + $"lost; {wrong} wrong");
+            $"{billed} results billed to {bills.Count} tenants; {given} received, {doubtful} uncertain, {lost} "
+            + $"possibly lost; {wrong} violations");
     }
 }

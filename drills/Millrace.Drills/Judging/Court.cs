@@ -1,11 +1,10 @@
 namespace Millrace.Drills.Judging;
 
-/// <summary>All judges over one history.</summary>
+/// <summary>Runs the standard checkers on a history.</summary>
 internal static class Court
 {
-    /// <summary>Rulings of the faults and of J1 to J6; J7 needs a drill's limits.</summary>
-    /// <param name="facts">Of the history.</param>
-    /// <param name="tracelessShareMax">Share of the faults that need not have left a trace.</param>
+    /// <summary>Runs the fault check and J1 to J6. J7 is separate because it needs a drill's limits.</summary>
+    /// <param name="tracelessShareMax">Fraction of the faults that may lack evidence of an effect.</param>
     public static IReadOnlyList<Ruling> Judge(Facts facts, double tracelessShareMax = 0) =>
     [
         FaultJudge.Judge(facts, tracelessShareMax),
@@ -18,7 +17,8 @@ internal static class Court
     ];
 
     /// <summary>
-    /// What they come to: broken when anything is; otherwise unknown when a fault left no trace; otherwise it holds.
+    /// Returns the overall state: broken if any check is broken, unknown if the faults lack evidence, and otherwise
+    /// holds.
     /// </summary>
     public static RulingState Sum(IReadOnlyList<Ruling> rulings)
     {

@@ -2,7 +2,7 @@ using Millrace.Drills.History;
 
 namespace Millrace.Drills.Judging;
 
-/// <summary>What judges ask of a history, looked up once.</summary>
+/// <summary>An index over a history, shared by the checkers.</summary>
 internal sealed class Facts
 {
     private static readonly HashSet<string> Terminal =
@@ -25,24 +25,24 @@ internal sealed class Facts
 
     public IReadOnlyList<HistoryEntry> Entries { get; }
 
-    /// <summary>What each image must become; empty for one that must not be converted.</summary>
+    /// <summary>The expected hash of each converted image. Empty if the conversion must fail.</summary>
     public IReadOnlyDictionary<string, string> Oracle { get; }
 
     public IReadOnlyList<HistoryEntry> Submits { get; }
 
-    /// <summary>The first promise of each job, by the job.</summary>
+    /// <summary>The first successful submission of each job, by job ID.</summary>
     public IReadOnlyDictionary<string, HistoryEntry> Promised { get; }
 
-    /// <summary>Every sight of a terminal state, by the job.</summary>
+    /// <summary>All observations of a terminal state, by job ID.</summary>
     public ILookup<string, HistoryEntry> Ends { get; }
 
-    /// <summary>One entry for each idempotency key of which nobody knows whether there is a job.</summary>
+    /// <summary>One entry for each idempotency key for which it is unknown whether a job was created.</summary>
     public IReadOnlyList<HistoryEntry> Open { get; }
 
     public IEnumerable<HistoryEntry> Of(string operation) => Entries.Where(entry => entry.F == operation);
 
     public static bool IsOk(HistoryEntry entry) => entry.Type is EntryType.Ok;
 
-    /// <summary>Tenant and idempotency key.</summary>
+    /// <summary>Returns the tenant and idempotency key.</summary>
     public static (string Tenant, string Key) Name(HistoryEntry entry) => (entry.Tenant, entry.Key);
 }

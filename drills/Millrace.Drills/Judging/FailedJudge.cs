@@ -3,7 +3,7 @@ using Millrace.Drills.History;
 
 namespace Millrace.Drills.Judging;
 
-/// <summary>How many conversions did not end well, and why.</summary>
+/// <summary>Checks the fraction of failed conversions and lists the reasons.</summary>
 internal static class FailedJudge
 {
     public static Ruling Judge(Facts facts, double shareMax)
@@ -15,10 +15,10 @@ internal static class FailedJudge
         var share = ends.Count == 0 ? 0 : (double)failed.Count / ends.Count;
         var text = string.Create(
             CultureInfo.InvariantCulture,
-            $"{failed.Count} of {ends.Count} conversions failed ({share:0.0 %}, at most {shareMax:0.0 %}) ");
+            $"{failed.Count} of {ends.Count} conversions failed ({share:0.0 %}, limit {shareMax:0.0 %}) ");
         text = (text + string.Join(", ", reasons)).TrimEnd();
         var state = ends.Count == 0 ? RulingState.Unknown
             : share > shareMax ? RulingState.Broken : RulingState.Holds;
-        return new Ruling("answers", state, text, reasons);
+        return new Ruling("responses", state, text, reasons);
     }
 }

@@ -3,14 +3,17 @@ using Millrace.Drills.History;
 
 namespace Millrace.Drills.Judging;
 
-/// <summary>Whether the faults happened: each must have left a trace. Without one, nothing is shown.</summary>
+/// <summary>
+/// Checks that there is evidence that the faults took effect. Without evidence, a drill proves nothing.
+/// </summary>
 internal static class FaultJudge
 {
-    // More are told by how often they were made.
+    // Above this number, faults are summarized as counts.
     private const int EachMax = 12;
 
-    /// <param name="facts">Of the history.</param>
-    /// <param name="tracelessShareMax">Share of the faults that need not: of many, some hit nothing.</param>
+    /// <param name="tracelessShareMax">
+    /// Fraction of the faults that may lack evidence, because some random faults have no effect.
+    /// </param>
     public static Ruling Judge(Facts facts, double tracelessShareMax = 0)
     {
         var faults = facts.Of(Operation.Fault).ToList();
@@ -23,9 +26,9 @@ internal static class FaultJudge
                 .OrderBy(kind => kind.Key.Key, StringComparer.Ordinal)
                 .Select(kind => string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{kind.Key.Key} {kind.Value} times{(kind.Key.IsTraced ? "" : " without a trace")}"));
+                    $"{kind.Key.Key} {kind.Value} times{(kind.Key.IsTraced ? "" : " without evidence")}"));
         var state = traced > 0 && begun - traced <= begun * tracelessShareMax
             ? RulingState.Holds : RulingState.Unknown;
-        return new Ruling("faults", state, $"{traced} of {begun} left a trace: {string.Join("; ", told)}", []);
+        return new Ruling("faults", state, $"{traced} of {begun} took effect: {string.Join("; ", told)}", []);
     }
 }

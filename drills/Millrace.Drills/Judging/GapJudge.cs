@@ -3,13 +3,13 @@ using Millrace.Drills.History;
 
 namespace Millrace.Drills.Judging;
 
-/// <summary>How long availability was gone.</summary>
-/// <param name="LongestGap">The longest time without any request that ended well, while requests were begun.</param>
-/// <param name="AfterHealing">From the last healing to the first end that is well; null when nothing healed.</param>
+/// <summary>Gaps in availability.</summary>
+/// <param name="LongestGap">The longest time without a successful request while requests were being sent.</param>
+/// <param name="AfterHealing">Time from the last healing to the next success, or null if either is missing.</param>
 internal sealed record Gaps(TimeSpan LongestGap, TimeSpan? AfterHealing)
 {
-    /// <summary>Measures one operation.</summary>
-    /// <returns>Null when nothing ended well.</returns>
+    /// <summary>Measures the gaps for one operation.</summary>
+    /// <returns>Null if no request succeeded.</returns>
     public static Gaps? Of(Facts facts, string operation)
     {
         var entries = facts.Of(operation).ToList();
@@ -26,30 +26,28 @@ internal sealed record Gaps(TimeSpan LongestGap, TimeSpan? AfterHealing)
     private static TimeSpan Span(long nanoseconds) => TimeSpan.FromTicks(nanoseconds / TimeSpan.NanosecondsPerTick);
 }
 
-/// <summary>J7: gaps in availability, and the time to the first request that ends well after healing.</summary>
+/// <summary>J7: checks gaps in availability and the time from healing to the first successful request.</summary>
 internal static class GapJudge
 {
-    /// <param name="facts">Of the history.</param>
-    /// <param name="operation">Whose gaps.</param>
-    /// <param name="gapMax">Longest gap that keeps the promise.</param>
-    /// <param name="recoveryMax">Longest time after healing that does.</param>
+    /// <param name="gapMax">Longest allowed gap.</param>
+    /// <param name="recoveryMax">Longest allowed time from healing to the first success.</param>
     public static Ruling Judge(Facts facts, string operation, TimeSpan gapMax, TimeSpan recoveryMax)
     {
         var judge = $"J7 {operation}";
         if (Gaps.Of(facts, operation) is not { } gaps)
         {
             var asked = facts.Of(operation).Any();
-            return Ruling.Of(judge, 0, "nothing ended well", asked ? ["every request failed"] : []);
+            return Ruling.Of(judge, 0, "no request succeeded", asked ? ["every request failed"] : []);
         }
         var never = gaps.AfterHealing is null && facts.Of(Operation.Heal).Any();
         List<string> violations = [];
         if (gaps.LongestGap > gapMax) violations.Add($"gap of {Seconds(gaps.LongestGap)} s");
-        if (never) violations.Add("nothing ended well after healing");
+        if (never) violations.Add("no request succeeded after healing");
         if (gaps.AfterHealing > recoveryMax) violations.Add($"{Seconds(gaps.AfterHealing.Value)} s after healing");
         var after = gaps.AfterHealing is { } time ? $"{Seconds(time)} s" : "none";
         return Ruling.Of(
-            judge, 1, $"longest gap {Seconds(gaps.LongestGap)} s (at most {Seconds(gapMax)}), first ok after healing "
-            + $"{after} (at most {Seconds(recoveryMax)})", violations);
+            judge, 1, $"longest gap {Seconds(gaps.LongestGap)} s (limit {Seconds(gapMax)}), first success after "
+            + $"healing {after} (limit {Seconds(recoveryMax)})", violations);
     }
 
     private static string Seconds(TimeSpan span) => span.TotalSeconds.ToString("0.00", CultureInfo.InvariantCulture);

@@ -4,8 +4,8 @@ using Millrace.Drills.History;
 namespace Millrace.Drills.Judging;
 
 /// <summary>
-/// Of webhooks: each job that ended is told of at least once, always under one id, to its own tenant, signed; and
-/// nobody is told of a job that is not.
+/// Checks that every finished job has at least one webhook, correctly signed, sent to its own tenant and always with
+/// the same message ID, and that there are no webhooks for other jobs.
 /// </summary>
 internal static class HearingJudge
 {
@@ -17,24 +17,24 @@ internal static class HearingJudge
         List<string> violations =
         [
             .. ended.SelectMany(end => Faults(end, [.. heard[end.JobId]])),
-            .. heard.Where(job => !known.Contains(job.Key)).Select(job => $"job {job.Key}: told of, and has no end"),
+            .. heard.Where(job => !known.Contains(job.Key)).Select(job => $"job {job.Key}: webhook without an outcome"),
             .. facts.Of(Operation.Hear).Where(entry => entry.Type is EntryType.Fail)
-                .Select(entry => $"message {entry.Index} to {entry.Tenant}: not signed by its secret"),
+                .Select(entry => $"message {entry.Index} to {entry.Tenant}: invalid signature"),
         ];
         var again = heard.Count(job => job.Count() > 1);
         return Ruling.Of(
             "webhooks", ended.Count, string.Create(
                 CultureInfo.InvariantCulture,
-                $"{ended.Count(end => heard[end.JobId].Any())} of {ended.Count} ends were told, {again} more than "
-                + $"once; {violations.Count} not at all, under two ids, to another, unsigned or of no job"),
+                $"{ended.Count(end => heard[end.JobId].Any())} of {ended.Count} finished jobs had a webhook, {again} "
+                + $"more than once; {violations.Count} violations"),
             violations);
     }
 
     private static IEnumerable<string> Faults(HistoryEntry end, List<HistoryEntry> heard)
     {
-        if (heard.Count == 0) yield return $"job {end.JobId}: {end.Status}, and not told";
+        if (heard.Count == 0) yield return $"job {end.JobId}: {end.Status}, but no webhook was received";
         if (heard.Select(entry => entry.Key).Distinct().Count() > 1)
-            yield return $"job {end.JobId}: told under two ids";
-        if (heard.Exists(entry => entry.Tenant != end.Tenant)) yield return $"job {end.JobId}: told to another tenant";
+            yield return $"job {end.JobId}: webhooks with different message IDs";
+        if (heard.Exists(entry => entry.Tenant != end.Tenant)) yield return $"job {end.JobId}: sent to another tenant";
     }
 }

@@ -1,6 +1,6 @@
 namespace Millrace.Drills.Judging;
 
-/// <summary>J4: the same idempotency key is the same job.</summary>
+/// <summary>J4: the same idempotency key always returns the same job.</summary>
 internal static class IdempotencyJudge
 {
     public static Ruling Judge(Facts facts)
@@ -13,6 +13,6 @@ internal static class IdempotencyJudge
                     + string.Join(" and ", group.Select(entry => entry.JobId).Distinct())),
         ];
         return Ruling.Of(
-            "J4", repeated.Count, $"{repeated.Count} keys sent again, {violations.Count} made another job", violations);
+            "J4", repeated.Count, $"{repeated.Count} keys reused, {violations.Count} created a second job", violations);
     }
 }

@@ -3,32 +3,30 @@ using Millrace.Drills.History;
 namespace Millrace.Drills.Judging;
 
 /// <summary>
-/// J5: within a tenant and lane, what was stored before the enqueueing of another began is handed out before it. What
-/// was enqueued or handed out more than once has no order, and is counted apart.
+/// J5: within a tenant and lane, a ticket that was stored before another ticket's enqueue began must be delivered
+/// first. Tickets that were enqueued or delivered more than once have no defined order and are counted separately.
 /// </summary>
 internal static class OrderJudge
 {
     /// <summary>
-    /// Workers write logs of their own, some time after the queue has handed out: pairs closer together than this
-    /// prove nothing. 50 ms.
+    /// Each worker logs a delivery some time after it happens, so deliveries less than 50 ms apart are not compared.
     /// </summary>
     public const long BlurNs = 50_000_000;
 
     /// <summary>
-    /// Tickets that may be overtaken, by however many, as a share of the pairs: on full cores one of two begins late.
-    /// Of a queue that swaps, far more are. 1 in 10,000.
+    /// Allowed number of late tickets, as a fraction of the pairs. On saturated cores a ticket occasionally starts
+    /// late, whereas a queue that reorders tickets produces far more.
     /// </summary>
     public const double LateShareMax = 0.0001;
 
     /// <summary>
-    /// Of so many pairs, one ticket may be overtaken in any case: it tells no share yet. 1,000.
+    /// With at least this many pairs, one late ticket is always allowed, because one is not significant.
     /// </summary>
     public const int PairsForOne = 1_000;
 
     /// <summary>
-    /// Tickets that may be overtaken by other workers' alone, as a share of all: each worker has a connection of its
-    /// own to the queue, and one that loses packets is behind the others. Where a tenth of all packets was lost, 2 of
-    /// 229 were. 1 in 50.
+    /// Allowed fraction of tickets that are overtaken only by tickets on other workers. Each worker has its own queue
+    /// connection, and one that loses packets falls behind. With 10% packet loss, 2 of 229 tickets were late.
     /// </summary>
     public const double BehindShareMax = 0.02;
 
@@ -45,9 +43,9 @@ internal static class OrderJudge
         var lateMax = Math.Max(pairs * LateShareMax, pairs >= PairsForOne ? 1 : 0);
         var isLegal = swapped <= lateMax && late <= Math.Max(lateMax, lives.Count * BehindShareMax);
         return Ruling.Of(
-            "J5", pairs, $"{pairs} pairs of a tenant and lane, {violations.Count} begun in the wrong order for "
-            + $"{late} late tickets, {swapped} of them passed within a worker; {lives.Count - once.Count} of "
-            + $"{lives.Count} tickets handed out again, and so not judged",
+            "J5", pairs, $"{pairs} pairs of the same tenant and lane, {violations.Count} out of order because of "
+            + $"{late} late tickets ({swapped} within one worker); {lives.Count - once.Count} of "
+            + $"{lives.Count} tickets were redelivered and not checked",
             [.. violations.Where(_ => !isLegal).Select(violation => violation.Text)]);
     }
 

@@ -2,19 +2,18 @@ using Millrace.Drills.History;
 
 namespace Millrace.Drills.Judging;
 
-/// <summary>One operation's figures in a part of a drill.</summary>
-/// <param name="Name">before, during or after the faults.</param>
-/// <param name="Begun">Requests that ended in it.</param>
-/// <param name="Failed">Of these, those that did not end well.</param>
-/// <param name="P50Ms">Of those that ended well.</param>
-/// <param name="P99Ms">Of those that ended well.</param>
-/// <param name="WorstMs">Of those that ended well.</param>
+/// <summary>
+/// Statistics of one operation during one phase of a drill. The latencies cover only successful requests.
+/// </summary>
+/// <param name="Name">"before", "during" or "after".</param>
+/// <param name="Begun">Number of completed requests in the phase.</param>
+/// <param name="Failed">Number of those requests that did not succeed.</param>
 internal sealed record Phase(string Name, int Begun, int Failed, double P50Ms, double P99Ms, double WorstMs)
 {
     private const double NsPerMs = 1_000_000;
     private static readonly string[] Names = ["before", "during", "after"];
 
-    /// <summary>Before the first fault, until the last healing, and after it.</summary>
+    /// <summary>Returns three phases: before the first fault, until the last healing, and after it.</summary>
     public static IReadOnlyList<Phase> Of(Facts facts, string operation)
     {
         var faults = facts.Entries.Where(entry => entry.F is Operation.Fault or Operation.Heal)
@@ -36,10 +35,12 @@ internal sealed record Phase(string Name, int Begun, int Failed, double P50Ms, d
         sorted.Count == 0 ? 0 : sorted[Math.Min(sorted.Count - 1, (int)(share * sorted.Count))];
 }
 
-/// <summary>A request from its begin to its end.</summary>
+/// <summary>The start time, end time and result of a request.</summary>
 internal sealed record Spans(long FromNs, long ToNs, EntryType Type)
 {
-    /// <summary>All of an operation, each process's begin with its next end.</summary>
+    /// <summary>
+    /// Returns the requests of an operation by pairing each Invoke entry with the same process's next entry.
+    /// </summary>
     public static IEnumerable<Spans> Of(Facts facts, string operation)
     {
         var begun = new Dictionary<string, long>();

@@ -3,8 +3,8 @@ using Millrace.Drills.History;
 namespace Millrace.Drills.Judging;
 
 /// <summary>
-/// J1: what was promised with 202 has exactly one terminal outcome, readable, never changed; and whatever was
-/// converted has the oracle's bytes.
+/// J1: every job accepted with 202 has exactly one terminal outcome, which is readable and never changes, and every
+/// result matches the oracle's bytes.
 /// </summary>
 internal static class PromiseJudge
 {
@@ -15,12 +15,12 @@ internal static class PromiseJudge
         [
             .. facts.Promised.Values.SelectMany(promise => Faults(facts, promise, results[promise.JobId])),
             .. facts.Of(Operation.Convert).Where(Facts.IsOk).Where(entry => IsWrong(facts, entry))
-                .Select(entry => $"conversion {entry.Index} of {entry.Image}: not the oracle's bytes"),
+                .Select(entry => $"conversion {entry.Index} of {entry.Image}: the result differs from the oracle"),
         ];
         var ended = facts.Promised.Keys.Count(job => facts.Ends[job].Any());
         return Ruling.Of(
-            "J1", facts.Promised.Count, $"{ended} of {facts.Promised.Count} promised jobs ended; "
-            + $"{violations.Count} lost, doubled, changed, unreadable or wrong", violations);
+            "J1", facts.Promised.Count, $"{ended} of {facts.Promised.Count} accepted jobs finished; "
+            + $"{violations.Count} lost, duplicated, changed, unreadable or wrong", violations);
     }
 
     private static IEnumerable<string> Faults(
@@ -28,7 +28,7 @@ internal static class PromiseJudge
     {
         var ends = facts.Ends[promise.JobId].ToList();
         var read = results.ToList();
-        if (ends.Count == 0) yield return $"job {promise.JobId}: promised, and no outcome";
+        if (ends.Count == 0) yield return $"job {promise.JobId}: accepted, but has no outcome";
         if (ends.Count(end => end.F == Operation.Outcome) > 1) yield return $"job {promise.JobId}: listed twice";
         var states = ends.Select(end => end.Status).Distinct().Count();
         if (states > 1 || Distinct(ends) > 1) yield return $"job {promise.JobId}: its outcome changed";
@@ -41,10 +41,10 @@ internal static class PromiseJudge
         Facts facts, HistoryEntry promise, List<HistoryEntry> ends, List<HistoryEntry> read)
     {
         if (!facts.Oracle.TryGetValue(promise.Image, out var wanted) || wanted.Length == 0)
-            return read.Count > 0 ? "has a result that it must not have" : null;
-        if (ends[0].Status != "succeeded") return $"{ends[0].Status}, and its image can be converted";
-        if (read.Count == 0) return "succeeded, and its result was never read";
-        return read.Exists(entry => entry.Sha256 != wanted) ? "its result is not the oracle's" : null;
+            return read.Count > 0 ? "has a result, but should have failed" : null;
+            if (ends[0].Status != "succeeded") return $"{ends[0].Status}, but should have succeeded";
+            if (read.Count == 0) return "succeeded, but its result could not be read";
+            return read.Exists(entry => entry.Sha256 != wanted) ? "its result differs from the oracle" : null;
     }
 
     private static bool IsWrong(Facts facts, HistoryEntry entry) =>

@@ -1,26 +1,25 @@
 namespace Millrace.Drills.Judging;
 
-/// <summary>What a judge says.</summary>
+/// <summary>The state of a check.</summary>
 internal enum RulingState
 {
     Holds,
 
     Broken,
 
-    /// <summary>The history has nothing that could have broken it.</summary>
+    /// <summary>The history contains nothing that the check applies to.</summary>
     Unknown,
 }
 
-/// <summary>One judge's ruling on a history.</summary>
-/// <param name="Judge">J1 to J7, or a drill's own promise.</param>
-/// <param name="State">Whether it holds.</param>
-/// <param name="Text">With the figures.</param>
-/// <param name="Examples">The first of what breaks it.</param>
+/// <summary>The result of one check on a history.</summary>
+/// <param name="Judge">Name of the check: J1 to J7, or a drill-specific name.</param>
+/// <param name="Text">A summary with the measured values.</param>
+/// <param name="Examples">The first few violations.</param>
 internal sealed record Ruling(string Judge, RulingState State, string Text, IReadOnlyList<string> Examples)
 {
     private const int ExamplesMax = 10;
 
-    /// <summary>Broken by any violation, unknown when nothing was judged.</summary>
+    /// <summary>Creates a result that is broken if there are violations, and unknown if nothing was checked.</summary>
     public static Ruling Of(string judge, int judged, string text, IReadOnlyList<string> violations)
     {
         var state = violations.Count > 0 ? RulingState.Broken
@@ -28,7 +27,7 @@ internal sealed record Ruling(string Judge, RulingState State, string Text, IRea
         return new Ruling(judge, state, text, [.. violations.Take(ExamplesMax)]);
     }
 
-    /// <summary>A drill's own promise.</summary>
+    /// <summary>Creates the result of a drill-specific check.</summary>
     public static Ruling Expect(string judge, bool holds, string text) =>
         new(judge, holds ? RulingState.Holds : RulingState.Broken, text, []);
 }

@@ -3,12 +3,12 @@ using Millrace.Drills.History;
 namespace Millrace.Drills.Judging;
 
 /// <summary>
-/// J2 and J3: what the service lists after the drill was asked for. A job of a request whose end nobody knew is
-/// recovered, which is legal, and is counted once.
+/// J2 and J3: every job that the service lists after the drill was requested. A job whose submission had an unknown
+/// result is called recovered. Recovered jobs are allowed and must be counted once.
 /// </summary>
 internal static class StrangerJudge
 {
-    /// <summary>J2: no outcome that nobody asked for.</summary>
+    /// <summary>J2: every outcome belongs to a requested job.</summary>
     public static Ruling JudgeStrangers(Facts facts)
     {
         var listed = facts.Of(Operation.Outcome).ToList();
@@ -17,34 +17,34 @@ internal static class StrangerJudge
             .. Recovered(facts).GroupBy(entry => entry.Tenant).SelectMany(group => Strangers(facts, group)),
         ];
         return Ruling.Of(
-            "J2", listed.Count, $"{listed.Count} jobs listed, {violations.Count} that nobody asked for", violations);
+            "J2", listed.Count, $"{listed.Count} jobs listed, {violations.Count} never requested", violations);
     }
 
-    /// <summary>J3: what was recovered is in the ledger once, and no job is there twice.</summary>
+    /// <summary>J3: every recovered job is in the ledger, and no job is in the ledger twice.</summary>
     public static Ruling JudgeRecovered(Facts facts)
     {
         var recovered = Recovered(facts).ToList();
         var rows = facts.Of(Operation.Usage).ToLookup(entry => entry.JobId);
         if (rows.Count == 0)
-            return Ruling.Of("J3", 0, $"{recovered.Count} jobs recovered; nothing is billed in this drill", []);
+            return Ruling.Of("J3", 0, $"{recovered.Count} jobs recovered; this drill does not run billing", []);
         List<string> violations =
         [
             .. rows.Where(job => job.Count() > 1).Select(job => $"job {job.Key}: in the ledger {job.Count()} times"),
             .. recovered.Where(entry => entry.Status == "succeeded" && !rows.Contains(entry.JobId))
-                .Select(entry => $"job {entry.JobId}: recovered, and not in the ledger"),
+                .Select(entry => $"job {entry.JobId}: recovered, but not in the ledger"),
         ];
         return Ruling.Of(
             "J3", rows.Count, $"{rows.Count} jobs in the ledger, {recovered.Count} of them recovered; "
-            + $"{violations.Count} more than once or not at all", violations);
+            + $"{violations.Count} duplicated or missing", violations);
     }
 
     private static IEnumerable<HistoryEntry> Recovered(Facts facts) =>
         facts.Of(Operation.Outcome).Where(entry => !facts.Promised.ContainsKey(entry.JobId));
 
-    // The list does not say under which key a job was handed in: there may be as many as keys are open.
+    // The job list does not include idempotency keys, so allow one extra job per submission with an unknown result.
     private static IEnumerable<string> Strangers(Facts facts, IGrouping<string, HistoryEntry> listed)
     {
         var open = facts.Open.Count(entry => entry.Tenant == listed.Key);
-        return listed.Skip(open).Select(entry => $"job {entry.JobId} of {listed.Key}: nobody asked for it");
+        return listed.Skip(open).Select(entry => $"job {entry.JobId} of {listed.Key}: never requested");
     }
 }

@@ -5,23 +5,23 @@ using System.Text.Json;
 namespace Millrace.Drills.Loading;
 
 /// <summary>
-/// Speaks the API as a client with a key does, to edges in turn: the next one is asked where nothing could be sent or
-/// the edge said that it is stopping, and nothing else is tried again here.
+/// An authenticated API client that sends requests to the edges in rotation. It fails over to the next edge only if the
+/// request could not be sent or the edge reports that it cannot serve.
 /// </summary>
 internal sealed class ApiClient : IDisposable
 {
     private const string ProblemPrefix = "urn:millrace:problem:";
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
 
-    // Longer than an edge takes for any answer: whoever hears nothing by then was left alone.
+    // Longer than an edge's longest response time, so a timeout means that no response will come.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(35);
     private readonly Func<IReadOnlyList<Uri>> _edges;
     private readonly HttpClient _client;
     private int _next;
 
-    /// <param name="edges">Their public addresses as they are now.</param>
-    /// <param name="patience">How long an answer is waited for; null: 35 s.</param>
-    public ApiClient(Func<IReadOnlyList<Uri>> edges, TimeSpan? patience = null)
+    /// <param name="edges">Returns the current public URLs of the edges.</param>
+    /// <param name="timeout">The response timeout. Default: 35 s.</param>
+    public ApiClient(Func<IReadOnlyList<Uri>> edges, TimeSpan? timeout = null)
     {
         _edges = edges;
         var handler = new SocketsHttpHandler
@@ -31,10 +31,10 @@ internal sealed class ApiClient : IDisposable
             AllowAutoRedirect = false,
             ConnectCallback = ConnectAsync,
         };
-        _client = new HttpClient(handler) { Timeout = patience ?? Patience };
+        _client = new HttpClient(handler) { Timeout = timeout ?? Patience };
     }
 
-    /// <summary>Sends a request that can be made again for each edge.</summary>
+    /// <summary>Sends a request, failing over to other edges if necessary.</summary>
     public async Task<Reply> SendAsync(
         HttpMethod method, string path, string key, byte[]? body, string? idempotencyKey,
         CancellationToken cancellationToken)
@@ -58,16 +58,17 @@ internal sealed class ApiClient : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _client.Dispose();
 
-    // The handler's own timeout looks like that of an answer, and here nothing was sent.
+    // The handler's ConnectTimeout is indistinguishable from a response timeout. This callback reports a connection
+    // error instead, which proves that nothing was sent.
     private static async ValueTask<Stream> ConnectAsync(
         SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(ConnectTimeout);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(ConnectTimeout);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(context.DnsEndPoint, patience.Token);
+            await socket.ConnectAsync(context.DnsEndPoint, timeout.Token);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch (Exception exception)
@@ -95,7 +96,7 @@ internal sealed class ApiClient : IDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return new Reply(0, "no answer in time", "", []);
+            return new Reply(0, "timeout", "", []);
         }
     }
 

@@ -1,7 +1,7 @@
 namespace Millrace.Drills.Loading;
 
-/// <summary>A tenant with a key.</summary>
+/// <summary>A tenant and its API key.</summary>
 internal sealed record Caller(string Tenant, string Key);
 
-/// <summary>What is converted: its name in the oracle, its bytes, and to what.</summary>
+/// <summary>A test image: its name in the oracle, its bytes and the transform to apply.</summary>
 internal sealed record Subject(string Name, byte[] Bytes, string Query);

@@ -4,15 +4,15 @@ using Millrace.Drills.History;
 
 namespace Millrace.Drills.Loading;
 
-/// <summary>Interactive conversions, each in the history with its begin and its end.</summary>
-internal sealed class Conversions(ApiClient client, HistoryRecorder book, CancellationToken cancellationToken)
+/// <summary>Sends interactive conversions and records the start and end of each in the history.</summary>
+internal sealed class Conversions(ApiClient client, HistoryRecorder history, CancellationToken cancellationToken)
 {
     private int _processes;
 
     /// <summary>Converts one image for one caller.</summary>
-    /// <param name="caller">Whose request it is.</param>
-    /// <param name="subject">What to convert.</param>
-    /// <param name="operation">Under what it is in the history: bystanders and culprits are told apart.</param>
+    /// <param name="operation">
+    /// The operation name in the history, which separates normal load from disruptive load.
+    /// </param>
     public async Task<Reply> ConvertAsync(Caller caller, Subject subject, string operation = Operation.Convert)
     {
         var number = Interlocked.Increment(ref _processes).ToString(CultureInfo.InvariantCulture);
@@ -27,11 +27,11 @@ internal sealed class Conversions(ApiClient client, HistoryRecorder book, Cancel
             Units = 1,
             BytesIn = subject.Bytes.Length,
         };
-        book.Append(entry);
+        history.Append(entry);
         var path = "/v1/images:convert?" + subject.Query;
         var reply = await client.SendAsync(
             HttpMethod.Post, path, caller.Key, subject.Bytes, null, cancellationToken);
-        book.Append(entry with
+        history.Append(entry with
         {
             Type = reply.Type,
             JobId = reply.Job,

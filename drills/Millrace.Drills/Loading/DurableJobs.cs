@@ -8,36 +8,33 @@ using Millrace.Drills.History;
 namespace Millrace.Drills.Loading;
 
 /// <summary>
-/// Durable jobs as the API asks callers to hand them in: under an idempotency key, again while nobody knows, and now
-/// and then once more after the promise. Each is looked at until it ends, its result is read, and at the end of the
-/// drill all are looked at again.
+/// Submits durable jobs as the API recommends: with an idempotency key, and with retries while the result is unknown.
+/// Some jobs are also resubmitted after they are accepted. Each job is polled until it finishes, its result is read,
+/// and all jobs are read again at the end of the drill.
 /// </summary>
-/// <param name="client">Asks for them.</param>
-/// <param name="book">Gets what was asked and answered.</param>
-/// <param name="receiver">The name of the webhook endpoint that is told of their ends; null: none.</param>
-/// <param name="time">Of all waits.</param>
-/// <param name="stop">The drill is over.</param>
+/// <param name="receiver">Name of the webhook endpoint to notify, or null for none.</param>
+/// <param name="stop">Canceled when the drill ends.</param>
 internal sealed class DurableJobs(
-    ApiClient client, HistoryRecorder book, string? receiver, TimeProvider time, CancellationToken stop)
+    ApiClient client, HistoryRecorder history, string? receiver, TimeProvider time, CancellationToken stop)
 {
     private const int SubmitsMax = 40;
     private const int AgainEvery = 10;
     private const int LooksAtOnce = 6;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
-    // Each look reads the store three times: looking often would be most of its load.
+    // Each poll reads the store three times, so frequent polling would dominate the store's load.
     private static readonly TimeSpan FirstLook = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LastLook = TimeSpan.FromSeconds(4);
     private readonly ConcurrentDictionary<string, (Caller Caller, Subject Subject)> _promised = new();
     private readonly ConcurrentDictionary<string, bool> _ended = new();
 
-    /// <summary>Jobs that were promised and whose end has not been seen.</summary>
+    /// <summary>Number of accepted jobs that have not been seen to finish.</summary>
     public int Open => _promised.Count - _ended.Count;
 
-    /// <summary>Jobs whose end has been seen.</summary>
+    /// <summary>IDs of the jobs that have been seen to finish.</summary>
     public IEnumerable<string> Ended => _ended.Keys;
 
-    /// <summary>Hands in one job and follows it to its end; gives up when the drill is over.</summary>
+    /// <summary>Submits one job and polls it until it finishes or the drill ends.</summary>
     public async Task DoAsync(int number, Caller caller, Subject subject)
     {
         var key = number.ToString(CultureInfo.InvariantCulture);
@@ -53,11 +50,11 @@ internal sealed class DurableJobs(
         }
         catch (OperationCanceledException)
         {
-            // The drill is over; the judge says what it means that this job has not ended.
+            // The drill has ended. The checkers evaluate the unfinished job.
         }
     }
 
-    /// <summary>Looks once more at every promised job, and lists what the service has.</summary>
+    /// <summary>Reads every accepted job again, and lists the jobs of each tenant.</summary>
     public async Task LookAgainAsync(IReadOnlyList<Caller> callers)
     {
         await Parallel.ForEachAsync(
@@ -96,11 +93,11 @@ internal sealed class DurableJobs(
             Units = 1,
             BytesIn = subject.Bytes.Length,
         };
-        book.Append(entry);
+        history.Append(entry);
         var query = receiver is null ? subject.Query : $"{subject.Query}&webhook={receiver}";
         var reply = await client.SendAsync(
             HttpMethod.Post, "/v1/jobs?" + query, caller.Key, subject.Bytes, key, CancellationToken.None);
-        book.Append(entry with
+        history.Append(entry with
         {
             Type = reply.Type,
             JobId = reply.Type is EntryType.Ok ? JobOf(reply.Body) : "",
@@ -126,7 +123,7 @@ internal sealed class DurableJobs(
         using var look = JsonDocument.Parse(reply.Body);
         var state = look.RootElement.GetProperty("state").GetString()!;
         if (state is "accepted" or "working") return false;
-        book.Append(Entry(Operation.Look, caller) with
+        history.Append(Entry(Operation.Look, caller) with
         {
             Type = EntryType.Ok,
             JobId = job,
@@ -136,7 +133,7 @@ internal sealed class DurableJobs(
         return true;
     }
 
-    // What of an outcome may never change.
+    // Hashes the fields of an outcome that must never change.
     private static string Fixed(JsonElement job)
     {
         var finished = job.TryGetProperty("finishedAt", out var at) ? at.ToString() : "";
@@ -147,7 +144,7 @@ internal sealed class DurableJobs(
     {
         var reply = await client.SendAsync(
             HttpMethod.Get, $"/v1/jobs/{job}/result", caller.Key, null, null, CancellationToken.None);
-        book.Append(Entry(Operation.Result, caller) with
+        history.Append(Entry(Operation.Result, caller) with
         {
             Type = reply.Type,
             JobId = job,
@@ -168,7 +165,7 @@ internal sealed class DurableJobs(
             using var page = JsonDocument.Parse(reply.Body);
             foreach (var job in page.RootElement.GetProperty("jobs").EnumerateArray())
             {
-                book.Append(Entry(Operation.Outcome, caller) with
+                history.Append(Entry(Operation.Outcome, caller) with
                 {
                     Type = EntryType.Ok,
                     JobId = job.GetProperty("id").GetString()!,

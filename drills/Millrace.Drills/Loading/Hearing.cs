@@ -4,7 +4,7 @@ using Millrace.Region.Load;
 
 namespace Millrace.Drills.Loading;
 
-/// <summary>Writes down what receivers of webhooks are told, from its making until it is disposed.</summary>
+/// <summary>Records received webhooks in the history until it is disposed.</summary>
 internal sealed class Hearing : IDisposable
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(500);
@@ -13,16 +13,15 @@ internal sealed class Hearing : IDisposable
     private readonly TimeProvider _time;
     private readonly ConcurrentDictionary<string, bool> _jobs = new();
 
-    public Hearing(RecordingReceiver ear, HistoryRecorder book, TimeProvider time)
+    public Hearing(RecordingReceiver listener, HistoryRecorder history, TimeProvider time)
     {
-        (_ear, _book, _time) = (ear, book, time);
-        ear.MessageHeard += Hear;
+        (_ear, _book, _time) = (listener, history, time);
+        listener.MessageHeard += Hear;
     }
 
-    /// <summary>Waits until each of some jobs was told of; what they came to is the judge's.</summary>
-    /// <param name="jobs">Which.</param>
-    /// <param name="limit">Gives up.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>
+    /// Waits until a webhook has arrived for each job, or until the time limit. The checkers report missing webhooks.
+    /// </summary>
     public async Task UntilAsync(IEnumerable<string> jobs, TimeSpan limit, CancellationToken cancellationToken)
     {
         var (wanted, start) = (jobs.ToList(), _time.GetTimestamp());

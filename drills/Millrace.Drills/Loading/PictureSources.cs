@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Http;
 namespace Millrace.Drills.Loading;
 
 /// <summary>
-/// Servers of tenants' own, from which edges fetch pictures: one that is well, one that takes requests and never
-/// answers, and one that fails. Safe for any number of threads.
+/// Three source servers from which edges fetch images: one is healthy, one never responds and one returns errors.
+/// Thread-safe.
 /// </summary>
 internal sealed class PictureSources : IAsyncDisposable
 {
@@ -18,19 +18,18 @@ internal sealed class PictureSources : IAsyncDisposable
 
     private PictureSources(IReadOnlyList<Subject> images) => _images = images;
 
-    /// <summary>Requests that had no answer.</summary>
+    /// <summary>Number of requests that got no response.</summary>
     public int Hung => Volatile.Read(ref _hung);
 
-    /// <summary>Requests that were answered with an error.</summary>
+    /// <summary>Number of requests that got an error response.</summary>
     public int Failed => Volatile.Read(ref _failed);
 
-    /// <summary>Ports of the one that is well, the one that hangs and the one that fails.</summary>
+    /// <summary>Ports of the healthy, hanging and failing servers, in that order.</summary>
     public IReadOnlyList<int> Ports => [.. _servers.Select(server => new Uri(server.Urls.Single()).Port)];
 
-    /// <summary>Starts them.</summary>
-    /// <param name="host">The address of this machine that they listen at.</param>
-    /// <param name="images">What the first has: <c>/0.jpg</c> and on.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Starts the servers.</summary>
+    /// <param name="host">The local address to listen on.</param>
+    /// <param name="images">Images that the healthy server serves as <c>/0.jpg</c>, <c>/1.jpg</c> and so on.</param>
     public static async Task<PictureSources> StartAsync(
         string host, IReadOnlyList<Subject> images, CancellationToken cancellationToken)
     {
@@ -53,7 +52,7 @@ internal sealed class PictureSources : IAsyncDisposable
         foreach (var server in _servers) await server.DisposeAsync();
     }
 
-    // For a moment it need not be asked again: pictures are then answered out of the cache alone.
+    // The short max-age lets edges serve some requests from the cache without revalidation.
     private async Task ShowAsync(HttpContext context)
     {
         var name = Path.GetFileNameWithoutExtension(context.Request.Path.Value);

@@ -1,22 +1,23 @@
 namespace Millrace.Drills.Loading;
 
-/// <summary>Begins operations at a rate, whether or not those before have ended, until it is told to stop.</summary>
+/// <summary>An open-loop load generator that starts operations at a given rate until it is stopped.</summary>
 internal sealed class Pump(int underWayMax, TimeProvider time)
 {
     private const double SlowestRate = 0.001;
     private static readonly TimeSpan LongestWait = TimeSpan.FromMilliseconds(100);
     private int _underWay;
 
-    /// <summary>Those that have not ended.</summary>
+    /// <summary>Number of operations in flight.</summary>
     public int UnderWay => Volatile.Read(ref _underWay);
 
-    /// <summary>Operations that were not begun because too many were under way.</summary>
+    /// <summary>Number of operations that were skipped because too many were in flight.</summary>
     public int Withheld { get; private set; }
 
-    /// <summary>Runs; ends when it was stopped and the last operation has ended.</summary>
-    /// <param name="perSecond">May change meanwhile; 0 begins none.</param>
-    /// <param name="begin">The operation of this number.</param>
-    /// <param name="stop">Begins no more.</param>
+    /// <summary>Runs until it is stopped and all started operations have finished.</summary>
+    /// <param name="perSecond">
+    /// Returns the current rate, which may change at any time. Zero starts no operations.
+    /// </param>
+    /// <param name="begin">Starts the operation with the given index.</param>
     public async Task RunAsync(Func<double> perSecond, Func<int, Task> begin, CancellationToken stop)
     {
         var running = new List<Task>();
@@ -26,7 +27,7 @@ internal sealed class Pump(int underWayMax, TimeProvider time)
             var left = Left(last, perSecond());
             if (left > TimeSpan.Zero)
             {
-                // In short waits, as the rate may change meanwhile.
+                // Wait in short steps, because the rate may change.
                 if (!await WaitAsync(left < LongestWait ? left : LongestWait, stop)) break;
                 continue;
             }

@@ -2,14 +2,13 @@ using Millrace.Drills.History;
 
 namespace Millrace.Drills.Loading;
 
-/// <summary>What a client got for a request.</summary>
-/// <param name="Status">HTTP status; 0 without an answer.</param>
-/// <param name="Code">Code of the problem, or why there is no answer.</param>
-/// <param name="Job">The job's id, as the edge told it.</param>
-/// <param name="Body">Empty without an answer.</param>
+/// <summary>The result of a request, as seen by the client.</summary>
+/// <param name="Status">The HTTP status, or 0 if there was no response.</param>
+/// <param name="Code">The problem code, or the reason why there was no response.</param>
+/// <param name="Job">The job ID that the edge returned.</param>
 internal sealed record Reply(int Status, string Code, string Job, byte[] Body)
 {
-    /// <summary>Nothing was connected to, so nothing was sent.</summary>
+    /// <summary>The connection failed, so nothing was sent.</summary>
     public const string NotSent = "not-sent";
 
     private static readonly HashSet<string> Refusals =
@@ -22,12 +21,12 @@ internal sealed record Reply(int Status, string Code, string Job, byte[] Body)
     ];
 
     /// <summary>
-    /// Whether another edge is asked, as a balancer would: this one did nothing, or says that it cannot serve, and not
-    /// that there is too much to serve.
+    /// Whether to retry on another edge, as a load balancer would. True if the request was not sent or the edge cannot
+    /// serve, but not if the edge is overloaded.
     /// </summary>
     public bool IsElsewhere => Movable.Contains(Code);
 
-    /// <summary>What the history calls it.</summary>
+    /// <summary>The entry type to record in the history.</summary>
     public EntryType Type => Status switch
     {
         >= 200 and < 400 => EntryType.Ok,

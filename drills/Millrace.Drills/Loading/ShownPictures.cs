@@ -4,15 +4,14 @@ using Millrace.Drills.History;
 
 namespace Millrace.Drills.Loading;
 
-/// <summary>Pictures asked for by URL, each in the history with its begin and its end.</summary>
-internal sealed class ShownPictures(ApiClient client, HistoryRecorder book, CancellationToken cancellationToken)
+/// <summary>Requests images by URL and records the start and end of each request in the history.</summary>
+internal sealed class ShownPictures(ApiClient client, HistoryRecorder history, CancellationToken cancellationToken)
 {
     private int _processes;
 
-    /// <summary>Asks for one.</summary>
-    /// <param name="caller">Whose URL it is.</param>
-    /// <param name="picture">What stands behind <c>/unsafe/</c>.</param>
-    /// <param name="operation">Under what it is in the history.</param>
+    /// <summary>Requests one image.</summary>
+    /// <param name="picture">The path after <c>/unsafe/</c>.</param>
+    /// <param name="operation">The operation name in the history.</param>
     public async Task ShowAsync(Caller caller, string picture, string operation)
     {
         var number = Interlocked.Increment(ref _processes).ToString(CultureInfo.InvariantCulture);
@@ -23,10 +22,10 @@ internal sealed class ShownPictures(ApiClient client, HistoryRecorder book, Canc
             Key = picture,
             Tenant = caller.Tenant,
         };
-        book.Append(entry);
+        history.Append(entry);
         var reply = await client.SendAsync(
             HttpMethod.Get, $"/t/{caller.Tenant}/unsafe/{picture}", caller.Key, null, null, cancellationToken);
-        book.Append(entry with
+        history.Append(entry with
         {
             Type = reply.Type,
             Status = reply.Status.ToString(CultureInfo.InvariantCulture),

@@ -5,12 +5,10 @@ using System.Text;
 namespace Millrace.Drills.Loading;
 
 /// <summary>
-/// Clients that want edges' connections and memory for as long as they can: some say nothing, some send a header a
-/// second and never end, some send a body of ten bytes a second. Whoever is cut off comes again.
+/// Clients that hold edge connections for as long as possible. They send nothing, one header per second, or ten body
+/// bytes per second, and reconnect when they are disconnected.
 /// </summary>
-/// <param name="edges">Public addresses.</param>
-/// <param name="key">Of the tenant that the slow bodies are of.</param>
-/// <param name="time">Of their pauses.</param>
+/// <param name="key">The API key for the requests with slow bodies.</param>
 internal sealed class SlowClients(IReadOnlyList<Uri> edges, string key, TimeProvider time)
 {
     private const string Line = "POST /v1/images:convert?width=100 HTTP/1.1\r\nHost: edge\r\n";
@@ -19,13 +17,13 @@ internal sealed class SlowClients(IReadOnlyList<Uri> edges, string key, TimeProv
     private int _closed;
     private int _open;
 
-    /// <summary>Connections that an edge has ended.</summary>
+    /// <summary>Number of connections that the edges have closed.</summary>
     public int Closed => Volatile.Read(ref _closed);
 
-    /// <summary>Connections that are open now.</summary>
+    /// <summary>Number of open connections.</summary>
     public int Open => Volatile.Read(ref _open);
 
-    /// <summary>Holds so many of each kind open at each edge until it is told to stop.</summary>
+    /// <summary>Keeps the given number of connections of each kind open to each edge until canceled.</summary>
     public Task RunAsync(int ofEachKind, CancellationToken stop)
     {
         var head = string.Create(
@@ -48,7 +46,7 @@ internal sealed class SlowClients(IReadOnlyList<Uri> edges, string key, TimeProv
             }
             catch (Exception exception) when (exception is SocketException or IOException)
             {
-                // Cut off, as it should be.
+                // The edge closed the connection, as expected.
             }
             catch (OperationCanceledException)
             {
@@ -67,7 +65,7 @@ internal sealed class SlowClients(IReadOnlyList<Uri> edges, string key, TimeProv
         }
         catch (OperationCanceledException)
         {
-            // Whoever holds on sees it.
+            // The caller's loop checks for cancellation.
         }
     }
 
@@ -91,7 +89,7 @@ internal sealed class SlowClients(IReadOnlyList<Uri> edges, string key, TimeProv
         }
     }
 
-    // An answer may come before the end; only the end is the edge's last word.
+    // The edge may respond before it closes the connection, so read until the end of the stream.
     private static async Task EndAsync(NetworkStream stream, CancellationToken stop)
     {
         var buffer = new byte[1024];

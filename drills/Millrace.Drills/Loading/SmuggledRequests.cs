@@ -4,9 +4,9 @@ using System.Text;
 namespace Millrace.Drills.Loading;
 
 /// <summary>
-/// Requests whose length can be read in two ways, each with another request hidden in it: whoever answers both has let
-/// the second one pass what stands before it. Not among them: a length with a plus sign, which Kestrel 10 reads as a
-/// number before anybody can look at it (docs/guarantees.md).
+/// Requests with an ambiguous length, each containing a second, hidden request. A server that responds to both allows
+/// the hidden request to bypass a proxy. A Content-Length with a plus sign is not included, because Kestrel 10 parses
+/// it as a number before the application can inspect it.
 /// </summary>
 internal static class SmuggledRequests
 {
@@ -17,27 +17,24 @@ internal static class SmuggledRequests
     private const string Hidden = "GET /v1/service HTTP/1.1\r\nHost: edge\r\n\r\n";
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
-    /// <summary>Name and bytes of each.</summary>
+    /// <summary>The name and raw text of each request.</summary>
     public static IReadOnlyList<(string Name, string Text)> All { get; } =
     [
         ("length and chunks", $"{Line}Content-Length: 4\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n{Hidden}"),
         ("chunks and length", $"{Line}Transfer-Encoding: chunked\r\nContent-Length: 5\r\n\r\n0\r\n\r\n{Hidden}"),
         ("two lengths", $"{Line}Content-Length: 0\r\nContent-Length: {Hidden.Length}\r\n\r\n{Hidden}"),
-        ("a length that is no number", $"{Line}Content-Length: 0x0\r\n\r\n{Hidden}"),
+        ("non-decimal length", $"{Line}Content-Length: 0x0\r\n\r\n{Hidden}"),
         ("a list of lengths", $"{Line}Content-Length: 0, {Hidden.Length}\r\n\r\n{Hidden}"),
-        ("chunks by another name", $"{Line}Transfer-Encoding: xchunked\r\n\r\n0\r\n\r\n{Hidden}"),
-        ("chunks twice", $"{Line}Transfer-Encoding: chunked, identity\r\n\r\n0\r\n\r\n{Hidden}"),
+        ("unknown transfer encoding", $"{Line}Transfer-Encoding: xchunked\r\n\r\n0\r\n\r\n{Hidden}"),
+        ("two transfer encodings", $"{Line}Transfer-Encoding: chunked, identity\r\n\r\n0\r\n\r\n{Hidden}"),
         ("a space before the colon", $"{Line}Transfer-Encoding : chunked\r\n\r\n0\r\n\r\n{Hidden}"),
         ("a folded header", $"{Line}Transfer-Encoding:\r\n chunked\r\n\r\n0\r\n\r\n{Hidden}"),
-        ("a chunk's size with a sign", $"{Line}Transfer-Encoding: chunked\r\n\r\n-1\r\n\r\n{Hidden}"),
+        ("negative chunk size", $"{Line}Transfer-Encoding: chunked\r\n\r\n-1\r\n\r\n{Hidden}"),
     ];
 
-    /// <summary>Sends one and reads until the edge closes, or says nothing for 15 s.</summary>
-    /// <param name="edge">Public address.</param>
-    /// <param name="key">Of a tenant.</param>
-    /// <param name="text">One of <see cref="All"/>.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>Status of each answer.</returns>
+    /// <summary>Sends a request and reads until the edge closes the connection, for at most 15 s.</summary>
+    /// <param name="text">One of the requests in <see cref="All"/>.</param>
+    /// <returns>The status code of each response.</returns>
     public static async Task<IReadOnlyList<string>> AnswersAsync(
         Uri edge, string key, string text, CancellationToken cancellationToken)
     {

@@ -3,18 +3,18 @@ using Millrace.Region.Watch;
 
 namespace Millrace.Drills.Loading;
 
-/// <summary>Reads what edges and workers logged of tickets while a drill ran, into its history.</summary>
+/// <summary>Copies the ticket events that edges and workers log during a drill into its history.</summary>
 internal sealed class TicketLogs
 {
     private static readonly TimeSpan AheadMax = TimeSpan.FromMinutes(1);
     private readonly IReadOnlyList<(string Path, long From)> _logs;
 
-    /// <summary>From now on.</summary>
+    /// <summary>Starts at the current end of each log.</summary>
     public TicketLogs(IEnumerable<string> paths) =>
         _logs = [.. paths.Select(path => (path, new FileInfo(path).Length))];
 
-    /// <summary>Adds what has been written since.</summary>
-    public void ReadInto(HistoryRecorder book)
+    /// <summary>Appends the events that have been logged since construction.</summary>
+    public void ReadInto(HistoryRecorder history)
     {
         foreach (var (path, from) in _logs)
         {
@@ -23,18 +23,18 @@ internal sealed class TicketLogs
             using var reader = new StreamReader(stream);
             while (reader.ReadLine() is { } line)
             {
-                // The last line of a process that was killed may be cut.
+                // The last line of a killed process may be truncated.
                 if (line.EndsWith('}') && TicketTrace.Read(line) is { } trace && IsTimed(trace))
-                    Add(book, Path.GetFileNameWithoutExtension(path), trace);
+                    Add(history, Path.GetFileNameWithoutExtension(path), trace);
             }
         }
     }
 
-    // A log whose clock is wrong says nothing of an order.
+    // Events from a process with a wrong clock cannot be ordered.
     private static bool IsTimed(TicketTrace trace) =>
         trace.At <= TimeProvider.System.GetUtcNow() + AheadMax;
 
-    private static void Add(HistoryRecorder book, string process, TicketTrace trace) => book.AppendAt(
+    private static void Add(HistoryRecorder history, string process, TicketTrace trace) => history.AppendAt(
         new HistoryEntry
         {
             Process = process,

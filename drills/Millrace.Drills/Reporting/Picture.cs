@@ -5,7 +5,7 @@ using Millrace.Drills.Judging;
 
 namespace Millrace.Drills.Reporting;
 
-/// <summary>A drill as a picture: latency and errors of conversions over time, with the faults marked.</summary>
+/// <summary>Plots the latency and errors of a drill's conversions over time, with the faults marked.</summary>
 internal static class Picture
 {
     private const int Width = 960;
@@ -17,7 +17,7 @@ internal static class Picture
     private const double LeastMs = 1;
     private const double MostMs = 100_000;
 
-    /// <summary>As SVG.</summary>
+    /// <summary>Renders the chart as SVG.</summary>
     public static string Draw(string title, Facts facts)
     {
         var spans = Spans.Of(facts, Operation.Convert).ToList();
@@ -30,8 +30,8 @@ internal static class Picture
         DrawFaults(svg, facts, end);
         DrawAxes(svg, end);
         foreach (var span in spans) DrawSpan(svg, span, end);
-        Line(svg, $"<text x='{Left}' y='{Height - 10}'>each dot a conversion by its end: green well, orange refused, "
-            + "red unknown; grey: faults</text>");
+        Line(svg, $"<text x='{Left}' y='{Height - 10}'>One dot per conversion, at its end time. Green: succeeded. "
+            + "Orange: rejected. Red: unknown. Gray areas: faults.</text>");
         Line(svg, "</svg>");
         return svg.ToString();
     }

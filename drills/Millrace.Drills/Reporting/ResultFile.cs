@@ -3,16 +3,13 @@ using System.Globalization;
 namespace Millrace.Drills.Reporting;
 
 /// <summary>
-/// A file that gets a line when a drill has ended, for whoever runs many checks in turn: <c>drill:NAME</c>, the verdict
-/// and seconds, with tabs between them.
+/// Appends one tab-separated line per drill, with <c>drill:NAME</c>, the verdict and the duration in seconds. The
+/// script that runs all checks reads this file.
 /// </summary>
-/// <param name="path">Made if need be; null: nothing is written.</param>
+/// <param name="path">The file, which is created if necessary. If null, nothing is written.</param>
 internal sealed class ResultFile(string? path)
 {
-    /// <summary>Adds a drill's line.</summary>
-    /// <param name="drill">Its name.</param>
-    /// <param name="verdict">What it came to, in a word or two.</param>
-    /// <param name="took">How long it ran.</param>
+    /// <summary>Appends the result of a drill.</summary>
     public void Add(string drill, string verdict, TimeSpan took)
     {
         if (path is null) return;

@@ -4,17 +4,16 @@ using Millrace.Drills.Running;
 
 namespace Millrace.Drills.Reporting;
 
-/// <summary>What a drill leaves: a folder with history, verdict and picture, and a line in the table of runs.</summary>
+/// <summary>
+/// Writes the output of a drill run: a directory with the history, verdict and chart, and a line in the run table.
+/// </summary>
 internal sealed class RunFolder
 {
     private static readonly JsonSerializerOptions Readable = new(RunTable.Json) { WriteIndented = true };
     private readonly RunTable _table;
 
-    /// <param name="drills">The folder of all drills.</param>
-    /// <param name="table">Gets the line.</param>
-    /// <param name="drill">Which.</param>
-    /// <param name="seed">With what it runs.</param>
-    /// <param name="at">When it began.</param>
+    /// <param name="drills">Parent directory of all runs.</param>
+    /// <param name="at">Start time of the run.</param>
     public RunFolder(string drills, RunTable table, string drill, int seed, DateTimeOffset at)
     {
         _table = table;
@@ -25,13 +24,11 @@ internal sealed class RunFolder
 
     public string Path { get; }
 
-    /// <summary>Where the history is written.</summary>
+    /// <summary>Opens the history file for writing.</summary>
     public TextWriter History() => new StreamWriter(System.IO.Path.Combine(Path, "history.jsonl"));
 
-    /// <summary>Writes verdict, picture and line, and copies the region's logs.</summary>
-    /// <param name="verdict">Of the drill.</param>
-    /// <param name="regionFolder">Where the logs are.</param>
-    /// <param name="counts">Whether the run says anything of the product: one with sabotage has no line.</param>
+    /// <summary>Writes the verdict, the chart and the run table line, and copies the region's logs.</summary>
+    /// <param name="counts">Whether to add the run to the table. False for runs with an injected bug.</param>
     public void Write(DrillVerdict verdict, string regionFolder, bool counts)
     {
         File.WriteAllText(In("verdict.json"), JsonSerializer.Serialize(verdict, Readable));

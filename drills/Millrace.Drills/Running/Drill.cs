@@ -4,44 +4,41 @@ using Millrace.Region.Bills;
 
 namespace Millrace.Drills.Running;
 
-/// <summary>A drill: what is promised, what is done to the region, and what keeps the promise.</summary>
-/// <param name="Name">On the command line.</param>
-/// <param name="Promise">In one sentence, as docs/guarantees.md has it.</param>
-/// <param name="ActAsync">What happens while the load runs.</param>
+/// <summary>Defines a drill: the guarantee, the faults that test it and the limits that it must meet.</summary>
+/// <param name="Name">The name on the command line.</param>
+/// <param name="Promise">The guarantee, as published in the manual.</param>
+/// <param name="ActAsync">Injects the faults while the load runs.</param>
 internal sealed record Drill(string Name, string Promise, Func<Scene, CancellationToken, Task> ActAsync)
 {
-    /// <summary>What comes in meanwhile.</summary>
+    /// <summary>The background load.</summary>
     public LoadPlan Load { get; init; } = new();
 
     /// <summary>
-    /// Whether objects must be in a store of several nodes. It does a hundred requests a second on this machine: other
-    /// drills keep objects as files in one folder.
+    /// Whether the drill needs a multi-node object store. That store handles only about 100 requests per second on one
+    /// machine, so other drills store objects as files.
     /// </summary>
     public bool WantsStoreNodes { get; init; }
 
-    /// <summary>
-    /// Whether each job's end is told to its tenant's receiver: two senders more run then. Such drills have a region of
-    /// their own.
-    /// </summary>
+    /// <summary>Whether jobs send webhooks. Such drills run in a separate region with two webhook senders.</summary>
     public bool WantsWebhooks { get; init; }
 
-    /// <summary>Whether clients go through HAProxy, which asks edges whether they are ready.</summary>
+    /// <summary>Whether clients connect through HAProxy, which checks the edges' readiness.</summary>
     public bool HasBalancer { get; init; }
 
     /// <summary>
-    /// Whether what was used is billed at its end, and J3 and J6 judged: edges and workers are stopped for it, which
-    /// takes half a minute.
+    /// Whether to run billing at the end and check J3 and J6. Edges and workers are stopped first, which takes about 30
+    /// seconds.
     /// </summary>
     public bool IsBilled { get; init; }
 
-    /// <summary>What an operator does before the month is billed; null: nothing.</summary>
+    /// <summary>An optional operator action that runs before billing.</summary>
     public Func<Scene, BillingRunner, CancellationToken, Task>? BeforeBillAsync { get; init; }
 
-    /// <summary>Whether it lasts for what is left of --minutes.</summary>
+    /// <summary>Whether the drill runs for the remaining time of --minutes.</summary>
     public bool IsAsLongAsTold { get; init; }
 
     public DrillLimits Limits { get; init; } = new();
 
-    /// <summary>Promises of its own, judged from the history.</summary>
+    /// <summary>Drill-specific checks of the history.</summary>
     public Func<Scene, Facts, IEnumerable<Ruling>> Judge { get; init; } = static (_, _) => [];
 }

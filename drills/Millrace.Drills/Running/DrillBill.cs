@@ -7,30 +7,27 @@ using Millrace.Region.Running;
 namespace Millrace.Drills.Running;
 
 /// <summary>
-/// Bills what a drill's callers used, twice, into its history, beside what the usage ledger has of them. Each time in
-/// books of its own: a month that is closed cannot be billed again, and a region serves several drills in one.
+/// Bills a drill's usage twice and records the invoices and the usage ledger's totals in the history. Billing runs on a
+/// copy of the object store, because a closed month cannot be billed again and several drills share one region.
 /// </summary>
-/// <param name="region">Where the drill ran.</param>
-/// <param name="drill">Which.</param>
-/// <param name="scene">What it acted on.</param>
-/// <param name="lostBefore">Edges' epochs that were lost in the region before it.</param>
+/// <param name="lostBefore">Epochs that earlier drills lost in this region.</param>
 internal sealed class DrillBill(
-    DrillRegion region, Drill drill, Scene scene, IReadOnlyList<(string Edge, string Epoch)> lostBefore)
+    DrillRegion region, Drill drill, Scene context, IReadOnlyList<(string Edge, string Epoch)> lostBefore)
 {
     private static readonly string[] Runs = ["first", "second"];
 
-    // The clocks of a drill are wrong by an hour at most.
+    // Drills set clocks ahead by at most one hour.
     private static readonly TimeSpan AheadMax = TimeSpan.FromHours(1.5);
 
     private bool _isPrepared;
 
-    /// <summary>Stops edges and workers, which then ship all they have, and bills.</summary>
+    /// <summary>Stops edges and workers so that they ship all usage, and then runs billing.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var left = await region.StopRecordersAsync(cancellationToken);
         if (left.Count > 0)
         {
-            Fail($"usage is not shipped: {string.Join(", ", left)}");
+            Fail($"usage was not shipped: {string.Join(", ", left)}");
             return;
         }
         var folder = Path.Combine(region.Options.Folder, "books");
@@ -39,26 +36,26 @@ internal sealed class DrillBill(
         {
             var objects = Path.Combine(folder, "objects");
             await Shell.RunAsync($"mkdir -p {objects}");
-            // Contents never change, so that links will do; the database of their names does.
+            // Object contents are immutable, so hard links suffice. The index database changes and must be copied.
             foreach (var file in Directory.EnumerateFiles(region.Options.ObjectsPath))
                 await Shell.RunAsync($"cp -a {file} {objects}");
             await Shell.RunAsync($"cp -al {Path.Combine(region.Options.ObjectsPath, "contents")} {objects}");
             foreach (var month in Months())
             {
-                var office = new BillingRunner(
+                var runner = new BillingRunner(
                     region.Region, RegionSettings.Files(objects), Path.Combine(folder, $"{month:yyyy-MM}"), month);
-                if (!await BillAsync(office, bills, cancellationToken)) return;
+                if (!await BillAsync(runner, bills, cancellationToken)) return;
             }
         }
         finally
         {
             if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
         }
-        foreach (var caller in scene.Callers) Note(caller, bills);
-        foreach (var caller in scene.Callers) await ReadLedgerAsync(caller, cancellationToken);
+        foreach (var caller in context.Callers) Note(caller, bills);
+        foreach (var caller in context.Callers) await ReadLedgerAsync(caller, cancellationToken);
     }
 
-    // A drill may begin in one month and end in the next, and a clock that is ahead is in it before.
+    // A drill can span two months, and a clock that is ahead reaches the next month early.
     private IEnumerable<DateTimeOffset> Months()
     {
         var last = Latest();
@@ -67,20 +64,20 @@ internal sealed class DrillBill(
         yield return last;
     }
 
-    private DateTimeOffset Latest() => scene.Time.GetUtcNow() + AheadMax;
+    private DateTimeOffset Latest() => context.Time.GetUtcNow() + AheadMax;
 
     private async Task<bool> BillAsync(
-        BillingRunner office, Dictionary<(string Run, string Tenant), TenantBill> bills,
+        BillingRunner runner, Dictionary<(string Run, string Tenant), TenantBill> bills,
         CancellationToken cancellationToken)
     {
-        // Once: what it does counts for every month.
-        if (!_isPrepared && !await PrepareAsync(office, cancellationToken)) return false;
+        // Prepare only once, because the declarations apply to every month.
+        if (!_isPrepared && !await PrepareAsync(runner, cancellationToken)) return false;
         _isPrepared = true;
-        if (!IsWell(await office.SealAsync(cancellationToken))) return false;
+        if (!IsWell(await runner.SealAsync(cancellationToken))) return false;
         foreach (var run in Runs)
         {
-            if (!IsWell(await office.BillAsync(run, cancellationToken))) return false;
-            foreach (var (tenant, bill) in await office.BilledAsync(run, cancellationToken))
+            if (!IsWell(await runner.BillAsync(run, cancellationToken))) return false;
+            foreach (var (tenant, bill) in await runner.BilledAsync(run, cancellationToken))
             {
                 var known = bills.GetValueOrDefault((run, tenant));
                 bills[(run, tenant)] = new(known.Use + bill.Use, known.Sha256 + bill.Sha256);
@@ -89,15 +86,15 @@ internal sealed class DrillBill(
         return true;
     }
 
-    // The books are new, and know nothing of what was lost in a drill before this one.
-    private async Task<bool> PrepareAsync(BillingRunner office, CancellationToken cancellationToken)
+    // The fresh copy has no declarations for the losses of earlier drills.
+    private async Task<bool> PrepareAsync(BillingRunner runner, CancellationToken cancellationToken)
     {
         foreach (var (edge, epoch) in lostBefore)
         {
             string[] declaration = ["bill", "declare-lost", edge, epoch, "--reason", "lost in an earlier drill"];
-            if (!IsWell(await office.RunAsync(office.At, declaration, cancellationToken))) return false;
+            if (!IsWell(await runner.RunAsync(runner.At, declaration, cancellationToken))) return false;
         }
-        if (drill.BeforeBillAsync is { } before) await before(scene, office, cancellationToken);
+        if (drill.BeforeBillAsync is { } before) await before(context, runner, cancellationToken);
         return true;
     }
 
@@ -107,7 +104,7 @@ internal sealed class DrillBill(
         return answer.ExitCode == 0;
     }
 
-    private void Fail(string why) => scene.Book.Append(new HistoryEntry
+    private void Fail(string why) => context.Book.Append(new HistoryEntry
     {
         Process = "office",
         F = Operation.Bill,
@@ -120,7 +117,7 @@ internal sealed class DrillBill(
         foreach (var run in Runs)
         {
             if (!bills.TryGetValue((run, caller.Tenant), out var bill)) continue;
-            scene.Book.Append(Entry(Operation.Bill, caller, bill.Use) with { Key = run, Sha256 = bill.Sha256 });
+            context.Book.Append(Entry(Operation.Bill, caller, bill.Use) with { Key = run, Sha256 = bill.Sha256 });
         }
     }
 
@@ -134,9 +131,9 @@ internal sealed class DrillBill(
             var use = new BilledUse(item.Results, item.BytesIn, item.BytesOut);
             sum += use;
             if (item.Job != Guid.Empty)
-                scene.Book.Append(Entry(Operation.Usage, caller, use) with { JobId = item.Job.ToString() });
+                context.Book.Append(Entry(Operation.Usage, caller, use) with { JobId = item.Job.ToString() });
         }
-        if (items.Count > 0) scene.Book.Append(Entry(Operation.Ledger, caller, sum));
+        if (items.Count > 0) context.Book.Append(Entry(Operation.Ledger, caller, sum));
     }
 
     private static HistoryEntry Entry(string operation, Caller caller, BilledUse use) => new()

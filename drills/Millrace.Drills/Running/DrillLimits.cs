@@ -1,17 +1,17 @@
 namespace Millrace.Drills.Running;
 
-/// <summary>What keeps a drill's promise.</summary>
+/// <summary>The limits that a drill must meet to pass.</summary>
 internal sealed record DrillLimits
 {
-    /// <summary>Longest time without a conversion that ends well. 10 s.</summary>
+    /// <summary>Longest allowed time without a successful conversion. Default: 10 s.</summary>
     public TimeSpan GapMax { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Longest time from healing to a conversion that ends well. 10 s.</summary>
+    /// <summary>Longest allowed time from healing to a successful conversion. Default: 10 s.</summary>
     public TimeSpan RecoveryMax { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Share of conversions that may fail, of all in the drill. 0: none.</summary>
+    /// <summary>Fraction of all conversions that may fail. Default: 0.</summary>
     public double FailedShareMax { get; init; }
 
-    /// <summary>Share of the faults that may leave no trace. 0: none.</summary>
+    /// <summary>Fraction of the faults that may lack evidence of an effect. Default: 0.</summary>
     public double TracelessShareMax { get; init; }
 }

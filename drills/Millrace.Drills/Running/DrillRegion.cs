@@ -10,8 +10,8 @@ using Millrace.Region.Running;
 namespace Millrace.Drills.Running;
 
 /// <summary>
-/// The region that drills run in: each part on a host of its own, management with a key for every caller, and the
-/// oracle of what images become. One region serves several drills.
+/// The region in which drills run. Each component has its own simulated host, every caller has an API key, and an
+/// oracle provides the expected conversion results. Several drills can share one region.
 /// </summary>
 internal sealed class DrillRegion : IAsyncDisposable
 {
@@ -20,15 +20,15 @@ internal sealed class DrillRegion : IAsyncDisposable
     public const int Workers = 3;
     public const int StorageNodes = 3;
 
-    /// <summary>What every tenant with a receiver of webhooks calls it.</summary>
+    /// <summary>Name of every tenant's webhook endpoint.</summary>
     public const string Receiver = "ear";
 
     private const int Subjects = 4;
 
-    // Several of the queue's write-ahead logs, and what it wants to be free before it takes anything.
+    // Enough for several write-ahead logs plus the free space that RabbitMQ requires to accept messages.
     private const int BrokerDiskMegabytes = 600;
 
-    // Journals take their room beforehand, 32 MB.
+    // Journals preallocate 32 MB.
     private const int EdgeDiskMegabytes = 200;
     private const string Query = "width=200&format=jpeg";
 
@@ -41,7 +41,7 @@ internal sealed class DrillRegion : IAsyncDisposable
         Photos = new Photos(options.Root);
     }
 
-    /// <summary>No usage is older.</summary>
+    /// <summary>When the region started. No usage is older than this.</summary>
     public DateTimeOffset StartedAt { get; }
 
     public RegionOptions Options { get; }
@@ -52,13 +52,13 @@ internal sealed class DrillRegion : IAsyncDisposable
 
     public Photos Photos { get; }
 
-    /// <summary>Edges' epochs that were lost with their disks: whoever bills after it has to declare them.</summary>
+    /// <summary>Epochs that were lost with an edge's disk. Later billing runs must declare them lost.</summary>
     public List<(string Edge, string Epoch)> LostEpochs { get; } = [];
 
-    /// <summary>What is converted.</summary>
+    /// <summary>The test images.</summary>
     public IReadOnlyList<Subject> Images { get; private set; } = [];
 
-    /// <summary>What each of them must become, by its name.</summary>
+    /// <summary>The expected result hash of each test image, by name.</summary>
     public IReadOnlyDictionary<string, string> Oracle { get; private set; } = new Dictionary<string, string>();
 
     public IReadOnlyList<Uri> EdgeAddresses => [.. Region.Edges.Select(edge => edge.Start.Address)];
@@ -69,7 +69,7 @@ internal sealed class DrillRegion : IAsyncDisposable
             node.Name, node.Host, () => node.ProcessId, node.KillAsync, node.StartAsync)),
     ];
 
-    /// <summary>Where brokers and edges keep what must survive.</summary>
+    /// <summary>The disks on which brokers and edges store persistent data.</summary>
     public HostDisks Disks { get; }
 
     public Target Ledger
@@ -88,7 +88,7 @@ internal sealed class DrillRegion : IAsyncDisposable
         "ledger", "store", .. Named("store", StorageNodes), .. Named("webhooks", RunningRegion.Senders),
     ];
 
-    /// <summary>Starts all of it: about a minute on two cores.</summary>
+    /// <summary>Starts the region, which takes about a minute on two cores.</summary>
     public static async Task<DrillRegion> StartAsync(RegionOptions options, CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(options.Folder);
@@ -118,7 +118,7 @@ internal sealed class DrillRegion : IAsyncDisposable
             var region = new DrillRegion(
                 options, network, disks, await RunningRegion.StartAsync(options, cancellationToken), startedAt);
             var seconds = (TimeProvider.System.GetUtcNow() - startedAt).TotalSeconds;
-            Console.Out.WriteLine($"  all of it runs after {seconds:0} s; warming up");
+            Console.Out.WriteLine($"  all processes started after {seconds:0} s; warming up");
             await region.AskOracleAsync();
             await region.WarmUpAsync(cancellationToken);
             return region;
@@ -130,7 +130,7 @@ internal sealed class DrillRegion : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes tenants with a key each, and waits until every edge knows them.</summary>
+    /// <summary>Creates tenants with one key each, and waits until every edge accepts the keys.</summary>
     public async Task<IReadOnlyList<Caller>> CallersAsync(
         string name, int count, CancellationToken cancellationToken, Func<string, Task<string>>? make = null)
     {
@@ -151,17 +151,17 @@ internal sealed class DrillRegion : IAsyncDisposable
         return callers;
     }
 
-    /// <summary>Makes a tenant whose receiver of webhooks is called <see cref="Receiver"/>.</summary>
-    /// <returns>Its id, which is the receiver's name at the ear.</returns>
+    /// <summary>Creates a tenant with a webhook endpoint named <see cref="Receiver"/>.</summary>
+    /// <returns>The tenant ID, which also identifies the tenant at the recording receiver.</returns>
     public async Task<string> ListeningTenantAsync(string name, CancellationToken cancellationToken)
     {
-        var (management, ear) = (Region.Management!, Region.Ear!);
+        var (management, listener) = (Region.Management!, Region.Ear!);
         var tenant = await management.TenantAsync(name, cancellationToken);
-        ear.Know(tenant, await management.EndpointAsync(tenant, Receiver, ear.AddressOf(tenant), cancellationToken));
+        listener.Know(tenant, await management.EndpointAsync(tenant, Receiver, listener.AddressOf(tenant), cancellationToken));
         return tenant;
     }
 
-    /// <summary>An edge, a worker or a sender of webhooks, by its name.</summary>
+    /// <summary>Returns the edge, worker or webhook sender with the given name as a fault target.</summary>
     public Target Role(string name)
     {
         return new Target(name, Network.Of(name), () => Find(name).Id, () => Find(name).KillAsync(), StartAsync);
@@ -169,39 +169,39 @@ internal sealed class DrillRegion : IAsyncDisposable
         Task StartAsync(CancellationToken cancellationToken) => Region.RestartAsync(Find(name), cancellationToken);
     }
 
-    /// <summary>Stops an edge or a worker in order, and starts it again.</summary>
-    /// <returns>That it ended in order; null when it did not.</returns>
+    /// <summary>Stops an edge or worker gracefully and restarts it.</summary>
+    /// <returns>A description, or null if the process did not exit cleanly.</returns>
     public async Task<string?> RestartAsync(string name)
     {
         var role = Find(name);
         var exit = await role.StopAsync();
         await Region.RestartAsync(role, CancellationToken.None);
-        return exit == 0 ? "it ended in order and is back" : null;
+        return exit == 0 ? "stopped gracefully and restarted" : null;
     }
 
-    /// <summary>The process of an edge, a worker or a sender as it is now.</summary>
+    /// <summary>Returns the current process of an edge, worker or webhook sender.</summary>
     public RoleProcess Find(string name) =>
         Region.Edges.Concat(Region.Workers).Concat(Region.WebhookSenders).Single(role => role.Name == name);
 
-    /// <summary>Where an edge or a worker keeps usage that is not shipped yet.</summary>
+    /// <summary>Returns the directory in which an edge or worker stores unshipped usage.</summary>
     public RecorderDisk DiskOf(string name) => new(Path.Combine(Options.UsageFolder, name));
 
-    /// <summary>A node of the object store, from 1.</summary>
+    /// <summary>Returns an object store node by its one-based number.</summary>
     public Target StoreNode(int number)
     {
         var node = Region.Store!.Cluster.Nodes[number - 1];
         return new Target($"store-{number}", node.Host, () => node.ProcessId, node.KillAsync, node.StartAsync);
     }
 
-    /// <summary>Stops edges and workers, as whoever bills must know that nothing more comes.</summary>
-    /// <returns>What of their usage is not shipped.</returns>
+    /// <summary>Stops edges and workers so that no more usage arrives during billing.</summary>
+    /// <returns>The journals that were not shipped.</returns>
     public Task<IReadOnlyList<string>> StopRecordersAsync(CancellationToken cancellationToken)
     {
         _serves = false;
         return Recorders.StopAsync(Region, cancellationToken);
     }
 
-    /// <summary>Starts edges and workers again, if they were stopped.</summary>
+    /// <summary>Restarts edges and workers if they were stopped.</summary>
     public async Task ServeAsync(CancellationToken cancellationToken)
     {
         if (_serves) return;
@@ -224,7 +224,7 @@ internal sealed class DrillRegion : IAsyncDisposable
         await network.DisposeAsync();
     }
 
-    // Programs that have just started compile while they serve, and are no measure of a fault.
+    // Warm up first, so that JIT compilation does not distort the measurements.
     private async Task WarmUpAsync(CancellationToken cancellationToken)
     {
         const int requests = 300;
@@ -241,7 +241,7 @@ internal sealed class DrillRegion : IAsyncDisposable
     private static IEnumerable<string> Named(string kind, int count) =>
         Enumerable.Range(1, count).Select(number => FormattableString.Invariant($"{kind}-{number}"));
 
-    // The command line converts without a region: what it makes is the measure of what the region makes.
+    // The expected results come from the convert command, which works without a region.
     private async Task AskOracleAsync()
     {
         var (from, to) = (Path.Combine(Options.Folder, "images"), Path.Combine(Options.Folder, "oracle"));

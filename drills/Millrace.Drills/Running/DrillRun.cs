@@ -8,12 +8,9 @@ using Millrace.Region.Watch;
 
 namespace Millrace.Drills.Running;
 
-/// <summary>Runs one drill: load, faults, healing, draining, judgement.</summary>
-/// <param name="region">Where.</param>
-/// <param name="drill">Which.</param>
-/// <param name="seed">Chooses whom faults hit.</param>
-/// <param name="length">Of a drill that lasts as long as it is told to.</param>
-/// <param name="time">Of all waits.</param>
+/// <summary>Runs one drill: applies load, injects and heals faults, drains the load and checks the history.</summary>
+/// <param name="seed">Selects the targets of faults.</param>
+/// <param name="length">The duration, for a drill that uses --minutes.</param>
 internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSpan length, TimeProvider time)
 {
     private const int Callers = 6;
@@ -26,9 +23,9 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
     private string _phase = "starting";
 
-    /// <summary>Runs it and judges it.</summary>
-    /// <param name="lines">Gets the history.</param>
-    /// <param name="cancellationToken">Ends it; faults are healed.</param>
+    /// <summary>Runs the drill and returns its verdict.</summary>
+    /// <param name="lines">Receives the history.</param>
+    /// <param name="cancellationToken">Cancels the drill. Active faults are still healed.</param>
     public async Task<DrillVerdict> RunAsync(TextWriter lines, CancellationToken cancellationToken)
     {
         await region.ServeAsync(cancellationToken);
@@ -36,46 +33,46 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
         var callers = await region.CallersAsync(
             $"{drill.Name} {seed}", Callers, cancellationToken,
             drill.WantsWebhooks ? name => region.ListeningTenantAsync(name, cancellationToken) : null);
-        var book = new HistoryRecorder(lines, time);
+        var history = new HistoryRecorder(lines, time);
         foreach (var (name, hash) in region.Oracle)
-            book.Append(new() { F = Operation.Oracle, Image = name, Sha256 = hash, Type = EntryType.Ok });
+            history.Append(new() { F = Operation.Oracle, Image = name, Sha256 = hash, Type = EntryType.Ok });
         var logs = new TicketLogs(region.Region.Edges.Concat(region.Region.Workers).Select(role => role.Start.LogPath));
         await using var balancer = drill.HasBalancer
             ? await HaProxy.StartAsync(region.Region.Edges, region.Options.Folder, cancellationToken)
             : null;
         using var client = new ApiClient(() => balancer is null ? region.EdgeAddresses : [balancer.Address]);
-        var scene = Stage(book, client, callers, balancer, cancellationToken);
-        await PlayAsync(scene, client, cancellationToken);
+        var context = Stage(history, client, callers, balancer, cancellationToken);
+        await PlayAsync(context, client, cancellationToken);
         var copies = await CopiesAsync(cancellationToken);
         var stuck = await PoisonStream.StuckAsync(region.Region, time, cancellationToken);
-        var ledger = Ruling.Expect("poison ledger", stuck == 0, $"{stuck} members do not follow it");
+        var ledger = Ruling.Expect("poison ledger", stuck == 0, $"{stuck} processes cannot read the stream");
         if (drill.IsBilled)
         {
             Say("billing");
-            await new DrillBill(region, drill, scene, lostBefore).RunAsync(cancellationToken);
+            await new DrillBill(region, drill, context, lostBefore).RunAsync(cancellationToken);
         }
-        logs.ReadInto(book);
-        return Judge(scene, new Facts(book.Entries), [copies, ledger]);
+        logs.ReadInto(history);
+        return Judge(context, new Facts(history.Entries), [copies, ledger]);
     }
 
-    // What a drill has left dead is made again for the next one.
+    // Rebuild the nodes that have dead replicas so that the next drill starts with a healthy cluster.
     private async Task<Ruling> CopiesAsync(CancellationToken cancellationToken)
     {
         var dead = await Copies.DeadAsync(region.Region.Brokers, CopiesLimit, time, cancellationToken);
         await Copies.RebuildAsync(
             region.Region.Brokers, dead.Select(copy => copy.Node).Distinct(), cancellationToken);
-        return Ruling.Expect("copies", dead.Count == 0, Copies.Tell(dead));
+        return Ruling.Expect("replicas", dead.Count == 0, Copies.Tell(dead));
     }
 
     private Scene Stage(
-        HistoryRecorder book, ApiClient client, IReadOnlyList<Caller> callers, HaProxy? balancer,
+        HistoryRecorder history, ApiClient client, IReadOnlyList<Caller> callers, HaProxy? balancer,
         CancellationToken cancellationToken) => new()
         {
             Region = region,
             Balancer = balancer,
-            Faults = new FaultRun(book, Say, time),
-            Book = book,
-            Conversions = new Conversions(client, book, cancellationToken),
+            Faults = new FaultRun(history, Say, time),
+            Book = history,
+            Conversions = new Conversions(client, history, cancellationToken),
             Callers = callers,
             Random = new Random(seed),
             Time = time,
@@ -84,30 +81,30 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
             JobsPerSecond = drill.Load.JobsPerSecond,
         };
 
-    private async Task PlayAsync(Scene scene, ApiClient client, CancellationToken cancellationToken)
+    private async Task PlayAsync(Scene context, ApiClient client, CancellationToken cancellationToken)
     {
         using var load = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var hearing = drill.WantsWebhooks ? new Hearing(region.Region.Ear!, scene.Book, time) : null;
+        using var hearing = drill.WantsWebhooks ? new Hearing(region.Region.Ear!, context.Book, time) : null;
         var jobs = new DurableJobs(
-            client, scene.Book, drill.WantsWebhooks ? DrillRegion.Receiver : null, time, over.Token);
+            client, context.Book, drill.WantsWebhooks ? DrillRegion.Receiver : null, time, over.Token);
         var (converting, handing) = (new Pump(drill.Load.UnderWayMax, time), new Pump(drill.Load.UnderWayMax, time));
         var conversions = converting.RunAsync(
-            () => scene.ConversionsPerSecond,
-            number => scene.Conversions.ConvertAsync(At(scene.Callers, number), At(region.Images, number)), load.Token);
+            () => context.ConversionsPerSecond,
+            number => context.Conversions.ConvertAsync(At(context.Callers, number), At(region.Images, number)), load.Token);
         var durable = handing.RunAsync(
-            () => scene.JobsPerSecond,
-            number => jobs.DoAsync(number, At(scene.Callers, number), At(region.Images, number)), load.Token);
+            () => context.JobsPerSecond,
+            number => jobs.DoAsync(number, At(context.Callers, number), At(region.Images, number)), load.Token);
         using var shown = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var progress = ShowAsync(scene.Book, converting, jobs, shown.Token);
+        var progress = ShowAsync(context.Book, converting, jobs, shown.Token);
         try
         {
             _phase = "before";
-            await scene.PassAsync(BeforeSeconds, cancellationToken);
+            await context.PassAsync(BeforeSeconds, cancellationToken);
             _phase = "faults";
-            await drill.ActAsync(scene, cancellationToken);
+            await drill.ActAsync(context, cancellationToken);
             _phase = "after";
-            await scene.PassAsync(AfterSeconds, cancellationToken);
+            await context.PassAsync(AfterSeconds, cancellationToken);
         }
         finally
         {
@@ -119,23 +116,23 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
             await progress;
         }
         if (hearing is not null) await hearing.UntilAsync(jobs.Ended, HearLimit, cancellationToken);
-        await jobs.LookAgainAsync(scene.Callers);
+        await jobs.LookAgainAsync(context.Callers);
     }
 
-    // Jobs end by themselves, or are given up after a minute: what they came to is the judge's.
+    // Wait up to a minute for the jobs to finish. The checkers evaluate any that do not.
     private static async Task DrainAsync(Task durable, CancellationTokenSource over)
     {
         over.CancelAfter(DrainLimit);
         await durable;
     }
 
-    private async Task ShowAsync(HistoryRecorder book, Pump converting, DurableJobs jobs, CancellationToken stop)
+    private async Task ShowAsync(HistoryRecorder history, Pump converting, DurableJobs jobs, CancellationToken stop)
     {
         var seen = 0;
         using var depth = new QueueDepth();
         while (await PausedAsync(stop))
         {
-            var entries = book.Entries;
+            var entries = history.Entries;
             var ends = entries.Skip(seen).Where(entry => entry.F == Operation.Convert)
                 .Where(entry => entry.Type is not EntryType.Invoke).ToList();
             seen = entries.Count;
@@ -144,7 +141,7 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
             Say(string.Create(
                 CultureInfo.InvariantCulture,
                 $"{_phase}: {ends.Count / ProgressInterval.TotalSeconds:0} conversions/s, {errors} errors, "
-                + $"{converting.UnderWay} under way, {jobs.Open} jobs open, queue depth {waiting}"));
+                + $"{converting.UnderWay} in flight, {jobs.Open} jobs open, queue depth {waiting}"));
         }
     }
 
@@ -158,7 +155,7 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
         return true;
     }
 
-    private DrillVerdict Judge(Scene scene, Facts facts, IEnumerable<Ruling> aftermath)
+    private DrillVerdict Judge(Scene context, Facts facts, IEnumerable<Ruling> aftermath)
     {
         var phases = Phase.Of(facts, Operation.Convert);
         List<Ruling> rulings =
@@ -167,7 +164,7 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
             GapJudge.Judge(facts, Operation.Convert, drill.Limits.GapMax, drill.Limits.RecoveryMax),
             FailedJudge.Judge(facts, drill.Limits.FailedShareMax),
             .. aftermath,
-            .. drill.Judge(scene, facts),
+            .. drill.Judge(context, facts),
         ];
         return new DrillVerdict(drill.Name, drill.Promise, seed, time.GetUtcNow(), Court.Sum(rulings), rulings, phases)
         {

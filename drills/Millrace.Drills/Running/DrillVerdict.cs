@@ -4,44 +4,42 @@ using Millrace.Drills.Judging;
 
 namespace Millrace.Drills.Running;
 
-/// <summary>What a drill came to.</summary>
-/// <param name="Name">Of the drill.</param>
-/// <param name="Promise">That it is about.</param>
-/// <param name="Seed">That it ran with.</param>
-/// <param name="EndedAt">By the wall clock.</param>
-/// <param name="State">Whether the promise was kept.</param>
-/// <param name="Rulings">Of every judge.</param>
-/// <param name="Phases">Conversions before, during and after the faults.</param>
+/// <summary>The result of a drill run.</summary>
+/// <param name="Promise">The guarantee that the drill tests.</param>
+/// <param name="EndedAt">Wall-clock time at which the run ended.</param>
+/// <param name="State">Whether the guarantee held.</param>
+/// <param name="Rulings">The result of each check.</param>
+/// <param name="Phases">Conversion statistics before, during and after the faults.</param>
 internal sealed record DrillVerdict(
     string Name, string Promise, int Seed, DateTimeOffset EndedAt, RulingState State,
     IReadOnlyList<Ruling> Rulings, IReadOnlyList<Phase> Phases)
 {
-    /// <summary>Faults that were made and left a trace.</summary>
+    /// <summary>Number of faults that demonstrably took effect.</summary>
     public int FaultEvents { get; init; }
 
-    /// <summary>How long it was told to last; 0: it lasts as long as its faults.</summary>
+    /// <summary>The requested duration, or 0 if the drill has a fixed sequence of faults.</summary>
     public double Minutes { get; init; }
 
-    /// <summary>What repeats it on the command line.</summary>
+    /// <summary>The command line that reproduces this run.</summary>
     [JsonIgnore]
     public string Again => AgainOf(Name, Seed, Minutes);
 
-    /// <summary>The longest time without a conversion that ended well; null when none did.</summary>
+    /// <summary>The longest time without a successful conversion, or null if none succeeded.</summary>
     public double? LongestGapSeconds { get; init; }
 
-    /// <summary>The history that it was judged by.</summary>
+    /// <summary>The history that was checked.</summary>
     [JsonIgnore]
     public Facts? Facts { get; init; }
 
     [JsonIgnore]
     public bool Passed => State is RulingState.Holds;
 
-    /// <summary>What repeats a drill on the command line.</summary>
+    /// <summary>Returns the command line that reproduces a run.</summary>
     public static string AgainOf(string name, int seed, double minutes) => string.Create(
         CultureInfo.InvariantCulture,
         $"./dev drill {name} --seed {seed}{(minutes > 0 ? $" --minutes {minutes:0.#}" : "")}");
 
-    /// <summary>passed, failed or unknown.</summary>
+    /// <summary>The state as "passed", "failed" or "unknown".</summary>
     [JsonIgnore]
     public string Word => State switch
     {

@@ -1,12 +1,11 @@
 namespace Millrace.Drills.Running;
 
-/// <summary>Something that goes on beside something else, and has ended when that has, however it ends.</summary>
+/// <summary>Runs a background task for the duration of an action.</summary>
 internal static class Meanwhile
 {
-    /// <summary>Does both.</summary>
-    /// <param name="beside">Goes on until it is told to stop.</param>
-    /// <param name="act">Ends by itself.</param>
-    /// <param name="cancellationToken">Stops the first, too.</param>
+    /// <summary>Runs both, and stops and awaits the background task when the action completes or fails.</summary>
+    /// <param name="beside">The background task, which runs until its token is canceled.</param>
+    /// <param name="cancellationToken">Also stops the background task.</param>
     public static async Task RunAsync(
         Func<CancellationToken, Task> beside, Func<Task> act, CancellationToken cancellationToken)
     {

@@ -4,14 +4,14 @@ using Millrace.Region.Watch;
 
 namespace Millrace.Drills.Running;
 
-/// <summary>How many tickets wait in the queue, as the first worker that answers has last seen it.</summary>
+/// <summary>Reads the queue depth from the metrics of the first worker that responds.</summary>
 internal sealed class QueueDepth : IDisposable
 {
     private const string Name = "millrace_queue_depth";
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
     private readonly HttpClient _client = new() { Timeout = Patience };
 
-    /// <summary>For people: a number, or that no worker says one.</summary>
+    /// <summary>Returns the depth as text, or "unknown" if no worker responds.</summary>
     public async Task<string> TellAsync(IReadOnlyList<RoleProcess> workers)
     {
         var metrics = new Metrics(_client);
@@ -25,7 +25,7 @@ internal sealed class QueueDepth : IDisposable
             }
             catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
             {
-                // It is the one that the fault hit.
+                // This worker is affected by a fault. Try the next one.
             }
         }
         return "unknown";

@@ -5,12 +5,12 @@ using Millrace.Drills.Loading;
 
 namespace Millrace.Drills.Running;
 
-/// <summary>What a drill acts on.</summary>
+/// <summary>The region, load and history that a running drill works with.</summary>
 internal sealed class Scene
 {
     public required DrillRegion Region { get; init; }
 
-    /// <summary>What clients go through; null: nothing.</summary>
+    /// <summary>The load balancer that clients use, or null if they connect directly.</summary>
     public HaProxy? Balancer { get; init; }
 
     public required FaultRun Faults { get; init; }
@@ -19,34 +19,34 @@ internal sealed class Scene
 
     public required Conversions Conversions { get; init; }
 
-    /// <summary>Those whose conversions and jobs are the load.</summary>
+    /// <summary>The tenants that generate the background load.</summary>
     public required IReadOnlyList<Caller> Callers { get; init; }
 
-    /// <summary>Chooses whom a fault hits.</summary>
+    /// <summary>Selects the targets of faults.</summary>
     public required Random Random { get; init; }
 
     public required TimeProvider Time { get; init; }
 
-    /// <summary>How long a drill that lasts as long as it is told to goes on.</summary>
+    /// <summary>The duration, for a drill that uses --minutes.</summary>
     public required TimeSpan Length { get; init; }
 
-    /// <summary>Conversions a second, from now on.</summary>
+    /// <summary>The current rate of conversions.</summary>
     public double ConversionsPerSecond { get; set; }
 
-    /// <summary>Durable jobs a second, from now on.</summary>
+    /// <summary>The current rate of durable job submissions.</summary>
     public double JobsPerSecond { get; set; }
 
-    /// <summary>Findings of the drill's own that its judge takes up.</summary>
+    /// <summary>Measurements that the drill records for its own checks.</summary>
     public Dictionary<string, double> Found { get; } = [];
 
-    /// <summary>What the drill was told, word by word, that its judge takes up.</summary>
+    /// <summary>Command output and other text that the drill records for its own checks.</summary>
     public Dictionary<string, string> Told { get; } = [];
 
-    /// <summary>Time passes under load.</summary>
+    /// <summary>Waits while the load continues.</summary>
     public Task PassAsync(double seconds, CancellationToken cancellationToken) =>
         Task.Delay(TimeSpan.FromSeconds(seconds), Time, cancellationToken);
 
-    /// <summary>Makes a fault for so many seconds, and repairs it.</summary>
+    /// <summary>Injects a fault for the given number of seconds and then heals it.</summary>
     public Task DoAsync(IFault fault, double seconds, CancellationToken cancellationToken) =>
         Faults.DoAsync(fault, TimeSpan.FromSeconds(seconds), cancellationToken);
 }

@@ -3,19 +3,15 @@ using Millrace.Region.Running;
 
 namespace Millrace.Region.Bills;
 
-/// <summary>
-/// Runs billing's commands, as an operator does, at another time than it is: a month is billed when it is over.
-/// </summary>
-/// <param name="program">millrace.</param>
-/// <param name="settingsPath">Of billing.</param>
-/// <param name="environment">Beside what this process has.</param>
+/// <summary>Runs billing commands with a fake clock, because a month can be billed only after it ends.</summary>
+/// <param name="program">Path of the millrace executable.</param>
+/// <param name="environment">Additional environment variables.</param>
 internal sealed class BillRun(string program, string settingsPath, IReadOnlyDictionary<string, string> environment)
 {
-    /// <summary>Runs one to its end.</summary>
-    /// <param name="at">What the command's clock says when it starts.</param>
-    /// <param name="arguments">Without the settings.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="FileNotFoundException">The clock cannot be set; the message says what is missing.</exception>
+    /// <summary>Runs a command to completion.</summary>
+    /// <param name="at">The time on the command's clock when it starts.</param>
+    /// <param name="arguments">The arguments, excluding --settings.</param>
+    /// <exception cref="FileNotFoundException">libfaketime is not installed.</exception>
     public async Task<BillAnswer> RunAsync(
         DateTimeOffset at, IEnumerable<string> arguments, CancellationToken cancellationToken)
     {
@@ -41,12 +37,9 @@ internal sealed class BillRun(string program, string settingsPath, IReadOnlyDict
     }
 }
 
-/// <summary>What a command came to.</summary>
-/// <param name="ExitCode">0 when all is well.</param>
-/// <param name="Output">What it did.</param>
-/// <param name="Errors">What it complained of.</param>
+/// <summary>The exit code, standard output and standard error of a billing command.</summary>
 internal sealed record BillAnswer(int ExitCode, string Output, string Errors)
 {
-    /// <summary>All that it said, in one line.</summary>
+    /// <summary>The exit code and all output on one line.</summary>
     public string Said => $"exit {ExitCode}: {Output} {Errors}".ReplaceLineEndings(" ").Trim();
 }

@@ -4,10 +4,10 @@ using System.Text.Json;
 
 namespace Millrace.Region.Bills;
 
-/// <summary>A month's invoices, as billing wrote them into a folder.</summary>
+/// <summary>Reads the invoices that billing wrote to a directory.</summary>
 internal static class BilledMonth
 {
-    /// <summary>What each tenant was billed.</summary>
+    /// <summary>Returns each tenant's invoice.</summary>
     /// <exception cref="InvalidDataException">A tenant has two invoices.</exception>
     public static async Task<IReadOnlyDictionary<string, TenantBill>> ReadAsync(
         string folder, CancellationToken cancellationToken)
@@ -24,7 +24,7 @@ internal static class BilledMonth
         return billed;
     }
 
-    /// <summary>Names of files that are not the same in two folders, or are in one alone.</summary>
+    /// <summary>Returns the names of the files that differ between two directories or exist in only one.</summary>
     public static async Task<IReadOnlyList<string>> DifferencesAsync(
         string one, string other, CancellationToken cancellationToken)
     {
@@ -39,7 +39,7 @@ internal static class BilledMonth
         return different;
     }
 
-    // Of all the forms that the invoice has.
+    // Hashes the invoice in all its file formats.
     private static async Task<string> HashAsync(string path, CancellationToken cancellationToken)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -67,21 +67,19 @@ internal static class BilledMonth
 }
 
 /// <summary>A tenant's invoice.</summary>
-/// <param name="Use">What it bills.</param>
-/// <param name="Sha256">Of all its forms.</param>
+/// <param name="Use">The billed usage.</param>
+/// <param name="Sha256">Hash of the invoice in all its file formats.</param>
 internal readonly record struct TenantBill(BilledUse Use, string Sha256);
 
-/// <summary>What a tenant used, by its invoice or by its client's own count.</summary>
-/// <param name="Results">Images it got.</param>
-/// <param name="BytesIn">Bytes it sent for them.</param>
-/// <param name="BytesOut">Bytes of them.</param>
+/// <summary>A tenant's usage, according to its invoice or the client's own count.</summary>
+/// <param name="Results">Number of converted images.</param>
+/// <param name="BytesIn">Total size of the source images.</param>
+/// <param name="BytesOut">Total size of the results.</param>
 internal readonly record struct BilledUse(long Results, long BytesIn, long BytesOut)
 {
-    /// <summary>Both together.</summary>
     public static BilledUse operator +(BilledUse one, BilledUse other) => new(
         one.Results + other.Results, one.BytesIn + other.BytesIn, one.BytesOut + other.BytesOut);
 
-    /// <summary>What one is more than the other.</summary>
     public static BilledUse operator -(BilledUse one, BilledUse other) => new(
         one.Results - other.Results, one.BytesIn - other.BytesIn, one.BytesOut - other.BytesOut);
 

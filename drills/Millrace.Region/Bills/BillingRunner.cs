@@ -5,12 +5,12 @@ using Millrace.Region.Running;
 namespace Millrace.Region.Bills;
 
 /// <summary>
-/// Bills what a region was used for, as an operator would once the month is over: by the commands, at a clock of its
-/// own.
+/// Bills a region's usage by running the billing commands, as an operator would, with a clock set past the end of the
+/// month.
 /// </summary>
 internal sealed class BillingRunner
 {
-    /// <summary>Days until usage may go to the cold store.</summary>
+    /// <summary>Number of days before usage may be archived.</summary>
     public const int HotDays = 1;
 
     private static readonly TimeSpan AfterMonth = TimeSpan.FromHours(2);
@@ -21,10 +21,9 @@ internal sealed class BillingRunner
     private readonly string _settings;
     private readonly Dictionary<string, string> _environment;
 
-    /// <param name="region">Whose usage, ledger and plans.</param>
-    /// <param name="storage">Settings of the object store that has the usage, and gets the seals.</param>
-    /// <param name="folder">For settings, invoices and the cold store.</param>
-    /// <param name="now">In the month that is billed.</param>
+    /// <param name="storage">Settings of the object store that holds the usage and receives the seals.</param>
+    /// <param name="folder">Directory for the settings, invoices and cold store.</param>
+    /// <param name="now">Any time in the month to bill.</param>
     public BillingRunner(RunningRegion region, JsonNode storage, string folder, DateTimeOffset now)
     {
         (_folder, _month) = (folder, new DateTimeOffset(now.Year, now.Month, 1, 0, 0, 0, TimeSpan.Zero));
@@ -36,28 +35,29 @@ internal sealed class BillingRunner
         _run = new BillRun(_program, _settings, _environment);
     }
 
-    /// <summary>What is billed, as commands take it.</summary>
+    /// <summary>The month to bill, in the format of --period.</summary>
     public string Month => _month.ToString("yyyy-MM", CultureInfo.InvariantCulture);
 
-    /// <summary>When it is billed: the month is over.</summary>
+    /// <summary>The simulated time of billing, shortly after the month ends.</summary>
     public DateTimeOffset At => _month.AddMonths(1) + AfterMonth;
 
-    /// <summary>Where the cold store is.</summary>
+    /// <summary>Directory of the cold store.</summary>
     public string Cold => Path.Combine(_folder, "cold");
 
-    /// <summary>Where a run's invoices go.</summary>
+    /// <summary>Returns the invoice directory of a billing run.</summary>
     public string Out(string run) => Path.Combine(_folder, "invoices", run);
 
-    /// <summary>The role that seals hours by itself, at this machine's time.</summary>
-    /// <param name="address">Where it is to answer.</param>
+    /// <summary>
+    /// Returns the start settings of the billing role, which seals hours automatically by the real clock.
+    /// </summary>
+    /// <param name="address">The URL to listen on.</param>
     public RoleStart Role(Uri address) => new(
         "bill", _program, ["bill", "--urls", address.GetLeftPart(UriPartial.Authority), "--settings", _settings],
         _environment, Path.Combine(_folder, "bill.log"), address, null);
 
-    /// <summary>Runs one of billing's commands.</summary>
-    /// <param name="at">What its clock says.</param>
-    /// <param name="arguments">Without the settings.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>Runs a billing command.</summary>
+    /// <param name="at">The time on the command's clock.</param>
+    /// <param name="arguments">The arguments, excluding --settings.</param>
     public Task<BillAnswer> RunAsync(
         DateTimeOffset at, IEnumerable<string> arguments, CancellationToken cancellationToken) =>
         _run.RunAsync(at, arguments, cancellationToken);
@@ -66,11 +66,11 @@ internal sealed class BillingRunner
     public Task<BillAnswer> SealAsync(CancellationToken cancellationToken) =>
         RunAsync(At, ["bill", "seal"], cancellationToken);
 
-    /// <summary>Bills the month; the invoices go to <see cref="Out"/>.</summary>
+    /// <summary>Bills the month and writes the invoices to <see cref="Out"/>.</summary>
     public Task<BillAnswer> BillAsync(string run, CancellationToken cancellationToken) =>
         RunAsync(At, ["bill", "--period", Month, "--out", Out(run)], cancellationToken);
 
-    /// <summary>What each tenant was billed.</summary>
+    /// <summary>Reads each tenant's invoice from a billing run.</summary>
     public Task<IReadOnlyDictionary<string, TenantBill>> BilledAsync(
         string run, CancellationToken cancellationToken) => BilledMonth.ReadAsync(Out(run), cancellationToken);
 

@@ -1,8 +1,8 @@
 namespace Millrace.Region.Bills;
 
 /// <summary>
-/// A tenant's own count of what it was given: what it holds in its hand, what it may have been given without hearing
-/// of it, and what nobody may know of any more. Safe for any number of threads.
+/// A tenant's client-side usage count: received results, requests with an unknown result, and results whose usage
+/// records may be lost. Thread-safe.
 /// </summary>
 internal sealed class OwnCount
 {
@@ -11,7 +11,7 @@ internal sealed class OwnCount
     private BilledUse _doubtful;
     private BilledUse _risked;
 
-    /// <summary>What it was given.</summary>
+    /// <summary>Results that the tenant received.</summary>
     public BilledUse Given
     {
         get
@@ -21,7 +21,7 @@ internal sealed class OwnCount
     }
 
     /// <summary>
-    /// What was on its way when the connection broke: given and billed, or neither. How long it was is not known.
+    /// Requests whose connection broke. Each may or may not be billed, and the size of its result is unknown.
     /// </summary>
     public BilledUse Doubtful
     {
@@ -31,7 +31,7 @@ internal sealed class OwnCount
         }
     }
 
-    /// <summary>What of the given may not be billed: its record may be among those that were declared lost.</summary>
+    /// <summary>Received results that need not be billed, because their records may have been declared lost.</summary>
     public BilledUse Risked
     {
         get
@@ -40,25 +40,27 @@ internal sealed class OwnCount
         }
     }
 
-    /// <summary>Counts a result that it has.</summary>
+    /// <summary>Counts a received result.</summary>
     public void Give(long bytesIn, long bytesOut)
     {
         lock (_lock) _given += new BilledUse(1, bytesIn, bytesOut);
     }
 
-    /// <summary>Counts one that it asked for and whose answer never came whole.</summary>
+    /// <summary>Counts a request whose response never arrived completely.</summary>
     public void Doubt(long bytesIn)
     {
         lock (_lock) _doubtful += new BilledUse(1, bytesIn, 0);
     }
 
-    /// <summary>Says of a result that was counted that its record may be lost.</summary>
+    /// <summary>Marks an already counted result as possibly lost.</summary>
     public void Risk(long bytesIn, long bytesOut)
     {
         lock (_lock) _risked += new BilledUse(1, bytesIn, bytesOut);
     }
 
-    /// <summary>Whether a bill is this count, to the unit where nothing is in doubt or lost.</summary>
+    /// <summary>
+    /// Returns whether an invoice matches this count. The match must be exact if nothing is uncertain or lost.
+    /// </summary>
     public bool Agrees(BilledUse billed)
     {
         var (given, doubtful, risked) = (Given, Doubtful, Risked);
@@ -73,9 +75,9 @@ internal sealed class OwnCount
     public override string ToString()
     {
         var (given, doubtful, risked) = (Given, Doubtful, Risked);
-        var text = $"given {given}";
-        if (doubtful.Results > 0) text += $", in doubt {doubtful}";
-        return risked.Results > 0 ? text + $", perhaps lost {risked}" : text;
+        var text = $"received {given}";
+        if (doubtful.Results > 0) text += $", uncertain {doubtful}";
+        return risked.Results > 0 ? text + $", possibly lost {risked}" : text;
     }
 
     private static bool Lies(long more, long least, long most) => more >= least && more <= most;

@@ -2,16 +2,16 @@ using Millrace.Region.Running;
 
 namespace Millrace.Region.Bills;
 
-/// <summary>Whoever records usage: the edges and workers of a region.</summary>
+/// <summary>Controls the processes that record usage: a region's edges and workers.</summary>
 internal static class Recorders
 {
     private const string Journal = ".journal";
 
     /// <summary>
-    /// Stops all of them. What is told to stop ships all it has; what a store did not take goes with the next start,
-    /// which is given twice.
+    /// Stops all recorders, which ship their usage on shutdown. If any usage remains, they are restarted and stopped up
+    /// to two more times.
     /// </summary>
-    /// <returns>Journals that are left; empty when everything is shipped.</returns>
+    /// <returns>The remaining journals. Empty if all usage was shipped.</returns>
     public static async Task<IReadOnlyList<string>> StopAsync(RunningRegion region, CancellationToken cancellationToken)
     {
         const int starts = 2;

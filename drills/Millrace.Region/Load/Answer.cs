@@ -1,15 +1,14 @@
 namespace Millrace.Region.Load;
 
-/// <summary>What became of one conversion, as its client saw it.</summary>
-/// <param name="Tenant">Whose it was.</param>
-/// <param name="Status">HTTP status; 0 when no answer came.</param>
-/// <param name="Code">Code of the problem, or the exception's kind; empty when it was converted.</param>
-/// <param name="Job">The job's id, as the edge told it; empty when no answer came.</param>
-/// <param name="Took">From the first sending to the last answer.</param>
-/// <param name="Sendings">1, and 1 more for each edge that could not be reached or was going away.</param>
+/// <summary>The result of one conversion, as seen by the client.</summary>
+/// <param name="Status">The HTTP status, or 0 if there was no response.</param>
+/// <param name="Code">The problem code or the kind of connection error. Empty on success.</param>
+/// <param name="Job">The job ID that the edge returned. Empty if there was no response.</param>
+/// <param name="Took">Time from the first attempt to the last response.</param>
+/// <param name="Sendings">Number of attempts, including those on edges that were unreachable or stopping.</param>
 internal sealed record Answer(string Tenant, int Status, string Code, string Job, TimeSpan Took, int Sendings)
 {
-    /// <summary>Bytes of the answer's body; 0 when none came.</summary>
+    /// <summary>Size of the response body, or 0 if there was no response.</summary>
     public long Bytes { get; init; }
 
     public bool IsConverted => Status == 200;

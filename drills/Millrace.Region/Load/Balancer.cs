@@ -4,8 +4,8 @@ using System.Text.Json;
 namespace Millrace.Region.Load;
 
 /// <summary>
-/// What stands before edges in the field: takes them in turn, and sends a request to the next one where the first could
-/// not be connected to or said that it is stopping. Nothing else is tried again: the edge owns retries.
+/// Simulates a round-robin load balancer. A request moves to the next edge only if the first is unreachable or
+/// stopping, because all other retries are the edge's responsibility.
 /// </summary>
 internal sealed class Balancer : IDisposable
 {
@@ -15,18 +15,17 @@ internal sealed class Balancer : IDisposable
     private readonly HttpClient _client;
     private int _next;
 
-    /// <summary>A balancer over edges.</summary>
-    /// <param name="edges">Their public addresses as they are now.</param>
-    /// <param name="patience">How long a client waits for one answer.</param>
-    /// <param name="time">Measures.</param>
-    public Balancer(Func<IReadOnlyList<Uri>> edges, TimeSpan patience, TimeProvider time)
+    /// <summary>Creates a load balancer.</summary>
+    /// <param name="edges">Returns the current public URLs of the edges.</param>
+    /// <param name="timeout">The response timeout.</param>
+    public Balancer(Func<IReadOnlyList<Uri>> edges, TimeSpan timeout, TimeProvider time)
     {
         (_edges, _time) = (edges, time);
         var handler = new SocketsHttpHandler { UseProxy = false, UseCookies = false };
-        _client = new HttpClient(handler) { Timeout = patience };
+        _client = new HttpClient(handler) { Timeout = timeout };
     }
 
-    /// <summary>Converts one image, with a key or, where nobody needs one, as a tenant.</summary>
+    /// <summary>Converts one image. Without a key, the tenant is identified by the Millrace-Tenant header.</summary>
     public async Task<Answer> ConvertAsync(
         byte[] image, string query, string tenant, CancellationToken cancellationToken, string? key = null)
     {
@@ -71,7 +70,7 @@ internal sealed class Balancer : IDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return new Answer(tenant, 0, "no answer in time", "", default, 1);
+            return new Answer(tenant, 0, "timeout", "", default, 1);
         }
     }
 

@@ -2,14 +2,12 @@ using System.Collections.Concurrent;
 
 namespace Millrace.Region.Load;
 
-/// <summary>So many clients, each with one request at a time, until the requests are used up.</summary>
+/// <summary>Sends a fixed number of requests.</summary>
 internal static class ClosedLoop
 {
-    /// <summary>Runs them all.</summary>
-    /// <param name="requests">How many in all.</param>
-    /// <param name="concurrency">How many at a time.</param>
-    /// <param name="send">Sends the request of this number.</param>
-    /// <param name="atCount">Is told how many have been sent, before each.</param>
+    /// <summary>Sends the requests from concurrent clients that each have one request in flight.</summary>
+    /// <param name="send">Sends the request with the given index.</param>
+    /// <param name="atCount">Called with the index before each request.</param>
     public static async Task<IReadOnlyList<Answer>> RunAsync(
         int requests, int concurrency, Func<int, Task<Answer>> send, Action<int>? atCount = null)
     {
@@ -28,7 +26,7 @@ internal static class ClosedLoop
         }
     }
 
-    /// <summary>Starts requests at a steady rate, whether or not those before have ended.</summary>
+    /// <summary>Starts requests at a constant rate, regardless of earlier responses.</summary>
     public static async Task<IReadOnlyList<Answer>> AtRateAsync(
         int requests, int perSecond, Func<int, Task<Answer>> send, TimeProvider time)
     {

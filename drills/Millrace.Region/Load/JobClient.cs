@@ -7,9 +7,8 @@ using System.Text.Json;
 namespace Millrace.Region.Load;
 
 /// <summary>
-/// A caller of durable jobs as the API asks callers to be: hands in under an idempotency key, and again, at another
-/// edge,
-/// when there was no answer or a 5xx; and never after that.
+/// A durable job client that follows the API's recommendations. It submits with an idempotency key, and retries on
+/// another edge after a missing response or a 409, 429 or 5xx status.
 /// </summary>
 internal sealed class JobClient : IDisposable
 {
@@ -21,15 +20,14 @@ internal sealed class JobClient : IDisposable
     private readonly HttpClient _client;
     private int _next;
 
-    /// <summary>A caller.</summary>
-    /// <param name="edges">Their public addresses as they are now.</param>
-    /// <param name="patience">How long something is tried again.</param>
-    /// <param name="time">Measures and waits.</param>
-    /// <param name="keyOf">A tenant's API key; null where everybody is served.</param>
+    /// <summary>Creates a client.</summary>
+    /// <param name="edges">Returns the current public URLs of the edges.</param>
+    /// <param name="timeout">How long to keep retrying.</param>
+    /// <param name="keyOf">Returns a tenant's API key. Null if authentication is disabled.</param>
     public JobClient(
-        Func<IReadOnlyList<Uri>> edges, TimeSpan patience, TimeProvider time, Func<string, string>? keyOf = null)
+        Func<IReadOnlyList<Uri>> edges, TimeSpan timeout, TimeProvider time, Func<string, string>? keyOf = null)
     {
-        (_edges, _patience, _time, _keyOf) = (edges, patience, time, keyOf);
+        (_edges, _patience, _time, _keyOf) = (edges, timeout, time, keyOf);
         var handler = new SocketsHttpHandler
         {
             UseProxy = false,
@@ -40,12 +38,12 @@ internal sealed class JobClient : IDisposable
         _client = new HttpClient(handler) { Timeout = TimeSpan.FromSeconds(60) };
     }
 
-    /// <summary>What was tried again, and why: a count for each reason.</summary>
+    /// <summary>Number of retries, by reason.</summary>
     public ConcurrentDictionary<string, int> Retries { get; } = new();
 
-    /// <summary>Hands an image in.</summary>
-    /// <returns>The job that was promised.</returns>
-    /// <exception cref="TimeoutException">There was no promise within the retry timeout.</exception>
+    /// <summary>Submits a job.</summary>
+    /// <returns>The ID of the accepted job.</returns>
+    /// <exception cref="TimeoutException">The job was not accepted within the retry timeout.</exception>
     public async Task<Guid> SubmitAsync(
         byte[] image, string query, string tenant, string key, CancellationToken cancellationToken)
     {
@@ -55,15 +53,15 @@ internal sealed class JobClient : IDisposable
         return answer.RootElement.GetProperty("id").GetGuid();
     }
 
-    /// <summary>How a job stands.</summary>
+    /// <summary>Returns the status of a job.</summary>
     public Task<JsonDocument> LookAsync(Guid job, string tenant, CancellationToken cancellationToken) =>
         SendAsync(edge => Get(edge, $"/v1/jobs/{job}", tenant, "application/json"), IsOk, cancellationToken);
 
-    /// <summary>The bytes at an address of the API.</summary>
+    /// <summary>Returns the response body of a GET request.</summary>
     public Task<byte[]> FetchAsync(string path, string tenant, CancellationToken cancellationToken) =>
         SendAsync(edge => Get(edge, path, tenant, "*/*"), IsOk, Bytes, cancellationToken);
 
-    /// <summary>The bytes that the interactive call gives.</summary>
+    /// <summary>Converts an image interactively and returns the result.</summary>
     public Task<byte[]> ConvertAsync(byte[] image, string query, string tenant, CancellationToken cancellationToken) =>
         SendAsync(edge => Post(edge, "/v1/images:convert?" + query, image, tenant), IsOk, Bytes, cancellationToken);
 
@@ -89,7 +87,7 @@ internal sealed class JobClient : IDisposable
             var (got, trouble) = await TryAsync(() => make(edge), isWanted, read, cancellationToken);
             if (got is not null) return got;
             Retries.AddOrUpdate(trouble, 1, (_, before) => before + 1);
-            if (_time.GetElapsedTime(start) > _patience) throw new TimeoutException($"Tried too long: {trouble}");
+            if (_time.GetElapsedTime(start) > _patience) throw new TimeoutException($"Retries timed out: {trouble}");
             await Task.Delay(Pause, _time, cancellationToken);
         }
     }
@@ -110,7 +108,7 @@ internal sealed class JobClient : IDisposable
                 return (null, ((int)response.StatusCode).ToString(CultureInfo.InvariantCulture));
             }
             var said = await response.Content.ReadAsStringAsync(cancellationToken);
-            throw new InvalidOperationException($"{request.RequestUri} answers {response.StatusCode}: {said}");
+            throw new InvalidOperationException($"{request.RequestUri} returned {response.StatusCode}: {said}");
         }
         catch (HttpRequestException exception)
         {
@@ -118,7 +116,7 @@ internal sealed class JobClient : IDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return (null, "no answer in time");
+            return (null, "timeout");
         }
     }
 

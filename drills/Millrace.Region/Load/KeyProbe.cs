@@ -3,15 +3,15 @@ using System.Net.Http.Headers;
 
 namespace Millrace.Region.Load;
 
-/// <summary>Finds out whether an edge takes a key, without giving it anything to convert.</summary>
+/// <summary>Tests whether an edge accepts an API key, without converting an image.</summary>
 internal sealed class KeyProbe(TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
 
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false });
 
-    /// <summary>Whether it takes it: then it misses the image, and otherwise the key.</summary>
-    /// <exception cref="InvalidOperationException">It answers neither.</exception>
+    /// <summary>Sends a request without an image. A 400 response means that the key was accepted.</summary>
+    /// <exception cref="InvalidOperationException">The response has an unexpected status.</exception>
     public async Task<bool> IsTakenAsync(Uri edge, string key, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(edge, "/v1/images:convert?width=1"));
@@ -22,13 +22,13 @@ internal sealed class KeyProbe(TimeProvider time) : IDisposable
         {
             HttpStatusCode.BadRequest => true,
             HttpStatusCode.Unauthorized or HttpStatusCode.TooManyRequests => false,
-            var other => throw new InvalidOperationException($"{edge} answers {(int)other} to a key without an image."),
+            var other => throw new InvalidOperationException($"{edge} returned {(int)other} for an empty request."),
         };
     }
 
-    /// <summary>Asks until it does, or does not any more.</summary>
-    /// <returns>How long that was.</returns>
-    /// <exception cref="TimeoutException">Longer than the limit.</exception>
+    /// <summary>Polls until the edge accepts or rejects the key, as specified.</summary>
+    /// <returns>The elapsed time.</returns>
+    /// <exception cref="TimeoutException">The time limit was exceeded.</exception>
     public async Task<TimeSpan> UntilAsync(
         Uri edge, string key, bool taken, TimeSpan limit, CancellationToken cancellationToken)
     {
@@ -36,7 +36,7 @@ internal sealed class KeyProbe(TimeProvider time) : IDisposable
         while (await IsTakenAsync(edge, key, cancellationToken) != taken)
         {
             if (time.GetElapsedTime(start) > limit)
-                throw new TimeoutException($"{edge} did not learn of a key within {limit.TotalSeconds:0} s.");
+                throw new TimeoutException($"A key change did not reach {edge} within {limit.TotalSeconds:0} s.");
             await Task.Delay(Interval, time, cancellationToken);
         }
         return time.GetElapsedTime(start);

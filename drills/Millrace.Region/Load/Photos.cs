@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Millrace.Region.Load;
 
-/// <summary>The photographs of the corpus, and pills made of them.</summary>
+/// <summary>The photos of the test corpus, and poison images derived from them.</summary>
 internal sealed class Photos(string root)
 {
     private const string FaultMarker = "MILLRACE-FAULT:";
@@ -14,12 +14,14 @@ internal sealed class Photos(string root)
 
     public int Count => _all.Length;
 
-    /// <summary>The quickest to convert: for loads whose rate matters, not their work.</summary>
+    /// <summary>The fastest photo to convert, for loads in which only the request rate matters.</summary>
     public byte[] Smallest => _all.MinBy(photo => photo.Length)!;
 
     public byte[] this[int index] => _all[index % _all.Length];
 
-    /// <summary>A photograph that makes a test kernel do what is named; another one for each variant.</summary>
+    /// <summary>
+    /// Returns an image that triggers the named fault in the test kernel. Each variant has a different hash.
+    /// </summary>
     public byte[] Pill(string fault, int variant) =>
         [.. _all[0], .. Encoding.ASCII.GetBytes($"variant {variant} {FaultMarker}{fault}")];
 }

@@ -12,30 +12,29 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Millrace.Region.Load;
 
-/// <summary>A message that was taken.</summary>
-/// <param name="Receiver">Whose it was.</param>
-/// <param name="Job">That it is about; empty when it was not verified.</param>
-/// <param name="Message">Its own id; empty when it was not verified.</param>
+/// <summary>A received webhook.</summary>
+/// <param name="Job">The job ID, or empty if verification failed.</param>
+/// <param name="Message">The message ID, or empty if verification failed.</param>
 internal sealed record HeardMessage(string Receiver, string Job, string Message);
 
-/// <summary>What a receiver does with messages.</summary>
+/// <summary>How a receiver handles webhooks.</summary>
 internal enum EarMood
 {
     Listens,
 
-    /// <summary>It takes them, and answers a second later.</summary>
+    /// <summary>Records the message and responds after one second.</summary>
     Ponders,
 
-    /// <summary>It takes none and never answers.</summary>
+    /// <summary>Does not record the message and never responds.</summary>
     Hangs,
 
-    /// <summary>It answers 500.</summary>
+    /// <summary>Responds with status 500.</summary>
     Fails,
 }
 
 /// <summary>
-/// Receivers of webhooks, each with a name; all take everything unless told otherwise. Each message is verified by the
-/// reference library of Standard Webhooks for JavaScript, in a process of its own. Safe for any number of threads.
+/// Hosts named webhook receivers, which accept every message by default. Each message is verified in a separate process
+/// by the Standard Webhooks reference library for JavaScript. Thread-safe.
 /// </summary>
 internal sealed class RecordingReceiver : IAsyncDisposable
 {
@@ -48,7 +47,7 @@ internal sealed class RecordingReceiver : IAsyncDisposable
     private readonly Channel<(string Receiver, string Line)> _lines =
         Channel.CreateBounded<(string Receiver, string Line)>(WaitingMax);
 
-    // Those whose line the verifier has, in its order.
+    // The receiver of each message that is waiting for the verifier, in order.
     private readonly ConcurrentQueue<string> _receivers = new();
     private readonly ConcurrentDictionary<string, int> _heard = new();
     private readonly ConcurrentDictionary<string, string> _secrets = new();
@@ -65,27 +64,26 @@ internal sealed class RecordingReceiver : IAsyncDisposable
         _reading = ReadAsync();
     }
 
-    /// <summary>What senders sign with for the receiver that has no name.</summary>
+    /// <summary>The signing secret of the default receiver.</summary>
     public static string Secret { get; } = "whsec_" + Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
 
-    /// <summary>Where the receiver listens that has no name.</summary>
+    /// <summary>The URL of the default receiver.</summary>
     public string Address => _app.Services.GetRequiredService<IServer>().Features
         .Get<IServerAddressesFeature>()!.Addresses.First() + Hooks;
 
-    /// <summary>Verified messages: the job of each with the number of times that it came.</summary>
+    /// <summary>Number of verified messages, by job ID.</summary>
     public IReadOnlyDictionary<string, int> Heard => _heard;
 
-    /// <summary>Messages that were not verified.</summary>
+    /// <summary>Number of messages that failed verification.</summary>
     public int Refused => Volatile.Read(ref _refused);
 
-    /// <summary>Told of each message, once it was verified or was not.</summary>
+    /// <summary>Raised for each message after verification, whether or not it succeeded.</summary>
     public event Action<HeardMessage>? MessageHeard;
 
-    /// <summary>Starts both.</summary>
-    /// <param name="root">The repository.</param>
-    /// <param name="host">The address of this machine that it listens at.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="FileNotFoundException">The verifier's packages are missing.</exception>
+    /// <summary>Starts the server and the verifier.</summary>
+    /// <param name="root">Root directory of the repository.</param>
+    /// <param name="host">The local address to listen on.</param>
+    /// <exception cref="FileNotFoundException">The verifier's packages are not installed.</exception>
     public static async Task<RecordingReceiver> StartAsync(
         string root, string host, CancellationToken cancellationToken)
     {
@@ -93,7 +91,7 @@ internal sealed class RecordingReceiver : IAsyncDisposable
         if (!Directory.Exists(Path.Combine(script.DirectoryName!, "node_modules")))
         {
             throw new FileNotFoundException(
-                $"The verifier of webhooks is missing: npm ci --prefix {Path.GetDirectoryName(Script)}");
+                $"The webhook verifier is not installed. Run: npm ci --prefix {Path.GetDirectoryName(Script)}");
         }
         var verifier = Process.Start(new ProcessStartInfo("node", [script.FullName])
         {
@@ -103,22 +101,22 @@ internal sealed class RecordingReceiver : IAsyncDisposable
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().UseUrls($"http://{host}:0");
         var app = builder.Build();
-        var ear = new RecordingReceiver(app, verifier);
-        app.Run(ear.HearAsync);
+        var listener = new RecordingReceiver(app, verifier);
+        app.Run(listener.HearAsync);
         await app.StartAsync(cancellationToken);
-        return ear;
+        return listener;
     }
 
-    /// <summary>Where a receiver listens.</summary>
+    /// <summary>Returns the URL of a named receiver.</summary>
     public string AddressOf(string receiver) => $"{Address}/{receiver}";
 
-    /// <summary>What messages to a receiver are signed with.</summary>
+    /// <summary>Sets a receiver's signing secret.</summary>
     public void Know(string receiver, string secret) => _secrets[receiver] = secret;
 
-    /// <summary>What a receiver does with messages from now on.</summary>
+    /// <summary>Sets how a receiver handles further messages.</summary>
     public void Feel(string receiver, EarMood mood) => _moods[receiver] = mood;
 
-    /// <summary>Messages that a receiver did not take, because it hung or failed.</summary>
+    /// <summary>Returns the number of messages that a receiver dropped because it was hanging or failing.</summary>
     public int Unheard(string receiver) => _unheard.GetValueOrDefault(receiver);
 
     /// <inheritdoc/>
@@ -169,7 +167,7 @@ internal sealed class RecordingReceiver : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The sender has lost its patience, or its life.
+            // The sender timed out or was killed.
         }
     }
 
@@ -183,7 +181,7 @@ internal sealed class RecordingReceiver : IAsyncDisposable
         await _verifier.StandardInput.FlushAsync();
     }
 
-    // A line for each message, in their order: its job and its id, or nothing when it is not verified.
+    // The verifier prints one line per message, in order: the job and message IDs, or nothing if verification failed.
     private async Task ReadAsync()
     {
         while (await _verifier.StandardOutput.ReadLineAsync() is { } told)

@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Millrace.Region.Load;
 
-/// <summary>Answers in a line.</summary>
+/// <summary>Summarizes responses on one line.</summary>
 internal static class Summary
 {
-    /// <summary>How many of each kind, and how long they took.</summary>
+    /// <summary>Returns the count of each kind of response and the latency percentiles.</summary>
     public static string Of(IReadOnlyCollection<Answer> answers)
     {
         var kinds = answers.CountBy(Kind).OrderByDescending(kind => kind.Value)

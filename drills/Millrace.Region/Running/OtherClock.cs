@@ -3,20 +3,20 @@ using System.Globalization;
 namespace Millrace.Region.Running;
 
 /// <summary>
-/// Environment of a process whose clock says something else than this machine's; waits go by the latter.
+/// Creates the environment variables that give a process a fake wall clock. The monotonic clock is unaffected.
 /// </summary>
 internal static class OtherClock
 {
     private const string Missing =
-        "libfaketime is missing; as root: apt-get update && apt-get install -y --no-install-recommends libfaketime";
+        "libfaketime is missing. Run as root: apt-get update && apt-get install -y --no-install-recommends libfaketime";
 
-    /// <summary>It says this when the process starts.</summary>
-    /// <exception cref="FileNotFoundException">The clock cannot be set; the message says what is missing.</exception>
+    /// <summary>Sets the clock to the given time when the process starts.</summary>
+    /// <exception cref="FileNotFoundException">libfaketime is not installed.</exception>
     public static Dictionary<string, string> At(DateTimeOffset at) =>
         Of(at.UtcDateTime.ToString("'@'yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture));
 
-    /// <summary>It is so far ahead of this machine's, or behind when that is negative.</summary>
-    /// <exception cref="FileNotFoundException">The clock cannot be set; the message says what is missing.</exception>
+    /// <summary>Shifts the clock by an offset, which may be negative.</summary>
+    /// <exception cref="FileNotFoundException">libfaketime is not installed.</exception>
     public static Dictionary<string, string> Ahead(TimeSpan offset) =>
         Of(string.Create(CultureInfo.InvariantCulture, $"{offset.TotalSeconds:+0;-0}"));
 
@@ -28,7 +28,8 @@ internal static class OtherClock
         ["DONT_FAKE_MONOTONIC"] = "1",
         ["FAKETIME_DONT_FAKE_MONOTONIC"] = "1",
 
-        // Its repair for another C library ends waits of .NET's threads at once: two cores spin then.
+        // This libfaketime workaround targets another C library. It makes .NET's timed waits return immediately, so
+        // that the threads spin.
         ["FAKETIME_FORCE_MONOTONIC_FIX"] = "0",
     };
 

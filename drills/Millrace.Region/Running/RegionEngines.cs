@@ -4,25 +4,25 @@ using Millrace.Region.Load;
 namespace Millrace.Region.Running;
 
 /// <summary>
-/// What the roles of a region stand on: brokers and, for durable jobs, a store and an ear for webhooks.
+/// The external services of a region: brokers and, optionally, an object store, a usage ledger and a webhook receiver.
 /// </summary>
 internal sealed class RegionEngines : IAsyncDisposable
 {
     private RabbitCluster? _brokers;
 
-    /// <exception cref="InvalidOperationException">They have not been started.</exception>
-    public RabbitCluster Brokers => _brokers ?? throw new InvalidOperationException("There are no brokers yet.");
+    /// <exception cref="InvalidOperationException">The brokers have not been started.</exception>
+    public RabbitCluster Brokers => _brokers ?? throw new InvalidOperationException("The brokers have not started.");
 
-    /// <summary>Null without durable jobs.</summary>
+    /// <summary>The object store, or null if the region has no storage nodes.</summary>
     public RegionStore? Store { get; private set; }
 
-    /// <summary>Null without durable jobs or webhooks.</summary>
+    /// <summary>The webhook receiver, or null if durable jobs or webhooks are disabled.</summary>
     public RecordingReceiver? Ear { get; private set; }
 
-    /// <summary>The usage ledger; null without one.</summary>
+    /// <summary>The usage ledger, or null if the region has none.</summary>
     public RegionLedger? Ledger { get; private set; }
 
-    /// <summary>Starts all that the options ask for, side by side: each mostly waits for itself.</summary>
+    /// <summary>Starts the configured services concurrently.</summary>
     public Task StartAsync(RegionOptions options, CancellationToken cancellationToken) => Task.WhenAll(
         StartBrokersAsync(options, cancellationToken), StartLedgerAsync(options),
         StartStoreAsync(options, cancellationToken), StartEarAsync(options, cancellationToken));

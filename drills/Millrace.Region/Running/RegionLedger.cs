@@ -8,7 +8,7 @@ using Millrace.Engines.Dynalite;
 
 namespace Millrace.Region.Running;
 
-/// <summary>The usage ledger of a region, and what stands in it, read past the product's own reading.</summary>
+/// <summary>A region's usage ledger. Its items are read directly, independently of the product's code.</summary>
 internal sealed class RegionLedger : IAsyncDisposable
 {
     private const string Table = "usage";
@@ -19,32 +19,30 @@ internal sealed class RegionLedger : IAsyncDisposable
         new BasicAWSCredentials(DynaliteServer.AccessKey, DynaliteServer.SecretKey),
         new AmazonDynamoDBConfig { ServiceURL = server.Endpoint.AbsoluteUri }));
 
-    /// <summary>Its process.</summary>
+    /// <summary>The dynalite server.</summary>
     public DynaliteServer Server { get; }
 
-    /// <summary>Credentials, as the SDK's chain reads them.</summary>
+    /// <summary>The credentials, as environment variables for the AWS SDK.</summary>
     public static IReadOnlyDictionary<string, string> Environment { get; } = new Dictionary<string, string>
     {
         ["AWS_ACCESS_KEY_ID"] = DynaliteServer.AccessKey,
         ["AWS_SECRET_ACCESS_KEY"] = DynaliteServer.SecretKey,
     };
 
-    /// <summary>What whoever reads or writes it is told of it.</summary>
+    /// <summary>The Ledger settings section for processes that use this ledger.</summary>
     public JsonObject Settings => new()
     {
         ["Kind"] = "dynamo",
         ["Dynamo"] = new JsonObject { ["Endpoint"] = Server.Endpoint.AbsoluteUri, ["Table"] = Table },
     };
 
-    /// <summary>Starts it, empty.</summary>
+    /// <summary>Starts an empty ledger.</summary>
     public static async Task<RegionLedger> StartAsync(string folder, EngineHost host) =>
         new(await DynaliteServer.StartAsync(folder, host));
 
-    /// <summary>All that a tenant used, item by item (docs/adr/2026-11-25-usage-ledger.md).</summary>
-    /// <param name="tenant">Whose.</param>
-    /// <param name="from">In the first of the days.</param>
-    /// <param name="until">In the last of the days.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Returns a tenant's ledger items for a range of whole days.</summary>
+    /// <param name="from">Any time on the first day.</param>
+    /// <param name="until">Any time on the last day.</param>
     public async Task<IReadOnlyList<LedgerItem>> ReadAsync(
         string tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken)
     {
@@ -90,9 +88,7 @@ internal sealed class RegionLedger : IAsyncDisposable
     }
 }
 
-/// <summary>One item of the ledger: a durable job, or the sum of what one shipment told of a minute.</summary>
-/// <param name="Job">Empty for a sum.</param>
-/// <param name="Results">That count for money.</param>
-/// <param name="BytesIn">Bytes of sources.</param>
-/// <param name="BytesOut">Bytes of results.</param>
+/// <summary>A ledger item: one durable job, or one batch's total for a minute.</summary>
+/// <param name="Job">The job ID, or empty for a total.</param>
+/// <param name="Results">Number of billable results.</param>
 internal readonly record struct LedgerItem(Guid Job, long Results, long BytesIn, long BytesOut);

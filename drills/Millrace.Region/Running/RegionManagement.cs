@@ -8,7 +8,7 @@ using Millrace.Engines.Postgres;
 
 namespace Millrace.Region.Running;
 
-/// <summary>PostgreSQL, the replicas of management over it, and what an operator does there.</summary>
+/// <summary>Runs PostgreSQL and the management replicas, and performs operator actions on them.</summary>
 internal sealed partial class RegionManagement : IAsyncDisposable
 {
     private const string PasswordField = "Password=";
@@ -27,25 +27,27 @@ internal sealed partial class RegionManagement : IAsyncDisposable
 
     public PostgresServer Database => _database;
 
-    /// <summary>As edges take it.</summary>
+    /// <summary>The replicas' URLs, in the format of --management.</summary>
     public string Addresses => string.Join(',', _replicas.Select(replica => Text(replica.Start.Address)));
 
     /// <summary>The owner's token.</summary>
     public string Token { get; private set; } = "";
 
-    /// <summary>What connects to the database: the place, and the password beside it.</summary>
+    /// <summary>The database connection string, and the password separately.</summary>
     public (string Place, string Password) Connection
     {
         get
         {
-            // Every user of the machine sees a command line; the environment of a process they do not.
+            // Pass the password in the environment, because every local user can read a command line.
             var parts = _database.ConnectionString(DatabaseName).Split(';').ToLookup(IsPassword);
             return ($"{string.Join(';', parts[false])};Timeout=3;Command Timeout=5",
                 parts[true].Single()[PasswordField.Length..]);
         }
     }
 
-    /// <summary>Starts the database, and the replicas one after the other: the first makes the owner's token.</summary>
+    /// <summary>
+    /// Starts the database and then the replicas in sequence. The first replica creates the owner's token.
+    /// </summary>
     public static async Task<RegionManagement> StartAsync(
         RegionOptions options, EngineThread thread, Random random, CancellationToken cancellationToken)
     {
@@ -73,32 +75,32 @@ internal sealed partial class RegionManagement : IAsyncDisposable
         }
     }
 
-    /// <summary>kill -9 of all of it, the database first.</summary>
+    /// <summary>Kills the database and then the replicas with SIGKILL.</summary>
     public async Task KillAsync()
     {
         await _database.KillAsync();
         foreach (var replica in _replicas) await replica.KillAsync();
     }
 
-    /// <summary>Starts all of it again, at its old addresses.</summary>
+    /// <summary>Restarts the database and the replicas at their previous addresses.</summary>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
         await _database.StartAsync(cancellationToken);
         await StartReplicasAsync(cancellationToken);
     }
 
-    /// <summary>Saves the database as docs/operations.md says.</summary>
+    /// <summary>Backs up the database with the documented procedure.</summary>
     public Task SaveAsync(string path, CancellationToken cancellationToken) =>
         _database.SaveAsync(DatabaseName, path, cancellationToken);
 
-    /// <summary>Stops the replicas in order, and plays back what was saved.</summary>
+    /// <summary>Stops the replicas gracefully and restores a backup.</summary>
     public async Task PlayBackAsync(string path, CancellationToken cancellationToken)
     {
         foreach (var replica in _replicas) await replica.StopAsync();
         await _database.PlayBackAsync(DatabaseName, path, cancellationToken);
     }
 
-    /// <summary>Starts the replicas again, at their old addresses.</summary>
+    /// <summary>Restarts the replicas at their previous addresses.</summary>
     public async Task StartReplicasAsync(CancellationToken cancellationToken)
     {
         for (var i = 0; i < _replicas.Count; i++)
@@ -108,8 +110,8 @@ internal sealed partial class RegionManagement : IAsyncDisposable
         }
     }
 
-    /// <summary>Does something at a replica, and reads the answer.</summary>
-    /// <exception cref="HttpRequestException">It does not do it.</exception>
+    /// <summary>Sends a request to a replica and parses the response.</summary>
+    /// <exception cref="HttpRequestException">The request failed.</exception>
     public async Task<JsonNode?> AskAsync(
         HttpMethod method, string path, JsonNode? body, CancellationToken cancellationToken, int replica = 0)
     {
@@ -121,8 +123,8 @@ internal sealed partial class RegionManagement : IAsyncDisposable
         return text.Length == 0 ? null : JsonNode.Parse(text);
     }
 
-    /// <summary>Puts a thing whole, in the place of what is there.</summary>
-    /// <exception cref="HttpRequestException">It is not taken.</exception>
+    /// <summary>Creates or replaces a resource.</summary>
+    /// <exception cref="HttpRequestException">The request failed.</exception>
     public async Task PutAsync(string path, JsonNode body, CancellationToken cancellationToken)
     {
         var address = new Uri(_replicas[0].Start.Address, path);
@@ -134,8 +136,8 @@ internal sealed partial class RegionManagement : IAsyncDisposable
         throw new HttpRequestException($"PUT {path}: {await answer.Content.ReadAsStringAsync(cancellationToken)}");
     }
 
-    /// <summary>Makes a tenant of the plan <c>all</c>, which is made if need be.</summary>
-    /// <returns>Its id.</returns>
+    /// <summary>Creates a tenant on the plan <c>all</c>, and creates the plan if necessary.</summary>
+    /// <returns>The tenant ID.</returns>
     public async Task<string> TenantAsync(string name, CancellationToken cancellationToken)
     {
         var plans = await AskAsync(HttpMethod.Get, "/admin/v1/plans", null, cancellationToken);
@@ -145,8 +147,8 @@ internal sealed partial class RegionManagement : IAsyncDisposable
         return (await AskAsync(HttpMethod.Post, "/admin/v1/tenants", tenant, cancellationToken))!["id"]!.ToString();
     }
 
-    /// <summary>Makes a tenant of a plan of so many requests a second, which is made if need be.</summary>
-    /// <returns>Its id.</returns>
+    /// <summary>Creates a tenant on a plan with the given rate limit, and creates the plan if necessary.</summary>
+    /// <returns>The tenant ID.</returns>
     public async Task<string> TenantAsync(string name, int perSecond, CancellationToken cancellationToken)
     {
         var plan = string.Create(CultureInfo.InvariantCulture, $"at-{perSecond}");
@@ -156,8 +158,8 @@ internal sealed partial class RegionManagement : IAsyncDisposable
         return (await AskAsync(HttpMethod.Post, "/admin/v1/tenants", tenant, cancellationToken))!["id"]!.ToString();
     }
 
-    /// <summary>Makes a key.</summary>
-    /// <returns>Its text and its id.</returns>
+    /// <summary>Creates an API key.</summary>
+    /// <returns>The key and its ID.</returns>
     public async Task<(string Text, string Id)> KeyAsync(
         string tenant, CancellationToken cancellationToken, int replica = 0)
     {
@@ -167,8 +169,8 @@ internal sealed partial class RegionManagement : IAsyncDisposable
         return (made!["key"]!.ToString(), made["id"]!.ToString());
     }
 
-    /// <summary>Makes a receiver of webhooks.</summary>
-    /// <returns>The secret that messages to it are signed with.</returns>
+    /// <summary>Creates a webhook endpoint.</summary>
+    /// <returns>The endpoint's signing secret.</returns>
     public async Task<string> EndpointAsync(
         string tenant, string name, string url, CancellationToken cancellationToken)
     {
@@ -203,7 +205,7 @@ internal sealed partial class RegionManagement : IAsyncDisposable
         },
     };
 
-    // A millionth for each, so that an invoice has a line for all that was used.
+    // A minimal price per unit, so that the invoice has a line for every kind of usage.
     private static JsonObject Charge(string unit) => new()
     {
         ["unit"] = unit,

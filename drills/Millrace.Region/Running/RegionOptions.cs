@@ -2,13 +2,13 @@ using Millrace.Engines;
 
 namespace Millrace.Region.Running;
 
-/// <summary>What a region consists of.</summary>
+/// <summary>The configuration of a test region.</summary>
 internal sealed record RegionOptions
 {
-    /// <summary>The repository.</summary>
+    /// <summary>Root directory of the repository.</summary>
     public required string Root { get; init; }
 
-    /// <summary>Where logs, brokers' data and the secret go; emptied before the start.</summary>
+    /// <summary>Directory for logs, broker data and the cluster secret. It is emptied at startup.</summary>
     public required string Folder { get; init; }
 
     public int Brokers { get; init; } = 3;
@@ -17,67 +17,67 @@ internal sealed record RegionOptions
 
     public int Workers { get; init; } = 2;
 
-    /// <summary>Kernels of each worker; null: the default.</summary>
+    /// <summary>Number of kernels per worker, or null for the default.</summary>
     public int? Kernels { get; init; }
 
-    /// <summary>Whether kernels do what marked images tell them: the test build of the kernel.</summary>
+    /// <summary>Whether to use the test build of the kernel, which crashes or hangs on marked images.</summary>
     public bool Faulty { get; init; }
 
-    /// <summary>Whether edges and workers log each ticket, so that its way can be judged.</summary>
+    /// <summary>Whether edges and workers log every ticket event, so that ordering can be checked.</summary>
     public bool TracesTickets { get; init; }
 
-    /// <summary>Nodes of the object store; 0: none, and without <see cref="SharedFiles"/> no durable jobs.</summary>
+    /// <summary>Number of object store nodes. With 0, durable jobs require <see cref="SharedFiles"/>.</summary>
     public int StorageNodes { get; init; }
 
     /// <summary>
-    /// Whether objects are files in one folder of this machine when there are no storage nodes: quick, and out of
-    /// reach of what happens to the network.
+    /// Whether to store objects in a local directory when there are no storage nodes. This is fast and unaffected by
+    /// network faults.
     /// </summary>
     public bool SharedFiles { get; init; }
 
-    /// <summary>Durable jobs that a check hands in.</summary>
+    /// <summary>Number of durable jobs that a check submits.</summary>
     public int Jobs { get; init; } = 5000;
 
-    /// <summary>Replicas of management, over PostgreSQL; 0: none, and edges serve everybody.</summary>
+    /// <summary>Number of management replicas. With 0, edges run without authentication.</summary>
     public int Management { get; init; }
 
-    /// <summary>Whether there is a usage ledger, and usage is shipped every second or two.</summary>
+    /// <summary>Whether the region has a usage ledger. If so, usage is shipped every one to two seconds.</summary>
     public bool HasLedger { get; init; }
 
-    /// <summary>Whether checks that have a long form take it.</summary>
+    /// <summary>Whether to run the long version of the checks that have one.</summary>
     public bool IsLong { get; init; }
 
-    /// <summary>Whether tenants are told of their jobs' ends, where there are durable jobs.</summary>
+    /// <summary>Whether durable jobs send webhooks.</summary>
     public bool Webhooks { get; init; } = true;
 
-    /// <summary>The address of this machine at which their receivers listen; senders can reach it.</summary>
+    /// <summary>The local address on which webhook receivers listen. Senders must be able to reach it.</summary>
     public string EarHost { get; init; } = "127.0.0.1";
 
-    /// <summary>Whether durable jobs can be done: there is somewhere to keep objects.</summary>
+    /// <summary>Whether the region has an object store, which durable jobs require.</summary>
     public bool HasStore => StorageNodes > 0 || SharedFiles;
 
     /// <summary>
-    /// The host of each part by its name: broker-1, edge-1, worker-1, webhooks-1, manage-1, postgres, ledger, store,
-    /// store-1 and so on.
+    /// Returns the host of a component by name, such as broker-1, edge-1, worker-1, webhooks-1, manage-1, postgres,
+    /// ledger, store or store-1.
     /// </summary>
     public Func<string, EngineHost> HostOf { get; init; } = _ => EngineHost.Loopback;
 
-    /// <summary>Environment of edges and workers, beside what they need.</summary>
+    /// <summary>Additional environment variables for edges and workers.</summary>
     public IReadOnlyDictionary<string, string> RoleEnvironment { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>The published service, or null for what a plain build made.</summary>
+    /// <summary>Path of the millrace executable, or null for the debug build.</summary>
     public string? Program { get; init; }
 
     public string ProgramPath => Program ?? Path.Combine(Root, "artifacts/bin/Millrace/debug/millrace");
 
     /// <summary>
-    /// The kernel's test build; as native code, which starts quicker, where ./dev test has made that.
+    /// Path of the kernel's test build. Uses the native build, which starts faster, if ./dev test has produced it.
     /// </summary>
     public string FaultyKernelPath => Path.Combine(Root, Environment.GetEnvironmentVariable("TEST_NATIVE") == "1"
         ? "artifacts/aot/publish/Millrace.Kernel.Faulty/release/Millrace.Kernel.Faulty"
         : "artifacts/bin/Millrace.Kernel.Faulty/debug/Millrace.Kernel.Faulty.dll");
 
-    /// <summary>The hosts of so many parts of a kind.</summary>
+    /// <summary>Returns the hosts of the given number of components of one kind.</summary>
     public IReadOnlyList<EngineHost> Hosts(string kind, int count) =>
         [.. Enumerable.Range(1, count).Select(number => HostOf(FormattableString.Invariant($"{kind}-{number}")))];
 
@@ -86,8 +86,7 @@ internal sealed record RegionOptions
     public string SettingsPath => Path.Combine(Folder, "settings.json");
 
     /// <summary>
-    /// Where edges and workers keep usage that is not shipped yet, each in a folder of its name; default: usage in
-    /// <see cref="Folder"/>.
+    /// Parent directory for the unshipped usage of each edge and worker. Default: "usage" in <see cref="Folder"/>.
     /// </summary>
     public string UsageFolder
     {

@@ -3,17 +3,14 @@ using Millrace.Region.Load;
 
 namespace Millrace.Region.Running;
 
-/// <summary>The settings that every role of a region gets, as JSON.</summary>
+/// <summary>Builds the JSON settings file that all roles of a region share.</summary>
 internal static class RegionSettings
 {
-    /// <summary>
-    /// Tenants that have an endpoint for webhooks: <c>tenant-0</c> and on, each with one called "ear".
-    /// </summary>
+    /// <summary>Number of tenants, starting at <c>tenant-0</c>, that have a webhook endpoint named "ear".</summary>
     public const int Tenants = 8;
 
-    /// <summary>Writes them.</summary>
-    /// <param name="options">What the region is like.</param>
-    /// <param name="engines">What it stands on, started.</param>
+    /// <summary>Returns the settings as JSON.</summary>
+    /// <param name="engines">The region's external services, which must be running.</param>
     public static string Of(RegionOptions options, RegionEngines engines)
     {
         var settings = new JsonObject { ["Metering"] = Metering(options) };
@@ -27,12 +24,12 @@ internal static class RegionSettings
         if (engines.Store is { } store) settings["Storage"] = store.Settings;
         else if (options.SharedFiles) settings["Storage"] = Files(options.ObjectsPath);
         if (engines.Ledger is { } ledger) settings["Ledger"] = ledger.Settings;
-        if (engines.Ear is { } ear)
+        if (engines.Ear is { } listener)
         {
-            // Where there is management, endpoints are its affair.
-            if (options.Management == 0) settings["Webhooks"] = new JsonObject { ["Endpoints"] = Endpoints(ear) };
+            // If management is running, it provides the endpoints instead.
+            if (options.Management == 0) settings["Webhooks"] = new JsonObject { ["Endpoints"] = Endpoints(listener) };
         }
-        // Where receivers of webhooks and sources of pictures are.
+        // Allow connections to the webhook receivers and source servers.
         settings["Outbound"] = new JsonObject
         {
             ["AllowHttp"] = true,
@@ -41,7 +38,7 @@ internal static class RegionSettings
         return settings.ToJsonString();
     }
 
-    /// <summary>Objects as files in a folder.</summary>
+    /// <summary>Returns the settings for a file object store in the given directory.</summary>
     public static JsonObject Files(string folder) =>
         new() { ["Kind"] = "Files", ["Files"] = new JsonObject { ["Folder"] = folder } };
 
@@ -53,18 +50,18 @@ internal static class RegionSettings
             ["Folder"] = options.UsageFolder,
         };
         if (!options.HasLedger) return metering;
-        // Often, so that a kill meets every step of it.
+        // Ship frequently so that kills hit every step of shipping.
         (metering["BatchInterval"], metering["SegmentInterval"]) = ("00:00:01", "00:00:02");
         return metering;
     }
 
-    private static JsonArray Endpoints(RecordingReceiver ear) =>
+    private static JsonArray Endpoints(RecordingReceiver listener) =>
     [
         .. Enumerable.Range(0, Tenants).Select(number => new JsonObject
         {
             ["Tenant"] = $"tenant-{number}",
             ["Name"] = "ear",
-            ["Url"] = ear.Address,
+            ["Url"] = listener.Address,
             ["Secrets"] = new JsonArray(RecordingReceiver.Secret),
         }),
     ];

@@ -7,7 +7,7 @@ using Millrace.Engines.Swift;
 
 namespace Millrace.Region.Running;
 
-/// <summary>The object store of a region: OpenStack Swift by its S3 API, with a bucket in it.</summary>
+/// <summary>A region's object store: OpenStack Swift with one bucket, accessed through the S3 API.</summary>
 internal sealed class RegionStore : IAsyncDisposable
 {
     private const string Bucket = "millrace";
@@ -17,17 +17,17 @@ internal sealed class RegionStore : IAsyncDisposable
         new BasicAWSCredentials(SwiftCluster.AccessKey, SwiftCluster.SecretKey),
         new AmazonS3Config { ServiceURL = cluster.Endpoint.AbsoluteUri, ForcePathStyle = true }));
 
-    /// <summary>Its processes.</summary>
+    /// <summary>The Swift processes.</summary>
     public SwiftCluster Cluster { get; }
 
-    /// <summary>Credentials, as the SDK's chain reads them.</summary>
+    /// <summary>The credentials, as environment variables for the AWS SDK.</summary>
     public static IReadOnlyDictionary<string, string> Environment { get; } = new Dictionary<string, string>
     {
         ["AWS_ACCESS_KEY_ID"] = SwiftCluster.AccessKey,
         ["AWS_SECRET_ACCESS_KEY"] = SwiftCluster.SecretKey,
     };
 
-    /// <summary>What the roles are told of it.</summary>
+    /// <summary>The Storage settings section for processes that use this store.</summary>
     public JsonObject Settings => new()
     {
         ["Kind"] = "S3",
@@ -36,12 +36,12 @@ internal sealed class RegionStore : IAsyncDisposable
             ["Endpoint"] = Cluster.Endpoint.AbsoluteUri,
             ["Bucket"] = Bucket,
 
-            // Swift looks before it writes: of two that create at the same instant, both may.
+            // Swift's conditional create is not atomic, so two simultaneous creates can both succeed.
             ["AllowRacingCreates"] = true,
         },
     };
 
-    /// <summary>Starts it and makes the bucket.</summary>
+    /// <summary>Starts Swift and creates the bucket.</summary>
     public static async Task<RegionStore> StartAsync(
         string folder, EngineHost proxy, IReadOnlyList<EngineHost> nodes, CancellationToken cancellationToken)
     {
@@ -50,7 +50,7 @@ internal sealed class RegionStore : IAsyncDisposable
         return store;
     }
 
-    /// <summary>Objects whose names begin so.</summary>
+    /// <summary>Counts the objects whose keys start with the prefix.</summary>
     public async Task<int> CountAsync(string prefix, CancellationToken cancellationToken)
     {
         var request = new ListObjectsV2Request { BucketName = Bucket, Prefix = prefix };

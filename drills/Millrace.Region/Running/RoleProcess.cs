@@ -4,8 +4,8 @@ using Millrace.Engines;
 namespace Millrace.Region.Running;
 
 /// <summary>
-/// One role of millrace as a process of its own, with all that it says in a file. It ends with this program, even if
-/// that is killed.
+/// Runs one millrace role as a child process, with its output in a log file. The process exits when this program does,
+/// even if this program is killed.
 /// </summary>
 internal sealed class RoleProcess : IAsyncDisposable
 {
@@ -18,15 +18,15 @@ internal sealed class RoleProcess : IAsyncDisposable
 
     private RoleProcess(RoleStart start, Process process) => (Start, _process) = (start, process);
 
-    /// <summary>How it was started, so that it can be started again.</summary>
+    /// <summary>The start settings, retained for restarts.</summary>
     public RoleStart Start { get; }
 
     public string Name => Start.Name;
 
     public int Id => _process.Id;
 
-    /// <summary>Starts it and waits until it says that it is ready.</summary>
-    /// <exception cref="InvalidOperationException">It ended, or was not ready in time; its log says why.</exception>
+    /// <summary>Starts the process and waits until it logs that it is ready.</summary>
+    /// <exception cref="InvalidOperationException">The process exited or was not ready in time.</exception>
     public static async Task<RoleProcess> StartAsync(
         RoleStart start, EngineThread thread, CancellationToken cancellationToken)
     {
@@ -46,31 +46,31 @@ internal sealed class RoleProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Whether it still runs.</summary>
+    /// <summary>Whether the process is running.</summary>
     public bool Runs => !_process.HasExited;
 
-    /// <summary>SIGSTOP: alive and silent.</summary>
+    /// <summary>Sends SIGSTOP.</summary>
     public void Pause() => Signals.Send(_process, Signals.Stop);
 
-    /// <summary>SIGCONT.</summary>
+    /// <summary>Sends SIGCONT.</summary>
     public void Resume() => Signals.Send(_process, Signals.Continue);
 
-    /// <summary>kill -9, and waits until it is gone.</summary>
+    /// <summary>Sends SIGKILL and waits for the process to exit.</summary>
     public async Task KillAsync()
     {
         if (!_process.HasExited) Signals.Send(_process, Signals.Kill);
         await _process.WaitForExitAsync();
     }
 
-    /// <summary>SIGTERM, and waits until it has drained; kills it when that takes a minute.</summary>
-    /// <returns>Its exit code.</returns>
+    /// <summary>Sends SIGTERM and waits for the process to drain. Kills the process after one minute.</summary>
+    /// <returns>The exit code.</returns>
     public async Task<int> StopAsync()
     {
         if (!_process.HasExited) Signals.Send(_process, Signals.Terminate);
-        using var patience = new CancellationTokenSource(StopTimeout, TimeProvider.System);
+        using var timeout = new CancellationTokenSource(StopTimeout, TimeProvider.System);
         try
         {
-            await _process.WaitForExitAsync(patience.Token);
+            await _process.WaitForExitAsync(timeout.Token);
         }
         catch (OperationCanceledException)
         {
@@ -92,7 +92,7 @@ internal sealed class RoleProcess : IAsyncDisposable
         while (!IsReady(said))
         {
             if (_process.HasExited || TimeProvider.System.GetElapsedTime(start) > StartTimeout)
-                throw new InvalidOperationException($"{Name} did not become ready; {Start.LogPath} says why.");
+                throw new InvalidOperationException($"{Name} did not become ready. See {Start.LogPath}.");
             await Task.Delay(LookInterval, TimeProvider.System, cancellationToken);
         }
     }
@@ -106,18 +106,16 @@ internal sealed class RoleProcess : IAsyncDisposable
     }
 }
 
-/// <summary>What a process needs to be started.</summary>
-/// <param name="Name">Of the role in this region.</param>
-/// <param name="Program">The executable.</param>
-/// <param name="Arguments">Its command line.</param>
-/// <param name="Environment">Beside what this process has.</param>
-/// <param name="LogPath">Where all that it says goes.</param>
-/// <param name="Address">Where it answers: the public address of an edge, the health address of a worker.</param>
-/// <param name="InternalAddress">An edge's internal address; null for workers.</param>
+/// <summary>The settings for starting a process.</summary>
+/// <param name="Name">The process's name in the region.</param>
+/// <param name="Environment">Additional environment variables.</param>
+/// <param name="LogPath">The file that receives all output.</param>
+/// <param name="Address">The public URL of an edge, or the health URL of a worker.</param>
+/// <param name="InternalAddress">The internal URL of an edge. Null for other roles.</param>
 internal sealed record RoleStart(
     string Name, string Program, IReadOnlyList<string> Arguments, IReadOnlyDictionary<string, string> Environment,
     string LogPath, Uri Address, Uri? InternalAddress)
 {
-    /// <summary>Where it runs.</summary>
+    /// <summary>The host on which the process runs.</summary>
     public EngineHost Host { get; init; } = EngineHost.Loopback;
 }

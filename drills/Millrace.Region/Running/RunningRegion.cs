@@ -5,12 +5,10 @@ using Millrace.Region.Load;
 
 namespace Millrace.Region.Running;
 
-/// <summary>
-/// Brokers, edges and workers as processes of this machine, on loopback; all end when it is disposed.
-/// </summary>
+/// <summary>A region whose brokers, edges and workers run as local processes. Disposing it stops them all.</summary>
 internal sealed class RunningRegion : IAsyncDisposable
 {
-    /// <summary>Who sends webhooks, in a region that does.</summary>
+    /// <summary>Number of webhook senders, if webhooks are enabled.</summary>
     public const int Senders = 2;
 
     private const int SecretBytes = 32;
@@ -20,7 +18,7 @@ internal sealed class RunningRegion : IAsyncDisposable
     private readonly Random _random = new(RandomNumberGenerator.GetInt32(int.MaxValue));
     private readonly Lock _lock = new();
 
-    // Replaced when one is started again: whoever goes through them meanwhile goes on with those of before.
+    // The lists are replaced on restart rather than modified, so concurrent enumeration is safe.
     private IReadOnlyList<RoleProcess> _edges = [];
     private IReadOnlyList<RoleProcess> _workers = [];
     private IReadOnlyList<RoleProcess> _senders = [];
@@ -29,32 +27,30 @@ internal sealed class RunningRegion : IAsyncDisposable
 
     public RabbitCluster Brokers => _engines.Brokers;
 
-    /// <summary>Null in a region without durable jobs.</summary>
+    /// <summary>The object store, or null if the region has no storage nodes.</summary>
     public RegionStore? Store => _engines.Store;
 
-    /// <summary>Hears the webhooks of all tenants; null in a region without durable jobs.</summary>
+    /// <summary>Receives the webhooks of all tenants. Null if durable jobs or webhooks are disabled.</summary>
     public RecordingReceiver? Ear => _engines.Ear;
 
-    /// <summary>The usage ledger; null in a region without one.</summary>
+    /// <summary>The usage ledger, or null if the region has none.</summary>
     public RegionLedger? Ledger => _engines.Ledger;
 
-    /// <summary>What it was asked to be like.</summary>
     public RegionOptions Options => _options;
 
-    /// <summary>Null in a region without management, which serves everybody.</summary>
+    /// <summary>The management service, or null if the region runs without authentication.</summary>
     public RegionManagement? Management { get; private set; }
 
-    /// <summary>Whether checks that have a long form take it.</summary>
+    /// <summary>Whether to run the long version of the checks that have one.</summary>
     public bool IsLong => _options.IsLong;
 
-    /// <summary>Durable jobs that a check hands in.</summary>
+    /// <summary>Number of durable jobs that a check submits.</summary>
     public int Jobs => _options.Jobs;
 
     public IReadOnlyList<RoleProcess> Edges => _edges;
 
     public IReadOnlyList<RoleProcess> Workers => _workers;
 
-    /// <summary>Who sends webhooks.</summary>
     public IReadOnlyList<RoleProcess> WebhookSenders => _senders;
 
     public string SecretPath => _options.SecretPath;
@@ -83,15 +79,13 @@ internal sealed class RunningRegion : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts a role again that was killed or stopped, at its old address.</summary>
-    /// <param name="role">As it was.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <param name="start">How; null: as before.</param>
+    /// <summary>Restarts a role at its previous address.</summary>
+    /// <param name="start">New start settings, or null to reuse the previous ones.</param>
     public async Task<RoleProcess> RestartAsync(
         RoleProcess role, CancellationToken cancellationToken, RoleStart? start = null)
     {
         await role.StopAsync();
-        // If it does not start, the one that ended stands in its place.
+        // If the start fails, the old process object stays in the list.
         var again = await RoleProcess.StartAsync(start ?? role.Start, _thread, cancellationToken);
         await role.DisposeAsync();
         lock (_lock)
@@ -125,7 +119,7 @@ internal sealed class RunningRegion : IAsyncDisposable
         if (Ear is not null) _senders = await StartAllAsync(Senders, Sender, cancellationToken);
     }
 
-    // Side by side. When one does not start, the others end.
+    // Starts the processes concurrently. If one fails to start, the others are stopped.
     private async Task<IReadOnlyList<RoleProcess>> StartAllAsync(
         int count, Func<int, RoleStart> make, CancellationToken cancellationToken)
     {
@@ -162,7 +156,7 @@ internal sealed class RunningRegion : IAsyncDisposable
         };
     }
 
-    // Pictures by URL are kept beside the usage, on the edge's own disk, of which they leave most to others.
+    // The image cache shares the edge's disk with the usage journal, and is limited to a small part of it.
     private Dictionary<string, string> WithPictures(string edge) => new(Environment())
     {
         ["Pictures__Cache__Folder"] = Path.Combine(_options.UsageFolder, edge, "pictures"),
@@ -209,11 +203,13 @@ internal sealed class RunningRegion : IAsyncDisposable
         };
     }
 
-    /// <summary>Of the object store or the ledger, as the SDK's chain reads them: the ledger takes any.</summary>
+    /// <summary>
+    /// AWS credentials for the object store if there is one, and otherwise for the ledger, which accepts any.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Credentials =>
         Store is not null ? RegionStore.Environment : RegionLedger.Environment;
 
-    /// <summary>What its roles find in their environment.</summary>
+    /// <summary>Returns the environment variables for the region's roles.</summary>
     public Dictionary<string, string> Environment()
     {
         var user = Brokers.Nodes[0].Address.UserInfo.Split(':');

@@ -3,24 +3,22 @@ using Millrace.Engines;
 
 namespace Millrace.Region.Watch;
 
-/// <summary>A copy of a queue on a node.</summary>
+/// <summary>A replica of a queue on a node.</summary>
 internal sealed record Copy(string Queue, string Node);
 
 /// <summary>
-/// The copies of the queues. A node that runs takes part with those of its copies that live; one that died for good,
-/// as RabbitMQ 3.10's do when their log could not be written, comes back only when it is made again.
+/// Detects and repairs dead queue replicas. RabbitMQ 3.10 permanently stops a replica whose log could not be written,
+/// although the node keeps running. Only rebuilding the node restores the replica.
 /// </summary>
 internal static class Copies
 {
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(2);
 
-    /// <summary>Those that should be there and do not live, of the queues that the brokers name.</summary>
-    /// <param name="brokers">All nodes run.</param>
-    /// <param name="patience">How long they may take to come by themselves.</param>
-    /// <param name="time">Of the wait.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>Returns the replicas that are configured but offline.</summary>
+    /// <param name="brokers">The cluster. All nodes must be running.</param>
+    /// <param name="timeout">How long to wait for the replicas to recover automatically.</param>
     public static async Task<IReadOnlyList<Copy>> DeadAsync(
-        RabbitCluster brokers, TimeSpan patience, TimeProvider time, CancellationToken cancellationToken)
+        RabbitCluster brokers, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
         while (true)
@@ -28,19 +26,18 @@ internal static class Copies
             var list = await brokers.Nodes[0].ControlAsync(
                 "list_queues", "--quiet", "--no-table-headers", "name", "type", "members", "online");
             var dead = Read(list);
-            if (dead.Count == 0 || time.GetElapsedTime(start) > patience) return dead;
+            if (dead.Count == 0 || time.GetElapsedTime(start) > timeout) return dead;
             await Task.Delay(Look, time, cancellationToken);
         }
     }
 
     /// <summary>
-    /// Makes nodes again, one after the other, as operators are told to: out of the queues and out of the cluster, with
-    /// an empty disk into it again, and a copy of every queue. To take away the dead copies alone and add them again is
-    /// not enough: RabbitMQ 3.10 does not find such a copy at the node's next start.
+    /// Rebuilds nodes one at a time, as the runbook describes: removes the node from its queues and the cluster, wipes
+    /// its disk, rejoins it and adds a replica of every queue. Removing and adding only the dead replicas is not
+    /// enough, because RabbitMQ 3.10 loses such a replica at the node's next start.
     /// </summary>
-    /// <param name="brokers">The cluster; all of it runs.</param>
-    /// <param name="names">Of the nodes.</param>
-    /// <param name="cancellationToken">Ends it between two nodes, or while one starts.</param>
+    /// <param name="brokers">The cluster. All nodes must be running.</param>
+    /// <param name="names">Names of the nodes to rebuild.</param>
     public static async Task RebuildAsync(
         RabbitCluster brokers, IEnumerable<string> names, CancellationToken cancellationToken)
     {
@@ -50,7 +47,7 @@ internal static class Copies
             var node = brokers.Nodes.Single(node => node.Name == name);
             var other = brokers.Nodes.First(node => node.Name != name);
             var streams = await StreamsAsync(other);
-            // Of a stream only while the node runs; of queues better when it has gone.
+            // Stream replicas can be deleted only while the node runs. Queue replicas are best removed after it stops.
             foreach (var stream in streams) await other.ToolAsync("rabbitmq-streams", "delete_replica", stream, name);
             await node.KillAsync();
             await other.ToolAsync("rabbitmq-queues", "shrink", name);
@@ -63,7 +60,7 @@ internal static class Copies
         }
     }
 
-    // The stream's writer may just have moved: RabbitMQ then fails with 'noproc' and takes the next try.
+    // RabbitMQ fails with 'noproc' if the stream's writer has just moved. A retry then succeeds.
     private static async Task AddReplicaAsync(
         RabbitNode other, string stream, string name, CancellationToken cancellationToken)
     {
@@ -88,16 +85,16 @@ internal static class Copies
             .Select(parts => parts[0])];
     }
 
-    /// <summary>For people.</summary>
+    /// <summary>Describes the dead replicas.</summary>
     public static string Tell(IReadOnlyList<Copy> dead)
     {
         var names = string.Join(", ", dead.Select(copy => $"{copy.Queue} at {copy.Node}"));
         var between = names.Length > 0 ? ": " : "";
         return string.Create(
-            CultureInfo.InvariantCulture, $"{dead.Count} copies of queues are dead{between}{names}");
+            CultureInfo.InvariantCulture, $"{dead.Count} queue replicas are dead{between}{names}");
     }
 
-    // A line: millrace.v1.0.bulk, quorum, [r1@broker-1, r2@broker-2], [r1@broker-1].
+    // Example line (tab-separated): millrace.v1.0.bulk, quorum, [r1@broker-1, r2@broker-2], [r1@broker-1].
     internal static IReadOnlyList<Copy> Read(string list) =>
     [
         .. list.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split('\t'))

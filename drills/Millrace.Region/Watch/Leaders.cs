@@ -2,26 +2,26 @@ using Millrace.Engines;
 
 namespace Millrace.Region.Watch;
 
-/// <summary>Who leads the queues.</summary>
+/// <summary>Finds the leaders of the queues.</summary>
 internal static class Leaders
 {
-    /// <summary>The node that leads most of a lane's queues.</summary>
-    /// <exception cref="InvalidOperationException">No queue of that lane has a leader.</exception>
+    /// <summary>Returns the node that leads the most queues of a lane.</summary>
+    /// <exception cref="InvalidOperationException">No queue of the lane has a leader.</exception>
     public static async Task<RabbitNode> BusiestAsync(RabbitCluster brokers, string lane = "interactive")
     {
-        // After a partition a node may see none of the queues for a while.
+        // After a partition, a node may temporarily report no queues.
         foreach (var asked in brokers.Nodes)
         {
             if (await FindAsync(brokers, asked, lane) is { } leader) return leader;
         }
-        throw new InvalidOperationException($"No node sees a leader of lane {lane}.");
+        throw new InvalidOperationException($"No node reports a leader for lane {lane}.");
     }
 
-    /// <summary>The same, as a certain node sees it.</summary>
-    /// <exception cref="InvalidOperationException">It sees none.</exception>
+    /// <summary>Returns the node that leads the most queues of a lane, according to the given node.</summary>
+    /// <exception cref="InvalidOperationException">The node reports no leader.</exception>
     public static async Task<RabbitNode> BusiestAsync(RabbitCluster brokers, RabbitNode asked, string lane) =>
         await FindAsync(brokers, asked, lane)
-        ?? throw new InvalidOperationException($"{asked.Name} sees no leader of lane {lane}.");
+        ?? throw new InvalidOperationException($"{asked.Name} reports no leader for lane {lane}.");
 
     private static async Task<RabbitNode?> FindAsync(RabbitCluster brokers, RabbitNode asked, string lane)
     {

@@ -2,14 +2,12 @@ using System.Globalization;
 
 namespace Millrace.Region.Watch;
 
-/// <summary>Reads one counter from processes' metrics in Prometheus' text form.</summary>
+/// <summary>Reads metrics from processes in the Prometheus text format.</summary>
 internal sealed class Metrics(HttpClient client)
 {
-    /// <summary>The sum over all processes and all samples that the filter lets through.</summary>
-    /// <param name="addresses">Processes; one that does not answer has no samples.</param>
-    /// <param name="name">The metric's name in Prometheus' form.</param>
-    /// <param name="filter">Sees the labels, as they stand between the braces.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Returns the sum of a metric's matching samples over all processes.</summary>
+    /// <param name="name">The Prometheus name of the metric.</param>
+    /// <param name="filter">Selects samples by their labels, which are passed as the text between the braces.</param>
     public async Task<double> SumAsync(
         IEnumerable<Uri> addresses, string name, Func<string, bool> filter, CancellationToken cancellationToken)
     {

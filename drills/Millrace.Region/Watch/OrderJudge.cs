@@ -1,21 +1,23 @@
 namespace Millrace.Region.Watch;
 
-/// <summary>What the judge found.</summary>
-/// <param name="Tickets">Tickets that were stored and handed out.</param>
-/// <param name="Pairs">Pairs whose order was judged.</param>
-/// <param name="Violations">Pairs in the wrong order.</param>
-/// <param name="Redelivered">Tickets that were handed out more than once, or enqueued again: no part of a pair.</param>
+/// <summary>The result of an order check.</summary>
+/// <param name="Tickets">Number of tickets that were stored and delivered.</param>
+/// <param name="Pairs">Number of pairs that were compared.</param>
+/// <param name="Violations">Number of pairs that were out of order.</param>
+/// <param name="Redelivered">
+/// Number of tickets that were excluded because they were enqueued or delivered more than once.
+/// </param>
 internal readonly record struct OrderFound(int Tickets, int Pairs, int Violations, int Redelivered);
 
 /// <summary>
-/// First in, first out within a tenant and lane: if a was stored before the enqueueing of b began, a is handed out
-/// before b. What was handed out twice is left out: at least once has no order.
+/// Checks FIFO order within a tenant and lane: if ticket A was stored before the enqueue of ticket B began, A must be
+/// delivered first. Redelivered tickets are excluded, because at-least-once delivery does not preserve their order.
 /// </summary>
 internal static class OrderJudge
 {
     /// <summary>
-    /// Two workers write their own logs: a hand-out is logged some time after the queue made it. Pairs that are closer
-    /// together than this prove nothing.
+    /// Each worker logs a delivery some time after it happens, so deliveries closer together than this are not
+    /// compared.
     /// </summary>
     public static readonly TimeSpan Blur = TimeSpan.FromMilliseconds(50);
 

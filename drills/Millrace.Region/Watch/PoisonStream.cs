@@ -2,14 +2,14 @@ using Millrace.Region.Running;
 
 namespace Millrace.Region.Watch;
 
-/// <summary>The poison ledger's stream, watched and repaired as the runbook says.</summary>
+/// <summary>Monitors the poison ledger's stream and repairs it as the runbook describes.</summary>
 internal static class PoisonStream
 {
     public const string Name = "millrace.v1.poison";
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    /// <summary>How many edges and workers do not follow it now.</summary>
+    /// <summary>Returns the number of edges and workers that are not following the stream.</summary>
     public static async Task<int> BehindAsync(RunningRegion region, CancellationToken cancellationToken)
     {
         using var client = new HttpClient();
@@ -18,7 +18,9 @@ internal static class PoisonStream
             "millrace_queue_rabbit_poison_behind", _ => true, cancellationToken);
     }
 
-    /// <summary>How many still do not follow it after they have had time to reconnect.</summary>
+    /// <summary>
+    /// Returns the number of edges and workers that are still not following the stream after time to reconnect.
+    /// </summary>
     public static async Task<int> StuckAsync(
         RunningRegion region, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -31,6 +33,6 @@ internal static class PoisonStream
         }
     }
 
-    /// <summary>Deletes it; members declare it again.</summary>
+    /// <summary>Deletes the stream. Edges and workers declare it again.</summary>
     public static Task DeleteAsync(RunningRegion region) => region.Brokers.Nodes[0].ControlAsync("delete_queue", Name);
 }

@@ -7,7 +7,7 @@ using Millrace.Region.Running;
 
 namespace Millrace.Region.Watch;
 
-/// <summary>A real Prometheus that watches a region by the project's own alert rules.</summary>
+/// <summary>A Prometheus server that monitors a region with the project's alert rules.</summary>
 internal sealed partial class PrometheusServer : IAsyncDisposable
 {
     private readonly RoleProcess _process;
@@ -16,17 +16,15 @@ internal sealed partial class PrometheusServer : IAsyncDisposable
     private PrometheusServer(RoleProcess process) =>
         (_process, _client) = (process, new HttpClient { BaseAddress = process.Start.Address });
 
-    /// <summary>Where it answers.</summary>
+    /// <summary>The server's URL.</summary>
     public Uri Address => _process.Start.Address;
 
-    /// <summary>Starts it.</summary>
-    /// <param name="address">Where it is to answer.</param>
-    /// <param name="folder">For its settings, data and log.</param>
-    /// <param name="rules">Alert rules.</param>
-    /// <param name="members">Each process with its role.</param>
-    /// <param name="thread">Starts programs that end with this one.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="InvalidOperationException">It did not start; its log says why.</exception>
+    /// <summary>Starts Prometheus.</summary>
+    /// <param name="address">The URL to listen on.</param>
+    /// <param name="folder">Directory for the configuration, data and log.</param>
+    /// <param name="rules">The alert rules, as YAML.</param>
+    /// <param name="members">The processes to scrape, with their roles.</param>
+    /// <exception cref="InvalidOperationException">Prometheus did not start.</exception>
     public static async Task<PrometheusServer> StartAsync(
         Uri address, string folder, string rules, IEnumerable<(string Role, Uri Address)> members, EngineThread thread,
         CancellationToken cancellationToken)
@@ -47,8 +45,8 @@ internal sealed partial class PrometheusServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Rules that come and go sooner: each time for which something must hold or is looked back at, divided by a
-    /// factor. What a value is held against stays.
+    /// Divides every "for" duration and range window in the rules by a factor, so that alerts fire and resolve sooner.
+    /// Thresholds do not change.
     /// </summary>
     public static string Hasten(string rules, int factor) => Time().Replace(rules, time =>
     {
@@ -57,15 +55,15 @@ internal sealed partial class PrometheusServer : IAsyncDisposable
         return string.Create(CultureInfo.InvariantCulture, $"{time.Groups[1].Value}{seconds}s");
     });
 
-    /// <summary>Names of the alerts that fire now.</summary>
+    /// <summary>Returns the names of the firing alerts.</summary>
     public async Task<IReadOnlyList<string>> FiringAsync(CancellationToken cancellationToken) =>
     [
         .. (await QueryAsync("ALERTS{alertstate=\"firing\"}", cancellationToken))
             .Select(series => series.Labels["alertname"]).Distinct().Order(StringComparer.Ordinal),
     ];
 
-    /// <summary>What a query finds now.</summary>
-    /// <exception cref="HttpRequestException">Prometheus does not understand it.</exception>
+    /// <summary>Runs an instant query.</summary>
+    /// <exception cref="HttpRequestException">The query is invalid.</exception>
     public async Task<IReadOnlyList<(IReadOnlyDictionary<string, string> Labels, double Value)>> QueryAsync(
         string query, CancellationToken cancellationToken)
     {

@@ -3,26 +3,23 @@ using System.Text.Json;
 
 namespace Millrace.Region.Watch;
 
-/// <summary>What happened to a ticket.</summary>
+/// <summary>A ticket event. The names match the Step values in the product's log.</summary>
 internal enum TicketStep
 {
-    /// <summary>Its edge began to enqueue it.</summary>
+    /// <summary>The edge started to enqueue the ticket.</summary>
     Enqueueing,
 
-    /// <summary>The queue has it for sure.</summary>
+    /// <summary>The queue confirmed the ticket.</summary>
     Stored,
 
-    /// <summary>The queue handed it out.</summary>
+    /// <summary>The queue delivered the ticket to a worker.</summary>
     Leased,
 }
 
-/// <summary>One line of the category <c>Millrace.Tickets</c> in the log of an edge or a worker.</summary>
-/// <param name="Step">What happened.</param>
-/// <param name="Job">To which ticket.</param>
-/// <param name="Tenant">Whose.</param>
-/// <param name="Lane">Its lane and cell.</param>
-/// <param name="At">When, by the clock of this machine.</param>
-/// <param name="Deliveries">How many times it has been handed out; 0 before.</param>
+/// <summary>A log entry of the category <c>Millrace.Tickets</c> from an edge or worker.</summary>
+/// <param name="Job">The ticket ID.</param>
+/// <param name="Lane">The lane and cell, separated by a slash.</param>
+/// <param name="Deliveries">Number of deliveries so far. Zero before the first.</param>
 internal sealed record TicketTrace(
     TicketStep Step, Guid Job, string Tenant, string Lane, DateTimeOffset At, int Deliveries)
 {
@@ -30,8 +27,8 @@ internal sealed record TicketTrace(
     private const string Beginning = "{\"Timestamp\":";
 
     /// <summary>
-    /// Reads a line of a log in JSON; null when it is about something else. What a killed process left of its last
-    /// line stands before the first of the next, and is nothing.
+    /// Parses a JSON log line, or returns null if it is not a ticket event. Ignores a truncated entry that a killed
+    /// process left at the start of the line.
     /// </summary>
     public static TicketTrace? Read(string line)
     {

@@ -2,13 +2,13 @@ using Millrace.Region.Watch;
 
 namespace Millrace.Cluster.Tests.Checks;
 
-/// <summary>Doctored histories: the judge must see what is wrong with each, and nothing in a sound one.</summary>
+/// <summary>Verifies that the order check detects reordered tickets and accepts valid histories.</summary>
 public sealed class OrderJudgeTests
 {
     private static readonly DateTimeOffset Start = DateTimeOffset.FromUnixTimeSeconds(1_790_000_000);
 
     [Fact]
-    public void Judge_WhenAllIsInOrder_FindsPairsAndNoViolation()
+    public void Check_WhenTicketsAreInOrder_FindsNoViolation()
     {
         var found = OrderJudge.Judge([.. Life(1, 0, 10, 500), .. Life(2, 20, 30, 600), .. Life(3, 40, 50, 700)]);
 
@@ -16,26 +16,26 @@ public sealed class OrderJudgeTests
     }
 
     [Fact]
-    public void Judge_WhenOneOvertakes_FindsIt() =>
+    public void Check_WhenTicketIsOvertaken_FindsViolation() =>
         Assert.Equal(1, OrderJudge.Judge([.. Life(1, 0, 10, 900), .. Life(2, 20, 30, 600)]).Violations);
 
     [Fact]
-    public void Judge_WhenTheyOverlapped_HasNoPair() =>
+    public void Check_WhenEnqueuesOverlap_ComparesNoPair() =>
         Assert.Equal(0, OrderJudge.Judge([.. Life(1, 0, 30, 900), .. Life(2, 20, 40, 600)]).Pairs);
 
     [Fact]
-    public void Judge_WhenTwoWorkersLogAtOnce_AllowsTheBlur() =>
+    public void Check_WhenDeliveriesAreWithinTolerance_FindsNoViolation() =>
         Assert.Equal(0, OrderJudge.Judge([.. Life(1, 0, 10, 640), .. Life(2, 20, 30, 600)]).Violations);
 
     [Theory]
     [InlineData("other", "interactive/0")]
     [InlineData("tenant", "heavy/0")]
     [InlineData("tenant", "interactive/1")]
-    public void Judge_OtherTenantsLanesAndCells_AreNotCompared(string tenant, string lane) =>
+    public void Check_WhenTenantLaneOrCellDiffers_ComparesNoPair(string tenant, string lane) =>
         Assert.Equal(0, OrderJudge.Judge([.. Life(1, 0, 10, 900), .. Life(2, 20, 30, 600, tenant, lane)]).Pairs);
 
     [Fact]
-    public void Judge_WhatWasHandedOutTwice_IsCountedApart()
+    public void Check_WhenTicketIsRedelivered_CountsItSeparately()
     {
         var again = new TicketTrace(TicketStep.Leased, Job(1), "tenant", "interactive/0", At(950), 2);
 
@@ -45,7 +45,7 @@ public sealed class OrderJudgeTests
     }
 
     [Fact]
-    public void Judge_WhatWasNeverStoredOrLeased_IsNoTicket() =>
+    public void Check_WhenTicketWasNeverLeased_IgnoresIt() =>
         Assert.Equal(0, OrderJudge.Judge(Life(1, 0, 10, 900).Take(2)).Tickets);
 
     private static IEnumerable<TicketTrace> Life(

@@ -12,7 +12,7 @@ public sealed class TicketTraceTests
         """;
 
     [Fact]
-    public void Read_ALineOfATicket_IsItsStep()
+    public void Read_WhenLineIsTicketEvent_ParsesFields()
     {
         var trace = TicketTrace.Read(Line)!;
 
@@ -25,7 +25,7 @@ public sealed class TicketTraceTests
     [Theory]
     [InlineData(40)]
     [InlineData(1)]
-    public void Read_BehindTheLastWordsOfAKilledProcess_IsTheNextLine(int cutAt)
+    public void Read_AfterTruncatedEntry_ParsesNextEntry(int cutAt)
     {
         var trace = TicketTrace.Read(Line[..cutAt] + Line)!;
 
@@ -33,5 +33,5 @@ public sealed class TicketTraceTests
     }
 
     [Fact]
-    public void Read_AnotherLine_IsNone() => Assert.Null(TicketTrace.Read("""{"Category":"Other","State":{}}"""));
+    public void Read_WhenCategoryDiffers_ReturnsNull() => Assert.Null(TicketTrace.Read("""{"Category":"Other","State":{}}"""));
 }

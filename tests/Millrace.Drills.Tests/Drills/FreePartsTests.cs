@@ -5,7 +5,7 @@ namespace Millrace.Drills.Tests.Drills;
 public sealed class FreePartsTests
 {
     [Fact]
-    public void Take_WhileOthersAreTaken_DrawsEachPartOnce()
+    public void Take_WhenNothingIsReleased_SelectsEachComponentOnce()
     {
         var parts = new FreeParts();
         var all = Enum.GetValues<MixedPart>();
@@ -16,7 +16,7 @@ public sealed class FreePartsTests
     }
 
     [Fact]
-    public void Take_OfTheSameSeed_DrawsTheSameAndInTimeAllOfThem()
+    public void Take_WithSameSeed_IsDeterministicAndCoversAllFaults()
     {
         const int draws = 1000;
         var first = Draw(draws);

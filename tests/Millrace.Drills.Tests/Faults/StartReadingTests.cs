@@ -11,7 +11,7 @@ public sealed class StartReadingTests
     [InlineData("Started", "j1", "worker-2")]
     [InlineData("Fetched", "j1", null)]
     [InlineData("Started", "j2", null)]
-    public void Hear_AStart_NamesWhoseKernelGetsThePicture(string step, string job, string? name)
+    public void ParseLine_WhenTenantsImageStarts_ReturnsWorkerName(string step, string job, string? name)
     {
         var reading = new StartReading(new HashSet<string> { "t1" });
         var line = $$$"""{"State":{"Step":"{{{step}}}","Job":"{{{job}}}","Worker":"w2","Answer":null}}""";
@@ -20,7 +20,7 @@ public sealed class StartReadingTests
     }
 
     [Fact]
-    public void Hear_AnothersOrACutLine_IsNothing()
+    public void ParseLine_WhenLineIsUnrelatedOrTruncated_ReturnsNull()
     {
         var reading = new StartReading(new HashSet<string> { "t2" });
 

@@ -5,21 +5,21 @@ namespace Millrace.Drills.Tests.History;
 public sealed class HistoryBookTests
 {
     [Fact]
-    public void Append_WritesALineThatReadsAsTheSameEntry()
+    public void Append_WritesLineThatRoundTrips()
     {
         using var lines = new StringWriter();
-        var book = new HistoryRecorder(lines, TimeProvider.System);
+        var history = new HistoryRecorder(lines, TimeProvider.System);
 
-        book.Append(new() { Process = "client-1", F = Operation.Submit, Key = "k", Type = EntryType.Info, Units = 2 });
-        book.Append(new() { Process = "client-1", F = Operation.Submit, Key = "k", Type = EntryType.Info });
+        history.Append(new() { Process = "client-1", F = Operation.Submit, Key = "k", Type = EntryType.Info, Units = 2 });
+        history.Append(new() { Process = "client-1", F = Operation.Submit, Key = "k", Type = EntryType.Info });
 
         var read = lines.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(HistoryText.Read);
-        Assert.Equal(book.Entries, read);
-        Assert.Equal([0, 1], book.Entries.Select(entry => entry.Index));
+        Assert.Equal(history.Entries, read);
+        Assert.Equal([0, 1], history.Entries.Select(entry => entry.Index));
     }
 
     [Fact]
-    public void Write_NamesTheFieldsOfTheRecordForm()
+    public void Write_UsesExpectedFieldNames()
     {
         var line = HistoryText.Write(new() { F = Operation.Look, Type = EntryType.Ok, JobId = "j", Sha256 = "s" });
 

@@ -4,8 +4,8 @@ using Millrace.Drills.Judging;
 namespace Millrace.Drills.Tests.Judging;
 
 /// <summary>
-/// A sound history with a fault, two tenants' jobs and conversions, a job that was recovered, tickets in order and
-/// bills; and what tests do to it.
+/// Builds test histories. The valid history has a fault, jobs and conversions of two tenants, a recovered job, ordered
+/// tickets and invoices.
 /// </summary>
 internal static class Doctored
 {
@@ -38,7 +38,7 @@ internal static class Doctored
         Ledger("one", 4), Ledger("two", 3),
     ];
 
-    /// <summary>All rulings, J7 for conversions included: a gap of 5 s and 2 s after healing are allowed.</summary>
+    /// <summary>Runs all checks, including J7 for conversions with a 5 s gap limit and a 2 s recovery limit.</summary>
     public static IReadOnlyList<Ruling> Judge(IReadOnlyList<HistoryEntry> history)
     {
         var facts = new Facts(history);
@@ -115,7 +115,7 @@ internal static class Doctored
     public static HistoryEntry Ledger(string tenant, long units) =>
         Bill(tenant, "", units) with { F = Operation.Ledger, Sha256 = "" };
 
-    /// <summary>An edge's disk, with what was recorded in a time, is lost and was declared so.</summary>
+    /// <summary>Creates the entries for usage in a time range that was declared lost.</summary>
     public static IEnumerable<HistoryEntry> Loss(long fromSeconds, long toSeconds)
     {
         var begun = new HistoryEntry { F = Operation.Loss, Key = "17", TNs = fromSeconds * Second };

@@ -13,7 +13,7 @@ public sealed class FaultJudgeTests
     [InlineData(10, 3, 0.2, false)]
     [InlineData(0, 0, 0.2, false)]
     [InlineData(0, 5, 1, false)]
-    public void Judge_OfFaultsWithoutATrace_HoldsUpToTheirShare(int traced, int traceless, double most, bool holds)
+    public void Check_WhenFaultsLackEvidence_HoldsUpToLimit(int traced, int traceless, double most, bool holds)
     {
         List<HistoryEntry> history =
         [
@@ -26,7 +26,7 @@ public sealed class FaultJudgeTests
     }
 
     [Fact]
-    public void Judge_WhenAFaultIsNeverToldOf_ItCountsAsOneWithoutATrace()
+    public void Check_WhenFaultHasNoEndEntry_CountsItAsLackingEvidence()
     {
         List<HistoryEntry> history = [.. Faults(1, EntryType.Ok, "kill"), Fault("kill", EntryType.Invoke)];
 
@@ -34,7 +34,7 @@ public sealed class FaultJudgeTests
     }
 
     [Fact]
-    public void Judge_OfMany_TellsHowOftenEachWasMade()
+    public void Check_WithManyFaults_ReportsCounts()
     {
         List<HistoryEntry> history =
         [
@@ -45,7 +45,7 @@ public sealed class FaultJudgeTests
         var ruling = FaultJudge.Judge(new Facts(history), 1);
 
         Assert.Equal(
-            "15 of 17 left a trace: kill 9 times; kill 2 times without a trace; pause 6 times", ruling.Text);
+            "15 of 17 took effect: kill 9 times; kill 2 times without evidence; pause 6 times", ruling.Text);
     }
 
     private static IEnumerable<HistoryEntry> Faults(int count, EntryType end, string key) =>

@@ -3,25 +3,25 @@ using Millrace.Drills.Judging;
 
 namespace Millrace.Drills.Tests.Judging;
 
-/// <summary>The judge of webhooks sees what is wrong with a doctored history, and nothing in a sound one.</summary>
+/// <summary>Verifies that the webhook checker detects each violation and accepts a valid history.</summary>
 public sealed class HearingJudgeTests
 {
     private static readonly Dictionary<string, Action<List<HistoryEntry>>> Wrongs = new()
     {
-        ["an end that was not told"] = all => all.RemoveAll(entry => entry is { F: Operation.Hear, JobId: "job-b" }),
-        ["told under two ids"] = all => all.Add(Heard("one", "job-a", "msg-other")),
-        ["told to another tenant"] = all => all.Add(Heard("two", "job-a", "msg-job-a")),
-        ["a job that has no end"] = all => all.Add(Heard("one", "job-x", "msg-job-x")),
+        ["a missing webhook"] = all => all.RemoveAll(entry => entry is { F: Operation.Hear, JobId: "job-b" }),
+        ["two message IDs for one job"] = all => all.Add(Heard("one", "job-a", "msg-other")),
+        ["a webhook sent to another tenant"] = all => all.Add(Heard("two", "job-a", "msg-job-a")),
+        ["a webhook for an unfinished job"] = all => all.Add(Heard("one", "job-x", "msg-job-x")),
         ["a message that is not signed"] = all => all.Add(
             new() { F = Operation.Hear, Type = EntryType.Fail, Tenant = "one" }),
-        ["a recovered job that was not told"] = all =>
+        ["a recovered job without a webhook"] = all =>
             all.RemoveAll(entry => entry is { F: Operation.Hear, JobId: "job-d" }),
     };
 
     public static TheoryData<string> Names => [.. Wrongs.Keys];
 
     [Fact]
-    public void Judge_OfASoundHistory_Holds()
+    public void Check_WhenHistoryIsValid_Holds()
     {
         var history = Sound();
         history.Add(Heard("one", "job-a", "msg-job-a"));
@@ -29,12 +29,13 @@ public sealed class HearingJudgeTests
         var ruling = HearingJudge.Judge(new Facts(history));
 
         Assert.Equal(RulingState.Holds, ruling.State);
-        Assert.StartsWith("4 of 4 ends were told, 1 more than once", ruling.Text, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "4 of 4 finished jobs had a webhook, 1 more than once", ruling.Text, StringComparison.Ordinal);
     }
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Judge_OfADoctoredHistory_IsBroken(string name)
+    public void Check_WhenHistoryHasViolation_Fails(string name)
     {
         var history = Sound();
         Wrongs[name](history);
@@ -46,7 +47,7 @@ public sealed class HearingJudgeTests
     }
 
     [Fact]
-    public void Judge_OfNothing_IsUnknown() =>
+    public void Check_WhenHistoryIsEmpty_IsUnknown() =>
         Assert.Equal(RulingState.Unknown, HearingJudge.Judge(new Facts([])).State);
 
     private static List<HistoryEntry> Sound() =>

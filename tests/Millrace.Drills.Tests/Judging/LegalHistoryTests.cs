@@ -3,11 +3,11 @@ using Millrace.Drills.Judging;
 
 namespace Millrace.Drills.Tests.Judging;
 
-/// <summary>What looks odd and is allowed, and what proves nothing.</summary>
+/// <summary>Covers histories that are unusual but valid, and histories that are inconclusive.</summary>
 public sealed class LegalHistoryTests
 {
     [Fact]
-    public void Judge_WhenARedeliveredTicketIsOvertaken_IsNoSwap()
+    public void Check_WhenRedeliveredTicketIsOvertaken_Holds()
     {
         var history = Doctored.Sound();
         history.RemoveAll(entry => entry is { F: Operation.Start, Key: "t2" });
@@ -22,7 +22,7 @@ public sealed class LegalHistoryTests
     [InlineData(50, 1, nameof(RulingState.Holds))]
     [InlineData(50, 2, nameof(RulingState.Broken))]
     [InlineData(40, 1, nameof(RulingState.Broken))]
-    public void Judge_WhenFewOfManyBeganLate_IsTheWorkersAndNotTheQueues(int tickets, int late, string state)
+    public void Check_WhenFewTicketsStartLate_HoldsUpToLimit(int tickets, int late, string state)
     {
         List<HistoryEntry> history =
         [
@@ -37,7 +37,7 @@ public sealed class LegalHistoryTests
     [Theory]
     [InlineData(1, nameof(RulingState.Holds))]
     [InlineData(2, nameof(RulingState.Broken))]
-    public void Judge_WhenManyOvertakeOne_CountsTheOneThatIsLate(int late, string state)
+    public void Check_WhenManyTicketsOvertakeOne_CountsOneLateTicket(int late, string state)
     {
         List<HistoryEntry> history =
         [
@@ -51,7 +51,7 @@ public sealed class LegalHistoryTests
     [Theory]
     [InlineData(4, nameof(RulingState.Holds))]
     [InlineData(5, nameof(RulingState.Broken))]
-    public void Judge_WhenOneWorkerIsBehind_AllowsMore(int late, string state)
+    public void Check_WhenOneWorkerLags_AllowsMoreLateTickets(int late, string state)
     {
         var numbers = Enumerable.Range(1, 200).ToList();
         bool IsLate(int number) => number % 9 == 0 && number <= 9 * late;
@@ -66,7 +66,7 @@ public sealed class LegalHistoryTests
     }
 
     [Fact]
-    public void Judge_WhenOneOvertakesMany_CountsThem()
+    public void Check_WhenOneTicketOvertakesMany_Fails()
     {
         List<HistoryEntry> history =
         [
@@ -78,7 +78,7 @@ public sealed class LegalHistoryTests
     }
 
     [Fact]
-    public void Judge_WhenTicketsOverlapped_HasNoPair()
+    public void Check_WhenEnqueuesOverlap_IsUnknown()
     {
         List<HistoryEntry> history = [.. Doctored.Ticket("t1", 1, 5, 9), .. Doctored.Ticket("t2", 4, 6, 7)];
 
@@ -86,7 +86,7 @@ public sealed class LegalHistoryTests
     }
 
     [Fact]
-    public void Judge_WhenAnOpenRequestIsNeverSeenAgain_IsLegal()
+    public void Check_WhenUncertainSubmissionCreatedNoJob_Holds()
     {
         var history = Doctored.Sound();
         history.RemoveAll(entry => entry.JobId == "job-d" || entry is { F: Operation.Ledger, Tenant: "two" });
@@ -100,7 +100,7 @@ public sealed class LegalHistoryTests
     }
 
     [Fact]
-    public void Judge_WhenWhatWasDeclaredLostIsNotBilled_IsLegal_AlsoWhereTheLedgerHasIt()
+    public void Check_WhenDeclaredLossIsInLedgerButNotBilled_Holds()
     {
         var history = Doctored.Sound();
         history.AddRange(Doctored.Loss(5, 5));
@@ -111,7 +111,7 @@ public sealed class LegalHistoryTests
     }
 
     [Fact]
-    public void Judge_WhenTheLedgerHasTheSourcesOfRefusedRequests_IsLegal()
+    public void Check_WhenLedgerCountsSourceBytesOfRejectedRequests_Holds()
     {
         var history = Doctored.Sound();
         var told = history.FindIndex(entry => entry is { F: Operation.Ledger, Tenant: "one" });
@@ -121,7 +121,7 @@ public sealed class LegalHistoryTests
     }
 
     [Fact]
-    public void Judge_WhenAPillFails_IsKept()
+    public void Check_WhenPoisonJobFails_Holds()
     {
         List<HistoryEntry> history =
         [
@@ -134,7 +134,7 @@ public sealed class LegalHistoryTests
     }
 
     [Fact]
-    public void Judge_WhenARequestWasRefused_PromisesNothing()
+    public void Check_WhenSubmissionWasRejected_ExpectsNoOutcome()
     {
         var history = Doctored.Sound();
         history.Add(Doctored.Submit("r", "one", "") with { Type = EntryType.Fail, Status = "429" });
@@ -152,10 +152,10 @@ public sealed class LegalHistoryTests
     [InlineData("J6")]
     [InlineData("J7 convert")]
     [InlineData("faults")]
-    public void Judge_OfNothing_IsUnknown(string judge) => Assert.Equal(RulingState.Unknown, State([], judge));
+    public void Check_WhenHistoryIsEmpty_IsUnknown(string judge) => Assert.Equal(RulingState.Unknown, State([], judge));
 
     [Fact]
-    public void Sum_WhenAFaultLeftNoTrace_IsUnknown()
+    public void Summarize_WhenFaultLacksEvidence_IsUnknown()
     {
         var history = Doctored.Sound();
         var traced = history.FindIndex(entry => entry is { F: Operation.Fault, Type: EntryType.Ok });
@@ -167,7 +167,7 @@ public sealed class LegalHistoryTests
     }
 
     [Fact]
-    public void Sum_WhenThereWasNoFault_IsUnknown()
+    public void Summarize_WithoutFaults_IsUnknown()
     {
         var history = Doctored.Sound();
         history.RemoveAll(entry => entry.F is Operation.Fault);

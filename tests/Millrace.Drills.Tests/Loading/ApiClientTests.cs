@@ -4,7 +4,7 @@ using Millrace.Drills.Loading;
 
 namespace Millrace.Drills.Tests.Loading;
 
-/// <summary>Who is asked next, and what it proves when there is no answer.</summary>
+/// <summary>Covers failover between edges and the classification of missing responses.</summary>
 public sealed class ApiClientTests : IDisposable
 {
     private static readonly byte[] Found = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"u8.ToArray();
@@ -18,7 +18,7 @@ public sealed class ApiClientTests : IDisposable
     }
 
     [Fact]
-    public async Task Send_WhereNoConnectionIsMadeInTime_AsksTheNext()
+    public async Task Send_WhenConnectTimesOut_TriesNextEdge()
     {
         var (deaf, sound) = (await DeafAsync(), Sound());
 
@@ -27,7 +27,7 @@ public sealed class ApiClientTests : IDisposable
     }
 
     [Fact]
-    public async Task Send_WhereNobodyTakesAConnectionInTime_HasNotSent()
+    public async Task Send_WhenEveryConnectTimesOut_ReportsNotSent()
     {
         var reply = await SendAsync([await DeafAsync()]);
 
@@ -35,21 +35,21 @@ public sealed class ApiClientTests : IDisposable
     }
 
     [Fact]
-    public async Task Send_WhereAConnectionIsMadeAndNoAnswerComes_IsNotTriedElsewhere()
+    public async Task Send_WhenResponseTimesOut_DoesNotFailOver()
     {
         var reply = await SendAsync([Silent(), Silent()], TimeSpan.FromMilliseconds(300));
 
-        Assert.Equal((0, "no answer in time"), (reply.Status, reply.Code));
+        Assert.Equal((0, "timeout"), (reply.Status, reply.Code));
     }
 
-    private async Task<Reply> SendAsync(IReadOnlyList<Uri> edges, TimeSpan? patience = null)
+    private async Task<Reply> SendAsync(IReadOnlyList<Uri> edges, TimeSpan? timeout = null)
     {
-        var client = new ApiClient(() => edges, patience);
+        var client = new ApiClient(() => edges, timeout);
         _open.Add(client);
         return await client.SendAsync(HttpMethod.Get, "/", "key", null, null, Cancel);
     }
 
-    // As many as may wait to be accepted do: the system drops what comes then.
+    // Fills the accept backlog so that the operating system drops further connection attempts.
     private async Task<Uri> DeafAsync()
     {
         var listener = Listen(backlog: 0);
@@ -57,14 +57,14 @@ public sealed class ApiClientTests : IDisposable
         {
             var client = new TcpClient();
             _open.Add(client);
-            using var patience = new CancellationTokenSource(TimeSpan.FromMilliseconds(200), TimeProvider.System);
+            using var timeout = new CancellationTokenSource(TimeSpan.FromMilliseconds(200), TimeProvider.System);
             try
             {
-                await client.ConnectAsync((IPEndPoint)listener.LocalEndpoint, patience.Token);
+                await client.ConnectAsync((IPEndPoint)listener.LocalEndpoint, timeout.Token);
             }
             catch (OperationCanceledException)
             {
-                // It is full.
+                // The backlog is full.
             }
         }
         return AddressOf(listener);

@@ -7,7 +7,7 @@ public sealed class PumpTests
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task Run_WhenTheRateRises_DoesNotWaitForTheOldOne()
+    public async Task Run_WhenRateIncreases_AppliesNewRateImmediately()
     {
         const double onceAnHour = 1.0 / 3600;
         var rate = onceAnHour;

@@ -3,7 +3,9 @@ using Millrace.Drills.Loading;
 
 namespace Millrace.Drills.Tests.Loading;
 
-/// <summary>Only what provably did nothing has failed; whatever else is no success is unknown.</summary>
+/// <summary>
+/// An unsuccessful request counts as failed only if it definitely had no effect, and otherwise as unknown.
+/// </summary>
 public sealed class ReplyTests
 {
     [Theory]
@@ -18,8 +20,8 @@ public sealed class ReplyTests
     [InlineData(503, "queue-unavailable", EntryType.Info)]
     [InlineData(503, "store-unavailable", EntryType.Info)]
     [InlineData(500, "internal-error", EntryType.Info)]
-    [InlineData(0, "no answer in time", EntryType.Info)]
-    public void Type_OfAReply_IsWhatItProves(int status, string code, object type) =>
+    [InlineData(0, "timeout", EntryType.Info)]
+    public void Type_ClassifiesByStatusAndCode(int status, string code, object type) =>
         Assert.Equal(type, new Reply(status, code, "", []).Type);
 
     [Theory]
@@ -29,6 +31,6 @@ public sealed class ReplyTests
     [InlineData(503, "requests-full", false)]
     [InlineData(429, "rate-limited", false)]
     [InlineData(200, "", false)]
-    public void IsElsewhere_MovesFromWhoCannotServe_AndNotFromWhoHasTooMuch(int status, string code, bool moves) =>
+    public void ShouldFailOver_IsTrueWhenUnavailableButNotWhenOverloaded(int status, string code, bool moves) =>
         Assert.Equal(moves, new Reply(status, code, "", []).IsElsewhere);
 }

@@ -2,7 +2,7 @@ using System.Runtime.Versioning;
 
 namespace Millrace.Drills.Tests.Reporting;
 
-/// <summary>The script that runs all checks in turn, with programs in their place that only say how they end.</summary>
+/// <summary>Tests the script that runs all checks, with stubs in place of the programs that it calls.</summary>
 [SupportedOSPlatform("linux")]
 public sealed class ChecksTests : IDisposable
 {
@@ -28,7 +28,7 @@ public sealed class ChecksTests : IDisposable
         _folder.Write("artifacts/bin/Millrace.Cluster/debug/Millrace.Cluster", "#!/bin/sh\necho queue; echo billing\n");
         _folder.Write(
             "artifacts/bin/Millrace.Drills/debug/Millrace.Drills", "#!/bin/sh\necho loss; echo broken; echo last\n");
-        // Drills want root; these are none.
+        // Drills require root, so stub the id command.
         _folder.Write("bin/id", "#!/bin/sh\necho 0\n");
         _folder.Write("fuzz/seeds/probe.dict", "");
         _folder.Write("bench/Millrace.Bench/KernelCommand.cs", "new Command(\"kernel\", Text)");
@@ -37,7 +37,7 @@ public sealed class ChecksTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Run_WhenSomeFailOrBreakOff_GoesOnAndTellsEach()
+    public async Task Run_WhenChecksFailOrAbort_ContinuesAndReportsEach()
     {
         var (exitCode, output) = await RunAsync("--skip", "simulation", "docs", "service:*", "--bench");
 
@@ -50,7 +50,7 @@ public sealed class ChecksTests : IDisposable
     }
 
     [Fact]
-    public async Task Run_ThatGoesOn_RunsWhatHasNoVerdictYet()
+    public async Task Run_WithContinue_SkipsChecksThatHaveVerdict()
     {
         await RunAsync("--bench", "--only", "fuzz:*", "kernel");
 
@@ -64,7 +64,7 @@ public sealed class ChecksTests : IDisposable
     }
 
     [Fact]
-    public async Task List_HasBenchesOnlyWhenAskedForThem()
+    public async Task List_IncludesBenchmarksOnlyWithBenchFlag()
     {
         var (_, checks) = await RunAsync("--list");
         var (_, all) = await RunAsync("--list", "--bench");
@@ -74,7 +74,7 @@ public sealed class ChecksTests : IDisposable
     }
 
     [Fact]
-    public async Task Run_OfANameThatIsNone_SaysSo()
+    public async Task Run_WithUnknownName_ReportsError()
     {
         var (exitCode, output) = await RunAsync("--only", "nonsense");
 

@@ -5,7 +5,7 @@ namespace Millrace.Drills.Tests.Reporting;
 public sealed class ResultFileTests
 {
     [Fact]
-    public async Task Add_IsALineForEachDrill_AsTheTableOfAllChecksReadsIt()
+    public async Task Add_AppendsTabSeparatedLinePerDrill()
     {
         var path = Path.GetTempFileName();
         try
@@ -13,10 +13,10 @@ public sealed class ResultFileTests
             var results = new ResultFile(path);
 
             results.Add("loss-10", "passed", TimeSpan.FromSeconds(51.4));
-            results.Add("disk-full", "broke off", TimeSpan.FromMinutes(6));
+            results.Add("disk-full", "aborted", TimeSpan.FromMinutes(6));
 
             Assert.Equal(
-                "drill:loss-10\tpassed\t51\ndrill:disk-full\tbroke off\t360\n",
+                "drill:loss-10\tpassed\t51\ndrill:disk-full\taborted\t360\n",
                 await File.ReadAllTextAsync(path, TestContext.Current.CancellationToken));
         }
         finally

@@ -3,7 +3,8 @@ using System.Diagnostics;
 namespace Millrace.Drills.Tests.Reporting;
 
 /// <summary>
-/// A repository that has only some of this one's scripts, and in its folder bin the programs that they call.
+/// A temporary repository with selected scripts from this one. Stubs in its bin directory replace the programs that the
+/// scripts call.
 /// </summary>
 internal sealed class ScriptFolder : IDisposable
 {
@@ -11,7 +12,7 @@ internal sealed class ScriptFolder : IDisposable
 
     private readonly string _root = Directory.CreateTempSubdirectory("millrace-scripts-").FullName;
 
-    /// <param name="scripts">What it has of this repository.</param>
+    /// <param name="scripts">Paths of the scripts to copy from this repository.</param>
     public ScriptFolder(params string[] scripts)
     {
         foreach (var script in scripts) Write(script, File.ReadAllText(Path.Combine(Repository(), script)));
@@ -19,7 +20,7 @@ internal sealed class ScriptFolder : IDisposable
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
-    /// <summary>A file that may be run.</summary>
+    /// <summary>Writes an executable file.</summary>
     public void Write(string name, string text)
     {
         var path = Path.Combine(_root, name);
@@ -29,7 +30,7 @@ internal sealed class ScriptFolder : IDisposable
             File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
     }
 
-    /// <summary>What a script writes, to stdout and to stderr.</summary>
+    /// <summary>Runs a script and returns its exit code and combined stdout and stderr.</summary>
     public async Task<(int ExitCode, string Output)> RunAsync(string script, params string[] arguments)
     {
         var start = new ProcessStartInfo("bash", ["-c", "exec \"$@\" 2>&1", "run", script, .. arguments])

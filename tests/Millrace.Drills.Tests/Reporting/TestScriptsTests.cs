@@ -2,7 +2,7 @@ using System.Runtime.Versioning;
 
 namespace Millrace.Drills.Tests.Reporting;
 
-/// <summary>The scripts that build and run tests, with programs in their place that only say how they end.</summary>
+/// <summary>Tests the scripts that build and run tests, with stubs in place of the programs that they call.</summary>
 [SupportedOSPlatform("linux")]
 public sealed class TestScriptsTests : IDisposable
 {
@@ -21,7 +21,7 @@ public sealed class TestScriptsTests : IDisposable
         _folder.Write("bin/dotnet", "#!/bin/sh\necho building >&2\n");
     }
 
-    // What each kind of program writes and ends with; 8 is that of a run whose filter left nothing.
+    // The output and exit code of each stub test program. Exit code 8 means that the filter matched no tests.
     private static Dictionary<string, string> Programs { get; } = new()
     {
         ["Millrace.Good.Tests"] = "echo \"ran $*\"; echo '  failed: 0'; echo '  succeeded: 3'",
@@ -33,7 +33,7 @@ public sealed class TestScriptsTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Run_OfAllPrograms_TellsEachAndCountsOneThatBrokeOff()
+    public async Task Run_WhenOneProgramCrashes_ReportsEachAndCountsCrashAsFailure()
     {
         var (exitCode, output) = await _folder.RunAsync("tests/run");
 
@@ -47,7 +47,7 @@ public sealed class TestScriptsTests : IDisposable
     }
 
     [Fact]
-    public async Task One_OfAProjectOrClassThatIsNone_NamesTheNearestFirst()
+    public async Task RunOne_WithUnknownProjectOrClass_SuggestsClosestFirst()
     {
         var project = await _folder.RunAsync("./dev", "t", "Lots");
         var known = await _folder.RunAsync("./dev", "t", "good", "Thnig");
@@ -58,7 +58,7 @@ public sealed class TestScriptsTests : IDisposable
     }
 
     [Fact]
-    public async Task One_WhenNoFileHasChanged_RunsWithoutBuilding()
+    public async Task RunOne_WhenNoFileChanged_SkipsBuild()
     {
         const string ran = "ran --filter-class *thing*\n";
 
