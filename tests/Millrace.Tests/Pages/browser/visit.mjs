@@ -1,5 +1,5 @@
-// Visits a page of pictures in Chromium. Reads lines of JSON: first what the page is made of, then visits
-// ({ isStranger: whether the browser has never been there, screenshot: a file }). Answers each visit with what it saw.
+// Loads a page of images in Chromium. Reads JSON lines from stdin: first the page parameters, then one line per visit
+// ({ isStranger: whether to start with an empty cache, screenshot: a file path }). Prints one JSON result per visit.
 import { once } from 'node:events';
 import { accessSync, constants } from 'node:fs';
 import { createServer } from 'node:http';
@@ -21,11 +21,11 @@ function findBrowser() {
       return false;
     }
   });
-  if (!found) throw new Error('chromium is missing; as root: apt-get install -y chromium');
+  if (!found) throw new Error('chromium is not installed. Run as root: apt-get install -y chromium');
   return found;
 }
 
-// The site is not where the pictures are, so it must let browsers tell sizes there.
+// The images are on a different origin, so the site must allow client hints to be sent there.
 async function serve(html, hinted) {
   const site = createServer((_, response) => response.writeHead(200, {
     'Content-Type': 'text/html',
@@ -59,7 +59,7 @@ const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 const made = JSON.parse((await lines.next()).value);
 const site = await serve(pageOf(made), made.hinted);
 const address = `http://127.0.0.1:${site.address().port}/`;
-// It asks nobody but this machine, whatever it would like to know.
+// Block DNS resolution so that the browser contacts only this machine.
 const browser = await chromium.launch({
   executablePath: findBrowser(), timeout, args: ['--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost'],
 });
