@@ -1,9 +1,9 @@
-# Shows each alert stay away and come: promtool test rules alerts.test.yml
+# Tests that each alert fires only when it should. Run: promtool test rules alerts.test.yml
 rule_files: [alerts.yml]
 evaluation_interval: 1m
 tests:
-  # An hour of an ordinary day: kernels are replaced, supervisors are told no, one request in a thousand fails, and so does
-  # a put now and then.
+  # No alert fires during a normal hour, with routine kernel replacement, failed health checks, a 0.1% error rate and
+  # occasional failed uploads.
   - interval: 1m
     input_series:
       - { series: 'up{job="millrace", role="edge", instance="edge-1"}', values: "1x60" }
@@ -36,10 +36,10 @@ tests:
         eval_time: 14m
         exp_alerts:
           - exp_labels: { severity: warning, job: millrace, role: worker, instance: worker-1 }
-            exp_annotations: { summary: "worker worker-1 does not answer" }
+            exp_annotations: { summary: "worker worker-1 cannot be scraped" }
       - { alertname: MillraceMemberAway, eval_time: 22m }
 
-  # One edge that knows a worker is enough.
+  # The alert does not fire while at least one edge has a worker.
   - interval: 1m
     input_series:
       - { series: 'millrace_dispatch_workers{instance="edge-1"}', values: "0x30" }
@@ -50,7 +50,7 @@ tests:
         eval_time: 13m
         exp_alerts:
           - exp_labels: { severity: critical }
-            exp_annotations: { summary: "No edge knows of a worker: every conversion is refused" }
+            exp_annotations: { summary: "No worker is connected to any edge, so all conversions fail" }
       - { alertname: MillraceNoWorkers, eval_time: 22m }
 
   - interval: 1m
@@ -63,7 +63,7 @@ tests:
         eval_time: 40m
         exp_alerts:
           - exp_labels: { severity: critical }
-            exp_annotations: { summary: "5% of all requests are refused or fail" }
+            exp_annotations: { summary: "5% of requests fail with a 5xx status" }
 
   - interval: 1m
     input_series:
@@ -76,9 +76,9 @@ tests:
         eval_time: 50m
         exp_alerts:
           - exp_labels: { severity: warning }
-            exp_annotations: { summary: "One image in a hundred waits 4.96s for a worker" }
+            exp_annotations: { summary: "The 99th percentile of queue wait time is 4.96s" }
 
-  # That of a lane whose callers wait is another alert's.
+  # The interactive lane is ignored here because MillraceSlow covers it.
   - interval: 1m
     input_series:
       - { series: 'millrace_queue_oldest_age_seconds{lane="bulk", instance="edge-1"}', values: "0+60x40" }
@@ -89,7 +89,7 @@ tests:
         eval_time: 30m
         exp_alerts:
           - exp_labels: { severity: warning, lane: bulk }
-            exp_annotations: { summary: "The oldest ticket of lane bulk waits since 30m 0s" }
+            exp_annotations: { summary: "The oldest item in the bulk queue has been waiting for 30m 0s" }
 
   - interval: 1m
     input_series:
@@ -100,7 +100,7 @@ tests:
         eval_time: 31m
         exp_alerts:
           - exp_labels: { severity: warning, instance: worker-1 }
-            exp_annotations: { summary: "20 kernels of worker-1 died within ten minutes" }
+            exp_annotations: { summary: "20 conversion processes (kernels) on worker-1 exited unexpectedly in the last 10 minutes" }
       - { alertname: MillraceKernelsDie, eval_time: 50m }
 
   - interval: 1m
@@ -112,7 +112,7 @@ tests:
         eval_time: 90m
         exp_alerts:
           - exp_labels: { severity: warning, instance: edge-1 }
-            exp_annotations: { summary: "edge-1 has usage that no store has taken for 1h 30m 0s" }
+            exp_annotations: { summary: "edge-1 has been unable to upload usage records for 1h 30m 0s" }
 
   - interval: 1m
     input_series:
@@ -123,7 +123,7 @@ tests:
         eval_time: 12m
         exp_alerts:
           - exp_labels: { severity: critical, instance: edge-1 }
-            exp_annotations: { summary: "edge-1 has lost records of usage" }
+            exp_annotations: { summary: "edge-1 has lost usage records" }
 
   - interval: 1m
     input_series:
@@ -134,7 +134,7 @@ tests:
         eval_time: 180m
         exp_alerts:
           - exp_labels: { severity: warning }
-            exp_annotations: { summary: "An hour of usage could have been sealed 3h 0m 0s ago and is not: its month cannot be billed" }
+            exp_annotations: { summary: "Sealing of hourly usage is overdue by 3h 0m 0s, which blocks the month's invoices" }
 
   - interval: 1m
     input_series:
@@ -145,7 +145,7 @@ tests:
         eval_time: 16m
         exp_alerts:
           - exp_labels: { severity: warning, instance: edge-1 }
-            exp_annotations: { summary: "edge-1 has heard nothing of management for 5m 0s: revoked keys still work" }
+            exp_annotations: { summary: "edge-1 has not reached management for 5m 0s, so newly revoked keys still work" }
       - { alertname: MillraceIdentityOld, eval_time: 23m }
 
   - interval: 1m
@@ -157,7 +157,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: { severity: critical, instance: edge-1 }
-            exp_annotations: { summary: "edge-1 cannot write its journal of usage, and will refuse work" }
+            exp_annotations: { summary: "edge-1 cannot write its usage journal and will soon reject work" }
 
   - interval: 1m
     input_series:
@@ -169,5 +169,5 @@ tests:
         eval_time: 7m
         exp_alerts:
           - exp_labels: { severity: critical }
-            exp_annotations: { summary: "2 members cannot read the poison ledger: each has to find poison images by itself" }
+            exp_annotations: { summary: "2 processes cannot read the poison ledger, so they do not share which images cause crashes" }
       - { alertname: MillracePoisonLedgerBehind, eval_time: 12m }

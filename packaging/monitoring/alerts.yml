@@ -1,5 +1,5 @@
-# What to be woken for. Each alert's name is a heading of docs/runbook.md, which says what to look at and what to do.
-# alerts.test.yml shows each of them come and stay away: promtool test rules alerts.test.yml
+# Prometheus alert rules for Millrace. docs/operate/runbook.md has a section for each alert.
+# To test the rules, run: promtool test rules alerts.test.yml
 groups:
   - name: millrace
     rules:
@@ -7,60 +7,60 @@ groups:
         expr: up{job="millrace"} == 0
         for: 2m
         labels: { severity: warning }
-        annotations: { summary: "{{ $labels.role }} {{ $labels.instance }} does not answer" }
+        annotations: { summary: "{{ $labels.role }} {{ $labels.instance }} cannot be scraped" }
       - alert: MillraceNoWorkers
         expr: max(millrace_dispatch_workers) == 0
         for: 1m
         labels: { severity: critical }
-        annotations: { summary: "No edge knows of a worker: every conversion is refused" }
+        annotations: { summary: "No worker is connected to any edge, so all conversions fail" }
       - alert: MillraceServerErrors
         expr: |
           sum(rate(http_server_request_duration_seconds_count{http_response_status_code=~"5..", http_route!~"/(health|internal).*"}[5m]))
             / sum(rate(http_server_request_duration_seconds_count{http_route!~"/(health|internal).*"}[5m])) > 0.01
         for: 5m
         labels: { severity: critical }
-        annotations: { summary: "{{ $value | humanizePercentage }} of all requests are refused or fail" }
+        annotations: { summary: "{{ $value | humanizePercentage }} of requests fail with a 5xx status" }
       - alert: MillraceSlow
         expr: |
           histogram_quantile(0.99, sum by (le) (rate(millrace_edge_queue_wait_seconds_bucket[5m]))) > 2
         for: 10m
         labels: { severity: warning }
-        annotations: { summary: "One image in a hundred waits {{ $value | humanizeDuration }} for a worker" }
+        annotations: { summary: "The 99th percentile of queue wait time is {{ $value | humanizeDuration }}" }
       - alert: MillraceJobsWait
         expr: max by (lane) (millrace_queue_oldest_age_seconds{lane=~"bulk|webhook"}) > 900
         for: 5m
         labels: { severity: warning }
-        annotations: { summary: "The oldest ticket of lane {{ $labels.lane }} waits since {{ $value | humanizeDuration }}" }
+        annotations: { summary: "The oldest item in the {{ $labels.lane }} queue has been waiting for {{ $value | humanizeDuration }}" }
       - alert: MillraceKernelsDie
         expr: sum by (instance) (increase(millrace_worker_kernel_deaths_total{cause!="retired"}[10m])) > 10
         labels: { severity: warning }
-        annotations: { summary: "{{ $value | humanize }} kernels of {{ $labels.instance }} died within ten minutes" }
+        annotations: { summary: "{{ $value | humanize }} conversion processes (kernels) on {{ $labels.instance }} exited unexpectedly in the last 10 minutes" }
       - alert: MillraceUsageNotShipped
         expr: max by (instance) (millrace_metering_unshipped_age_seconds) > 3600
         for: 5m
         labels: { severity: warning }
-        annotations: { summary: "{{ $labels.instance }} has usage that no store has taken for {{ $value | humanizeDuration }}" }
+        annotations: { summary: "{{ $labels.instance }} has been unable to upload usage records for {{ $value | humanizeDuration }}" }
       - alert: MillraceUsageLost
         expr: sum by (instance) (increase(millrace_metering_lost_total[1h])) > 0
         labels: { severity: critical }
-        annotations: { summary: "{{ $labels.instance }} has lost records of usage" }
+        annotations: { summary: "{{ $labels.instance }} has lost usage records" }
       - alert: MillraceUsageNotSealed
         expr: max(millrace_billing_unsealed_age_seconds) > 7200
         for: 5m
         labels: { severity: warning }
-        annotations: { summary: "An hour of usage could have been sealed {{ $value | humanizeDuration }} ago and is not: its month cannot be billed" }
+        annotations: { summary: "Sealing of hourly usage is overdue by {{ $value | humanizeDuration }}, which blocks the month's invoices" }
       - alert: MillraceIdentityOld
         expr: max by (instance) (millrace_identity_age_seconds) > 120
         for: 1m
         labels: { severity: warning }
-        annotations: { summary: "{{ $labels.instance }} has heard nothing of management for {{ $value | humanizeDuration }}: revoked keys still work" }
+        annotations: { summary: "{{ $labels.instance }} has not reached management for {{ $value | humanizeDuration }}, so newly revoked keys still work" }
       - alert: MillracePoisonLedgerBehind
         expr: sum(millrace_queue_rabbit_poison_behind) > 0
         for: 2m
         labels: { severity: critical }
-        annotations: { summary: "{{ $value }} members cannot read the poison ledger: each has to find poison images by itself" }
+        annotations: { summary: "{{ $value }} processes cannot read the poison ledger, so they do not share which images cause crashes" }
       - alert: MillraceDiskFull
         expr: sum by (instance) (increase(millrace_metering_failures_total{act!~"ledger|raw"}[5m])) > 0
         for: 5m
         labels: { severity: critical }
-        annotations: { summary: "{{ $labels.instance }} cannot write its journal of usage, and will refuse work" }
+        annotations: { summary: "{{ $labels.instance }} cannot write its usage journal and will soon reject work" }

@@ -1,4 +1,5 @@
-# Prometheus of packaging/container/region.yaml. Elsewhere: name your own members, or discover them.
+# Prometheus configuration for packaging/container/region.yaml. For other deployments, list your own targets or use
+# service discovery.
 global: { scrape_interval: 15s, evaluation_interval: 15s }
 rule_files: [alerts.yml]
 scrape_configs:
