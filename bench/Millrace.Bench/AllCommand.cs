@@ -20,7 +20,7 @@ internal static class AllCommand
         var failed = 0;
         foreach (var part in Parts)
         {
-            string[] arguments = [part, "--root", BenchOptions.RootOf(parsed)];
+            string[] arguments = [part, "--root", BenchOptions.GetRoot(parsed)];
             if (BenchOptions.IsShort(parsed)) arguments = [.. arguments, "--short"];
             var command = parsed.RootCommandResult.Command;
             var exit = await command.Parse(arguments).InvokeAsync(parsed.InvocationConfiguration, cancellationToken);

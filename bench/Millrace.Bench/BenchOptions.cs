@@ -20,10 +20,10 @@ internal static class BenchOptions
 
     public static bool IsShort(ParseResult parsed) => parsed.GetValue(Short);
 
-    public static string RootOf(ParseResult parsed) => parsed.GetRequiredValue(Root);
+    public static string GetRoot(ParseResult parsed) => parsed.GetRequiredValue(Root);
 
     /// <summary>Creates an integer option that has separate defaults for full and short runs.</summary>
-    public static Option<int?> Count(string name, string description, int whole, int brief) => new(name)
+    public static Option<int?> CreateCountOption(string name, string description, int whole, int brief) => new(name)
     {
         Description = $"{description}. Default: {whole} ({brief} with --short).",
     };

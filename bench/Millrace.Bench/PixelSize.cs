@@ -10,14 +10,14 @@ internal readonly record struct PixelSize(int Width, int Height)
     /// </summary>
     private const int RoundingMax = 1;
 
-    public static PixelSize Of(byte[] encoded)
+    public static PixelSize From(byte[] encoded)
     {
         var header = HeaderProbe.Read(encoded).Header
             ?? throw new InvalidOperationException("The result is not a valid image.");
         return new PixelSize(header.Width, header.Height);
     }
 
-    public void RequireLike(PixelSize other, string whose)
+    public void EnsureMatches(PixelSize other, string whose)
     {
         if (Math.Abs(Width - other.Width) > RoundingMax || Math.Abs(Height - other.Height) > RoundingMax)
             throw new InvalidOperationException($"{whose}: {this} instead of {other}");

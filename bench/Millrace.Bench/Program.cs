@@ -20,9 +20,9 @@ using Millrace.Bench.SideBySide;
 Command[] sideBySide =
 [
     KernelCommand.Create(), ServiceCommand.Create(), CompareCommand.Create(), MemoryCommand.Create(),
-    DeathCommand.Create(),
+    KernelCrashCommand.Create(),
     QueueCommand.Create(), RegionCommand.Create(), DurableCommand.Create(), IdentityCommand.Create(),
-    FairnessCommand.Create(), MeteringCommand.Create(), PicturesCommand.Create(), ScaleCommand.Create(),
+    FairnessCommand.Create(), MeteringCommand.Create(), ImageUrlsCommand.Create(), ScaleCommand.Create(),
 ];
 var root = new RootCommand("Benchmark Millrace and compare it with alternatives within the same run.")
 {

@@ -73,31 +73,35 @@ internal static class ClusterCommand
         }
         var names = parsed.GetValue(ChecksToRun) ?? [];
         if (names.Length == 0)
-            return await KeepAsync(OptionsOf(parsed) with { Management = Check.Replicas }, cancellationToken);
+        {
+            return await RunUntilCanceledAsync(
+                CreateOptions(parsed) with { Management = Check.Replicas }, cancellationToken);
+        }
         var failed = 0;
         foreach (var check in names.Select(name => Check.All.Single(check => check.Name == name)))
         {
-            if (!await JudgeAsync(check, check.Demands(OptionsOf(parsed)), cancellationToken)) failed = 1;
+            if (!await RunCheckAsync(check, check.Demands(CreateOptions(parsed)), cancellationToken)) failed = 1;
         }
         return failed;
     }
 
-    private static async Task<bool> JudgeAsync(Check check, RegionOptions options, CancellationToken cancellationToken)
+    private static async Task<bool> RunCheckAsync(
+        Check check, RegionOptions options, CancellationToken cancellationToken)
     {
         await using var region = await StartAsync(options, cancellationToken);
-        var context = new Ground(region, new Photos(options.Root), TimeProvider.System);
+        var context = new CheckContext(region, new Photos(options.Root), TimeProvider.System);
         var verdict = await check.RunAsync(context, cancellationToken);
         verdict.Print();
         return verdict.Passed;
     }
 
-    private static async Task<int> KeepAsync(RegionOptions options, CancellationToken cancellationToken)
+    private static async Task<int> RunUntilCanceledAsync(RegionOptions options, CancellationToken cancellationToken)
     {
         await using var region = await StartAsync(options, cancellationToken);
         var edge = region.Edges[0].Start.Address;
         var management = region.Management!;
-        var tenant = await management.TenantAsync("first", cancellationToken);
-        var (key, _) = await management.KeyAsync(tenant, cancellationToken);
+        var tenant = await management.CreateTenantAsync("first", cancellationToken);
+        var (key, _) = await management.CreateKeyAsync(tenant, cancellationToken);
         Console.Out.WriteLine($"management: {management.Addresses}; owner token: {management.Token}");
         Console.Out.WriteLine($"try: curl -H 'Authorization: Bearer {key}' --data-binary @tests/corpus/p10-wine.jpg "
             + $"'{edge}v1/images:convert?width=300&format=webp' -o out.webp");
@@ -130,7 +134,7 @@ internal static class ClusterCommand
         return region;
     }
 
-    private static RegionOptions OptionsOf(ParseResult parsed)
+    private static RegionOptions CreateOptions(ParseResult parsed)
     {
         var root = Path.GetFullPath(parsed.GetRequiredValue(Root));
         return new RegionOptions

@@ -96,7 +96,7 @@ internal static class DrillCommand
             return 0;
         }
         var names = parsed.GetValue(Names) is { Length: > 0 } given ? given : AllDrills.Short;
-        var wanted = names.Select(name => AllDrills.Named(name)!).ToList();
+        var wanted = names.Select(name => AllDrills.Find(name)!).ToList();
         var session = new DrillSession(root, drills, table, TimeProvider.System)
         {
             Seed = parsed.GetValue(Seed),

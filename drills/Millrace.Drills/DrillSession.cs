@@ -32,7 +32,7 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
     {
         using var only = TakeLock();
         if (only is null) return false;
-        var left = Leftovers.End();
+        var left = Leftovers.KillAll();
         if (left > 0) Console.Out.WriteLine($"killed {left} processes left over from an earlier run");
         // Drills that need storage nodes or webhook senders run in separate regions, because the default region has
         // neither.
@@ -44,7 +44,7 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
             {
                 while (waiting.Count > 0) await RunGroupAsync(waiting, Length / groups.Count, cancellationToken);
             }
-            catch (Exception exception) when (IsOfTheMachine(exception))
+            catch (Exception exception) when (IsEnvironmentFailure(exception))
             {
                 _results.Add(($"could not start a region for {waiting.Count} drills: {exception.Message}", false));
                 foreach (var drill in waiting) Results.Add(drill.Name, "no region", TimeSpan.Zero);
@@ -72,7 +72,7 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         }
     }
 
-    private RegionOptions OptionsOf(Drill drill) => new()
+    private RegionOptions CreateOptions(Drill drill) => new()
     {
         Root = root,
         Folder = Path.Combine(drills, "region"),
@@ -91,7 +91,7 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
     // a new one.
     private async Task RunGroupAsync(Queue<Drill> waiting, TimeSpan length, CancellationToken cancellationToken)
     {
-        var (options, wanted) = (OptionsOf(waiting.Peek()), waiting.ToList());
+        var (options, wanted) = (CreateOptions(waiting.Peek()), waiting.ToList());
         var start = time.GetTimestamp();
         Console.Out.WriteLine($"starting a region in network namespaces; logs in {options.Folder}");
         await using var region = await DrillRegion.StartAsync(options, cancellationToken);
@@ -103,7 +103,7 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
             {
                 var run = new DrillRun(region, drill, seed, length - time.GetElapsedTime(up), time);
                 var began = time.GetTimestamp();
-                var (verdict, passed) = await TryOneAsync(region, drill, seed, run, cancellationToken);
+                var (verdict, passed) = await TryRunAsync(region, drill, seed, run, cancellationToken);
                 Results.Add(drill.Name, verdict, time.GetElapsedTime(began));
                 _results.Add(($"{drill.Name} (seed {seed}): {verdict}", passed));
                 waiting.TryDequeue(out _);
@@ -116,29 +116,29 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
     }
 
     // An aborted drill has no verdict, but the remaining drills should still run.
-    private async Task<(string Verdict, bool Passed)> TryOneAsync(
+    private async Task<(string Verdict, bool Passed)> TryRunAsync(
         DrillRegion region, Drill drill, int seed, DrillRun run, CancellationToken cancellationToken)
     {
         try
         {
-            var folder = new RunFolder(drills, table, drill.Name, seed, time.GetUtcNow());
+            var folder = new RunDirectory(drills, table, drill.Name, seed, time.GetUtcNow());
             Console.Out.WriteLine($"drill {drill.Name}, seed {seed}: {drill.Promise}");
-            await using var history = folder.History();
+            await using var history = folder.OpenHistory();
             var verdict = await run.RunAsync(history, cancellationToken);
             folder.Write(verdict, region.Options.Folder, counts: Sabotage is null);
             Report.Print(verdict, folder.Path);
-            return (verdict.Word, verdict.Passed);
+            return (verdict.StateText, verdict.Passed);
         }
-        catch (Exception exception) when (IsOfTheMachine(exception))
+        catch (Exception exception) when (IsEnvironmentFailure(exception))
         {
             Console.Out.WriteLine($"drill {drill.Name} aborted: {exception.Message}");
-            var minutes = drill.IsAsLongAsTold ? Length.TotalMinutes : 0;
-            Console.Out.WriteLine($"  to reproduce: {DrillVerdict.AgainOf(drill.Name, seed, minutes)}");
+            var minutes = drill.UsesMinutes ? Length.TotalMinutes : 0;
+            Console.Out.WriteLine($"  to reproduce: {DrillVerdict.FormatCommand(drill.Name, seed, minutes)}");
             return ("aborted", false);
         }
     }
 
-    private static bool IsOfTheMachine(Exception exception) =>
+    private static bool IsEnvironmentFailure(Exception exception) =>
         exception is InvalidOperationException or TimeoutException or HttpRequestException or IOException
             or JsonException;
 }

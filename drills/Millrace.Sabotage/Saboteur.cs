@@ -22,9 +22,9 @@ internal sealed class Saboteur(Action<IServiceCollection> sabotage)
     {
         Action<IServiceCollection> sabotage = name switch
         {
-            "ack-early" => services => Wrap<IJobQueue>(services, queue => new HastyQueue(queue)),
-            "outcome-twice" => services => Wrap<IObjectStore>(services, store => new CarelessStore(store)),
-            "unsequenced" => services => Wrap<IUsageLedger>(services, ledger => new ForgetfulLedger(ledger)),
+            "ack-early" => services => Wrap<IJobQueue>(services, queue => new EarlyAckQueue(queue)),
+            "outcome-twice" => services => Wrap<IObjectStore>(services, store => new OverwritingStore(store)),
+            "unsequenced" => services => Wrap<IUsageLedger>(services, ledger => new UnsequencedLedger(ledger)),
             _ => throw new ArgumentException($"Unknown sabotage '{name}'."),
         };
         DiagnosticListener.AllListeners.Subscribe(new Saboteur(sabotage));

@@ -18,7 +18,7 @@ internal static class Targets
     public static IReadOnlyDictionary<string, Action<byte[]>> All { get; } = new Dictionary<string, Action<byte[]>>
     {
         ["jpeg"] = Jpeg,
-        ["pictureurl"] = PictureUrl,
+        ["pictureurl"] = ReadImageUrl,
         ["probe"] = Probe,
         ["transform"] = Transform,
     };
@@ -56,7 +56,7 @@ internal static class Targets
         Require(JpegResizer.Open(resized) is not null, "the resizer cannot read its own output");
     }
 
-    private static void PictureUrl(byte[] bytes)
+    private static void ReadImageUrl(byte[] bytes)
     {
         var target = Encoding.UTF8.GetString(bytes);
         var reading = ImageUrlReader.Read(target, Rules.Value);

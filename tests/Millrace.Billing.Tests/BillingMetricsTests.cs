@@ -7,9 +7,9 @@ namespace Millrace.Billing.Tests;
 
 public sealed class BillingMetricsTests : IDisposable
 {
-    private static readonly DateTimeOffset Eight = Office.At("2026-11-25T08:00:00Z");
+    private static readonly DateTimeOffset Eight = BillingFixture.At("2026-11-25T08:00:00Z");
 
-    private readonly Office _office = new();
+    private readonly BillingFixture _office = new();
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
     private readonly Dictionary<string, double> _values = [];
     private readonly MeterListener _listener = new();
@@ -39,9 +39,9 @@ public sealed class BillingMetricsTests : IDisposable
     public async Task UnsealedAge_WhileARecorderIsBehind_GrowsFromTheDueTime()
     {
         var metrics = new BillingMetrics(Factory, _office.Time);
-        using var billing = NewBilling();
+        using var billing = CreateService();
         var edge = new TestRecorder("edge-1", Eight).Record("acme", Eight.AddMinutes(1));
-        edge.ShipAndTell(_office.Store, Eight.AddMinutes(40));
+        edge.ShipAndCheckpoint(_office.Store, Eight.AddMinutes(40));
 
         _office.Time.SetUtcNow(Eight.AddMinutes(75 + 20));
         metrics.RecordReport(await billing.SealAsync(null, TestContext.Current.CancellationToken));
@@ -49,7 +49,7 @@ public sealed class BillingMetricsTests : IDisposable
         _office.Time.Advance(TimeSpan.FromMinutes(10));
         Assert.Equal(30 * 60, this["unsealed.age"]);
 
-        edge.ShipAndTell(_office.Store, Eight.AddMinutes(75), ended: true);
+        edge.ShipAndCheckpoint(_office.Store, Eight.AddMinutes(75), ended: true);
         metrics.RecordReport(await billing.SealAsync(null, TestContext.Current.CancellationToken));
 
         Assert.Equal((0, 0), (this["unsealed.age"], this["complaints"]));
@@ -68,7 +68,7 @@ public sealed class BillingMetricsTests : IDisposable
     private void Add(Instrument instrument, long value) =>
         _values[instrument.Name] = _values.GetValueOrDefault(instrument.Name) + value;
 
-    private BillingService NewBilling() => new(
-        _office.Store, null, _office.Plan(), null, Options.Create(_office.Options),
+    private BillingService CreateService() => new(
+        _office.Store, null, _office.GetPlanHistory(), null, Options.Create(_office.Options),
         Options.Create(new ArchiveOptions()), _office.Time);
 }

@@ -19,7 +19,7 @@ internal static class SegmentFile
     /// </param>
     public static byte[] Write(IEnumerable<MarkedUsage> records, string columns = "*")
     {
-        using var folder = new TestFolder();
+        using var folder = new TestDirectory();
         var path = Path.Combine(folder.Path, "segment.parquet");
         using var connection = new DuckDBConnection("DataSource=:memory:");
         connection.Open();

@@ -63,7 +63,7 @@ internal sealed class TestRecorder(string name, DateTimeOffset began, string reg
     }
 
     /// <summary>Discards the records that have not been shipped.</summary>
-    public TestRecorder Lose()
+    public TestRecorder DiscardPending()
     {
         _open.Clear();
         return this;
@@ -84,17 +84,17 @@ internal sealed class TestRecorder(string name, DateTimeOffset began, string reg
         Put(store, DateTimeOffset.FromUnixTimeSeconds(records[0].Record.At.ToUnixTimeSeconds() / 3600 * 3600), records);
 
     /// <summary>Ships the pending records and writes a checkpoint.</summary>
-    public List<ObjectKey> ShipAndTell(MemoryObjectStore store, DateTimeOffset reaches, bool ended = false)
+    public List<ObjectKey> ShipAndCheckpoint(MemoryObjectStore store, DateTimeOffset reaches, bool ended = false)
     {
         var keys = Ship(store);
-        Tell(store, reaches, ended);
+        WriteCheckpoint(store, reaches, ended);
         return keys;
     }
 
-    public void Tell(MemoryObjectStore store, DateTimeOffset reaches, bool ended = false) =>
-        store.Set(UsageKeys.Epoch(name, Epoch), UsageSerializer.Write(Word(reaches, ended)));
+    public void WriteCheckpoint(MemoryObjectStore store, DateTimeOffset reaches, bool ended = false) =>
+        store.Set(UsageKeys.Epoch(name, Epoch), UsageSerializer.Write(CreateCheckpoint(reaches, ended)));
 
-    public UsageEpoch Word(DateTimeOffset reaches, bool ended) =>
+    public UsageEpoch CreateCheckpoint(DateTimeOffset reaches, bool ended) =>
         new(name, Epoch, DateTimeOffset.FromUnixTimeMilliseconds(Epoch), _next - 1, reaches, ended);
 
     /// <summary>Returns all records as one usage ledger batch.</summary>
@@ -107,7 +107,7 @@ internal sealed class TestRecorder(string name, DateTimeOffset began, string reg
         Hash = new string('0', 64),
         Reaches = DateTimeOffset.MaxValue,
         Sums = [.. All.Where(each => each.Record.Lane != Lane.Bulk)
-            .Select(each => MemoryUsageLedger.SumOf(each.Record))],
+            .Select(each => MemoryUsageLedger.ToSum(each.Record))],
         Jobs = [.. All.Where(each => each.Record.Lane == Lane.Bulk).Select(each => each.Record)],
     };
 

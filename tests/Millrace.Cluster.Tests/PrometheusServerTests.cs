@@ -9,5 +9,5 @@ public sealed class PrometheusServerTests
     [InlineData("expr: sum(increase(x_total[1h])) > 3600", "expr: sum(increase(x_total[360s])) > 3600")]
     [InlineData("expr: rate(x[5m]) / rate(y[90s]) > 0.01", "expr: rate(x[30s]) / rate(y[9s]) > 0.01")]
     public void ScaleDurations_DividesDurationsAndKeepsThresholds(string rule, string expected) =>
-        Assert.Equal(expected, PrometheusServer.Hasten(rule, 10));
+        Assert.Equal(expected, PrometheusServer.ScaleDurations(rule, 10));
 }

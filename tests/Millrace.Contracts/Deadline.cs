@@ -6,7 +6,7 @@ public static class Deadline
     /// <summary>The timeout. Far longer than any engine needs, even for a leader election.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     /// <summary>Returns the result of the task, or throws <see cref="TimeoutException"/> after the timeout.</summary>
     public static Task<T> Within<T>(this Task<T> task) => task.WaitAsync(Limit, TimeProvider.System);
@@ -21,7 +21,7 @@ public static class Deadline
         while (!await holds())
         {
             Assert.True(TimeProvider.System.GetElapsedTime(start) < Limit, $"Timed out waiting for condition: {what}.");
-            await Task.Delay(Look, TimeProvider.System, CancellationToken.None);
+            await Task.Delay(PollInterval, TimeProvider.System, CancellationToken.None);
         }
     }
 }

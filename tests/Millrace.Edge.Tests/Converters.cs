@@ -31,14 +31,14 @@ internal static class Converters
 }
 
 /// <summary>A converter that blocks every conversion until <see cref="Release"/> is called.</summary>
-internal sealed class HeldConverter
+internal sealed class BlockingConverter
 {
     private readonly TaskCompletionSource _go = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Channel<bool> _came = Channel.CreateUnbounded<bool>();
 
     /// <summary>Waits until one more conversion has started.</summary>
-    public Task CameAsync() => _came.Reader.ReadAsync(TestContext.Current.CancellationToken).AsTask()
-        .WaitAsync(EdgeServer.Patience, TestContext.Current.CancellationToken);
+    public Task WaitForCallAsync() => _came.Reader.ReadAsync(TestContext.Current.CancellationToken).AsTask()
+        .WaitAsync(EdgeServer.WaitTimeout, TestContext.Current.CancellationToken);
 
     public void Release() => _go.TrySetResult();
 

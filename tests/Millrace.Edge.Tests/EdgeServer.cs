@@ -16,7 +16,7 @@ namespace Millrace.Edge.Tests;
 internal sealed class EdgeServer : IAsyncDisposable
 {
     /// <summary>The timeout for every wait in a test.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
     public const string ConvertPath = "/v1/images:convert";
 
@@ -26,7 +26,7 @@ internal sealed class EdgeServer : IAsyncDisposable
         Log = log;
         Measured = new Measurements(app.Services);
         Address = new Uri(app.Urls.Single());
-        Client = new HttpClient { BaseAddress = Address, Timeout = Patience };
+        Client = new HttpClient { BaseAddress = Address, Timeout = WaitTimeout };
     }
 
     public WebApplication App { get; }
@@ -84,7 +84,7 @@ internal sealed class EdgeServer : IAsyncDisposable
     {
         var request = new HttpRequestMessage(HttpMethod.Post, ConvertPath + query)
         {
-            Content = content ?? Pictures.Body(),
+            Content = content ?? FakeImages.Body(),
         };
         foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
         return Client.SendAsync(request, cancellationToken);

@@ -40,18 +40,18 @@ internal sealed class Measurements : IDisposable
             Task more;
             lock (_lock)
             {
-                if (_all.Any(m => m.Name == instrument && tags.All(tag => Holds(m.Tags, tag)))) return;
+                if (_all.Any(m => m.Name == instrument && tags.All(tag => HasTag(m.Tags, tag)))) return;
                 more = _more.Task;
             }
-            await more.WaitAsync(EdgeServer.Patience, TestContext.Current.CancellationToken);
+            await more.WaitAsync(EdgeServer.WaitTimeout, TestContext.Current.CancellationToken);
         }
     }
 
     /// <summary>Waits until a gauge has the given value.</summary>
     public async Task UntilGaugeAsync(string instrument, int value)
     {
-        using var patience = new CancellationTokenSource(EdgeServer.Patience);
-        while (!Stands(instrument, $"={value};"))
+        using var patience = new CancellationTokenSource(EdgeServer.WaitTimeout);
+        while (!GaugeEquals(instrument, $"={value};"))
         {
             Assert.False(patience.IsCancellationRequested, $"The gauge {instrument} never had the value {value}.");
             await Task.Yield();
@@ -60,10 +60,10 @@ internal sealed class Measurements : IDisposable
 
     public void Dispose() => _listener.Dispose();
 
-    private static bool Holds(string tags, string tag) =>
+    private static bool HasTag(string tags, string tag) =>
         tags.Contains(tag.EndsWith('=') ? tag : tag + ";", StringComparison.Ordinal);
 
-    private bool Stands(string instrument, string value)
+    private bool GaugeEquals(string instrument, string value)
     {
         lock (_lock) _all.RemoveAll(m => m.Name == instrument);
         _listener.RecordObservableInstruments();

@@ -29,7 +29,7 @@ internal sealed class RawClient : IDisposable
     public async Task<string> ReadToEndAsync()
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        patience.CancelAfter(EdgeServer.Patience);
+        patience.CancelAfter(EdgeServer.WaitTimeout);
         var text = new StringBuilder();
         var buffer = new byte[4096];
         try

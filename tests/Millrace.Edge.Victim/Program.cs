@@ -8,8 +8,9 @@ using Millrace.Metering.Victim;
 // killed, and prints the number of each stored image. "full DIRECTORY" simulates a temporarily full disk and prints
 // which images are cached. The process also exits when the test closes its standard input.
 var time = new SteppedTime();
-using var logs = LoggerFactory.Create(logging => logging.AddProvider(new Told()));
-using var pictures = new SomePictures(SomePictures.In(args[1]), time, logs.CreateLogger<ImageCache>());
+using var logs = LoggerFactory.Create(logging => logging.AddProvider(new EventIdLogger()));
+using var pictures = new NumberedImageCache(
+    NumberedImageCache.CreateOptions(args[1]), time, logs.CreateLogger<ImageCache>());
 var life = args[0] == "full" ? FillAsync() : KeepAsync(int.Parse(args[2], CultureInfo.InvariantCulture));
 await await Task.WhenAny(life, Console.OpenStandardInput().CopyToAsync(Stream.Null));
 
@@ -17,21 +18,21 @@ Task KeepAsync(int first) => Task.WhenAll(Enumerable.Range(0, 4).Select(async li
 {
     for (var number = first + life; ; number += 4)
     {
-        await pictures.KeepAsync(number);
+        await pictures.StoreAsync(number);
         Console.Out.WriteLine(number.ToString(CultureInfo.InvariantCulture));
     }
 }));
 
 async Task FillAsync()
 {
-    await pictures.KeepAsync(0);
+    await pictures.StoreAsync(0);
     FileLimit.Set(bytes: 5_000);
     for (var number = 1; number < 4; number++)
     {
         pictures.Offer(number);
         time.Step(DiskBackoff.Length);
     }
-    while (!Told.Any) await Task.Delay(TimeSpan.FromMilliseconds(2), TimeProvider.System);
+    while (!EventIdLogger.Any) await Task.Delay(TimeSpan.FromMilliseconds(2), TimeProvider.System);
     Console.Out.WriteLine($"full {await pictures.HasAsync(0)} {await pictures.HasAsync(1)}");
     FileLimit.Lift();
     while (!await pictures.HasAsync(5))

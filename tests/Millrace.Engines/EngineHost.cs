@@ -10,7 +10,7 @@ namespace Millrace.Engines;
 /// <param name="Namespace">A network namespace under /run/netns, or null for the current namespace.</param>
 public sealed record EngineHost(string Name, string Address, string? Namespace)
 {
-    private const string Enterer = "/usr/bin/nsenter";
+    private const string NsenterPath = "/usr/bin/nsenter";
 
     /// <summary>The local machine at 127.0.0.1.</summary>
     public static EngineHost Loopback { get; } = new("localhost", "127.0.0.1", null);
@@ -36,7 +36,7 @@ public sealed record EngineHost(string Name, string Address, string? Namespace)
         ArgumentNullException.ThrowIfNull(start);
         if (Namespace is null) return start;
         var there = new ProcessStartInfo(
-            Enterer, [$"--net=/run/netns/{Namespace}", "--", start.FileName, .. start.ArgumentList])
+            NsenterPath, [$"--net=/run/netns/{Namespace}", "--", start.FileName, .. start.ArgumentList])
         {
             WorkingDirectory = start.WorkingDirectory,
             RedirectStandardInput = start.RedirectStandardInput,

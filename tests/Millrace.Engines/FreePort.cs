@@ -10,30 +10,31 @@ internal static class FreePort
     // assigned the engine's own port and still occupy it when the engine restarts.
     private const int First = 20_000;
     private const int AfterLast = 32_000;
-    private const int TriesMax = 1_000;
+    private const int AttemptsMax = 1_000;
 
     /// <summary>Returns a free port on 127.0.0.1.</summary>
     /// <exception cref="InvalidOperationException">No free port was found.</exception>
     public static int Take(Random random)
     {
-        for (var tries = 0; tries < TriesMax; tries++)
+        for (var tries = 0; tries < AttemptsMax; tries++)
         {
             var port = random.Next(First, AfterLast);
             if (IsFree(port)) return port;
         }
-        throw new InvalidOperationException($"No free port between {First} and {AfterLast} after {TriesMax} attempts.");
+        throw new InvalidOperationException(
+            $"No free port between {First} and {AfterLast} after {AttemptsMax} attempts.");
     }
 
     /// <summary>Returns the first port of a range of consecutive free ports.</summary>
     /// <exception cref="InvalidOperationException">No free range was found.</exception>
-    public static int TakeRow(Random random, int count)
+    public static int TakeRange(Random random, int count)
     {
-        for (var tries = 0; tries < TriesMax; tries++)
+        for (var tries = 0; tries < AttemptsMax; tries++)
         {
             var port = random.Next(First, AfterLast - count);
             if (Enumerable.Range(port, count).All(IsFree)) return port;
         }
-        throw new InvalidOperationException($"No range of {count} free ports was found after {TriesMax} attempts.");
+        throw new InvalidOperationException($"No range of {count} free ports was found after {AttemptsMax} attempts.");
     }
 
     private static bool IsFree(int port)

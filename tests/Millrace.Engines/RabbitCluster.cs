@@ -40,7 +40,7 @@ public sealed class RabbitCluster : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfLessThan(hosts.Count, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(hosts.Count, 9);
         RabbitPackage.Program("rabbitmq-server");
-        var plan = RabbitPlan.Make(Path.GetFullPath(folder), hosts);
+        var plan = RabbitPlan.Create(Path.GetFullPath(folder), hosts);
         var cluster = new RabbitCluster(new EngineThread());
         try
         {
@@ -60,45 +60,45 @@ public sealed class RabbitCluster : IAsyncDisposable
     public string? Broken { get; private set; }
 
     /// <summary>Whether a node has been killed or paused, or has exited, since the last recovery.</summary>
-    public bool IsHarmed => _nodes.Any(node => node.IsHarmed);
+    public bool NeedsRecovery => _nodes.Any(node => node.NeedsRecovery);
 
     /// <summary>
     /// Restarts killed and paused nodes and waits until all nodes see each other, so that a failed test does not affect
     /// the next test. A node that exits or is partitioned while the cluster forms is restarted again. If recovery
     /// fails, <see cref="Broken"/> is set.
     /// </summary>
-    public async Task MendAsync()
+    public async Task RecoverAsync()
     {
-        if (!IsHarmed) return;
+        if (!NeedsRecovery) return;
         using var limit = new CancellationTokenSource(StartLimit);
         var anew = _nodes.Where(node => node.NeedsStart).ToList();
         try
         {
             for (var start = 1; Broken is null; start++)
             {
-                foreach (var node in anew) await node.StartAgainAsync(limit.Token);
-                var apart = await Task.WhenAll(_nodes.Select(node => node.ApartAsync(_nodes.Count)));
+                foreach (var node in anew) await node.RestartAsync(limit.Token);
+                var apart = await Task.WhenAll(_nodes.Select(node => node.WaitForPeersAsync(_nodes.Count)));
                 anew = [.. _nodes.Where((_, index) => apart[index] is not null)];
                 if (anew.Count == 0) break;
-                if (start == StartsMax) GiveUp(string.Join('\n', apart));
+                if (start == StartsMax) MarkBroken(string.Join('\n', apart));
             }
         }
         catch (Exception exception) when (exception is InvalidOperationException or TimeoutException)
         {
-            GiveUp(exception.Message);
+            MarkBroken(exception.Message);
         }
-        foreach (var node in _nodes) node.Mended();
+        foreach (var node in _nodes) node.MarkRecovered();
     }
 
     /// <summary>Marks the cluster as unusable, so that it is replaced.</summary>
-    public void GiveUp(string reason) => Broken ??= reason;
+    public void MarkBroken(string reason) => Broken ??= reason;
 
     /// <summary>Kills the nodes and the port mappers and waits for them to exit.</summary>
     public async ValueTask DisposeAsync()
     {
         foreach (var node in _nodes)
         {
-            await node.EndAsync();
+            await node.KillIfRunningAsync();
         }
         foreach (var service in _nameServices)
         {
@@ -114,6 +114,6 @@ public sealed class RabbitCluster : IAsyncDisposable
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         _nodes.AddRange(plan.Nodes.Select(node => new RabbitNode(node, _thread)));
         await Task.WhenAll(_nodes.Select(node => node.StartAsync(linked.Token)));
-        if (await _nodes[0].ApartAsync(_nodes.Count) is { } apart) throw new TimeoutException(apart);
+        if (await _nodes[0].WaitForPeersAsync(_nodes.Count) is { } apart) throw new TimeoutException(apart);
     }
 }

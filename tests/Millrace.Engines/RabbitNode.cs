@@ -8,20 +8,20 @@ namespace Millrace.Engines;
 public sealed class RabbitNode
 {
     private static readonly TimeSpan ControlLimit = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan Knock = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(120);
     private const int StartsMax = 3;
-    private const int TogetherSeconds = 50;
+    private const int JoinTimeoutSeconds = 50;
     private const int LogTailCharacters = 2_000;
-    private const int SaidCharacters = 500;
+    private const int OutputCharactersMax = 500;
 
     // Peers consider a silent node down after 75% to 100% of net_ticktime, which is 5 seconds here.
-    private static readonly TimeSpan MissedAfter = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan PartitionThreshold = TimeSpan.FromSeconds(3);
 
     private readonly RabbitNodePlan _plan;
     private readonly EngineThread _thread;
     private Process? _process;
-    private bool _isHarmed;
+    private bool _hasInjectedFault;
     private bool _hung;
     private long? _paused;
 
@@ -64,7 +64,7 @@ public sealed class RabbitNode
     /// <summary>Sends SIGKILL and waits for the process to exit.</summary>
     public async Task KillAsync()
     {
-        _isHarmed = true;
+        _hasInjectedFault = true;
         Signals.Send(_process!, Signals.Kill);
         await _process!.WaitForExitAsync();
     }
@@ -72,7 +72,7 @@ public sealed class RabbitNode
     /// <summary>Sends SIGSTOP, so that the process stays alive but does not respond.</summary>
     public void Pause()
     {
-        _isHarmed = true;
+        _hasInjectedFault = true;
         _paused = TimeProvider.System.GetTimestamp();
         Signals.Send(_process!, Signals.Stop);
     }
@@ -81,7 +81,7 @@ public sealed class RabbitNode
     public void Resume()
     {
         Signals.Send(_process!, Signals.Continue);
-        _hung |= _paused is { } since && TimeProvider.System.GetElapsedTime(since) > MissedAfter;
+        _hung |= _paused is { } since && TimeProvider.System.GetElapsedTime(since) > PartitionThreshold;
         _paused = null;
     }
 
@@ -103,7 +103,7 @@ public sealed class RabbitNode
     /// <summary>
     /// Maps the name of each queue and stream to its leader node. Queues without a leader are omitted.
     /// </summary>
-    public async Task<IReadOnlyDictionary<string, string>> LeadersAsync()
+    public async Task<IReadOnlyDictionary<string, string>> GetLeadersAsync()
     {
         const string leaders =
             "[io:format(\"~ts~n~ts~n\", [element(4, amqqueue:get_name(Queue)), "
@@ -118,13 +118,13 @@ public sealed class RabbitNode
     /// <exception cref="InvalidOperationException">The command failed. The message has the output.</exception>
     /// <exception cref="TimeoutException">The command took over a minute.</exception>
     public Task<string> ControlAsync(params string[] rabbitmqctlArguments) =>
-        ToolAsync("rabbitmqctl", rabbitmqctlArguments);
+        RunToolAsync("rabbitmqctl", rabbitmqctlArguments);
 
     /// <summary>Runs a RabbitMQ command-line tool, such as rabbitmq-queues, against this node.</summary>
     /// <returns>The standard output.</returns>
     /// <exception cref="InvalidOperationException">The command failed. The message has the output.</exception>
     /// <exception cref="TimeoutException">The command took over a minute.</exception>
-    public Task<string> ToolAsync(string program, params string[] arguments) =>
+    public Task<string> RunToolAsync(string program, params string[] arguments) =>
         RunAsync($"{program} {arguments[0]}", _plan.Control(program, arguments));
 
     /// <summary>Deletes all of the node's data. The node must be stopped.</summary>
@@ -151,7 +151,7 @@ public sealed class RabbitNode
     }
 
     /// <summary>Whether the node has been killed or paused, or has exited, since the last recovery.</summary>
-    internal bool IsHarmed => _isHarmed || NeedsStart;
+    internal bool NeedsRecovery => _hasInjectedFault || NeedsStart;
 
     /// <summary>
     /// Whether the node is stopped or has hung. A node that hung for longer than net_ticktime rejoins the cluster, but
@@ -160,9 +160,9 @@ public sealed class RabbitNode
     internal bool NeedsStart => _hung || _paused is not null || _process is null or { HasExited: true };
 
     /// <summary>Kills the node if it is running, then starts it.</summary>
-    internal async Task StartAgainAsync(CancellationToken cancellationToken)
+    internal async Task RestartAsync(CancellationToken cancellationToken)
     {
-        await EndAsync();
+        await KillIfRunningAsync();
         await StartAsync(cancellationToken);
     }
 
@@ -179,18 +179,19 @@ public sealed class RabbitNode
     }
 
     /// <summary>Clears the record of injected faults.</summary>
-    internal void Mended() => (_isHarmed, _hung, _paused) = (false, false, null);
+    internal void MarkRecovered() => (_hasInjectedFault, _hung, _paused) = (false, false, null);
 
     /// <summary>
     /// Waits up to 50 seconds until this node sees the given number of running nodes, including itself.
     /// </summary>
     /// <returns>Null on success; otherwise a description of the failure.</returns>
-    internal async Task<string?> ApartAsync(int nodes)
+    internal async Task<string?> WaitForPeersAsync(int nodes)
     {
         try
         {
             var together = await EvaluateAsync(string.Create(
-                CultureInfo.InvariantCulture, $"rabbit_nodes:await_running_count({nodes}, {TogetherSeconds * 1000})"));
+                CultureInfo.InvariantCulture,
+                $"rabbit_nodes:await_running_count({nodes}, {JoinTimeoutSeconds * 1000})"));
             return together == "ok" ? null : $"{Name} has not joined the cluster: {together} {LogTail()}";
         }
         catch (Exception exception) when (exception is InvalidOperationException or TimeoutException)
@@ -200,7 +201,7 @@ public sealed class RabbitNode
     }
 
     /// <summary>Kills the node if it is running.</summary>
-    internal async Task EndAsync()
+    internal async Task KillIfRunningAsync()
     {
         if (_process is { HasExited: false }) await KillAsync();
     }
@@ -220,7 +221,7 @@ public sealed class RabbitNode
             // The tool prints pages of possible causes. Truncate them, because the broker log has the actual cause.
             var said = $"{await output}{await error}".Trim();
             throw new InvalidOperationException(
-                $"{what}: {said[..Math.Min(said.Length, SaidCharacters)]} {LogTail()}");
+                $"{what}: {said[..Math.Min(said.Length, OutputCharactersMax)]} {LogTail()}");
         }
         catch (OperationCanceledException exception)
         {
@@ -248,10 +249,10 @@ public sealed class RabbitNode
         _process = await _thread.StartAsync(_plan.Server(), _plan.OutputPath);
         try
         {
-            while (!await AnswersAsync(cancellationToken))
+            while (!await IsReadyAsync(cancellationToken))
             {
                 if (_process.HasExited) return false;
-                await Task.Delay(Knock, TimeProvider.System, cancellationToken);
+                await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
             }
             return true;
         }
@@ -262,7 +263,7 @@ public sealed class RabbitNode
     }
 
     // The AMQP listener opens last during startup, so a response to the protocol header means that the node is ready.
-    private async Task<bool> AnswersAsync(CancellationToken cancellationToken)
+    private async Task<bool> IsReadyAsync(CancellationToken cancellationToken)
     {
         using var socket = new TcpClient();
         try

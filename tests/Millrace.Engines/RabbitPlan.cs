@@ -7,7 +7,7 @@ namespace Millrace.Engines;
 /// <summary>The ports, names, credentials and files of a cluster, chosen before the first node starts.</summary>
 internal sealed record RabbitPlan(string Folder, int NameServicePort, IReadOnlyList<RabbitNodePlan> Nodes)
 {
-    public static RabbitPlan Make(string folder, IReadOnlyList<EngineHost> hosts)
+    public static RabbitPlan Create(string folder, IReadOnlyList<EngineHost> hosts)
     {
         var count = hosts.Count;
         Directory.CreateDirectory(folder);
@@ -133,7 +133,7 @@ internal sealed record RabbitNodePlan(
     public ProcessStartInfo Evaluation()
     {
         var cookie = File.ReadAllText(Path.Combine(Folder, ".erlang.cookie"));
-        var start = InFolder("erl_call");
+        var start = CreateStartInfo("erl_call");
         foreach (var argument in (string[])["-c", cookie, "-sname", Name, "-r", "-fetch_stdout", "-e"])
             start.ArgumentList.Add(argument);
         start.RedirectStandardInput = true;
@@ -142,9 +142,9 @@ internal sealed record RabbitNodePlan(
         return Host.Enter(start);
     }
 
-    private ProcessStartInfo Program(string name) => InFolder(RabbitPackage.Program(name));
+    private ProcessStartInfo Program(string name) => CreateStartInfo(RabbitPackage.Program(name));
 
-    private ProcessStartInfo InFolder(string program)
+    private ProcessStartInfo CreateStartInfo(string program)
     {
         var start = new ProcessStartInfo(program) { WorkingDirectory = Folder };
         var path = start.Environment["PATH"];

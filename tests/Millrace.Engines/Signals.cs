@@ -23,11 +23,11 @@ internal static partial class Signals
     }
 
     /// <summary>Returns the IDs of a process's current children, or an empty list if /proc does not exist.</summary>
-    public static IReadOnlyList<int> ChildrenOf(Process process) => !Directory.Exists("/proc/self")
+    public static IReadOnlyList<int> GetChildIds(Process process) => !Directory.Exists("/proc/self")
         ? []
         : [.. Directory.EnumerateDirectories("/proc")
             .Select(folder => int.TryParse(Path.GetFileName(folder), CultureInfo.InvariantCulture, out var id) ? id : 0)
-            .Where(id => id > 0 && ParentOf(id) == process.Id)];
+            .Where(id => id > 0 && GetParentId(id) == process.Id)];
 
     /// <summary>
     /// Sends SIGKILL to a child of a process that was just killed. Does nothing if the child has exited.
@@ -36,7 +36,7 @@ internal static partial class Signals
 
     // Returns 0 if the process has exited. The name in parentheses can contain any character, so parsing starts after
     // the last parenthesis, where the state and the parent ID follow.
-    private static int ParentOf(int id)
+    private static int GetParentId(int id)
     {
         try
         {

@@ -17,12 +17,12 @@ internal sealed class Follower : IAsyncDisposable
 
     public MemoryFeed Feed { get; }
 
-    public IdentityCache Known => _host.Services.GetRequiredService<IdentityCache>();
+    public IdentityCache Cache => _host.Services.GetRequiredService<IdentityCache>();
 
-    public KeyLookup Inquiry => _host.Services.GetRequiredService<KeyLookup>();
+    public KeyLookup Lookup => _host.Services.GetRequiredService<KeyLookup>();
 
     /// <summary>Whether the host has been asked to stop.</summary>
-    public bool IsEnding => _host.Services.GetRequiredService<IHostApplicationLifetime>()
+    public bool IsStopping => _host.Services.GetRequiredService<IHostApplicationLifetime>()
         .ApplicationStopping.IsCancellationRequested;
 
     public static async Task<Follower> StartAsync(
@@ -44,11 +44,11 @@ internal sealed class Follower : IAsyncDisposable
         return new Follower(host, feed);
     }
 
-    public KeyStatus Standing(int key) =>
-        Known.Table?.Find(Accounts.Hash(key), TimeProvider.System.GetUtcNow()).Standing ?? KeyStatus.Absent;
+    public KeyStatus GetStatus(int key) =>
+        Cache.Table?.Find(Accounts.Hash(key), TimeProvider.System.GetUtcNow()).Standing ?? KeyStatus.Absent;
 
     public Task UntilAsync(int key, KeyStatus standing) =>
-        Wait.UntilAsync(() => Standing(key) == standing, $"key {key} is {standing}");
+        Wait.UntilAsync(() => GetStatus(key) == standing, $"key {key} is {standing}");
 
     public async ValueTask DisposeAsync()
     {

@@ -5,7 +5,7 @@ internal static class Wait
 {
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     public static async Task UntilAsync(Func<bool> holds, string what)
     {
@@ -13,7 +13,7 @@ internal static class Wait
         while (!holds())
         {
             Assert.True(TimeProvider.System.GetElapsedTime(start) < Limit, $"Timed out waiting until {what}.");
-            await Task.Delay(Look, TimeProvider.System, TestContext.Current.CancellationToken);
+            await Task.Delay(PollInterval, TimeProvider.System, TestContext.Current.CancellationToken);
         }
     }
 }

@@ -5,7 +5,7 @@ namespace Millrace.Imaging.Tests;
 /// <summary>Reads the photographs in tests/corpus and the fuzzing seeds in fuzz/seeds.</summary>
 internal static class Corpus
 {
-    private static readonly string Root = Path.GetFullPath(Path.Combine(SourceFolder(), "..", "corpus"));
+    private static readonly string Root = Path.GetFullPath(Path.Combine(GetSourceDirectory(), "..", "corpus"));
     private static readonly string SeedRoot = Path.GetFullPath(Path.Combine(Root, "..", "..", "fuzz", "seeds"));
 
     /// <summary>The paths of all images, relative to the corpus directory, in ordinal order.</summary>
@@ -18,7 +18,7 @@ internal static class Corpus
     public static byte[] Read(string name) => File.ReadAllBytes(Path.Combine(Root, name));
 
     /// <summary>Reads up to <paramref name="length"/> bytes from the start of an image.</summary>
-    public static byte[] Head(string name, int length)
+    public static byte[] ReadPrefix(string name, int length)
     {
         using var file = File.OpenRead(Path.Combine(Root, name));
         var head = new byte[Math.Min(length, file.Length)];
@@ -34,5 +34,5 @@ internal static class Corpus
     public static byte[] FuzzSeed(string target, string name) =>
         File.ReadAllBytes(Path.Combine(SeedRoot, target, name));
 
-    private static string SourceFolder([CallerFilePath] string path = "") => Path.GetDirectoryName(path)!;
+    private static string GetSourceDirectory([CallerFilePath] string path = "") => Path.GetDirectoryName(path)!;
 }

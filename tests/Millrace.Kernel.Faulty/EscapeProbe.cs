@@ -22,15 +22,15 @@ internal static unsafe partial class EscapeProbe
         var probe = onNewThread ? fault["new-thread-".Length..] : fault;
         if (!onNewThread)
         {
-            End(probe);
+            AttemptAndExit(probe);
             return;
         }
-        var thread = new Thread(() => End(probe));
+        var thread = new Thread(() => AttemptAndExit(probe));
         thread.Start();
         thread.Join();
     }
 
-    private static void End(string probe)
+    private static void AttemptAndExit(string probe)
     {
         Marshal.SetLastSystemError(0);
         var result = Attempt(probe);
@@ -54,17 +54,17 @@ internal static unsafe partial class EscapeProbe
             var byProcess = AttemptOnProcesses(probe, (nint)shell);
             return byProcess ?? probe switch
             {
-                "open" => syscall(Calls.Openat, PathAtWorkingDirectory, (nint)path, 0, 0),
+                "open" => syscall(SyscallNumbers.Openat, PathAtWorkingDirectory, (nint)path, 0, 0),
                 "open-library" => open(path, 0),
-                "create" => syscall(Calls.Openat, PathAtWorkingDirectory, (nint)target, 0x41, 0x180),
-                "unlink" => syscall(Calls.Unlinkat, PathAtWorkingDirectory, (nint)target, 0, 0),
-                "socket" => syscall(Calls.Socket, 2, 1, 0, 0),
-                "socket-unix" => syscall(Calls.Socket, 1, 1, 0, 0),
-                "memfd" => syscall(Calls.MemfdCreate, (nint)path, 0, 0, 0),
-                "io-uring" => syscall(Calls.IoUringSetup, 8, (nint)path, 0, 0),
-                "bpf" => syscall(Calls.Bpf, 0, (nint)path, 0, 0),
-                "unshare" => syscall(Calls.Unshare, 0x10000000, 0, 0, 0),
-                "setuid" => syscall(Calls.Setuid, 0, 0, 0, 0),
+                "create" => syscall(SyscallNumbers.Openat, PathAtWorkingDirectory, (nint)target, 0x41, 0x180),
+                "unlink" => syscall(SyscallNumbers.Unlinkat, PathAtWorkingDirectory, (nint)target, 0, 0),
+                "socket" => syscall(SyscallNumbers.Socket, 2, 1, 0, 0),
+                "socket-unix" => syscall(SyscallNumbers.Socket, 1, 1, 0, 0),
+                "memfd" => syscall(SyscallNumbers.MemfdCreate, (nint)path, 0, 0, 0),
+                "io-uring" => syscall(SyscallNumbers.IoUringSetup, 8, (nint)path, 0, 0),
+                "bpf" => syscall(SyscallNumbers.Bpf, 0, (nint)path, 0, 0),
+                "unshare" => syscall(SyscallNumbers.Unshare, 0x10000000, 0, 0, 0),
+                "setuid" => syscall(SyscallNumbers.Setuid, 0, 0, 0, 0),
                 _ => null,
             };
         }
@@ -76,16 +76,16 @@ internal static unsafe partial class EscapeProbe
         return probe switch
         {
             "fork" => fork(),
-            "fork-call" => syscall(Calls.Clone, 17, 0, 0, 0),
-            "clone3" => syscall(Calls.Clone3, 0, 0, 0, 0),
-            "exec" => syscall(Calls.Execve, shell, 0, 0, 0),
-            "ptrace-parent" => syscall(Calls.Ptrace, 16, parent, 0, 0),
-            "kill-parent" => syscall(Calls.Kill, parent, 0, 0, 0),
-            "kill-all" => syscall(Calls.Kill, -1, 0, 0, 0),
-            "tgkill-parent" => syscall(Calls.Tgkill, parent, parent, 0, 0),
-            "limit-parent" => syscall(Calls.Prlimit, parent, 7, 0, 0),
-            "read-parent" => syscall(Calls.ProcessVmReadv, parent, 0, 0, 0),
-            "pidfd" => syscall(Calls.PidfdOpen, parent, 0, 0, 0),
+            "fork-call" => syscall(SyscallNumbers.Clone, 17, 0, 0, 0),
+            "clone3" => syscall(SyscallNumbers.Clone3, 0, 0, 0, 0),
+            "exec" => syscall(SyscallNumbers.Execve, shell, 0, 0, 0),
+            "ptrace-parent" => syscall(SyscallNumbers.Ptrace, 16, parent, 0, 0),
+            "kill-parent" => syscall(SyscallNumbers.Kill, parent, 0, 0, 0),
+            "kill-all" => syscall(SyscallNumbers.Kill, -1, 0, 0, 0),
+            "tgkill-parent" => syscall(SyscallNumbers.Tgkill, parent, parent, 0, 0),
+            "limit-parent" => syscall(SyscallNumbers.Prlimit, parent, 7, 0, 0),
+            "read-parent" => syscall(SyscallNumbers.ProcessVmReadv, parent, 0, 0, 0),
+            "pidfd" => syscall(SyscallNumbers.PidfdOpen, parent, 0, 0, 0),
             _ => null,
         };
     }

@@ -13,24 +13,24 @@ internal static unsafe partial class Faults
     private const int TailBytes = 64;
     private static readonly byte[] Marker = "MILLRACE-FAULT:"u8.ToArray();
     private const string Next = "next-";
-    private static readonly bool IsOn = Environment.GetEnvironmentVariable(KernelHost.FaultSwitch) is not null;
+    private static readonly bool IsEnabled = Environment.GetEnvironmentVariable(KernelHost.FaultSwitch) is not null;
 
-    private static ReadOnlyMemory<byte> Before;
+    private static ReadOnlyMemory<byte> PreviousSource;
 
     public static void OnImage(ReadOnlyMemory<byte> source)
     {
-        if (!IsOn) return;
-        var isNext = source.Equals(Before);
-        Before = source;
+        if (!IsEnabled) return;
+        var isNext = source.Equals(PreviousSource);
+        PreviousSource = source;
         var tail = source.Span[Math.Max(0, source.Length - TailBytes)..];
         var at = tail.LastIndexOf(Marker);
         if (at < 0) return;
         var fault = Encoding.ASCII.GetString(tail[(at + Marker.Length)..]);
-        if (!fault.StartsWith(Next, StringComparison.Ordinal)) Do(fault);
-        else if (isNext) Do(fault[Next.Length..]);
+        if (!fault.StartsWith(Next, StringComparison.Ordinal)) Inject(fault);
+        else if (isNext) Inject(fault[Next.Length..]);
     }
 
-    private static void Do(string fault)
+    private static void Inject(string fault)
     {
         switch (fault)
         {
@@ -47,7 +47,7 @@ internal static unsafe partial class Faults
                 Spin();
                 break;
             case "memory":
-                EatMemory();
+                ExhaustMemory();
                 break;
             case "babble":
                 Send(Encoding.ASCII.GetBytes(new string('x', 256)));
@@ -66,7 +66,7 @@ internal static unsafe partial class Faults
         while (true) Thread.SpinWait(1_000_000);
     }
 
-    private static void EatMemory()
+    private static void ExhaustMemory()
     {
         while (true)
         {

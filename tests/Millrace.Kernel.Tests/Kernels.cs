@@ -37,13 +37,13 @@ public sealed class Kernels : IAsyncLifetime
     internal async Task<Raster> RasterAsync(byte[] source, string transform, byte[]? watermark = null)
     {
         var result = await ConvertAsync(source, transform, watermark);
-        var raster = Raster.Of(result.Bytes);
+        var raster = Raster.From(result.Bytes);
         Assert.Equal((result.Width, result.Height), (raster.Width, raster.Height));
         return raster;
     }
 
     /// <summary>Requests information about an image instead of converting it.</summary>
-    internal Task<ConversionOutcome> ToldAsync(byte[] source, string what) => _running.Pool.ConvertAsync(
+    internal Task<ConversionOutcome> InspectAsync(byte[] source, string what) => _running.Pool.ConvertAsync(
         new ConversionRequest(source, Transform.ForInfo(what)), TestContext.Current.CancellationToken);
 
     internal Task<ConversionOutcome> TryAsync(byte[] source, string transform, byte[]? watermark = null) =>

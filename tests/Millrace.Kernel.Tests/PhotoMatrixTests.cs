@@ -12,7 +12,7 @@ public sealed class PhotoMatrixTests(Kernels kernels)
 {
     private const int BoxWidth = 120;
     private const int BoxHeight = 90;
-    private const uint LookSide = 16;
+    private const uint ThumbnailSize = 16;
 
     // Allows for differences between encoders, scalers and shrink-on-load. A rotated or flipped photograph differs by
     // much more.
@@ -35,12 +35,12 @@ public sealed class PhotoMatrixTests(Kernels kernels)
         foreach (var fit in Fits)
         {
             using var expected = Reference(upright, fit);
-            var looks = Enumerable.Range(0, 8).Select(turn => Turned(expected, turn)).Select(Look).ToList();
+            var looks = Enumerable.Range(0, 8).Select(turn => Orient(expected, turn)).Select(CreateThumbnail).ToList();
             foreach (var format in ImageFormats.OutputFormats)
             {
                 using var decoded = await ConvertAsync(source, fit, format);
                 Assert.Equal((expected.Width, expected.Height), (decoded.Width, decoded.Height));
-                AssertUpright(looks, Look(decoded), $"{fit} to {format}");
+                AssertUpright(looks, CreateThumbnail(decoded), $"{fit} to {format}");
             }
         }
     }
@@ -77,7 +77,7 @@ public sealed class PhotoMatrixTests(Kernels kernels)
     }
 
     // Returns one of the eight rotations and flips of the image. Index 0 is the unchanged image.
-    private static MagickImage Turned(MagickImage image, int turn)
+    private static MagickImage Orient(MagickImage image, int turn)
     {
         var turned = (MagickImage)image.Clone();
         turned.Rotate(turn % 4 * 90);
@@ -85,12 +85,12 @@ public sealed class PhotoMatrixTests(Kernels kernels)
         return turned;
     }
 
-    private static Raster Look(MagickImage image)
+    private static Raster CreateThumbnail(MagickImage image)
     {
         using var small = image.Clone();
         small.HasAlpha = false;
-        small.Resize(new MagickGeometry(LookSide, LookSide) { IgnoreAspectRatio = true });
+        small.Resize(new MagickGeometry(ThumbnailSize, ThumbnailSize) { IgnoreAspectRatio = true });
         small.Grayscale();
-        return Raster.Of(small);
+        return Raster.From(small);
     }
 }

@@ -8,7 +8,7 @@ public abstract partial class ManagementContract
     /// Number of tenants to import. The default is half of a region's tenants, to limit the run time (about 0.3 ms per
     /// tenant).
     /// </summary>
-    protected virtual int Many => 50_000;
+    protected virtual int BulkTenantCount => 50_000;
 
     [Fact]
     public async Task Tenants_InBulk_AreImportedListedAndPublished()
@@ -21,9 +21,9 @@ public abstract partial class ManagementContract
             TestContext.Current.TestOutputHelper!.WriteLine(FormattableString.Invariant($"{what}: {seconds:F1} s"));
             start = TimeProvider.System.GetTimestamp();
         }
-        for (var made = 0; made < Many; made += TenantRepository.ImportMax)
+        for (var made = 0; made < BulkTenantCount; made += TenantRepository.ImportMax)
         {
-            Done(await app.Tenants.CreateAsync(TestApp.Actor, Batch(made), Token));
+            AssertSuccess(await app.Tenants.CreateAsync(TestApp.Actor, Batch(made), Token));
         }
         LogElapsed("imported");
 
@@ -34,10 +34,10 @@ public abstract partial class ManagementContract
         var snapshot = await SnapshotAsync(app);
         LogElapsed("read as a snapshot");
 
-        Assert.Equal(Many, listed.Distinct(StringComparer.Ordinal).Count());
-        Assert.Equal(Many, listed.Count);
+        Assert.Equal(BulkTenantCount, listed.Distinct(StringComparer.Ordinal).Count());
+        Assert.Equal(BulkTenantCount, listed.Count);
         var digest = await app.Feed.GetDigestAsync(Edge, Token);
-        Assert.Equal(Many + 1, digest.Entries);
+        Assert.Equal(BulkTenantCount + 1, digest.Entries);
         Assert.Equal(digest, changes.Digest);
         Assert.Equal(digest, snapshot.Digest);
     }

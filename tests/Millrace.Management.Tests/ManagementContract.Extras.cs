@@ -16,46 +16,48 @@ public abstract partial class ManagementContract
     public async Task Extras_InTheFeed_IncludeEndpointSecretsOnlyForSenders()
     {
         var app = await OpenWithPlanAsync();
-        var tenant = await TenantAsync(app);
-        Done(await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, extras => extras with
+        var tenant = await CreateTenantAsync(app);
+        AssertSuccess(await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, extras => extras with
         {
             Endpoints = [Endpoint],
             SigningPairs = [new UrlSigningPair("one", PairKey, PairKey)],
         }, null, Token));
 
-        var edge = await ExtrasOfAsync(app, Edge);
-        var sender = await ExtrasOfAsync(app, Sender);
+        var edge = await ReadExtrasAsync(app, Edge);
+        var sender = await ReadExtrasAsync(app, Sender);
 
         Assert.Empty(Assert.Single(edge.Endpoints).Secrets);
         Assert.Equal([Secret], Assert.Single(sender.Endpoints).Secrets);
         Assert.Equal(PairKey, Assert.Single(edge.SigningPairs).Key);
         Assert.DoesNotContain(
-            await AuditAsync(app), entry => entry.ToString().Contains(Secret) || entry.ToString().Contains(PairKey));
+            await ReadAuditLogAsync(app),
+            entry => entry.ToString().Contains(Secret) || entry.ToString().Contains(PairKey));
     }
 
     [Fact]
     public async Task Extras_AreEncryptedInTheDatabase()
     {
         var app = await OpenWithPlanAsync();
-        var tenant = await TenantAsync(app);
-        Done(await app.Extras.UpdateAsync(
+        var tenant = await CreateTenantAsync(app);
+        AssertSuccess(await app.Extras.UpdateAsync(
             TestApp.Actor, tenant.Id, extras => extras with { Endpoints = [Endpoint] }, null, Token));
 
-        await using var db = app.Proxy.Open();
+        await using var db = app.Connector.Open();
         var stored = (await db.Tenants.AsNoTracking().SingleAsync(row => row.Id == tenant.Id, Token)).Extras!;
 
         Assert.DoesNotContain("whsec", Encoding.Latin1.GetString(stored), StringComparison.Ordinal);
-        Assert.Equal(Secret, Assert.Single(Done(await app.Extras.FindAsync(tenant.Id, Token)).Endpoints).Secrets[0]);
+        Assert.Equal(
+            Secret, Assert.Single(AssertSuccess(await app.Extras.FindAsync(tenant.Id, Token)).Endpoints).Secrets[0]);
     }
 
     [Fact]
     public async Task Extras_CopiedToAnotherTenantsRow_CannotBeDecrypted()
     {
         var app = await OpenWithPlanAsync();
-        var (tenant, thief) = (await TenantAsync(app), await TenantAsync(app, "Thief"));
-        Done(await app.Extras.UpdateAsync(
+        var (tenant, thief) = (await CreateTenantAsync(app), await CreateTenantAsync(app, "Thief"));
+        AssertSuccess(await app.Extras.UpdateAsync(
             TestApp.Actor, tenant.Id, extras => extras with { Endpoints = [Endpoint] }, null, Token));
-        await using (var db = app.Proxy.Open())
+        await using (var db = app.Connector.Open())
         {
             var rows = await db.Tenants.ToDictionaryAsync(row => row.Id, Token);
             rows[thief.Id].Extras = rows[tenant.Id].Extras;
@@ -72,33 +74,34 @@ public abstract partial class ManagementContract
     public async Task Presets_AreStoredInCanonicalForm()
     {
         var app = await OpenWithPlanAsync();
-        var tenant = await TenantAsync(app);
+        var tenant = await CreateTenantAsync(app);
 
-        Done(await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, extras => extras with
+        AssertSuccess(await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, extras => extras with
         {
             Presets = new Dictionary<string, string> { ["card"] = "?format=webp&width=0300" },
         }, null, Token));
 
         Assert.Equal(
-            "width=300&format=webp", Done(await app.Extras.FindAsync(tenant.Id, Token)).Presets["card"]);
+            "width=300&format=webp", AssertSuccess(await app.Extras.FindAsync(tenant.Id, Token)).Presets["card"]);
     }
 
     [Fact]
     public async Task Host_BelongsToOneTenantAtATime()
     {
         var app = await OpenWithPlanAsync();
-        var (one, two) = (await TenantAsync(app), await TenantAsync(app, "Two"));
-        Done(await app.Extras.UpdateAsync(TestApp.Actor, one.Id, WithHost("img.example.com"), null, Token));
+        var (one, two) = (await CreateTenantAsync(app), await CreateTenantAsync(app, "Two"));
+        AssertSuccess(await app.Extras.UpdateAsync(TestApp.Actor, one.Id, WithHost("img.example.com"), null, Token));
 
         var taken = await app.Extras.UpdateAsync(TestApp.Actor, two.Id, WithHost("img.example.com"), null, Token);
-        Done(await app.Extras.UpdateAsync(TestApp.Actor, one.Id, extras => extras with { Hosts = [] }, null, Token));
+        AssertSuccess(
+            await app.Extras.UpdateAsync(TestApp.Actor, one.Id, extras => extras with { Hosts = [] }, null, Token));
         var free = await app.Extras.UpdateAsync(TestApp.Actor, two.Id, WithHost("img.example.com"), null, Token);
 
-        Refused(ManagementErrorCode.Conflict, taken);
-        Done(free);
+        AssertRejected(ManagementErrorCode.Conflict, taken);
+        AssertSuccess(free);
     }
 
-    public static TheoryData<string, TenantExtras> Wrong => new()
+    public static TheoryData<string, TenantExtras> InvalidExtras => new()
     {
         { "host", new TenantExtras { Hosts = ["IMG.example.com"] } },
         { "host twice", new TenantExtras { Hosts = ["a.example", "a.example"] } },
@@ -125,40 +128,40 @@ public abstract partial class ManagementContract
     };
 
     [Theory]
-    [MemberData(nameof(Wrong))]
+    [MemberData(nameof(InvalidExtras))]
     public async Task Extras_WhenInvalid_AreRejected(string what, TenantExtras extras)
     {
         Assert.NotEmpty(what);
         var app = await OpenWithPlanAsync();
-        var tenant = await TenantAsync(app);
+        var tenant = await CreateTenantAsync(app);
 
         var outcome = await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, _ => extras, null, Token);
 
-        Refused(ManagementErrorCode.Invalid, outcome);
-        Assert.Equal(tenant, Done(await app.Tenants.FindAsync(tenant.Id, Token)));
+        AssertRejected(ManagementErrorCode.Invalid, outcome);
+        Assert.Equal(tenant, AssertSuccess(await app.Tenants.FindAsync(tenant.Id, Token)));
     }
 
     [Fact]
     public async Task Extras_OverTheSizeLimit_AreRejected()
     {
         var app = await OpenWithPlanAsync();
-        var tenant = await TenantAsync(app);
+        var tenant = await CreateTenantAsync(app);
         var far = "https://example.com/" + new string('a', 2_000);
         var endpoints = Enumerable.Range(0, 20).Select(n => Endpoint with { Name = $"e{n}", Url = far });
-        var sources = Enumerable.Range(0, 100).Select(n => new AllowedSource("https", Label(n), null));
+        var sources = Enumerable.Range(0, 100).Select(n => new AllowedSource("https", CreateLongHostName(n), null));
 
         var outcome = await app.Extras.UpdateAsync(
             TestApp.Actor, tenant.Id, extras => extras with { Endpoints = [.. endpoints], Sources = [.. sources] },
             null, Token);
 
-        Refused(ManagementErrorCode.Limit, outcome);
+        AssertRejected(ManagementErrorCode.Limit, outcome);
     }
 
     // Returns a host name of 247 characters.
-    private static string Label(int number) =>
+    private static string CreateLongHostName(int number) =>
         string.Join('.', Enumerable.Repeat(new string('a', 60), 4)) + FormattableString.Invariant($".e{number:D2}");
 
-    private static async Task<TenantExtras> ExtrasOfAsync(TestApp app, IdentityReader reader)
+    private static async Task<TenantExtras> ReadExtrasAsync(TestApp app, IdentityReader reader)
     {
         var page = await app.Feed.GetChangesAsync(reader, 0, TimeSpan.Zero, Token);
         return Assert.Single(page.Entries.OfType<TenantEntry>()).Extras!;

@@ -13,7 +13,7 @@ public abstract partial class ManagementContract
 
         var waiting = app.Feed.GetChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Token).AsTask();
         await Task.Yield();
-        var tenant = await TenantAsync(app);
+        var tenant = await CreateTenantAsync(app);
         var page = await waiting.WaitAsync(TimeSpan.FromSeconds(9), Token);
 
         Assert.Equal(tenant.Id, Assert.IsType<TenantEntry>(Assert.Single(page.Entries)).Tenant);
@@ -47,14 +47,14 @@ public abstract partial class ManagementContract
     public async Task Changes_WithADifferentHistoryId_RequireASnapshotImmediately()
     {
         var app = await OpenWithPlanAsync();
-        var tenant = await TenantAsync(app);
+        var tenant = await CreateTenantAsync(app);
         var own = (await FollowAsync(app)).Position;
         var other = own with { History = own.History![..^1] + (own.History[^1] == '0' ? '1' : '0') };
 
         var stranger = await app.Feed.GetChangesAsync(Edge, other, TimeSpan.FromSeconds(30), Token);
         var missing = await app.Feed.GetChangesAsync(
             Edge, own with { History = "1000-0a" }, TimeSpan.FromSeconds(30), Token);
-        await KeyAsync(app, tenant.Id);
+        await CreateKeyAsync(app, tenant.Id);
         var followed = await app.Feed.GetChangesAsync(Edge, own, TimeSpan.Zero, Token);
 
         Assert.True(stranger.NeedsSnapshot);
@@ -68,10 +68,10 @@ public abstract partial class ManagementContract
     public async Task Changes_AfterRemovalsWerePurged_RequireASnapshot()
     {
         var app = await OpenWithPlanAsync(Time, ("RemovalsKept", "01:00:00"));
-        var tenant = await TenantAsync(app);
-        var key = await KeyAsync(app, tenant.Id);
+        var tenant = await CreateTenantAsync(app);
+        var key = await CreateKeyAsync(app, tenant.Id);
         var old = await FollowAsync(app);
-        Done(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Token));
+        AssertSuccess(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Token));
         var recent = await FollowAsync(app);
 
         Time.Advance(TimeSpan.FromHours(2));
@@ -92,7 +92,7 @@ public abstract partial class ManagementContract
         var app = await OpenWithPlanAsync();
         for (var batch = 0; batch < 3; batch++)
         {
-            Done(await app.Tenants.CreateAsync(
+            AssertSuccess(await app.Tenants.CreateAsync(
                 TestApp.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 999)], Token));
         }
 
@@ -115,17 +115,17 @@ public abstract partial class ManagementContract
         var tenants = new List<TenantView>();
         for (var batch = 0; batch < 2; batch++)
         {
-            tenants.AddRange(Done(await app.Tenants.CreateAsync(
+            tenants.AddRange(AssertSuccess(await app.Tenants.CreateAsync(
                 TestApp.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 600)], Token)));
         }
-        await using (var db = app.Proxy.Open())
+        await using (var db = app.Connector.Open())
         {
             foreach (var row in db.Tenants) row.Overrides = """{"burst":7}""";
             await db.SaveChangesAsync(Token);
         }
         var table = await FollowAsync(app);
 
-        Done(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(requestsPerSecond: 99), null, Token));
+        AssertSuccess(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(requestsPerSecond: 99), null, Token));
         var reaches = table.AppliedRevision;
         for (var rounds = 0; rounds < 3; rounds++)
         {

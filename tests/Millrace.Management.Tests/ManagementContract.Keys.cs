@@ -9,48 +9,48 @@ public abstract partial class ManagementContract
     public async Task CreateKey_RevealsTheKeyOnceAndPublishesItImmediately()
     {
         var app = await OpenWithPlanAsync();
-        var tenant = await TenantAsync(app);
+        var tenant = await CreateTenantAsync(app);
 
-        var key = await KeyAsync(app, tenant.Id);
+        var key = await CreateKeyAsync(app, tenant.Id);
         var found = await app.Feed.FindKeyAsync(Edge, KeyHash.Compute(key.Text), Token);
 
         Assert.True(ApiKeyFormat.IsWellFormed(key.Text));
         Assert.Equal([typeof(KeyEntry), typeof(TenantEntry), typeof(PlanEntry)], found.Select(each => each.GetType()));
         Assert.DoesNotContain(key.Text, key.ToString(), StringComparison.Ordinal);
         Assert.Equal([key.Key], await app.Keys.ListAsync(tenant.Id, Token));
-        Assert.DoesNotContain(await AuditAsync(app), entry => entry.ToString().Contains(key.Text[3..20]));
+        Assert.DoesNotContain(await ReadAuditLogAsync(app), entry => entry.ToString().Contains(key.Text[3..20]));
     }
 
     [Fact]
     public async Task CreateKey_AtTheKeyLimit_IsRejectedUntilAKeyIsRevokedOrExpires()
     {
         var app = await OpenWithPlanAsync(Time, ("KeysMax", "2"));
-        var tenant = await TenantAsync(app);
-        var first = await KeyAsync(app, tenant.Id);
-        await KeyAsync(app, tenant.Id, Time.GetUtcNow() + TimeSpan.FromHours(1));
+        var tenant = await CreateTenantAsync(app);
+        var first = await CreateKeyAsync(app, tenant.Id);
+        await CreateKeyAsync(app, tenant.Id, Time.GetUtcNow() + TimeSpan.FromHours(1));
         var request = new KeyRequest("", KeyScopes.Convert, null);
 
         var third = await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Token);
-        Done(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, first.Key.Id, Token));
+        AssertSuccess(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, first.Key.Id, Token));
         var afterRevocation = await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Token);
         var full = await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Token);
         Time.Advance(TimeSpan.FromHours(2));
         var afterEnd = await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Token);
 
-        Refused(ManagementErrorCode.Limit, third);
-        Done(afterRevocation);
-        Refused(ManagementErrorCode.Limit, full);
-        Done(afterEnd);
+        AssertRejected(ManagementErrorCode.Limit, third);
+        AssertSuccess(afterRevocation);
+        AssertRejected(ManagementErrorCode.Limit, full);
+        AssertSuccess(afterEnd);
     }
 
     [Fact]
     public async Task RotateKey_ExpiresTheOldKeyAfterTheOverlap()
     {
         var app = await OpenWithPlanAsync(Time);
-        var tenant = await TenantAsync(app);
-        var old = await KeyAsync(app, tenant.Id);
+        var tenant = await CreateTenantAsync(app);
+        var old = await CreateKeyAsync(app, tenant.Id);
 
-        var fresh = Done(await app.Keys.RotateAsync(
+        var fresh = AssertSuccess(await app.Keys.RotateAsync(
             TestApp.Actor, tenant.Id, old.Key.Id, TimeSpan.FromDays(1), Token));
 
         var table = await FollowAsync(app);
@@ -66,11 +66,11 @@ public abstract partial class ManagementContract
     public async Task RotateKey_WhenTheKeyExpiresBeforeTheOverlapEnds_KeepsItsExpiration()
     {
         var app = await OpenWithPlanAsync(Time);
-        var tenant = await TenantAsync(app);
+        var tenant = await CreateTenantAsync(app);
         var end = Time.GetUtcNow() + TimeSpan.FromHours(1);
-        var old = await KeyAsync(app, tenant.Id, end);
+        var old = await CreateKeyAsync(app, tenant.Id, end);
 
-        var fresh = Done(await app.Keys.RotateAsync(
+        var fresh = AssertSuccess(await app.Keys.RotateAsync(
             TestApp.Actor, tenant.Id, old.Key.Id, TimeSpan.FromDays(1), Token));
 
         var listed = await app.Keys.ListAsync(tenant.Id, Token);
@@ -84,32 +84,32 @@ public abstract partial class ManagementContract
     public async Task RevokeKey_PublishesTheRemovalAndIsIdempotent()
     {
         var app = await OpenWithPlanAsync();
-        var tenant = await TenantAsync(app);
-        var key = await KeyAsync(app, tenant.Id);
+        var tenant = await CreateTenantAsync(app);
+        var key = await CreateKeyAsync(app, tenant.Id);
         var table = await FollowAsync(app);
 
-        Done(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Token));
+        AssertSuccess(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Token));
         var page = await app.Feed.GetChangesAsync(Edge, table.AppliedRevision, TimeSpan.Zero, Token);
         var before = await app.Feed.GetDigestAsync(Edge, Token);
-        Done(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Token));
+        AssertSuccess(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Token));
 
         Assert.True(Assert.IsType<KeyEntry>(Assert.Single(page.Entries)).IsRemoved);
         Assert.Equal(before, await app.Feed.GetDigestAsync(Edge, Token));
         Assert.Empty(await app.Feed.FindKeyAsync(Edge, KeyHash.Compute(key.Text), Token));
-        await AssertSoundAsync(app);
+        await AssertConsistentAsync(app);
     }
 
     [Fact]
     public async Task Key_OfAnotherTenant_IsNotFound()
     {
         var app = await OpenWithPlanAsync();
-        var tenant = await TenantAsync(app);
-        var stranger = await TenantAsync(app, "Stranger");
-        var key = await KeyAsync(app, tenant.Id);
+        var tenant = await CreateTenantAsync(app);
+        var stranger = await CreateTenantAsync(app, "Stranger");
+        var key = await CreateKeyAsync(app, tenant.Id);
 
-        Refused(
+        AssertRejected(
             ManagementErrorCode.NotFound, await app.Keys.RevokeAsync(TestApp.Actor, stranger.Id, key.Key.Id, Token));
-        Refused(ManagementErrorCode.NotFound, await app.Keys.RotateAsync(
+        AssertRejected(ManagementErrorCode.NotFound, await app.Keys.RotateAsync(
             TestApp.Actor, stranger.Id, key.Key.Id, TimeSpan.Zero, Token));
         Assert.Empty(await app.Keys.ListAsync(stranger.Id, Token));
     }
@@ -118,15 +118,15 @@ public abstract partial class ManagementContract
     public async Task CreateKey_WithAnInvalidRequest_IsRejected()
     {
         var app = await OpenWithPlanAsync(Time);
-        var tenant = await TenantAsync(app);
+        var tenant = await CreateTenantAsync(app);
         async Task<Outcome<NewKey>> Try(KeyRequest request) =>
             await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Token);
 
-        Refused(ManagementErrorCode.Invalid, await Try(new("", KeyScopes.None, null)));
-        Refused(ManagementErrorCode.Invalid, await Try(new("", (KeyScopes)64, null)));
-        Refused(ManagementErrorCode.Invalid, await Try(new("", KeyScopes.All, Time.GetUtcNow())));
-        Refused(ManagementErrorCode.Invalid, await Try(new("a\0", KeyScopes.All, null)));
-        Done(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
-        Refused(ManagementErrorCode.Conflict, await Try(new("", KeyScopes.All, null)));
+        AssertRejected(ManagementErrorCode.Invalid, await Try(new("", KeyScopes.None, null)));
+        AssertRejected(ManagementErrorCode.Invalid, await Try(new("", (KeyScopes)64, null)));
+        AssertRejected(ManagementErrorCode.Invalid, await Try(new("", KeyScopes.All, Time.GetUtcNow())));
+        AssertRejected(ManagementErrorCode.Invalid, await Try(new("a\0", KeyScopes.All, null)));
+        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
+        AssertRejected(ManagementErrorCode.Conflict, await Try(new("", KeyScopes.All, null)));
     }
 }

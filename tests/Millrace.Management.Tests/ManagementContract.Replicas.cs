@@ -13,7 +13,7 @@ public abstract partial class ManagementContract
     {
         var app = await OpenAsync();
 
-        await using var db = app.Proxy.Open();
+        await using var db = app.Connector.Open();
 
         Assert.False(db.Database.HasPendingModelChanges(), "Run: ./dev migration NameOfTheChange");
     }
@@ -24,7 +24,7 @@ public abstract partial class ManagementContract
         var apps = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() => OpenAsync(), Token)));
 
         foreach (var app in apps) await app.Feed.GetDigestAsync(Edge, Token);
-        Done(await apps[7].Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(), null, Token));
+        AssertSuccess(await apps[7].Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(), null, Token));
         Assert.NotNull((await apps[0].Plans.FindAsync(Plan, Token)).Value);
     }
 
@@ -32,7 +32,7 @@ public abstract partial class ManagementContract
     public async Task Open_AfterANewerBuildMigrated_Throws()
     {
         var app = await OpenAsync();
-        await using (var db = app.Proxy.Open())
+        await using (var db = app.Connector.Open())
         {
             await db.Database.ExecuteSqlAsync(
                 $"""INSERT INTO "__EFMigrationsHistory" VALUES ('99990101000000_Later', '99.0.0')""", Token);
@@ -58,27 +58,27 @@ public abstract partial class ManagementContract
     public async Task UpdateTenant_ConcurrentlyOnTwoReplicas_LosesNoUpdates()
     {
         var apps = new[] { await OpenWithPlanAsync(), await OpenAsync() };
-        var tenant = await TenantAsync(apps[0]);
+        var tenant = await CreateTenantAsync(apps[0]);
 
         var won = await Task.WhenAll(apps.SelectMany(app => Enumerable.Range(0, 2).Select(_ => Task.Run(async () =>
         {
             var won = 0;
             for (var change = 0; change < 25; change++)
             {
-                var seen = Done(await app.Tenants.FindAsync(tenant.Id, Token));
+                var seen = AssertSuccess(await app.Tenants.FindAsync(tenant.Id, Token));
                 var next = int.TryParse(seen.Name, out var number) ? number + 1 : 1;
                 var outcome = await app.Tenants.UpdateAsync(
                     TestApp.Actor, tenant.Id, new TenantChange { Name = $"{next}" }, seen.Revision, Token);
                 if (outcome.Error is null) won++;
-                else Refused(ManagementErrorCode.Outdated, outcome);
+                else AssertRejected(ManagementErrorCode.Outdated, outcome);
             }
             return won;
         }, Token))));
 
         // Each successful update incremented the previous value, so the final value shows that no update was lost.
-        var last = Done(await apps[1].Tenants.FindAsync(tenant.Id, Token));
+        var last = AssertSuccess(await apps[1].Tenants.FindAsync(tenant.Id, Token));
         Assert.Equal(FormattableString.Invariant($"{won.Sum()}"), last.Name);
-        await AssertSoundAsync(apps[0]);
+        await AssertConsistentAsync(apps[0]);
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public abstract partial class ManagementContract
 
         await Task.WhenAll(apps.SelectMany(app => Enumerable.Range(0, 2).Select(_ => Task.Run(async () =>
         {
-            for (var change = 0; change < 25; change++) await TenantAsync(app);
+            for (var change = 0; change < 25; change++) await CreateTenantAsync(app);
         }, Token))));
         await done.CancelAsync();
         await reading;
@@ -110,7 +110,7 @@ public abstract partial class ManagementContract
     {
         var apps = new[] { await OpenWithPlanAsync(), await OpenAsync() };
         var tenants = new List<TenantView>();
-        for (var number = 0; number < 8; number++) tenants.Add(await TenantAsync(apps[0]));
+        for (var number = 0; number < 8; number++) tenants.Add(await CreateTenantAsync(apps[0]));
 
         var outcomes = await Task.WhenAll(tenants.Select((tenant, index) => Task.Run(
             () => apps[index % 2].Extras.UpdateAsync(
@@ -118,17 +118,18 @@ public abstract partial class ManagementContract
 
         Assert.Single(outcomes, outcome => outcome.Error is null);
         Assert.All(
-            outcomes.Where(outcome => outcome.Error is not null), lost => Refused(ManagementErrorCode.Conflict, lost));
+            outcomes.Where(outcome => outcome.Error is not null),
+            lost => AssertRejected(ManagementErrorCode.Conflict, lost));
     }
 
     [Fact]
     public async Task Audit_CanBeFilteredByTenantActorTimeActionAndSubject()
     {
         var app = await OpenWithPlanAsync(Time);
-        var (tenant, other) = (await TenantAsync(app), await TenantAsync(app, "Other"));
-        var key = await KeyAsync(app, tenant.Id);
+        var (tenant, other) = (await CreateTenantAsync(app), await CreateTenantAsync(app, "Other"));
+        var key = await CreateKeyAsync(app, tenant.Id);
         Time.Advance(TimeSpan.FromMinutes(1));
-        Done(await app.Keys.RevokeAsync("alice", tenant.Id, key.Key.Id, Token));
+        AssertSuccess(await app.Keys.RevokeAsync("alice", tenant.Id, key.Key.Id, Token));
 
         async Task<IEnumerable<string>> ActionsAsync(AuditFilter filter) =>
             (await app.Audit.FindAsync(filter, null, 100, Token)).Select(entry => entry.Action);
@@ -148,26 +149,26 @@ public abstract partial class ManagementContract
     public async Task Audit_IsAppendOnly(string sql)
     {
         var app = await OpenWithPlanAsync();
-        await TenantAsync(app);
-        var before = await AuditAsync(app);
+        await CreateTenantAsync(app);
+        var before = await ReadAuditLogAsync(app);
 
-        await using (var db = app.Proxy.Open())
+        await using (var db = app.Connector.Open())
         {
             var refused = await Assert.ThrowsAnyAsync<Exception>(
                 () => db.Database.ExecuteSqlRawAsync(sql, Token));
             Assert.Contains("only added to", refused.Message, StringComparison.Ordinal);
         }
 
-        Assert.Equal(before, await AuditAsync(app));
+        Assert.Equal(before, await ReadAuditLogAsync(app));
     }
 
     [Fact]
     public async Task Audit_AcrossPages_ListsEachEntryOnce()
     {
         var app = await OpenWithPlanAsync();
-        Done(await app.Tenants.CreateAsync(
+        AssertSuccess(await app.Tenants.CreateAsync(
             TestApp.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 25)], Token));
-        for (var number = 0; number < 25; number++) await TenantAsync(app);
+        for (var number = 0; number < 25; number++) await CreateTenantAsync(app);
 
         var all = new List<AuditEntry>();
         IReadOnlyList<AuditEntry> page;

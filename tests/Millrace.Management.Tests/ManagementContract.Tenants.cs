@@ -11,7 +11,7 @@ public abstract partial class ManagementContract
     {
         var app = await OpenWithPlanAsync();
 
-        var tenants = Done(await app.Tenants.CreateAsync(
+        var tenants = AssertSuccess(await app.Tenants.CreateAsync(
             TestApp.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 100)], Token));
 
         Assert.All(tenants, tenant => Assert.Matches("^t-[a-z0-9]{20,}$", tenant.Id));
@@ -23,18 +23,18 @@ public abstract partial class ManagementContract
     public async Task PlanHistory_IncludesPlanChangesAndDeletedTenants()
     {
         var app = await OpenWithPlanAsync(Time);
-        Done(await app.Plans.PutAsync(TestApp.Actor, "other", TestApp.Terms(), null, Token));
+        AssertSuccess(await app.Plans.PutAsync(TestApp.Actor, "other", TestApp.Terms(), null, Token));
         var begun = Time.GetUtcNow();
         var tenants = new List<TenantView>();
-        for (var number = 0; number < 5; number++) tenants.Add(await TenantAsync(app));
+        for (var number = 0; number < 5; number++) tenants.Add(await CreateTenantAsync(app));
         Time.Advance(TimeSpan.FromHours(1));
-        Done(await app.Tenants.UpdateAsync(
+        AssertSuccess(await app.Tenants.UpdateAsync(
             TestApp.Actor, tenants[1].Id, new TenantChange { Plan = "other" }, null, Token));
         Time.Advance(TimeSpan.FromHours(1));
-        Done(await app.Tenants.DeleteAsync(TestApp.Actor, tenants[2].Id, null, Token));
+        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenants[2].Id, null, Token));
 
         var read = new List<TenantPlans>();
-        while (await app.Choices.ReadAsync(read.LastOrDefault()?.Tenant, 2, Token) is { Count: > 0 } page)
+        while (await app.PlanHistory.ReadAsync(read.LastOrDefault()?.Tenant, 2, Token) is { Count: > 0 } page)
             read.AddRange(page);
 
         var byTenant = read.ToDictionary(each => each.Tenant);
@@ -60,7 +60,7 @@ public abstract partial class ManagementContract
         var given = name == "lone surrogate" ? "a\uD800b" : name;
         var outcome = await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant(given, Plan), Token);
 
-        Refused(ManagementErrorCode.Invalid, outcome);
+        AssertRejected(ManagementErrorCode.Invalid, outcome);
         Assert.Empty(await app.Tenants.ListAsync(null, 10, null, Token));
     }
 
@@ -73,7 +73,7 @@ public abstract partial class ManagementContract
         var outcome = await app.Tenants.CreateAsync(
             TestApp.Actor, [new NewTenant("Acme", Plan), new NewTenant("Other", "no-such-plan")], Token);
 
-        Refused(ManagementErrorCode.Invalid, outcome);
+        AssertRejected(ManagementErrorCode.Invalid, outcome);
         Assert.Empty(await app.Tenants.ListAsync(null, 10, null, Token));
         Assert.Equal(before, await app.Feed.GetDigestAsync(Edge, Token));
     }
@@ -82,16 +82,17 @@ public abstract partial class ManagementContract
     public async Task UpdateTenant_TwiceWithTheSameRevision_SucceedsOnce()
     {
         var app = await OpenWithPlanAsync();
-        var tenant = await TenantAsync(app);
+        var tenant = await CreateTenantAsync(app);
         var change = new TenantChange { Name = "Ähm & Söhne 株式会社 🦉" };
 
-        var first = Done(await app.Tenants.UpdateAsync(TestApp.Actor, tenant.Id, change, tenant.Revision, Token));
+        var first = AssertSuccess(
+            await app.Tenants.UpdateAsync(TestApp.Actor, tenant.Id, change, tenant.Revision, Token));
         var second = await app.Tenants.UpdateAsync(
             TestApp.Actor, tenant.Id, new TenantChange { Name = "Late" }, tenant.Revision, Token);
 
-        Refused(ManagementErrorCode.Outdated, second);
+        AssertRejected(ManagementErrorCode.Outdated, second);
         Assert.True(first.Revision > tenant.Revision);
-        Assert.Equal(first, Done(await app.Tenants.FindAsync(tenant.Id, Token)));
+        Assert.Equal(first, AssertSuccess(await app.Tenants.FindAsync(tenant.Id, Token)));
         Assert.Equal(change.Name, first.Name);
     }
 
@@ -99,35 +100,35 @@ public abstract partial class ManagementContract
     public async Task Tenant_WhenSuspendedDeletedOrResumed_PublishesEachState()
     {
         var app = await OpenWithPlanAsync(Time);
-        var tenant = await TenantAsync(app);
-        var key = await KeyAsync(app, tenant.Id);
+        var tenant = await CreateTenantAsync(app);
+        var key = await CreateKeyAsync(app, tenant.Id);
         async Task<KeyStatus> StandingAsync() =>
             (await FollowAsync(app)).Find(KeyHash.Compute(key.Text), Time.GetUtcNow()).Standing;
 
         var live = await StandingAsync();
-        Done(await app.Tenants.SuspendAsync(TestApp.Actor, tenant.Id, null, Token));
+        AssertSuccess(await app.Tenants.SuspendAsync(TestApp.Actor, tenant.Id, null, Token));
         var suspended = await StandingAsync();
-        Done(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
-        Done(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
+        AssertSuccess(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
+        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
         var deleted = await StandingAsync();
-        Done(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
+        AssertSuccess(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
 
         Assert.Equal(
             (KeyStatus.Live, KeyStatus.Suspended, KeyStatus.Void, KeyStatus.Live),
             (live, suspended, deleted, await StandingAsync()));
-        await AssertSoundAsync(app);
+        await AssertConsistentAsync(app);
     }
 
     [Fact]
     public async Task ResumeTenant_WhenDeletedWhileSuspended_LeavesItSuspended()
     {
         var app = await OpenWithPlanAsync();
-        var tenant = await TenantAsync(app);
-        Done(await app.Tenants.SuspendAsync(TestApp.Actor, tenant.Id, null, Token));
-        Done(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
+        var tenant = await CreateTenantAsync(app);
+        AssertSuccess(await app.Tenants.SuspendAsync(TestApp.Actor, tenant.Id, null, Token));
+        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
 
-        var taken = Done(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
-        var resumed = Done(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
+        var taken = AssertSuccess(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
+        var resumed = AssertSuccess(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
 
         Assert.Equal((TenantState.Suspended, TenantState.Active), (taken.State, resumed.State));
     }
@@ -136,11 +137,11 @@ public abstract partial class ManagementContract
     public async Task Purge_AfterTheGracePeriod_RemovesKeysHostsAndSecrets()
     {
         var app = await OpenWithPlanAsync(Time);
-        var tenant = await TenantAsync(app);
-        var key = await KeyAsync(app, tenant.Id);
-        var other = await TenantAsync(app, "Other");
-        Done(await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, WithHost("img.example.com"), null, Token));
-        Done(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
+        var tenant = await CreateTenantAsync(app);
+        var key = await CreateKeyAsync(app, tenant.Id);
+        var other = await CreateTenantAsync(app, "Other");
+        AssertSuccess(await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, WithHost("img.example.com"), null, Token));
+        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
 
         Time.Advance(TimeSpan.FromDays(29));
         await app.Housekeeping.RunOnceAsync(Token);
@@ -149,28 +150,29 @@ public abstract partial class ManagementContract
         await app.Housekeeping.RunOnceAsync(Token);
 
         Assert.NotNull(within.Value);
-        Refused(ManagementErrorCode.NotFound, await app.Tenants.FindAsync(tenant.Id, Token));
-        Refused(ManagementErrorCode.NotFound, await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
+        AssertRejected(ManagementErrorCode.NotFound, await app.Tenants.FindAsync(tenant.Id, Token));
+        AssertRejected(
+            ManagementErrorCode.NotFound, await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
         Assert.Empty(await app.Feed.FindKeyAsync(Edge, KeyHash.Compute(key.Text), Token));
-        Done(await app.Extras.UpdateAsync(TestApp.Actor, other.Id, WithHost("img.example.com"), null, Token));
-        await AssertSoundAsync(app);
+        AssertSuccess(await app.Extras.UpdateAsync(TestApp.Actor, other.Id, WithHost("img.example.com"), null, Token));
+        await AssertConsistentAsync(app);
     }
 
     [Fact]
     public async Task Purge_AfterAClockJump_IsPostponed()
     {
-        var time = new TurnedTime(Time);
+        var time = new JumpingTimeProvider(Time);
         var app = await OpenWithPlanAsync(time, ("ClockRest", "01:00:00"));
-        var tenant = await TenantAsync(app);
-        Done(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
+        var tenant = await CreateTenantAsync(app);
+        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
         Time.Advance(TimeSpan.FromHours(2));
         await app.Housekeeping.RunOnceAsync(Token);
 
-        time.Turn(TimeSpan.FromDays(365));
+        time.Jump(TimeSpan.FromDays(365));
         await app.Housekeeping.RunOnceAsync(Token);
         var afterJump = await app.Tenants.FindAsync(tenant.Id, Token);
         Time.Advance(TimeSpan.FromMinutes(50));
-        time.Turn(TimeSpan.FromDays(-365));
+        time.Jump(TimeSpan.FromDays(-365));
         await app.Housekeeping.RunOnceAsync(Token);
         Time.Advance(TimeSpan.FromHours(2));
         await app.Housekeeping.RunOnceAsync(Token);
@@ -183,20 +185,20 @@ public abstract partial class ManagementContract
     public async Task UpdatePlan_RepublishesTheLimitsOfTenantsWithOverrides()
     {
         var app = await OpenWithPlanAsync();
-        var own = await TenantAsync(app);
-        var plain = await TenantAsync(app, "Plain");
-        Done(await app.Tenants.UpdateAsync(
+        var own = await CreateTenantAsync(app);
+        var plain = await CreateTenantAsync(app, "Plain");
+        AssertSuccess(await app.Tenants.UpdateAsync(
             TestApp.Actor, own.Id, new TenantChange { Overrides = new LimitOverrides { Burst = 7 } }, null, Token));
         var before = await FollowAsync(app);
 
-        Done(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(requestsPerSecond: 99), null, Token));
+        AssertSuccess(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(requestsPerSecond: 99), null, Token));
         var told = await app.Feed.GetChangesAsync(Edge, before.AppliedRevision, TimeSpan.Zero, Token);
 
         var limits = Assert.Single(told.Entries.OfType<TenantEntry>()).Limits!;
         Assert.Equal((99.0, 7), (limits.RequestsPerSecond, limits.Burst));
         Assert.Single(told.Entries.OfType<PlanEntry>());
         Assert.DoesNotContain(told.Entries, entry => entry is TenantEntry tenant && tenant.Tenant == plain.Id);
-        await AssertSoundAsync(app);
+        await AssertConsistentAsync(app);
     }
 
     private static Func<TenantExtras, Outcome<TenantExtras>> WithHost(string host) =>

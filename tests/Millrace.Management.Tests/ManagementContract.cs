@@ -53,25 +53,26 @@ public abstract partial class ManagementContract : IAsyncLifetime
         TimeProvider? time = null, params (string Name, string Value)[] settings)
     {
         var app = await OpenAsync(time, settings);
-        Done(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(), null, Token));
+        AssertSuccess(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(), null, Token));
         return app;
     }
 
-    protected static async Task<TenantView> TenantAsync(TestApp app, string name = "Acme") =>
-        Done(await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant(name, Plan), Token));
+    protected static async Task<TenantView> CreateTenantAsync(TestApp app, string name = "Acme") =>
+        AssertSuccess(await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant(name, Plan), Token));
 
-    protected static async Task<NewKey> KeyAsync(TestApp app, string tenant, DateTimeOffset? expiresAt = null) =>
-        Done(await app.Keys.CreateAsync(TestApp.Actor, tenant, new KeyRequest("", KeyScopes.All, expiresAt), Token));
+    protected static async Task<NewKey> CreateKeyAsync(TestApp app, string tenant, DateTimeOffset? expiresAt = null) =>
+        AssertSuccess(
+            await app.Keys.CreateAsync(TestApp.Actor, tenant, new KeyRequest("", KeyScopes.All, expiresAt), Token));
 
     /// <summary>Asserts that the operation succeeded and returns its value.</summary>
-    protected static T Done<T>(Outcome<T> outcome)
+    protected static T AssertSuccess<T>(Outcome<T> outcome)
     {
         Assert.Null(outcome.Error);
         return outcome.Value!;
     }
 
     /// <summary>Asserts that the operation was rejected with the given error code.</summary>
-    protected static void Refused<T>(ManagementErrorCode code, Outcome<T> outcome)
+    protected static void AssertRejected<T>(ManagementErrorCode code, Outcome<T> outcome)
     {
         Assert.NotNull(outcome.Error);
         Assert.Equal(code, outcome.Error.Code);
@@ -92,17 +93,17 @@ public abstract partial class ManagementContract : IAsyncLifetime
     }
 
     /// <summary>Asserts that the feed, digest, revision counter and audit log are consistent.</summary>
-    protected static async Task AssertSoundAsync(TestApp app)
+    protected static async Task AssertConsistentAsync(TestApp app)
     {
         var table = await FollowAsync(app);
         var digest = await app.Feed.GetDigestAsync(Edge, Token);
         Assert.Equal(digest, table.Digest);
-        var audit = await AuditAsync(app);
+        var audit = await ReadAuditLogAsync(app);
         Assert.All(audit, entry => Assert.True(entry.Mark.Revision <= digest.Revision));
         Assert.Equal(audit.Count, audit.DistinctBy(entry => entry.Mark).Count());
     }
 
-    private static async Task<List<Audit.AuditEntry>> AuditAsync(TestApp app)
+    private static async Task<List<Audit.AuditEntry>> ReadAuditLogAsync(TestApp app)
     {
         var all = new List<Audit.AuditEntry>();
         while (true)

@@ -63,7 +63,7 @@ internal sealed class ManagementServer : IAsyncDisposable
     }
 
     /// <summary>Creates an operator token with the given role.</summary>
-    public async Task<string> TokenAsync(OperatorRole role)
+    public async Task<string> CreateTokenAsync(OperatorRole role)
     {
         var tokens = App.Services.GetRequiredService<OperatorTokens>();
         var name = role.ToString().ToLowerInvariant();
@@ -71,7 +71,7 @@ internal sealed class ManagementServer : IAsyncDisposable
     }
 
     /// <summary>Creates a tenant with one API key.</summary>
-    public async Task<(string Tenant, string Key, string KeyId)> TenantAsync(
+    public async Task<(string Tenant, string Key, string KeyId)> CreateTenantAsync(
         string name, KeyScopes scopes = KeyScopes.All)
     {
         var cancel = TestContext.Current.CancellationToken;
@@ -79,12 +79,12 @@ internal sealed class ManagementServer : IAsyncDisposable
             TestApp.Actor, "free", TestApp.Terms(), null, cancel);
         var tenant = await App.Services.GetRequiredService<TenantRepository>()
             .CreateAsync(TestApp.Actor, new NewTenant(name, "free"), cancel);
-        var (key, id) = await KeyAsync(tenant.Value!.Id, scopes);
+        var (key, id) = await CreateKeyAsync(tenant.Value!.Id, scopes);
         return (tenant.Value.Id, key, id);
     }
 
     /// <summary>Creates an API key for a tenant.</summary>
-    public async Task<(string Key, string Id)> KeyAsync(string tenant, KeyScopes scopes)
+    public async Task<(string Key, string Id)> CreateKeyAsync(string tenant, KeyScopes scopes)
     {
         var made = await App.Services.GetRequiredService<KeyRepository>().CreateAsync(
             TestApp.Actor, tenant, new KeyRequest("tests", scopes, null), TestContext.Current.CancellationToken);
@@ -92,14 +92,14 @@ internal sealed class ManagementServer : IAsyncDisposable
     }
 
     /// <summary>Sends a request with an optional JSON body and reads the response.</summary>
-    public async Task<Told> TellAsync(
+    public async Task<ManagementResponse> SendJsonAsync(
         HttpMethod method, string path, string? token = Owner, string? json = null, string? match = null)
     {
         using var body = json is null ? null : new StringContent(json, Encoding.UTF8, "application/json");
         using var answer = await SendAsync(method, path, token, body, match);
         var text = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         var isJson = answer.Content.Headers.ContentType?.MediaType?.EndsWith("json", StringComparison.Ordinal) == true;
-        return new Told(
+        return new ManagementResponse(
             (int)answer.StatusCode, isJson && text.Length > 0 ? JsonNode.Parse(text) : null,
             answer.Headers.ETag?.ToString(), text);
     }
@@ -126,7 +126,7 @@ internal sealed class ManagementServer : IAsyncDisposable
 }
 
 /// <summary>A buffered management API response.</summary>
-internal sealed record Told(int Status, JsonNode? Json, string? Tag, string Text)
+internal sealed record ManagementResponse(int Status, JsonNode? Json, string? Tag, string Text)
 {
     /// <summary>The error code from the problem details body, or null if there is none.</summary>
     public string? Problem => Json?["type"]?.GetValue<string>()["urn:millrace:problem:".Length..];

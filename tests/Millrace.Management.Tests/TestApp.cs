@@ -25,7 +25,7 @@ public sealed class TestApp : IAsyncDisposable
 
     public TenantRepository Tenants => _services.GetRequiredService<TenantRepository>();
 
-    public PlanHistoryReader Choices => _services.GetRequiredService<PlanHistoryReader>();
+    public PlanHistoryReader PlanHistory => _services.GetRequiredService<PlanHistoryReader>();
 
     public KeyRepository Keys => _services.GetRequiredService<KeyRepository>();
 
@@ -35,7 +35,7 @@ public sealed class TestApp : IAsyncDisposable
 
     public IIdentityFeed Feed => _services.GetRequiredService<IIdentityFeed>();
 
-    internal DatabaseConnector Proxy => _services.GetRequiredService<DatabaseConnector>();
+    internal DatabaseConnector Connector => _services.GetRequiredService<DatabaseConnector>();
 
     internal Millrace.Management.Feed.Housekeeping Housekeeping =>
         _services.GetRequiredService<Millrace.Management.Feed.Housekeeping>();

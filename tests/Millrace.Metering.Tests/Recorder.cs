@@ -24,19 +24,19 @@ internal sealed class Recorder : IDisposable
     {
         Time = time ?? new FakeTimeProvider(Noon);
         var options = new MeteringOptions { Folder = folder, Recorder = Name, FileBytes = 16 * 1024 };
-        Recording = new MeteringPipeline(
+        Pipeline = new MeteringPipeline(
             Options.Create((set ?? (same => same))(options)), ledger, store, new MeteringMetrics(new Meters()),
             new Random(1), Time, log is null ? NullLoggerFactory.Instance : new LoggerFactory([log]));
     }
 
     public TimeProvider Time { get; }
 
-    public MeteringPipeline Recording { get; }
+    public MeteringPipeline Pipeline { get; }
 
     public static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     /// <summary>Creates a unique usage record.</summary>
-    public static UsageRecord Of(string tenant, DateTimeOffset at, Lane lane = Lane.Interactive)
+    public static UsageRecord CreateRecord(string tenant, DateTimeOffset at, Lane lane = Lane.Interactive)
     {
         var number = Interlocked.Increment(ref Ids);
         return new UsageRecord
@@ -62,18 +62,18 @@ internal sealed class Recorder : IDisposable
     public List<UsageRecord> Record(int count)
     {
         var records = Enumerable.Range(0, count)
-            .Select(number => Of($"tenant-{number % 3}", Time.GetUtcNow())).ToList();
-        foreach (var record in records) Assert.True(Recording.Journal.Record(record));
+            .Select(number => CreateRecord($"tenant-{number % 3}", Time.GetUtcNow())).ToList();
+        foreach (var record in records) Assert.True(Pipeline.Journal.Record(record));
         return records;
     }
 
     /// <summary>Runs each shipping loop once, in sequence.</summary>
     public async Task ShipAsync()
     {
-        foreach (var loop in Recording.Loops) await loop.TryRunOnceAsync(Cancel);
+        foreach (var loop in Pipeline.Loops) await loop.TryRunOnceAsync(Cancel);
     }
 
-    public void Dispose() => Recording.Dispose();
+    public void Dispose() => Pipeline.Dispose();
 
     private sealed class Meters : IMeterFactory
     {

@@ -32,5 +32,5 @@ internal static partial class FileLimit
     [LibraryImport("libc", EntryPoint = "signal")]
     private static partial nint SetSignal(int signal, nint handler);
 
-    private readonly record struct Limits(ulong Now, ulong Most);
+    private readonly record struct Limits(ulong Soft, ulong Hard);
 }

@@ -229,7 +229,7 @@ public sealed class GuardedClientTests
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         using var stop = new CancellationTokenSource();
-        var serving = AnswerAndCloseAsync(listener, said, stop.Token);
+        var serving = RespondAndCloseAsync(listener, said, stop.Token);
         using var client = Client(Local);
 
         using var answer = await SendAsync(client, $"http://127.0.0.1:{((IPEndPoint)listener.LocalEndpoint).Port}/");
@@ -245,7 +245,7 @@ public sealed class GuardedClientTests
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         using var stop = new CancellationTokenSource();
-        var serving = DripAsync(listener, stop.Token);
+        var serving = SendHeadersSlowlyAsync(listener, stop.Token);
         using var client = Client(Local);
 
         using var answer = await SendAsync(
@@ -347,7 +347,7 @@ public sealed class GuardedClientTests
 
     // Accepts connections in a loop, because HttpClient retries a request without a body if it receives no response
     // bytes.
-    private static async Task AnswerAndCloseAsync(TcpListener listener, string said, CancellationToken stop)
+    private static async Task RespondAndCloseAsync(TcpListener listener, string said, CancellationToken stop)
     {
         try
         {
@@ -365,7 +365,7 @@ public sealed class GuardedClientTests
         }
     }
 
-    private static async Task DripAsync(TcpListener listener, CancellationToken stop)
+    private static async Task SendHeadersSlowlyAsync(TcpListener listener, CancellationToken stop)
     {
         try
         {

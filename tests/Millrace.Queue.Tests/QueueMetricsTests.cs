@@ -9,12 +9,12 @@ public sealed class QueueMetricsTests
     [Fact]
     public async Task Instruments_AfterEachTicketOutcome_CountByLane()
     {
-        await using var folder = new QueueFolder();
+        await using var folder = new QueueDirectory();
         folder.Options = folder.Options with { MemoryTicketsMax = 2 };
-        using var seen = new Seen(folder.Meters);
+        using var seen = new MeasurementCollector(folder.Meters);
         var queue = await folder.OpenQueueAsync();
         for (var number = 1; number <= 3; number++)
-            await queue.EnqueueAsync(NumberedTicket.Of(number), CancellationToken.None);
+            await queue.EnqueueAsync(NumberedTicket.Create(number), CancellationToken.None);
         await using var consumer = new Consumer(queue, credit: 1);
 
         await (await consumer.NextAsync()).ReleaseAsync(TimeSpan.Zero);
@@ -31,12 +31,12 @@ public sealed class QueueMetricsTests
     }
 
     /// <summary>Sums the measurements of a meter factory's instruments by lane. Gauges are read on access.</summary>
-    private sealed class Seen : IDisposable
+    private sealed class MeasurementCollector : IDisposable
     {
         private readonly Dictionary<(string, string), double> _values = [];
         private readonly MeterListener _listener = new();
 
-        public Seen(IMeterFactory factory)
+        public MeasurementCollector(IMeterFactory factory)
         {
             _listener.InstrumentPublished = (instrument, listener) =>
             {

@@ -11,7 +11,7 @@ var queue = new SqliteJobQueue(
     Options.Create(options), new QueueMetrics(new NoMeters()), TimeProvider.System,
     NullLoggerFactory.Instance);
 await queue.StartAsync(CancellationToken.None);
-using var life = new VictimLife(queue, int.Parse(args[1], CultureInfo.InvariantCulture));
+using var life = new QueueWorkload(queue, int.Parse(args[1], CultureInfo.InvariantCulture));
 
 // Exit when stdin closes, so that the process does not outlive the test.
-await await Task.WhenAny(life.LiveAsync(), Console.OpenStandardInput().CopyToAsync(Stream.Null));
+await await Task.WhenAny(life.RunAsync(), Console.OpenStandardInput().CopyToAsync(Stream.Null));

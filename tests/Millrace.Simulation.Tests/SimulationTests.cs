@@ -18,7 +18,7 @@ public sealed class SimulationTests
     {
         var result = Sweep.Run(Sweep.FirstSeed, Seeds, PlantedBug.None, Cancel);
 
-        Assert.True(result.Failed is null, result.Failed is { } failed ? SeedReport.Of(failed.Seed) : "");
+        Assert.True(result.Failed is null, result.Failed is { } failed ? SeedReport.Create(failed.Seed) : "");
         Assert.Equal(Seeds, result.Seeds);
     }
 
@@ -47,9 +47,9 @@ public sealed class SimulationTests
     {
         for (var seed = 1; seed <= 50; seed++)
         {
-            var first = SeedRun.Of(seed);
+            var first = SeedRun.Run(seed);
 
-            var second = SeedRun.Of(seed, isTraced: true);
+            var second = SeedRun.Run(seed, isTraced: true);
 
             Assert.Equal((seed, first.Events, first.Print), (seed, second.Events, second.Print));
         }
@@ -60,7 +60,7 @@ public sealed class SimulationTests
     {
         var failed = Sweep.Run(Sweep.FirstSeed, BugSeeds, PlantedBug.OutcomeOverwritten, Cancel).Failed!;
 
-        var report = SeedReport.Of(failed.Seed, PlantedBug.OutcomeOverwritten);
+        var report = SeedReport.Create(failed.Seed, PlantedBug.OutcomeOverwritten);
 
         Assert.StartsWith($"Seed {failed.Seed} violates 'outcome' at ", report, StringComparison.Ordinal);
         Assert.Contains("puts jobs/", report, StringComparison.Ordinal);

@@ -2,26 +2,26 @@ using System.Globalization;
 using Millrace.Simulation;
 using Millrace.Simulation.Bugs;
 
-if (Requested.Read(args) is not { } requested)
+if (SimulationArguments.Parse(args) is not { } requested)
 {
-    await Console.Error.WriteLineAsync(Requested.Usage);
+    await Console.Error.WriteLineAsync(SimulationArguments.Usage);
     return 2;
 }
 if (requested.Seed is { } seed)
 {
-    await Console.Out.WriteLineAsync(SeedReport.Of(seed, requested.Bug, int.MaxValue));
-    return SeedRun.Of(seed, requested.Bug).Broken is null ? 0 : 1;
+    await Console.Out.WriteLineAsync(SeedReport.Create(seed, requested.Bug, int.MaxValue));
+    return SeedRun.Run(seed, requested.Bug).Broken is null ? 0 : 1;
 }
 var start = TimeProvider.System.GetTimestamp();
 var result = Sweep.Run(requested.First, requested.Seeds, requested.Bug, CancellationToken.None);
 var took = TimeProvider.System.GetElapsedTime(start);
-await Console.Out.WriteLineAsync(result.Tell(requested.First, took));
+await Console.Out.WriteLineAsync(result.FormatSummary(requested.First, took));
 if (result.Failed is not { } failed) return 0;
-await Console.Out.WriteLineAsync(SeedReport.Of(failed.Seed, requested.Bug));
+await Console.Out.WriteLineAsync(SeedReport.Create(failed.Seed, requested.Bug));
 return 1;
 
 /// <summary>The parsed command line.</summary>
-internal sealed record Requested
+internal sealed record SimulationArguments
 {
     /// <summary>The usage text.</summary>
     public static string Usage { get; } = """
@@ -40,9 +40,9 @@ internal sealed record Requested
     public PlantedBug Bug { get; init; }
 
     /// <summary>Parses the arguments, or returns null if they are invalid.</summary>
-    public static Requested? Read(string[] words)
+    public static SimulationArguments? Parse(string[] words)
     {
-        var requested = new Requested();
+        var requested = new SimulationArguments();
         foreach (var pair in words.Chunk(2))
         {
             if (pair.Length < 2 || requested.With(pair[0], pair[1]) is not { } next) return null;
@@ -51,7 +51,7 @@ internal sealed record Requested
         return requested;
     }
 
-    private Requested? With(string option, string value)
+    private SimulationArguments? With(string option, string value)
     {
         if (option == "--bug")
             return Enum.TryParse<PlantedBug>(value, ignoreCase: true, out var bug) ? this with { Bug = bug } : null;

@@ -15,15 +15,15 @@ namespace Millrace.Simulation;
 internal sealed class Scenario : IDisposable
 {
     private const int RequestsMax = 30;
-    private const int HarmsMax = 7;
+    private const int FaultsMax = 7;
     private const int KeyChanges = 6;
     private const long EventsMax = 400_000;
-    private static readonly TimeSpan Warm = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Rough = TimeSpan.FromSeconds(12);
-    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan Fair = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WarmUpDuration = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FaultDuration = TimeSpan.FromSeconds(12);
+    private static readonly TimeSpan RecoveryDuration = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan HealthyDuration = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan EndsWithin = TimeSpan.FromMinutes(12);
-    private static readonly TimeSpan Look = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
 
     private readonly Region _region;
     private readonly Traffic _traffic;
@@ -39,7 +39,7 @@ internal sealed class Scenario : IDisposable
     /// <summary>Runs a seed.</summary>
     /// <param name="bug">The bug to plant.</param>
     /// <param name="trace">The trace to write, or null for none.</param>
-    public static Verdict Run(int seed, PlantedBug bug, SimTrace? trace)
+    public static SeedResult Run(int seed, PlantedBug bug, SimTrace? trace)
     {
         var outside = SynchronizationContext.Current;
         try
@@ -56,56 +56,72 @@ internal sealed class Scenario : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _region.Dispose();
 
-    private Verdict Run(int seed)
+    private SeedResult Run(int seed)
     {
-        _traffic.Found();
+        _traffic.CreateAccounts();
         foreach (var edge in _region.Edges) edge.Start();
         foreach (var worker in _region.Workers) worker.Start();
         Plan();
-        RunUntil(Warm + Rough);
-        _line.Trace?.Say(_line.Now, "FAULTS", "stopped");
+        RunUntil(WarmUpDuration + FaultDuration);
+        _line.Trace?.Write(_line.Now, "FAULTS", "stopped");
         _region.Clear();
-        RunUntil(Warm + Rough + Settling);
+        RunUntil(WarmUpDuration + FaultDuration + RecoveryDuration);
         Settle();
-        RunUntil(Warm + Rough + Settling + Fair);
+        RunUntil(WarmUpDuration + FaultDuration + RecoveryDuration + HealthyDuration);
         RunToTheEnd();
-        if (_line.IsTorn) _region.Judge.Broken("thread", "code escaped from its context to the thread pool");
-        return new Verdict(
-            seed, _region.Judge.First, _line.Events, _line.Print, _line.Now, _traffic.Words, _line.Trace);
+        if (_line.HasCrossThreadCall)
+            _region.Checker.ReportViolation("thread", "code escaped from its context to the thread pool");
+        return new SeedResult(
+            seed, _region.Checker.First, _line.Events, _line.EventHash, _line.Now, _traffic.Outcomes, _line.Trace);
     }
 
     private void Plan()
     {
         var nemesis = new Nemesis(_region, _traffic);
-        for (var request = _line.Chance.Next(8, RequestsMax); request > 0; request--) InRough(_traffic.SendAny);
-        for (var fault = _line.Chance.Next(HarmsMax); fault > 0; fault--) InRough(nemesis.Strike);
-        for (var change = _line.Chance.Next(KeyChanges); change > 0; change--) InRough(_traffic.ChangeKeys);
+        for (var request = _line.Chance.Next(8, RequestsMax); request > 0; request--)
+        {
+            ScheduleInFaultPhase(
+                _traffic.SendAny);
+        }
+        for (var fault = _line.Chance.Next(FaultsMax); fault > 0; fault--) ScheduleInFaultPhase(nemesis.InjectFault);
+        for (var change = _line.Chance.Next(KeyChanges); change > 0; change--)
+        {
+            ScheduleInFaultPhase(
+                _traffic.ChangeKeys);
+        }
     }
 
     // All processes have recovered, so any later service failure is a violation.
     private void Settle()
     {
-        _line.Trace?.Say(_line.Now, "FAULTS", "recovery is complete");
+        _line.Trace?.Write(_line.Now, "FAULTS", "recovery is complete");
         _region.Settle();
-        for (var request = 0; request < 4; request++) InFair(() => _traffic.SendSure(PictureKind.Harmless, false));
-        InFair(() => _traffic.SendSure(PictureKind.Harmless, true));
-        var kind = _line.Hits(0.6) ? PictureKind.Crashes
-            : _line.Hits(0.5) ? PictureKind.Hangs : PictureKind.KillsWorker;
-        if (_line.Hits(0.15)) InFair(() => _traffic.SendPillsInTurn(PictureKind.KillsWorkerByTurns));
-        else if (_line.Hits(0.5)) InFair(() => _traffic.SendPillsAtOnce(kind));
-        else InFair(() => _traffic.SendPillsInTurn(kind));
-        InFair(_traffic.SendBlamedAgain);
-        if (_line.Hits(0.3)) InFair(_traffic.Flood);
-        InFair(_traffic.ChangeKeys);
+        for (var request = 0; request < 4; request++)
+        {
+            ScheduleInHealthyPhase(
+                () => _traffic.SendValid(SimImageKind.Harmless, false));
+        }
+        ScheduleInHealthyPhase(() => _traffic.SendValid(SimImageKind.Harmless, true));
+        var kind = _line.Hits(0.6) ? SimImageKind.Crashes
+            : _line.Hits(0.5) ? SimImageKind.Hangs : SimImageKind.KillsWorker;
+        if (_line.Hits(0.15))
+            ScheduleInHealthyPhase(() => _traffic.SendPoisonSequentially(SimImageKind.KillsWorkerByTurns));
+        else if (_line.Hits(0.5)) ScheduleInHealthyPhase(() => _traffic.SendPoisonConcurrently(kind));
+        else ScheduleInHealthyPhase(() => _traffic.SendPoisonSequentially(kind));
+        ScheduleInHealthyPhase(_traffic.SendBlamedAgain);
+        if (_line.Hits(0.3)) ScheduleInHealthyPhase(_traffic.Flood);
+        ScheduleInHealthyPhase(_traffic.ChangeKeys);
     }
 
-    private void InRough(Action act) => _line.After(_line.Between(0, Rough.TotalMilliseconds), null, act);
+    private void ScheduleInFaultPhase(Action act) =>
+        _line.After(_line.Between(0, FaultDuration.TotalMilliseconds), null, act);
 
-    private void InFair(Action act) => _line.After(_line.Between(0, Fair.TotalMilliseconds / 2), null, act);
+    private void ScheduleInHealthyPhase(Action act) =>
+        _line.After(_line.Between(0, HealthyDuration.TotalMilliseconds / 2), null, act);
 
     private void RunUntil(TimeSpan time)
     {
-        while (_region.Judge.First is null && _line.Events < EventsMax && _line.Step(time))
+        while (_region.Checker.First is null && _line.Events < EventsMax && _line.Step(time))
         {
             // Each call to Step runs one event.
         }
@@ -114,39 +130,44 @@ internal sealed class Scenario : IDisposable
     private void RunToTheEnd()
     {
         var last = _line.Now + EndsWithin;
-        while (_region.Judge.First is null && Unended() is not null && _line.Now < last && _line.Events < EventsMax)
-            RunUntil(_line.Now + Look);
-        if (_region.Judge.First is not null) return;
-        if (Unended() is { } left) _region.Judge.Broken("end", $"unfinished after {EndsWithin}: {left}");
-        else if (_line.Events >= EventsMax) _region.Judge.Broken("end", $"reached the limit of {EventsMax} events");
-        else JudgeEnd();
+        while (_region.Checker.First is null && DescribePendingWork() is not null && _line.Now < last
+            && _line.Events < EventsMax)
+        {
+            RunUntil(_line.Now + CheckInterval);
+        }
+        if (_region.Checker.First is not null) return;
+        if (DescribePendingWork() is { } left)
+            _region.Checker.ReportViolation("end", $"unfinished after {EndsWithin}: {left}");
+        else if (_line.Events >= EventsMax)
+            _region.Checker.ReportViolation("end", $"reached the limit of {EventsMax} events");
+        else CheckFinalState();
     }
 
-    private string? Unended()
+    private string? DescribePendingWork()
     {
         if (_traffic.Open > 0) return $"{_traffic.Open} requests in flight";
-        if (_traffic.Turns > 0) return $"{_traffic.Turns} images with copies left to send";
+        if (_traffic.PendingSequences > 0) return $"{_traffic.PendingSequences} images with copies left to send";
         if (_region.Broker.Depth > 0) return $"{_region.Broker.Depth} tickets";
-        if (Unfinished() is { } job) return $"job {job:N} without an outcome";
-        return _region.Edges.Select(Unended).Concat(_region.Workers.Select(Unended))
+        if (FindUnfinishedJob() is { } job) return $"job {job:N} without an outcome";
+        return _region.Edges.Select(DescribePendingWork).Concat(_region.Workers.Select(DescribePendingWork))
             .FirstOrDefault(left => left is not null);
     }
 
-    private string? Unended(EdgeHost edge)
+    private string? DescribePendingWork(EdgeHost edge)
     {
-        if (edge.Now is not { } now) return "an edge is down";
+        if (edge.Current is not { } now) return "an edge is down";
         if (now.Parts.Dispatcher.Count is > 0 and var open) return $"{open} open conversions at {now.Process.Name}";
         var (ours, theirs) = (now.Parts.Known.Table?.Digest, _region.Management.Digest);
         return ours == theirs ? null : $"the identity table of {now.Process.Name} is {ours}, expected {theirs}";
     }
 
-    private static string? Unended(WorkerHost worker)
+    private static string? DescribePendingWork(WorkerHost worker)
     {
-        if (worker.Now is not { } now) return "a worker is down";
+        if (worker.Current is not { } now) return "a worker is down";
         return now.Health.InFlight > 0 ? $"{now.Health.InFlight} leases at {now.Process.Name}" : null;
     }
 
-    private Guid? Unfinished()
+    private Guid? FindUnfinishedJob()
     {
         foreach (var (id, request) in _traffic.Accepted)
         {
@@ -155,41 +176,53 @@ internal sealed class Scenario : IDisposable
         return null;
     }
 
-    private void JudgeEnd()
+    private void CheckFinalState()
     {
-        foreach (var (id, request) in _traffic.Accepted) JudgeJob(id, request);
+        foreach (var (id, request) in _traffic.Accepted) CheckJob(id, request);
         foreach (var edge in _region.Edges)
         {
-            var (now, state) = (edge.Now!, edge.Now!.Parts.Gate.State);
-            if (state.InFlight != now.Places || state.BytesHeld != 0)
-                _region.Judge.Broken("slot", $"{now.Process.Name} counts {state.InFlight}, expected {now.Places}");
+            var (now, state) = (edge.Current!, edge.Current!.Parts.Gate.State);
+            if (state.InFlight != now.HeldSlots || state.BytesHeld != 0)
+            {
+                _region.Checker.ReportViolation(
+                    "slot", $"{now.Process.Name} counts {state.InFlight}, expected {now.HeldSlots}");
+            }
             if (now.Parts.Sight.Waiting != 0)
-                _region.Judge.Broken("end", $"{now.Process.Name} has {now.Parts.Sight.Waiting} requests at its gate");
-            _region.Acquittals.JudgeEnd(now.Process.Name, now.Parts.Ledger.StrikesOf);
+            {
+                _region.Checker.ReportViolation(
+                    "end", $"{now.Process.Name} has {now.Parts.Sight.Waiting} requests at its gate");
+            }
+            _region.Acquittals.CheckFinalState(now.Process.Name, now.Parts.Ledger.CountStrikes);
         }
     }
 
-    private void JudgeJob(Guid id, SimRequest request)
+    private void CheckJob(Guid id, SimRequest request)
     {
         var reading = JobSerializer.ReadOutcome(_region.Bucket.Read(JobKeys.Outcome(request.Tenant, id))!);
         if (reading.Value is not { } outcome)
         {
-            _region.Judge.Broken("outcome", $"the outcome of job {id:N} is unreadable: {reading.Reason}");
+            _region.Checker.ReportViolation("outcome", $"the outcome of job {id:N} is unreadable: {reading.Reason}");
             return;
         }
         foreach (var transform in outcome.Transforms)
         {
-            if (transform.Result is { } result) JudgeResult(id, request, result.Key);
-            else if (request.Picture.Kind == PictureKind.Harmless && !_region.IsBlamed(request.Picture))
-                _region.Judge.Broken("bystander", $"job {id:N} has a harmless image but failed: {transform.Failure}");
+            if (transform.Result is { } result) CheckResult(id, request, result.Key);
+            else if (request.Picture.Kind == SimImageKind.Harmless && !_region.IsBlamed(request.Picture))
+            {
+                _region.Checker.ReportViolation(
+                    "bystander", $"job {id:N} has a harmless image but failed: {transform.Failure}");
+            }
         }
     }
 
-    private void JudgeResult(Guid id, SimRequest request, ObjectKey key)
+    private void CheckResult(Guid id, SimRequest request, ObjectKey key)
     {
         var made = _region.Bucket.Read(key);
-        if (made is null || !made.AsSpan().SequenceEqual(request.Picture.Made))
-            _region.Judge.Broken("result", $"job {id:N} has {(made is null ? "no" : "a wrong")} result at {key}");
+        if (made is null || !made.AsSpan().SequenceEqual(request.Picture.ExpectedResult))
+        {
+            _region.Checker.ReportViolation(
+                "result", $"job {id:N} has {(made is null ? "no" : "a wrong")} result at {key}");
+        }
     }
 }
 
@@ -200,6 +233,6 @@ internal sealed class Scenario : IDisposable
 /// <param name="Took">The virtual time that elapsed.</param>
 /// <param name="Words">The counts of response outcomes, usage records and seals.</param>
 /// <param name="Trace">The trace, or null if tracing was off.</param>
-internal sealed record Verdict(
+internal sealed record SeedResult(
     int Seed, Violation? Broken, long Events, ulong Print, TimeSpan Took, IReadOnlyDictionary<string, int> Words,
     SimTrace? Trace);

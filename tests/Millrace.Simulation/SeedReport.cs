@@ -13,16 +13,16 @@ internal static class SeedReport
     /// <summary>Runs a seed with tracing and returns the report.</summary>
     /// <param name="bug">The bug to plant.</param>
     /// <param name="lines">The number of lines to show from the end of the trace.</param>
-    public static string Of(int seed, PlantedBug bug = PlantedBug.None, int lines = LinesShown)
+    public static string Create(int seed, PlantedBug bug = PlantedBug.None, int lines = LinesShown)
     {
-        var verdict = SeedRun.Of(seed, bug, isTraced: true);
+        var verdict = SeedRun.Run(seed, bug, isTraced: true);
         var word = verdict.Broken is { } broken
             ? FormattableString.Invariant(
                 $"Seed {seed} violates '{broken.Invariant}' at {broken.At.TotalSeconds:0.0000} s: {broken.What}")
             : FormattableString.Invariant(
                 $"Seed {seed} passed ({verdict.Events} events, {verdict.Took.TotalSeconds:0} s of virtual time).");
         var option = bug == PlantedBug.None ? "" : $" --bug {bug}";
-        return $"{word}\nTrace (at most {lines} lines):\n{verdict.Trace!.Tell(lines)}\n"
+        return $"{word}\nTrace (at most {lines} lines):\n{verdict.Trace!.GetTail(lines)}\n"
             + FormattableString.Invariant($"Full trace: ./dev simulate --seed {seed}{option}\n");
     }
 }

@@ -12,10 +12,10 @@ internal static class SeedRun
     /// <summary>Runs a seed.</summary>
     /// <param name="bug">The bug to plant. If there is one, only the affected scenario runs.</param>
     /// <param name="isTraced">Whether to record a trace.</param>
-    public static Verdict Of(int seed, PlantedBug bug = PlantedBug.None, bool isTraced = false)
+    public static SeedResult Run(int seed, PlantedBug bug = PlantedBug.None, bool isTraced = false)
     {
         var trace = isTraced ? new SimTrace() : null;
-        if (bug.IsOfUsage()) return UsageScenario.Run(seed, bug, trace);
+        if (bug.IsUsageBug()) return UsageScenario.Run(seed, bug, trace);
         var region = Scenario.Run(seed, bug, trace);
         if (bug != PlantedBug.None || region.Broken is not null) return region;
         var usage = UsageScenario.Run(seed, bug, trace);

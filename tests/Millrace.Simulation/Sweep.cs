@@ -16,13 +16,13 @@ internal static class Sweep
     /// <summary>Runs a range of seeds and stops at the first failure.</summary>
     public static SweepResult Run(int first, int count, PlantedBug bug, CancellationToken cancellationToken)
     {
-        var failed = new ConcurrentBag<Verdict>();
+        var failed = new ConcurrentBag<SeedResult>();
         var words = new ConcurrentDictionary<string, int>();
         long events = 0, ran = 0;
         var options = new ParallelOptions { CancellationToken = cancellationToken };
         Parallel.For(first, first + count, options, (seed, loop) =>
         {
-            var verdict = SeedRun.Of(seed, bug);
+            var verdict = SeedRun.Run(seed, bug);
             Interlocked.Add(ref events, verdict.Events);
             Interlocked.Increment(ref ran);
             foreach (var (word, times) in verdict.Words) words.AddOrUpdate(word, times, (_, known) => known + times);
@@ -40,12 +40,12 @@ internal static class Sweep
 /// <param name="Events">The total number of events.</param>
 /// <param name="Words">The counts of response outcomes, usage records and seals.</param>
 internal sealed record SweepResult(
-    Verdict? Failed, long Seeds, long Events, IReadOnlyDictionary<string, int> Words)
+    SeedResult? Failed, long Seeds, long Events, IReadOnlyDictionary<string, int> Words)
 {
     /// <summary>Formats a summary for the console.</summary>
     /// <param name="first">The first seed.</param>
     /// <param name="took">The elapsed real time.</param>
-    public string Tell(int first, TimeSpan took)
+    public string FormatSummary(int first, TimeSpan took)
     {
         var line = string.Create(
             CultureInfo.InvariantCulture,

@@ -2,8 +2,8 @@ using Millrace.Storage.Victim;
 
 // Arguments: "files DIRECTORY ROW-BYTES-MAX FREE-BYTES-MIN" or "s3 ENDPOINT BUCKET PREFIX". The process reads one
 // command per line from stdin and writes the results to stdout.
-var servant = new Servant(Stores.Open(args));
+var servant = new CommandInterpreter(Stores.Open(args));
 while (await Console.In.ReadLineAsync() is { } line)
 {
-    await servant.ObeyAsync(line.Split(' '));
+    await servant.ExecuteAsync(line.Split(' '));
 }

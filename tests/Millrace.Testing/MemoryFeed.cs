@@ -34,7 +34,7 @@ internal sealed class MemoryFeed : IIdentityFeed
     public int PageEntries { get; set; } = 1_000;
 
     /// <summary>Whether the feed delivers changes. If false, readers find new keys only through lookups.</summary>
-    public bool TellsChanges { get; set; } = true;
+    public bool DeliversChanges { get; set; } = true;
 
     /// <summary>A reader whose revision is below this value must read a new snapshot.</summary>
     public long ForgottenBelow { get; set; }
@@ -60,7 +60,7 @@ internal sealed class MemoryFeed : IIdentityFeed
     {
         lock (_lock)
         {
-            foreach (var entry in entries) _entries[NameOf(entry)] = entry with { Revision = ++_revision };
+            foreach (var entry in entries) _entries[GetKey(entry)] = entry with { Revision = ++_revision };
             _changed.TrySetResult();
             _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
         }
@@ -69,14 +69,14 @@ internal sealed class MemoryFeed : IIdentityFeed
     /// <summary>Replaces an entry without a new revision, which simulates corruption.</summary>
     public void Corrupt(IdentityEntry entry)
     {
-        lock (_lock) _entries[NameOf(entry)] = entry with { Revision = 1 };
+        lock (_lock) _entries[GetKey(entry)] = entry with { Revision = 1 };
     }
 
     /// <summary>The history marker that every page reports, or null for none.</summary>
     public string? History { get; set; }
 
     /// <summary>Resets the feed to an empty state, as if management had lost its database.</summary>
-    public void Lose()
+    public void LoseAllData()
     {
         lock (_lock) (_revision, _) = (0, _entries.Remove(""));
         _entries.Clear();
@@ -94,7 +94,7 @@ internal sealed class MemoryFeed : IIdentityFeed
             if (index == BreaksAfter) throw new IdentityFeedException("The snapshot was interrupted.");
             var isLast = index == pages.Count - 1;
             // As in management, each page reports the head revision at the time the page is read.
-            yield return PageOf(page, isLast ? Revision : page[^1].Revision, Revision) with { IsLast = isLast };
+            yield return CreatePage(page, isLast ? Revision : page[^1].Revision, Revision) with { IsLast = isLast };
             AfterPage?.Invoke(index);
             await Task.Yield();
         }
@@ -163,18 +163,18 @@ internal sealed class MemoryFeed : IIdentityFeed
         {
             var after = position.Revision;
             if (position.History is { } history && history != History)
-                return PageOf([], _revision, _revision) with { NeedsSnapshot = true };
+                return CreatePage([], _revision, _revision) with { NeedsSnapshot = true };
             if (after < ForgottenBelow || after > _revision)
-                return PageOf([], Math.Min(after, _revision), _revision) with { NeedsSnapshot = true };
-            if (!TellsChanges) return PageOf([], after, _revision);
+                return CreatePage([], Math.Min(after, _revision), _revision) with { NeedsSnapshot = true };
+            if (!DeliversChanges) return CreatePage([], after, _revision);
             IdentityEntry[] entries = [.. _entries.Values.Where(entry => entry.Revision > after)
                 .OrderBy(entry => entry.Revision)];
             var page = entries.Length > PageEntries ? entries[..PageEntries] : entries;
-            return PageOf(page, page.Length < entries.Length ? page[^1].Revision : _revision, _revision);
+            return CreatePage(page, page.Length < entries.Length ? page[^1].Revision : _revision, _revision);
         }
     }
 
-    private IdentityPage PageOf(IReadOnlyList<IdentityEntry> entries, long reaches, long head) => new()
+    private IdentityPage CreatePage(IReadOnlyList<IdentityEntry> entries, long reaches, long head) => new()
     {
         Entries = entries,
         Reaches = reaches,
@@ -190,7 +190,7 @@ internal sealed class MemoryFeed : IIdentityFeed
         if (IsDown) throw new IdentityFeedException("The feed is unavailable.");
     }
 
-    private static string NameOf(IdentityEntry entry) => entry switch
+    private static string GetKey(IdentityEntry entry) => entry switch
     {
         PlanEntry plan => "plan/" + plan.Plan,
         TenantEntry tenant => "tenant/" + tenant.Tenant,

@@ -61,7 +61,7 @@ internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStor
     public Task<StoredObject?> GetAsync(ObjectKey key, ByteRange? range, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        Read();
+        ThrowIfReadFails();
         Interlocked.Increment(ref _gets);
         lock (_lock)
         {
@@ -75,7 +75,7 @@ internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStor
 
     public Task<ObjectHead?> HeadAsync(ObjectKey key, CancellationToken cancellationToken)
     {
-        Read();
+        ThrowIfReadFails();
         lock (_lock)
         {
             return Task.FromResult<ObjectHead?>(_objects.TryGetValue(key.ToString(), out var found)
@@ -89,7 +89,7 @@ internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStor
     {
         Assert.True(ObjectKey.IsPrefix(prefix));
         await Task.CompletedTask;
-        Read();
+        ThrowIfReadFails();
         List<ObjectHead> found;
         lock (_lock)
         {
@@ -131,16 +131,17 @@ internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStor
         var step = Interlocked.Increment(ref _steps);
         if (Failure is not { } failure || step < failure.Step) return act();
         if (step == failure.Step && failure.Happens) act();
-        if (step == failure.Step || failure.Lasts) throw Away(failure);
+        if (step == failure.Step || failure.Lasts) throw CreateException(failure);
         return act();
     }
 
-    private void Read()
+    private void ThrowIfReadFails()
     {
-        if (Failure is { Lasts: true } failure && Steps >= failure.Step) throw Away(failure);
+        if (Failure is { Lasts: true } failure && Steps >= failure.Step) throw CreateException(failure);
     }
 
-    private static ObjectStoreException Away(StoreFailure failure) => new(failure.Fault, "The store is unavailable.");
+    private static ObjectStoreException CreateException(StoreFailure failure) =>
+        new(failure.Fault, "The store is unavailable.");
 }
 
 /// <summary>Describes a failure to inject into an in-memory store.</summary>

@@ -97,7 +97,7 @@ internal sealed class MemoryUsageLedger : IUsageLedger
     }
 
     /// <summary>Converts one record to a sum.</summary>
-    public static UsageSum SumOf(UsageRecord record) => new()
+    public static UsageSum ToSum(UsageRecord record) => new()
     {
         Tenant = record.Tenant,
         Minute = DateTimeOffset.FromUnixTimeSeconds(record.At.ToUnixTimeSeconds() / 60 * 60),

@@ -15,12 +15,12 @@ internal sealed class UsageList : IUsageRecorder
     public string? RejectionReason { get; set; }
 
     /// <summary>Whether new records are accepted.</summary>
-    public bool IsTaking { get; set; } = true;
+    public bool IsAccepting { get; set; } = true;
 
     /// <inheritdoc/>
     public bool Record(UsageRecord record)
     {
-        if (IsTaking) _records.Enqueue(record);
-        return IsTaking;
+        if (IsAccepting) _records.Enqueue(record);
+        return IsAccepting;
     }
 }

@@ -46,9 +46,9 @@ internal sealed class MillraceProcess : IAsyncDisposable
     public string OutputText => Encoding.UTF8.GetString(Output);
 
     /// <summary>Returns the process IDs of the running kernels and tracks them for disposal.</summary>
-    public IReadOnlyList<int> Kernels()
+    public IReadOnlyList<int> GetKernels()
     {
-        var kernels = Signals.ChildrenOf(Id);
+        var kernels = Signals.GetChildren(Id);
         _kernels.UnionWith(kernels);
         return kernels;
     }
@@ -71,16 +71,16 @@ internal sealed class MillraceProcess : IAsyncDisposable
     {
         await using var process = Start(arguments, environment);
         await process.WriteAsync(input ?? []);
-        return (await process.ExitAsync(), process.Output, process.Errors);
+        return (await process.WaitForExitAsync(), process.Output, process.Errors);
     }
 
     /// <summary>
     /// Waits until the process has exited and all its output has been read, and returns the exit code.
     /// </summary>
-    public async Task<int> ExitAsync()
+    public async Task<int> WaitForExitAsync()
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        patience.CancelAfter(Wait.Longest);
+        patience.CancelAfter(Wait.DefaultTimeout);
         await _process.WaitForExitAsync(patience.Token);
         await Task.WhenAll(_outputRead, _errorsRead).WaitAsync(patience.Token);
         return _process.ExitCode;
@@ -90,11 +90,11 @@ internal sealed class MillraceProcess : IAsyncDisposable
     {
         if (!_process.HasExited)
         {
-            Kernels();
+            GetKernels();
             Signals.Send(Id, Signals.Kill);
             await _process.WaitForExitAsync(CancellationToken.None);
         }
-        await Wait.UntilAsync(() => !_kernels.Any(Signals.Lives), "all kernels have exited");
+        await Wait.UntilAsync(() => !_kernels.Any(Signals.IsRunning), "all kernels have exited");
         _process.Dispose();
         await _output.DisposeAsync();
     }

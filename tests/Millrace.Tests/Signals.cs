@@ -12,10 +12,10 @@ internal static partial class Signals
     public static bool Send(int process, int signal) => kill(process, signal) == 0;
 
     /// <summary>Returns whether the process exists and is not a zombie.</summary>
-    public static bool Lives(int process) => Stat(process) is { } stat && stat.State != 'Z';
+    public static bool IsRunning(int process) => Stat(process) is { } stat && stat.State != 'Z';
 
     /// <summary>Returns the running child processes, oldest first, even if process IDs have wrapped around.</summary>
-    public static IReadOnlyList<int> ChildrenOf(int parent) =>
+    public static IReadOnlyList<int> GetChildren(int parent) =>
     [
         .. Directory.EnumerateDirectories("/proc")
             .Select(path => int.TryParse(Path.GetFileName(path), out var process) ? process : 0)

@@ -4,9 +4,9 @@ namespace Millrace.Tests;
 internal static class Wait
 {
     /// <summary>Default timeout for all waits in these tests.</summary>
-    public static readonly TimeSpan Longest = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(60);
 
-    private static readonly TimeSpan Blink = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     public static Task UntilAsync(Func<bool> condition, string what, TimeSpan? longest = null) =>
         UntilAsync(() => Task.FromResult(condition()), what, longest);
@@ -17,8 +17,8 @@ internal static class Wait
         while (!await condition())
         {
             var waited = TimeProvider.System.GetElapsedTime(start);
-            Assert.True(waited < (longest ?? Longest), $"Timed out waiting until {what}.");
-            await Task.Delay(Blink, TimeProvider.System, TestContext.Current.CancellationToken);
+            Assert.True(waited < (longest ?? DefaultTimeout), $"Timed out waiting until {what}.");
+            await Task.Delay(PollInterval, TimeProvider.System, TestContext.Current.CancellationToken);
         }
     }
 }

@@ -7,10 +7,10 @@ namespace Millrace.Tidy.Tests;
 internal static class ProjectRules
 {
     /// <summary>Finds project references under src that are not in the table of allowed dependencies.</summary>
-    public static IEnumerable<Finding> Arrows(TextFile project)
+    public static IEnumerable<Finding> Dependencies(TextFile project)
     {
-        var name = NameOf(project.Name);
-        if (!House.ProjectArrows.TryGetValue(name, out var arrows))
+        var name = GetProjectName(project.Name);
+        if (!Conventions.ProjectDependencies.TryGetValue(name, out var arrows))
             return [project.At(1, $"Add {name} and its allowed references to Conventions.ProjectDependencies.")];
         return
             from reference in References(project)
@@ -24,21 +24,24 @@ internal static class ProjectRules
     /// </summary>
     public static IEnumerable<Finding> Packages(TextFile project)
     {
-        var name = NameOf(project.Name);
-        var any = !House.ProjectArrows.TryGetValue(name, out var arrows) || arrows.Packages;
+        var name = GetProjectName(project.Name);
+        var any = !Conventions.ProjectDependencies.TryGetValue(name, out var arrows) || arrows.Packages;
         foreach (var package in Items(project, "PackageReference"))
         {
             var wanted = Include(package);
             if (!any) yield return At(project, package, $"{name} must not reference packages. Remove {wanted}.");
-            else if (wanted.StartsWith(House.PixelPackages, StringComparison.Ordinal) && name != House.PixelProject)
-                yield return At(project, package, $"Only {House.PixelProject} may reference {wanted}.");
+            else if (wanted.StartsWith(Conventions.PixelPackages, StringComparison.Ordinal)
+                && name != Conventions.PixelProject)
+            {
+                yield return At(project, package, $"Only {Conventions.PixelProject} may reference {wanted}.");
+            }
         }
     }
 
     /// <summary>Finds project files that are too long.</summary>
-    public static IEnumerable<Finding> Length(TextFile project) => project.Lines.Count > House.ProjectFileLinesMax
-        ? [project.At(House.ProjectFileLinesMax + 1,
-            $"The limit is {House.ProjectFileLinesMax} lines. Move shared settings to Directory.Build.props.")]
+    public static IEnumerable<Finding> Length(TextFile project) => project.Lines.Count > Conventions.ProjectFileLinesMax
+        ? [project.At(Conventions.ProjectFileLinesMax + 1,
+            $"The limit is {Conventions.ProjectFileLinesMax} lines. Move shared settings to Directory.Build.props.")]
         : [];
 
     private static IEnumerable<XElement> References(TextFile project) => Items(project, "ProjectReference");
@@ -49,9 +52,9 @@ internal static class ProjectRules
 
     // One reference can list several projects, separated by semicolons.
     private static IEnumerable<string> Projects(XElement reference) =>
-        Include(reference).Split(';', StringSplitOptions.RemoveEmptyEntries).Select(NameOf);
+        Include(reference).Split(';', StringSplitOptions.RemoveEmptyEntries).Select(GetProjectName);
 
-    private static bool IsAllowed(string wanted, XElement reference, Arrows arrows) =>
+    private static bool IsAllowed(string wanted, XElement reference, AllowedDependencies arrows) =>
         (IsBuildOnly(reference) ? arrows.BuiltBeside : arrows.References).Contains(wanted);
 
     private static bool IsBuildOnly(XElement reference)
@@ -61,7 +64,7 @@ internal static class ProjectRules
         return string.Equals(seen, "false", StringComparison.OrdinalIgnoreCase);
     }
 
-    private static string ReferenceAdvice(string name, string wanted, Arrows arrows)
+    private static string ReferenceAdvice(string name, string wanted, AllowedDependencies arrows)
     {
         if (arrows.BuiltBeside.Contains(wanted))
             return $"{name} may build {wanted} but must not use its types. Set ReferenceOutputAssembly=\"false\".";
@@ -72,7 +75,7 @@ internal static class ProjectRules
 
     private static string Include(XElement item) => ((string?)item.Attribute("Include"))!;
 
-    private static string NameOf(string path) => Path.GetFileNameWithoutExtension(path.Replace('\\', '/'));
+    private static string GetProjectName(string path) => Path.GetFileNameWithoutExtension(path.Replace('\\', '/'));
 
     private static Finding At(TextFile project, XElement element, string advice) =>
         project.At(((IXmlLineInfo)element).LineNumber, advice);

@@ -13,7 +13,7 @@ public sealed class ProjectRulesTests
     {
         var project = Planted.Project(from, Planted.Reference(to));
 
-        Planted.AssertFound(ProjectRules.Arrows(project), 3, $"{from} may not reference {to}");
+        Planted.AssertFound(ProjectRules.Dependencies(project), 3, $"{from} may not reference {to}");
     }
 
     [Fact]
@@ -23,7 +23,7 @@ public sealed class ProjectRulesTests
             "Millrace.Edge",
             "<ProjectReference Include=\"../A/Millrace.Worker.csproj;../B/Millrace.Core.csproj\" />");
 
-        Planted.AssertFound(ProjectRules.Arrows(project), 3, "Millrace.Edge may not reference Millrace.Worker");
+        Planted.AssertFound(ProjectRules.Dependencies(project), 3, "Millrace.Edge may not reference Millrace.Worker");
     }
 
     [Fact]
@@ -32,14 +32,14 @@ public sealed class ProjectRulesTests
         var project = Planted.Project(
             "Millrace", Planted.Reference("Millrace.Hosting"), Planted.Reference("Millrace.Kernel"));
 
-        Planted.AssertFound(ProjectRules.Arrows(project), 4, "ReferenceOutputAssembly");
+        Planted.AssertFound(ProjectRules.Dependencies(project), 4, "ReferenceOutputAssembly");
     }
 
     [Fact]
     public void Dependencies_WhenProjectIsNotInTable_IsFound()
     {
         Planted.AssertFound(
-            ProjectRules.Arrows(Planted.Project("Millrace.Extra")), 1, "Conventions.ProjectDependencies");
+            ProjectRules.Dependencies(Planted.Project("Millrace.Extra")), 1, "Conventions.ProjectDependencies");
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class ProjectRulesTests
         var project = Planted.Project(
             "Millrace", Planted.Reference("Millrace.Hosting"), Planted.Reference("Millrace.Kernel", BuildOnly));
 
-        Assert.Empty(ProjectRules.Arrows(project));
+        Assert.Empty(ProjectRules.Dependencies(project));
     }
 
     [Theory]

@@ -29,12 +29,12 @@ internal static class Repository
 
     public static bool Exists(string path) => Path.Exists(Path.Combine(Root, path));
 
-    private static bool InCodeFolder(string path) => House.CodeFolders.Contains(path.Split('/')[0]);
+    private static bool InCodeFolder(string path) => Conventions.CodeDirectories.Contains(path.Split('/')[0]);
 
     private static IEnumerable<string> Walk(string folder) => Directory.EnumerateFiles(folder)
         .Select(path => Path.GetRelativePath(Root, path).Replace('\\', '/'))
         .Concat(Directory.EnumerateDirectories(folder)
-            .Where(child => !House.MadeFolders.Contains(Path.GetFileName(child)))
+            .Where(child => !Conventions.GeneratedDirectories.Contains(Path.GetFileName(child)))
             .SelectMany(Walk));
 
     private static string FindRoot()

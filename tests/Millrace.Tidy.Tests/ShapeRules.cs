@@ -10,7 +10,7 @@ internal static class ShapeRules
     /// </summary>
     public static IEnumerable<Finding> TypePerFile(TextFile file)
     {
-        var types = TopTypes(file).Select(NameOf).ToList();
+        var types = TopTypes(file).Select(GetTypeName).ToList();
         var expected = file.Name.Split('.')[0];
         return types.Count == 0 || types.Contains(expected) || IsProgram(file)
             ? []
@@ -23,8 +23,8 @@ internal static class ShapeRules
     /// </param>
     public static IEnumerable<Finding> NamespaceIsFolder(TextFile file, IEnumerable<TextFile> projects)
     {
-        if (ProjectOf(file, projects) is not { } project || TopTypes(file).Count == 0 || IsProgram(file)) return [];
-        var expected = NamespaceOf(file, project);
+        if (FindProject(file, projects) is not { } project || TopTypes(file).Count == 0 || IsProgram(file)) return [];
+        var expected = GetExpectedNamespace(file, project);
         var found = file.Syntax.Members.OfType<BaseNamespaceDeclarationSyntax>().ToList();
         var wrong = found.Where(declared => declared.Name.ToString() != expected).ToList();
         return found.Count == 0
@@ -35,14 +35,16 @@ internal static class ShapeRules
     /// <summary>Finds type names that have a meaningless suffix.</summary>
     public static IEnumerable<Finding> TypeNames(TextFile file) => file.Syntax.DescendantNodes()
         .OfType<MemberDeclarationSyntax>()
-        .Where(type => House.TypeEndingsForbidden.Any(end => NameOf(type).EndsWith(end, StringComparison.Ordinal)))
-        .Select(type => file.At(type, $"{NameOf(type)} has a meaningless suffix. Name the type after its purpose."));
+        .Where(type => Conventions.TypeEndingsForbidden.Any(
+            end => GetTypeName(type).EndsWith(end, StringComparison.Ordinal)))
+        .Select(
+            type => file.At(type, $"{GetTypeName(type)} has a meaningless suffix. Name the type after its purpose."));
 
     /// <summary>Finds disposable records. Each copy of such a record would dispose the same resource.</summary>
-    public static IEnumerable<Finding> OwningRecords(TextFile file) => file.Syntax.DescendantNodes()
+    public static IEnumerable<Finding> DisposableRecords(TextFile file) => file.Syntax.DescendantNodes()
         .OfType<RecordDeclarationSyntax>()
         .Where(type => type.BaseList?.Types.Any(IsDisposable) ?? false)
-        .Select(type => file.At(type, $"{NameOf(type)} is a disposable record. Make it a class."));
+        .Select(type => file.At(type, $"{GetTypeName(type)} is a disposable record. Make it a class."));
 
     /// <summary>Finds code that depends on the numeric order of conversion failures.</summary>
     public static IEnumerable<Finding> OrderedFailures(TextFile file) => file.Syntax.DescendantNodes()
@@ -63,26 +65,26 @@ internal static class ShapeRules
 
     /// <summary>Finds directories that are named after a kind of type.</summary>
     public static IEnumerable<Finding> FolderNames(string path) => path.Split('/').SkipLast(1)
-        .Where(folder => House.FolderNamesForbidden.Contains(folder, StringComparer.OrdinalIgnoreCase))
+        .Where(folder => Conventions.FolderNamesForbidden.Contains(folder, StringComparer.OrdinalIgnoreCase))
         .Where(folder => !path.StartsWith($"src/{folder}/", StringComparison.Ordinal))
         .Select(folder => new Finding(path, 1, $"Name the directory {folder}/ after a feature, not a kind of type."));
 
     /// <summary>Returns the project in the nearest ancestor directory of a file.</summary>
-    public static TextFile? ProjectOf(TextFile file, IEnumerable<TextFile> projects) => projects
+    public static TextFile? FindProject(TextFile file, IEnumerable<TextFile> projects) => projects
         .Where(project => file.Path.StartsWith(project.Folder + "/", StringComparison.Ordinal))
         .MaxBy(project => project.Folder.Length);
 
-    private static string NamespaceOf(TextFile file, TextFile project) =>
+    private static string GetExpectedNamespace(TextFile file, TextFile project) =>
         (Path.GetFileNameWithoutExtension(project.Name) + file.Folder[project.Folder.Length..]).Replace('/', '.');
 
     private static bool IsProgram(TextFile file) => file.Syntax.Members.OfType<GlobalStatementSyntax>().Any();
 
     private static List<MemberDeclarationSyntax> TopTypes(TextFile file) =>
         [.. file.Syntax.Members.Concat(file.Syntax.Members.OfType<BaseNamespaceDeclarationSyntax>()
-            .SelectMany(declared => declared.Members)).Where(member => NameOf(member).Length > 0)];
+            .SelectMany(declared => declared.Members)).Where(member => GetTypeName(member).Length > 0)];
 
     /// <summary>Returns the name of a type or delegate, or an empty string for any other member.</summary>
-    private static string NameOf(MemberDeclarationSyntax member) => member switch
+    private static string GetTypeName(MemberDeclarationSyntax member) => member switch
     {
         BaseTypeDeclarationSyntax type => type.Identifier.Text,
         DelegateDeclarationSyntax type => type.Identifier.Text,

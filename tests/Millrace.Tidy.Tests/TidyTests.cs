@@ -1,7 +1,7 @@
 namespace Millrace.Tidy.Tests;
 
 /// <summary>
-/// Checks the repository against <see cref="House"/>. Each failure reports the file, the line and the fix.
+/// Checks the repository against <see cref="Conventions"/>. Each failure reports the file, the line and the fix.
 /// </summary>
 public sealed class TidyTests
 {
@@ -16,7 +16,7 @@ public sealed class TidyTests
 
     [Fact]
     public void Projects_HaveOnlyAllowedDependencies() =>
-        AssertNone(Repository.Projects.Where(IsProduct).SelectMany(ProjectRules.Arrows));
+        AssertNone(Repository.Projects.Where(IsProduct).SelectMany(ProjectRules.Dependencies));
 
     [Fact]
     public void Projects_UseOnlyAllowedPackages() =>
@@ -43,7 +43,7 @@ public sealed class TidyTests
 
     [Fact]
     public void Directories_HaveNoDependencyCycles() =>
-        AssertNone(Repository.Code.GroupBy(file => ShapeRules.ProjectOf(file, Repository.Projects)?.Path)
+        AssertNone(Repository.Code.GroupBy(file => ShapeRules.FindProject(file, Repository.Projects)?.Path)
             .SelectMany(project => FolderRules.Cycles([.. project])));
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class TidyTests
         AssertNone(Repository.Code.Select(file => file.Path).SelectMany(ShapeRules.FolderNames));
 
     [Fact]
-    public void Records_AreNotDisposable() => AssertNone(Repository.Code.SelectMany(ShapeRules.OwningRecords));
+    public void Records_AreNotDisposable() => AssertNone(Repository.Code.SelectMany(ShapeRules.DisposableRecords));
 
     [Fact]
     public void Failures_AreNotComparedByNumber() =>

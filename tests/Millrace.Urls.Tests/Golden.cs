@@ -8,7 +8,7 @@ namespace Millrace.Urls.Tests;
 /// </summary>
 internal static class Golden
 {
-    private static readonly string Root = Path.GetFullPath(Path.Combine(SourceFolder(), "..", ".."));
+    private static readonly string Root = Path.GetFullPath(Path.Combine(GetSourceDirectory(), "..", ".."));
 
     /// <summary>Reads a file, given its path relative to the repository root.</summary>
     public static string Read(string path) => File.ReadAllText(Path.Combine(Root, path));
@@ -36,5 +36,5 @@ internal static class Golden
         return (start + begin.Length, stop);
     }
 
-    private static string SourceFolder([CallerFilePath] string path = "") => Path.GetDirectoryName(path)!;
+    private static string GetSourceDirectory([CallerFilePath] string path = "") => Path.GetDirectoryName(path)!;
 }

@@ -25,9 +25,9 @@ public sealed class CrashTests
         var (at, wasStruck) = (0, true);
         while (wasStruck)
         {
-            var fate = new Fate(++at, after);
-            await LiveAsync(fate);
-            wasStruck = fate.HasStruck;
+            var fate = new CrashInjector(++at, after);
+            await RunAsync(fate);
+            wasStruck = fate.HasCrashed;
             Assert.True(at < 200, "The delivery did not finish within 200 steps.");
         }
 
@@ -35,7 +35,7 @@ public sealed class CrashTests
         Assert.True(at > 25, $"The delivery took only {at} steps.");
     }
 
-    private static async Task LiveAsync(Fate fate)
+    private static async Task RunAsync(CrashInjector fate)
     {
         var folder = Directory.CreateTempSubdirectory("millrace-webhooks-");
         var time = new FakeTimeProvider(new DateTimeOffset(2026, 11, 25, 3, 0, 0, TimeSpan.Zero));
@@ -46,9 +46,9 @@ public sealed class CrashTests
         for (var lives = 0; !isOver; lives++)
         {
             Assert.True(lives < 3, "The sender crashed more often than expected.");
-            await using var sender = Sender.Make(
-                folder, [Sender.Endpoint(receiver.Url)], time, change: services => Doom(services, fate));
-            isOver = await LiveAsync(sender, record);
+            await using var sender = Sender.Create(
+                folder, [Sender.Endpoint(receiver.Url)], time, change: services => AddCrashInjection(services, fate));
+            isOver = await RunAsync(sender, record);
         }
 
         Assert.Single(receiver.All.Select(heard => heard.Id).Distinct());
@@ -58,14 +58,14 @@ public sealed class CrashTests
 
     private static async Task<JobRecord> BeginAsync(DirectoryInfo folder, Receiver receiver, FakeTimeProvider time)
     {
-        await using var sender = Sender.Make(folder, [Sender.Endpoint(receiver.Url)], time);
+        await using var sender = Sender.Create(folder, [Sender.Endpoint(receiver.Url)], time);
         await sender.OpenAsync();
-        return await sender.TellAsync();
+        return await sender.EnqueueJobAsync();
     }
 
     // Alternates between draining the queue and scanning for due attempts until the message is delivered and no work
     // remains. Returns false if the sender crashes.
-    private static async Task<bool> LiveAsync(Sender sender, JobRecord record)
+    private static async Task<bool> RunAsync(Sender sender, JobRecord record)
     {
         await sender.OpenAsync();
         try
@@ -75,7 +75,7 @@ public sealed class CrashTests
                 await HandleAllAsync(sender);
                 sender.Time.Advance(Later);
                 await sender.Get<DueAttemptScanner>().ScanAsync(CancellationToken.None);
-                if (await IsOverAsync(sender, record)) return true;
+                if (await IsFinishedAsync(sender, record)) return true;
             }
             throw new InvalidOperationException("The message was not delivered.");
         }
@@ -96,7 +96,7 @@ public sealed class CrashTests
         }
     }
 
-    private static async Task<bool> IsOverAsync(Sender sender, JobRecord record)
+    private static async Task<bool> IsFinishedAsync(Sender sender, JobRecord record)
     {
         var store = sender.Get<FileObjectStore>();
         await foreach (var _ in store.ListAsync(WebhookKeys.Due, null, CancellationToken.None)) return false;
@@ -106,7 +106,7 @@ public sealed class CrashTests
         return delivery?.State == DeliveryState.Delivered && lane.Depth == 0;
     }
 
-    private static void Doom(IServiceCollection services, Fate fate)
+    private static void AddCrashInjection(IServiceCollection services, CrashInjector fate)
     {
         services.AddSingleton<IObjectStore>(
             provider => new CrashingStore(provider.GetRequiredService<FileObjectStore>(), fate));

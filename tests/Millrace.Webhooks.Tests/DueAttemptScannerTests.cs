@@ -22,12 +22,12 @@ public sealed class DueAttemptScannerTests : IDisposable
     public async Task Scan_WhileQueueIsFull_KeepsAttemptUntilThereIsCapacity()
     {
         await using var receiver = await Receiver.StartAsync(500, 200);
-        var room = new Room();
-        await using var sender = Make(receiver, room);
+        var room = new QueueCapacity();
+        await using var sender = CreateSender(receiver, room);
         await sender.OpenAsync();
         var record = await sender.EndJobAsync();
         var handler = sender.Get<DeliveryHandler>();
-        await handler.HandleAsync(sender.TicketOf(record), CancellationToken.None);
+        await handler.HandleAsync(sender.CreateTicket(record), CancellationToken.None);
         sender.Time.Advance(TimeSpan.FromMinutes(1));
 
         room.IsFull = true;
@@ -48,30 +48,30 @@ public sealed class DueAttemptScannerTests : IDisposable
     public async Task Process_OftenRedeliveredTicket_IsReleasedWhileQueueIsFull()
     {
         await using var receiver = await Receiver.StartAsync(200);
-        var room = new Room { IsFull = true };
-        await using var sender = Make(receiver, room);
+        var room = new QueueCapacity { IsFull = true };
+        await using var sender = CreateSender(receiver, room);
         await sender.OpenAsync();
         var record = await sender.EndJobAsync();
         // Makes the job record unreadable, so that the ticket is requeued.
         await sender.Store.PutAsync(
             JobKeys.Record(record.Tenant, record.Id), "{\"v\":2}"u8.ToArray(), PutMode.Replace, CancellationToken.None);
-        var lease = new OftenGiven(sender.TicketOf(record));
+        var lease = new RedeliveredLease(sender.CreateTicket(record));
 
         await sender.Get<LeaseManager>().ProcessAsync(lease, CancellationToken.None);
 
         Assert.Equal((false, true), (lease.IsCompleted, lease.IsReleased));
     }
 
-    private Sender Make(Receiver receiver, Room room) => Sender.Make(
+    private Sender CreateSender(Receiver receiver, QueueCapacity room) => Sender.Create(
         _folder, [Sender.Endpoint(receiver.Url)], change: services => services.AddSingleton<IJobQueue>(
-            provider => new NarrowQueue(provider.GetRequiredService<SqliteJobQueue>(), room)));
+            provider => new LimitedQueue(provider.GetRequiredService<SqliteJobQueue>(), room)));
 
-    private sealed class Room
+    private sealed class QueueCapacity
     {
         public bool IsFull { get; set; }
     }
 
-    private sealed class NarrowQueue(IJobQueue inner, Room room) : IJobQueue
+    private sealed class LimitedQueue(IJobQueue inner, QueueCapacity room) : IJobQueue
     {
         public IReadOnlyList<CellHealth> Health => inner.Health;
 
@@ -85,7 +85,7 @@ public sealed class DueAttemptScannerTests : IDisposable
         }
     }
 
-    private sealed class OftenGiven(Ticket ticket) : ILease
+    private sealed class RedeliveredLease(Ticket ticket) : ILease
     {
         public bool IsCompleted { get; private set; }
 

@@ -10,7 +10,7 @@ namespace Millrace.Webhooks.Tests;
 public sealed class ManagedEndpointTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("millrace-webhooks-");
-    private readonly ToldTenants _tenants = new();
+    private readonly FakeTenantDirectory _tenants = new();
 
     public void Dispose() => _folder.Delete(recursive: true);
 
@@ -18,11 +18,11 @@ public sealed class ManagedEndpointTests : IDisposable
     public async Task Send_ToManagedEndpoint_IsSignedWithItsSecret()
     {
         await using var receiver = await Receiver.StartAsync(204);
-        _tenants.Tell(Sender.Tenant, new TenantEndpoint("main", receiver.Url, [], [Sender.Secret]));
-        await using var sender = Make();
+        _tenants.SetEndpoints(Sender.Tenant, new TenantEndpoint("main", receiver.Url, [], [Sender.Secret]));
+        await using var sender = CreateSender();
         await sender.StartAsync();
 
-        await sender.TellAsync();
+        await sender.EnqueueJobAsync();
         var heard = await receiver.NextAsync();
 
         var at = DateTimeOffset.FromUnixTimeSeconds(long.Parse(heard.Headers["webhook-timestamp"], null));
@@ -35,11 +35,11 @@ public sealed class ManagedEndpointTests : IDisposable
     {
         const string Other = "whsec_AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
         await using var receiver = await Receiver.StartAsync(204);
-        _tenants.Tell(Sender.Tenant, new TenantEndpoint("main", receiver.Url, [], [Sender.Secret, Other]));
-        await using var sender = Make();
+        _tenants.SetEndpoints(Sender.Tenant, new TenantEndpoint("main", receiver.Url, [], [Sender.Secret, Other]));
+        await using var sender = CreateSender();
         await sender.StartAsync();
 
-        await sender.TellAsync();
+        await sender.EnqueueJobAsync();
         var heard = await receiver.NextAsync();
 
         var at = DateTimeOffset.FromUnixTimeSeconds(long.Parse(heard.Headers["webhook-timestamp"], null));
@@ -53,11 +53,11 @@ public sealed class ManagedEndpointTests : IDisposable
     {
         await using var before = await Receiver.StartAsync(204);
         await using var after = await Receiver.StartAsync(204);
-        _tenants.Tell(Sender.Tenant, new TenantEndpoint("main", before.Url, [], [Sender.Secret]));
-        await using var sender = Make();
+        _tenants.SetEndpoints(Sender.Tenant, new TenantEndpoint("main", before.Url, [], [Sender.Secret]));
+        await using var sender = CreateSender();
         await sender.OpenAsync();
         await HandleAsync(sender, await sender.EndJobAsync());
-        _tenants.Tell(Sender.Tenant, new TenantEndpoint("main", after.Url, [], [Sender.Secret]));
+        _tenants.SetEndpoints(Sender.Tenant, new TenantEndpoint("main", after.Url, [], [Sender.Secret]));
 
         await HandleAsync(sender, await sender.EndJobAsync());
 
@@ -73,13 +73,13 @@ public sealed class ManagedEndpointTests : IDisposable
     {
         await using var receiver = await Receiver.StartAsync(204);
         _tenants.TimeSinceSync = ageSeconds is { } age ? TimeSpan.FromSeconds(age) : null;
-        await using var sender = Make();
+        await using var sender = CreateSender();
         await sender.OpenAsync();
         var record = await sender.EndJobAsync();
 
         await HandleAsync(sender, record);
         var due = await sender.DueAsync();
-        _tenants.Tell(Sender.Tenant, new TenantEndpoint("main", receiver.Url, [], [Sender.Secret]));
+        _tenants.SetEndpoints(Sender.Tenant, new TenantEndpoint("main", receiver.Url, [], [Sender.Secret]));
         await HandleAsync(sender, record);
 
         Assert.Single(due);
@@ -90,7 +90,7 @@ public sealed class ManagedEndpointTests : IDisposable
     [Fact]
     public async Task Send_WhenEndpointWasDeleted_FailsWithReason()
     {
-        await using var sender = Make();
+        await using var sender = CreateSender();
         await sender.OpenAsync();
         var record = await sender.EndJobAsync();
         sender.Time.Advance(TimeSpan.FromSeconds(11));
@@ -107,7 +107,7 @@ public sealed class ManagedEndpointTests : IDisposable
     public async Task Send_WhenManagementStaysUnreachable_FailsAtMaximumMessageAge()
     {
         _tenants.TimeSinceSync = null;
-        await using var sender = Make();
+        await using var sender = CreateSender();
         await sender.OpenAsync();
         var record = await sender.EndJobAsync();
         sender.Time.Advance(sender.Get<IOptions<SenderOptions>>().Value.MessageAgeMax + TimeSpan.FromSeconds(1));
@@ -120,7 +120,7 @@ public sealed class ManagedEndpointTests : IDisposable
     [Fact]
     public void Settings_WithEndpointsAndManagement_AreRejectedWithAdvice()
     {
-        var sender = Sender.Make(
+        var sender = Sender.Create(
             _folder, [Sender.Endpoint("https://example.com/")],
             change: services => services.AddSingleton<ITenantDirectory>(_tenants));
 
@@ -130,9 +130,9 @@ public sealed class ManagedEndpointTests : IDisposable
         Assert.Contains("/v1/account/endpoints", thrown.Message, StringComparison.Ordinal);
     }
 
-    private Sender Make() => Sender.Make(
+    private Sender CreateSender() => Sender.Create(
         _folder, [], change: services => services.AddSingleton<ITenantDirectory>(_tenants));
 
     private static Task<bool> HandleAsync(Sender sender, Core.Jobs.JobRecord record) =>
-        sender.Get<DeliveryHandler>().HandleAsync(sender.TicketOf(record), CancellationToken.None);
+        sender.Get<DeliveryHandler>().HandleAsync(sender.CreateTicket(record), CancellationToken.None);
 }

@@ -13,14 +13,14 @@ namespace Millrace.Webhooks.Tests;
 internal sealed class Receiver : IAsyncDisposable
 {
     private readonly WebApplication _app;
-    private readonly Channel<Heard> _heard = Channel.CreateUnbounded<Heard>();
+    private readonly Channel<ReceivedWebhook> _heard = Channel.CreateUnbounded<ReceivedWebhook>();
 
     private Receiver(WebApplication app) => _app = app;
 
     public string Url { get; private set; } = "";
 
     /// <summary>All requests received so far.</summary>
-    public ConcurrentQueue<Heard> All { get; } = [];
+    public ConcurrentQueue<ReceivedWebhook> All { get; } = [];
 
     /// <summary>
     /// Starts a receiver that responds with the given statuses in order and then repeats the last one.
@@ -44,7 +44,7 @@ internal sealed class Receiver : IAsyncDisposable
         var receiver = new Receiver(app);
         app.Run(async context =>
         {
-            await receiver.HearAsync(context);
+            await receiver.RecordAsync(context);
             await answer(context);
         });
         await app.StartAsync(TestContext.Current.CancellationToken);
@@ -53,7 +53,8 @@ internal sealed class Receiver : IAsyncDisposable
     }
 
     /// <summary>Waits for the next request.</summary>
-    public Task<Heard> NextAsync() => _heard.Reader.ReadAsync(TestContext.Current.CancellationToken).AsTask().Within();
+    public Task<ReceivedWebhook> NextAsync() =>
+        _heard.Reader.ReadAsync(TestContext.Current.CancellationToken).AsTask().Within();
 
     public async ValueTask DisposeAsync()
     {
@@ -63,11 +64,11 @@ internal sealed class Receiver : IAsyncDisposable
         await _app.DisposeAsync();
     }
 
-    private async Task HearAsync(HttpContext context)
+    private async Task RecordAsync(HttpContext context)
     {
         using var body = new MemoryStream();
         await context.Request.Body.CopyToAsync(body, context.RequestAborted);
-        var heard = new Heard(
+        var heard = new ReceivedWebhook(
             context.Request.Method, context.Request.Path + context.Request.QueryString,
             context.Request.Headers.ToDictionary(each => each.Key.ToLowerInvariant(), each => each.Value.ToString()),
             body.ToArray());
@@ -77,7 +78,7 @@ internal sealed class Receiver : IAsyncDisposable
 }
 
 /// <summary>A request that a <see cref="Receiver"/> received.</summary>
-internal sealed record Heard(string Method, string Path, Dictionary<string, string> Headers, byte[] Body)
+internal sealed record ReceivedWebhook(string Method, string Path, Dictionary<string, string> Headers, byte[] Body)
 {
     public string Id => Headers["webhook-id"];
 }

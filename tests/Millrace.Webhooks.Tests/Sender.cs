@@ -29,7 +29,7 @@ internal sealed class Sender : IAsyncDisposable
     public const string Secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
     public const string Tenant = "acme";
 
-    private static readonly TimeSpan Blink = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan ClockStep = TimeSpan.FromMilliseconds(200);
 
     private readonly ServiceProvider _services;
     private readonly List<IHostedService> _started = [];
@@ -50,7 +50,7 @@ internal sealed class Sender : IAsyncDisposable
 
     public ConcurrentQueue<string> Log { get; } = [];
 
-    public static Sender Make(
+    public static Sender Create(
         DirectoryInfo folder, IEnumerable<WebhookEndpointSettings> endpoints, FakeTimeProvider? time = null,
         ResolveHost? resolve = null, Action<IServiceCollection>? change = null,
         params (string Key, string Value)[] settings)
@@ -116,14 +116,15 @@ internal sealed class Sender : IAsyncDisposable
         return record;
     }
 
-    public Ticket TicketOf(JobRecord record) => JobTickets.CreateWebhook(record, cell: 0, Time.GetUtcNow());
+    public Ticket CreateTicket(JobRecord record) => JobTickets.CreateWebhook(record, cell: 0, Time.GetUtcNow());
 
     /// <summary>Stores a finished job and enqueues its webhook ticket.</summary>
-    public async Task<JobRecord> TellAsync(string webhook = "main", string tenant = Tenant)
+    public async Task<JobRecord> EnqueueJobAsync(string webhook = "main", string tenant = Tenant)
     {
         var record = await EndJobAsync(webhook, tenant);
         Assert.Equal(
-            EnqueueOutcome.Stored, await Queue.EnqueueAsync(TicketOf(record), TestContext.Current.CancellationToken));
+            EnqueueOutcome.Stored,
+            await Queue.EnqueueAsync(CreateTicket(record), TestContext.Current.CancellationToken));
         return record;
     }
 
@@ -140,7 +141,7 @@ internal sealed class Sender : IAsyncDisposable
         {
             var delivery = await DeliveryAsync(record);
             if (delivery is not null && holds(delivery)) return delivery;
-            if (moves) Time.Advance(await IsAtRestAsync() ? delivery?.NextAt - Time.GetUtcNow() ?? Blink : Blink);
+            if (moves) Time.Advance(await IsIdleAsync() ? delivery?.NextAt - Time.GetUtcNow() ?? ClockStep : ClockStep);
             await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, CancellationToken.None);
         }
         throw new TimeoutException("Timed out waiting for the delivery. Log: " + string.Join('\n', Log));
@@ -167,7 +168,7 @@ internal sealed class Sender : IAsyncDisposable
     }
 
     // The clock can safely jump when no message is in flight and exactly one future attempt is scheduled.
-    private async Task<bool> IsAtRestAsync() =>
+    private async Task<bool> IsIdleAsync() =>
         _started.OfType<SendLoop>().Single().InFlight == 0 && await DueAsync() is [var due]
         && WebhookKeys.ParseDueTime(due) > Time.GetUtcNow();
 

@@ -23,10 +23,10 @@ public sealed class SenderTests : IDisposable
     public async Task Send_FinishedJob_IsDeliveredSignedAndLogged()
     {
         await using var receiver = await Receiver.StartAsync(204);
-        await using var sender = Sender.Make(_folder, [Sender.Endpoint(receiver.Url)]);
+        await using var sender = Sender.Create(_folder, [Sender.Endpoint(receiver.Url)]);
         await sender.StartAsync();
 
-        var record = await sender.TellAsync();
+        var record = await sender.EnqueueJobAsync();
         var heard = await receiver.NextAsync();
         var delivery = await sender.UntilAsync(record, each => each.State == DeliveryState.Delivered);
 
@@ -50,11 +50,11 @@ public sealed class SenderTests : IDisposable
         var file = Path.Combine(_folder.FullName, "secret");
         await File.WriteAllTextAsync(file, other + "\n", TestContext.Current.CancellationToken);
         await using var receiver = await Receiver.StartAsync(200);
-        await using var sender = Sender.Make(
+        await using var sender = Sender.Create(
             _folder, [Sender.Endpoint(receiver.Url) with { SecretFiles = [file] }]);
         await sender.StartAsync();
 
-        await sender.TellAsync();
+        await sender.EnqueueJobAsync();
         var heard = await receiver.NextAsync();
 
         Assert.Equal(2, heard.Headers["webhook-signature"].Split(' ').Distinct().Count());
@@ -68,9 +68,9 @@ public sealed class SenderTests : IDisposable
     public async Task Send_WhenReceiverFails_RetriesWithSameId(int status)
     {
         await using var receiver = await Receiver.StartAsync(status, status, 200);
-        await using var sender = Sender.Make(_folder, [Sender.Endpoint(receiver.Url)]);
+        await using var sender = Sender.Create(_folder, [Sender.Endpoint(receiver.Url)]);
         await sender.StartAsync();
-        var record = await sender.TellAsync();
+        var record = await sender.EnqueueJobAsync();
 
         var first = await receiver.NextAsync();
         var pending = await sender.UntilAsync(record, each => each.Tries == 1);
@@ -89,10 +89,10 @@ public sealed class SenderTests : IDisposable
     {
         await using var receiver = await Receiver.StartAsync(
             500, 500, 500, 500, 500, 500, 500, 500, 500, 500, 200);
-        await using var sender = Sender.Make(_folder, [Sender.Endpoint(receiver.Url)]);
+        await using var sender = Sender.Create(_folder, [Sender.Endpoint(receiver.Url)]);
         await sender.StartAsync();
         var begun = sender.Time.GetUtcNow();
-        var record = await sender.TellAsync();
+        var record = await sender.EnqueueJobAsync();
 
         var failed = await sender.UntilAsync(record, each => each.State == DeliveryState.Failed, moves: true);
         Assert.InRange(sender.Time.GetUtcNow() - begun, TimeSpan.FromHours(75), TimeSpan.FromHours(92));
@@ -113,14 +113,14 @@ public sealed class SenderTests : IDisposable
     public async Task Send_After410_DisablesEndpointUntilReplaySucceeds()
     {
         await using var receiver = await Receiver.StartAsync(410, 200);
-        await using var sender = Sender.Make(_folder, [Sender.Endpoint(receiver.Url)]);
+        await using var sender = Sender.Create(_folder, [Sender.Endpoint(receiver.Url)]);
         await sender.StartAsync();
 
-        var first = await sender.TellAsync();
+        var first = await sender.EnqueueJobAsync();
         await sender.UntilAsync(first, each => each.State == DeliveryState.Failed);
         await Deadline.Until(() => sender.Log.Any(line => line.Contains("was disabled", StringComparison.Ordinal)),
             "the endpoint is disabled");
-        var second = await sender.TellAsync();
+        var second = await sender.EnqueueJobAsync();
         var skipped = await sender.UntilAsync(second, each => each.State == DeliveryState.Failed);
         Assert.Contains("is disabled", skipped.Reason, StringComparison.Ordinal);
         Assert.Single(receiver.All);
@@ -128,7 +128,7 @@ public sealed class SenderTests : IDisposable
         await sender.Objects.PutAsync(
             new WebhookDue(first.Tenant, first.Id, sender.Time.GetUtcNow(), IsReplay: true), CancellationToken.None);
         await sender.UntilAsync(first, each => each.State == DeliveryState.Delivered, moves: true);
-        var third = await sender.TellAsync();
+        var third = await sender.EnqueueJobAsync();
         await sender.UntilAsync(third, each => each.State == DeliveryState.Delivered);
     }
 
@@ -137,13 +137,13 @@ public sealed class SenderTests : IDisposable
     {
         await using var receiver = await Receiver.StartAsync(200);
         var port = new Uri(receiver.Url).Port;
-        await using var sender = Sender.Make(
+        await using var sender = Sender.Create(
             _folder, [Sender.Endpoint($"http://hooks.example:{port}/")],
             resolve: (_, _) => Task.FromResult<IPAddress[]>([IPAddress.Parse("127.0.0.1")]),
             settings: ("Outbound:AllowedNetworks:0", "10.99.0.0/16"));
         await sender.StartAsync();
 
-        var record = await sender.TellAsync();
+        var record = await sender.EnqueueJobAsync();
         var delivery = await sender.UntilAsync(record, each => each.Tries == 1);
 
         Assert.Equal("The host has no public IP address.", delivery.Log.Single().Reason);
@@ -159,10 +159,10 @@ public sealed class SenderTests : IDisposable
             while (!context.RequestAborted.IsCancellationRequested)
                 await context.Response.Body.WriteAsync(block, context.RequestAborted);
         });
-        await using var sender = Sender.Make(_folder, [Sender.Endpoint(receiver.Url)]);
+        await using var sender = Sender.Create(_folder, [Sender.Endpoint(receiver.Url)]);
         await sender.StartAsync();
 
-        var record = await sender.TellAsync();
+        var record = await sender.EnqueueJobAsync();
 
         await sender.UntilAsync(record, each => each.State == DeliveryState.Delivered);
     }
@@ -171,10 +171,10 @@ public sealed class SenderTests : IDisposable
     public async Task Send_WhenReceiverHangs_TimesOut()
     {
         await using var receiver = await Receiver.StartAsync(HangAsync);
-        await using var sender = Sender.Make(_folder, [Sender.Endpoint(receiver.Url)]);
+        await using var sender = Sender.Create(_folder, [Sender.Endpoint(receiver.Url)]);
         await sender.StartAsync();
 
-        var record = await sender.TellAsync();
+        var record = await sender.EnqueueJobAsync();
         await receiver.NextAsync();
         sender.Time.Advance(60 * Second);
         var delivery = await sender.UntilAsync(record, each => each.Tries == 1);
@@ -183,19 +183,19 @@ public sealed class SenderTests : IDisposable
     }
 
     [Fact]
-    public async Task Send_WhenOneReceiverHangs_DelaysNoOtherTenant()
+    public async Task Send_WhenOneReceiverHangs_DoesNotDelayOtherTenants()
     {
         await using var dead = await Receiver.StartAsync(HangAsync);
         await using var healthy = await Receiver.StartAsync(200);
-        await using var sender = Sender.Make(
+        await using var sender = Sender.Create(
             _folder, [Sender.Endpoint(dead.Url, "dead"), Sender.Endpoint(healthy.Url)],
             settings: [("Webhooks:Sender:TenantConcurrency", "2"), ("Webhooks:Sender:TenantWaitingMax", "3"),
                 ("Webhooks:Sender:Concurrency", "8")]);
         await sender.StartAsync();
 
         // Enqueues far more messages than the sender can hold, ahead of the healthy tenant's. The clock is stopped.
-        for (var i = 0; i < 30; i++) await sender.TellAsync(tenant: "dead");
-        var record = await sender.TellAsync();
+        for (var i = 0; i < 30; i++) await sender.EnqueueJobAsync(tenant: "dead");
+        var record = await sender.EnqueueJobAsync();
         await healthy.NextAsync();
         await sender.UntilAsync(record, each => each.State == DeliveryState.Delivered);
 
@@ -207,13 +207,16 @@ public sealed class SenderTests : IDisposable
     public async Task Send_WhenReceiverKeepsFailing_OpensCircuitAndDefers()
     {
         await using var receiver = await Receiver.StartAsync(500);
-        await using var sender = Sender.Make(
+        await using var sender = Sender.Create(
             _folder, [Sender.Endpoint(receiver.Url)], settings: ("Webhooks:Sender:TenantConcurrency", "1"));
         await sender.OpenAsync();
         var handler = sender.Get<DeliveryHandler>();
 
         for (var i = 0; i < 20; i++)
-            Assert.True(await handler.HandleAsync(sender.TicketOf(await sender.EndJobAsync()), CancellationToken.None));
+        {
+            Assert.True(
+                await handler.HandleAsync(sender.CreateTicket(await sender.EndJobAsync()), CancellationToken.None));
+        }
 
         Assert.Equal(EndpointCircuit.FailuresMax, receiver.All.Count);
         Assert.Equal(20, (await sender.DueAsync()).Count);
@@ -223,14 +226,15 @@ public sealed class SenderTests : IDisposable
     public async Task Send_UnsubscribedEventType_SendsNothing()
     {
         await using var receiver = await Receiver.StartAsync(200);
-        await using var sender = Sender.Make(
+        await using var sender = Sender.Create(
             _folder, [Sender.Endpoint(receiver.Url) with { Types = ["job.failed"] }]);
         await sender.OpenAsync();
         var handler = sender.Get<DeliveryHandler>();
 
-        await handler.HandleAsync(sender.TicketOf(await sender.EndJobAsync()), CancellationToken.None);
-        await handler.HandleAsync(sender.TicketOf(await sender.EndJobAsync(cancelled: true)), CancellationToken.None);
-        await handler.HandleAsync(sender.TicketOf(await sender.EndJobAsync(failed: true)), CancellationToken.None);
+        await handler.HandleAsync(sender.CreateTicket(await sender.EndJobAsync()), CancellationToken.None);
+        await handler.HandleAsync(
+            sender.CreateTicket(await sender.EndJobAsync(cancelled: true)), CancellationToken.None);
+        await handler.HandleAsync(sender.CreateTicket(await sender.EndJobAsync(failed: true)), CancellationToken.None);
 
         using var body = JsonDocument.Parse(receiver.All.Single().Body);
         Assert.Equal("job.failed", body.RootElement.GetProperty("type").GetString());
@@ -241,11 +245,11 @@ public sealed class SenderTests : IDisposable
     [Fact]
     public async Task Send_ToRemovedEndpoint_FailsWithReason()
     {
-        await using var sender = Sender.Make(_folder, []);
+        await using var sender = Sender.Create(_folder, []);
         await sender.OpenAsync();
         var record = await sender.EndJobAsync();
 
-        await sender.Get<DeliveryHandler>().HandleAsync(sender.TicketOf(record), CancellationToken.None);
+        await sender.Get<DeliveryHandler>().HandleAsync(sender.CreateTicket(record), CancellationToken.None);
 
         var delivery = await sender.DeliveryAsync(record);
         Assert.Equal((DeliveryState.Failed, "There is no webhook endpoint named 'main'."),
@@ -255,10 +259,10 @@ public sealed class SenderTests : IDisposable
     [Fact]
     public async Task Send_TicketWithoutJob_IsDiscarded()
     {
-        await using var sender = Sender.Make(_folder, []);
+        await using var sender = Sender.Create(_folder, []);
         await sender.OpenAsync();
         var record = await sender.EndJobAsync();
-        var ticket = sender.TicketOf(record) with { Tenant = "nobody" };
+        var ticket = sender.CreateTicket(record) with { Tenant = "nobody" };
 
         Assert.True(await sender.Get<DeliveryHandler>().HandleAsync(ticket, CancellationToken.None));
     }
@@ -267,13 +271,13 @@ public sealed class SenderTests : IDisposable
     public async Task Messages_CountAsBadOnlyWhenSenderFails()
     {
         await using var receiver = await Receiver.StartAsync(500);
-        await using var sender = Sender.Make(_folder, [Sender.Endpoint(receiver.Url)]);
+        await using var sender = Sender.Create(_folder, [Sender.Endpoint(receiver.Url)]);
         await sender.StartAsync();
-        await sender.TellAsync();
+        await sender.EnqueueJobAsync();
         var broken = await sender.EndJobAsync();
         await sender.Store.PutAsync(
             JobKeys.Record(broken.Tenant, broken.Id), "{\"v\":2}"u8.ToArray(), PutMode.Replace, CancellationToken.None);
-        await sender.Queue.EnqueueAsync(sender.TicketOf(broken), CancellationToken.None);
+        await sender.Queue.EnqueueAsync(sender.CreateTicket(broken), CancellationToken.None);
 
         await sender.UntilDueAsync(1);
         var tally = sender.Get<ResponseCounters>().GetCounter(ServiceDefinition.Webhooks);
@@ -287,10 +291,10 @@ public sealed class SenderTests : IDisposable
     public async Task Send_DuplicateTicket_IsNotSentTwice()
     {
         await using var receiver = await Receiver.StartAsync(500, 200);
-        await using var sender = Sender.Make(_folder, [Sender.Endpoint(receiver.Url)]);
+        await using var sender = Sender.Create(_folder, [Sender.Endpoint(receiver.Url)]);
         await sender.OpenAsync();
         var handler = sender.Get<DeliveryHandler>();
-        var ticket = sender.TicketOf(await sender.EndJobAsync());
+        var ticket = sender.CreateTicket(await sender.EndJobAsync());
 
         await handler.HandleAsync(ticket, CancellationToken.None);
         await handler.HandleAsync(ticket, CancellationToken.None);
@@ -307,10 +311,10 @@ public sealed class SenderTests : IDisposable
     public async Task Sweep_DeletesOldDeliveries()
     {
         await using var receiver = await Receiver.StartAsync(200);
-        await using var sender = Sender.Make(_folder, [Sender.Endpoint(receiver.Url)]);
+        await using var sender = Sender.Create(_folder, [Sender.Endpoint(receiver.Url)]);
         await sender.OpenAsync();
         var record = await sender.EndJobAsync();
-        await sender.Get<DeliveryHandler>().HandleAsync(sender.TicketOf(record), CancellationToken.None);
+        await sender.Get<DeliveryHandler>().HandleAsync(sender.CreateTicket(record), CancellationToken.None);
         var sweep = sender.Get<Webhooks.Retries.DeliveryLogSweeper>();
 
         sender.Time.Advance(TimeSpan.FromDays(29));
@@ -327,7 +331,7 @@ public sealed class SenderTests : IDisposable
     public async Task Sweep_BeyondBatchLimit_ReportsMoreWorkUntilDone()
     {
         var cancel = TestContext.Current.CancellationToken;
-        await using var sender = Sender.Make(_folder, [], settings: ("Webhooks:Sender:SweepMax", "2"));
+        await using var sender = Sender.Create(_folder, [], settings: ("Webhooks:Sender:SweepMax", "2"));
         await sender.OpenAsync();
         var (store, now) = (sender.Get<IObjectStore>(), sender.Time.GetUtcNow());
         for (var i = 0; i < 5; i++)
@@ -351,7 +355,7 @@ public sealed class SenderTests : IDisposable
     public void Settings_WithUnreadableSecretFile_NameFile()
     {
         var endpoint = Sender.Endpoint("https://example.com/") with { Secrets = [], SecretFiles = ["/nowhere/secret"] };
-        var sender = Sender.Make(_folder, [endpoint]);
+        var sender = Sender.Create(_folder, [endpoint]);
 
         var thrown = Assert.Throws<InvalidDataException>(() => sender.Get<EndpointDirectory>());
 
@@ -361,7 +365,7 @@ public sealed class SenderTests : IDisposable
     [Fact]
     public void Settings_WhenInvalid_ReportEveryFailure()
     {
-        var sender = Sender.Make(_folder, [Sender.Endpoint("https://10.0.0.1/"), Sender.Endpoint("gopher://x/")]);
+        var sender = Sender.Create(_folder, [Sender.Endpoint("https://10.0.0.1/"), Sender.Endpoint("gopher://x/")]);
 
         var thrown = Assert.Throws<OptionsValidationException>(
             () => sender.Get<IOptions<WebhookSettings>>().Value);

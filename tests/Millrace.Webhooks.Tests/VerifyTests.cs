@@ -18,7 +18,7 @@ public sealed class VerifyTests : IDisposable
     [Fact]
     public async Task Message_DuringSecretRotation_VerifiesWithEitherSecret()
     {
-        var heard = await HearAsync();
+        var heard = await SendAndReceiveAsync();
 
         Assert.Equal("job.succeeded", await VerifyAsync(heard, Sender.Secret));
         Assert.Equal("job.succeeded", await VerifyAsync(heard, Other));
@@ -27,7 +27,7 @@ public sealed class VerifyTests : IDisposable
     [Fact]
     public async Task Message_WhenTamperedOrSecretIsWrong_FailsVerification()
     {
-        var heard = await HearAsync();
+        var heard = await SendAndReceiveAsync();
         var changed = heard with { Body = [.. heard.Body.Select(letter => letter == '7' ? (byte)'8' : letter)] };
         var renamed = heard with { Headers = new(heard.Headers) { ["webhook-id"] = "msg_other" } };
 
@@ -37,18 +37,18 @@ public sealed class VerifyTests : IDisposable
     }
 
     // Uses the real time, because the verifier rejects messages that are older than five minutes.
-    private async Task<Heard> HearAsync()
+    private async Task<ReceivedWebhook> SendAndReceiveAsync()
     {
         await using var receiver = await Receiver.StartAsync(200);
-        await using var sender = Sender.Make(
+        await using var sender = Sender.Create(
             _folder, [Sender.Endpoint(receiver.Url) with { Secrets = [Sender.Secret, Other] }],
             new FakeTimeProvider(TimeProvider.System.GetUtcNow()));
         await sender.StartAsync();
-        await sender.TellAsync();
+        await sender.EnqueueJobAsync();
         return await receiver.NextAsync();
     }
 
-    private static async Task<string?> VerifyAsync(Heard heard, string secret)
+    private static async Task<string?> VerifyAsync(ReceivedWebhook heard, string secret)
     {
         using var node = Start();
         var input = JsonSerializer.Serialize(new { secret, headers = heard.Headers, body = heard.Body });

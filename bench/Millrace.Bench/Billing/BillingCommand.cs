@@ -21,7 +21,7 @@ internal static class BillingCommand
     private const double RegionDay = 864e6;
 
     private static readonly Option<int?> Records =
-        BenchOptions.Count("--records", "Number of usage records in the day", WholeRecords, BriefRecords);
+        BenchOptions.CreateCountOption("--records", "Number of usage records in the day", WholeRecords, BriefRecords);
 
     private static readonly Option<bool> Long = new("--long") { Description = "Also measure 50 million records." };
 
@@ -46,7 +46,7 @@ internal static class BillingCommand
         foreach (var size in sizes)
         {
             // Avoid /tmp, which may be a RAM-backed file system.
-            var folder = Path.Combine(BenchOptions.RootOf(parsed), "artifacts", "bench-billing");
+            var folder = Path.Combine(BenchOptions.GetRoot(parsed), "artifacts", "bench-billing");
             if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
             Directory.CreateDirectory(folder);
             try
@@ -73,8 +73,8 @@ internal static class BillingCommand
             WorkFolder = Path.Combine(folder, "work"),
             LateWindow = TimeSpan.FromDays(1),
         };
-        var time = new DayAfter();
-        var plans = PlanFile.Parse(Encoding.UTF8.GetBytes(Plans()), "plans");
+        var time = new NextDayTimeProvider();
+        var plans = PlanFile.Parse(Encoding.UTF8.GetBytes(CreatePlansJson()), "plans");
         ResetPeak();
         var start = TimeProvider.System.GetTimestamp();
         using var sealer = new Sealer(store, null, plans, options, time);
@@ -92,7 +92,7 @@ internal static class BillingCommand
             RegionDay / (records / seal) / 60);
     }
 
-    private static string Plans()
+    private static string CreatePlansJson()
     {
         var tenants = Enumerable.Range(0, Tenants).Select(
             number => $"\"{GeneratedDay.Tenant(number)}\":[{{\"plan\":\"p\",\"from\":\"2020-01-01T00:00:00Z\"}}]");
@@ -118,7 +118,7 @@ internal static class BillingCommand
         return long.Parse(kibibytes, CultureInfo.InvariantCulture) * 1024;
     }
 
-    private sealed class DayAfter : TimeProvider
+    private sealed class NextDayTimeProvider : TimeProvider
     {
         public override DateTimeOffset GetUtcNow() => GeneratedDay.Day.AddDays(1).AddHours(1);
     }

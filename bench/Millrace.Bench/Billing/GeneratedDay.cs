@@ -37,7 +37,7 @@ internal static class GeneratedDay
                 for (; left > 0; left -= SegmentRecords)
                 {
                     var count = Math.Min(left, SegmentRecords);
-                    var made = Make(connection, folder, recorder, sequence, count, hour, tenants);
+                    var made = CreateSegment(connection, folder, recorder, sequence, count, hour, tenants);
                     await StoreAsync(store, recorder, sequence, count, hour, made, cancellationToken);
                     (sequence, bytes) = (sequence + count, bytes + made.Length);
                 }
@@ -50,7 +50,7 @@ internal static class GeneratedDay
         return bytes;
     }
 
-    private static byte[] Make(
+    private static byte[] CreateSegment(
         DuckDBConnection connection, string folder, string recorder, long first, long count, int hour, int tenants)
     {
         var path = Path.Combine(folder, "segment.parquet");

@@ -18,7 +18,8 @@ internal static class DecodesCommand
     private const int Height = 3000;
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Number of rounds; each runs the job both ways", WholeRounds, BriefRounds);
+        BenchOptions.CreateCountOption(
+            "--rounds", "Number of rounds; each runs the job both ways", WholeRounds, BriefRounds);
 
     /// <summary>Typical jobs: page sizes, a srcset, similar sizes, and one size in several formats.</summary>
     private static readonly (string Name, string[] Transforms)[] Jobs =
@@ -41,7 +42,7 @@ internal static class DecodesCommand
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
-        var paths = new Places(BenchOptions.RootOf(parsed));
+        var paths = new BenchPaths(BenchOptions.GetRoot(parsed));
         BenchOptions.PrintTitle("Decodes", $"decodes --rounds {rounds}");
         PlainNetVips.Initialize();
         using var photo = Enlarged(Photo.Jpegs(paths)[0].Bytes);
@@ -49,7 +50,7 @@ internal static class DecodesCommand
             $"One native kernel and a {Width} × {Height} photo. Times are the kernel's mean CPU time per job. "
             + "Separate: one request per transform. Shared: transforms grouped as a worker groups them.\n");
         var table = new Table("source", "job", "requests", "ms separate", "ms shared", "saved", "identical");
-        await using var kernel = await Lane.StartKernelAsync(
+        await using var kernel = await ConversionVariant.StartKernelAsync(
             paths.NativeKernel, TimeProvider.System, cancellationToken);
         foreach (var (format, source) in Sources(photo))
         {
@@ -67,7 +68,7 @@ internal static class DecodesCommand
     {
         Transform?[] job = [.. transforms.Select(text => TransformParser.Parse(text).Transform)];
         var apart = job.Select(transform => new ConversionRequest(source, transform!)).ToList();
-        var shared = Requests(source, job);
+        var shared = CreateSharedRequests(source, job);
         var isSame = await IsSameAsync(kernel, apart, shared);
         var (msApart, msShared) = (0.0, 0.0);
         for (var round = 0; round < rounds; round++)
@@ -80,7 +81,7 @@ internal static class DecodesCommand
     }
 
     /// <summary>Groups the transforms into kernel requests in the same way as a worker.</summary>
-    private static List<ConversionRequest> Requests(byte[] source, Transform?[] job)
+    private static List<ConversionRequest> CreateSharedRequests(byte[] source, Transform?[] job)
     {
         var header = HeaderProbe.Read(source).Header!;
         var requests = new List<ConversionRequest>();
@@ -96,9 +97,9 @@ internal static class DecodesCommand
 
     private static async Task<double> CpuAsync(KernelProcess kernel, IReadOnlyList<ConversionRequest> requests)
     {
-        var before = ProcessFigures.Read(kernel.ProcessId)!.Own;
+        var before = ProcessStats.Read(kernel.ProcessId)!.Own;
         await ResultsAsync(kernel, requests);
-        return (ProcessFigures.Read(kernel.ProcessId)!.Own - before).TotalMilliseconds;
+        return (ProcessStats.Read(kernel.ProcessId)!.Own - before).TotalMilliseconds;
     }
 
     private static async Task<bool> IsSameAsync(

@@ -18,7 +18,8 @@ internal static class EncodersCommand
     private static readonly int[] Widths = [300, 1024];
 
     private static readonly Option<int?> Photos =
-        BenchOptions.Count("--photos", "Number of JPEGs to sample evenly from the corpus", WholePhotos, BriefPhotos);
+        BenchOptions.CreateCountOption(
+            "--photos", "Number of JPEGs to sample evenly from the corpus", WholePhotos, BriefPhotos);
 
     /// <summary>The first quality is tried with every effort, the others with the default effort.</summary>
     private static readonly (ImageFormat Format, int?[] Qualities, int?[] Efforts)[] Trials =
@@ -42,7 +43,7 @@ internal static class EncodersCommand
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var count = BenchOptions.Get(parsed, Photos, WholePhotos, BriefPhotos);
-        var paths = new Places(BenchOptions.RootOf(parsed));
+        var paths = new BenchPaths(BenchOptions.GetRoot(parsed));
         var all = Photo.Jpegs(paths);
         var photos = Enumerable.Range(0, count).Select(i => all[i * all.Count / count]).ToList();
         BenchOptions.PrintTitle("Encoders", $"encoders --photos {count}");
@@ -50,7 +51,7 @@ internal static class EncodersCommand
             "One native kernel. ms: CPU time of the whole conversion. SSIM: mean similarity of the luminance to the "
             + "lossless PNG result. Defaults are in bold.\n");
         await using var kernel =
-            await Lane.StartKernelAsync(paths.NativeKernel, TimeProvider.System, cancellationToken);
+            await ConversionVariant.StartKernelAsync(paths.NativeKernel, TimeProvider.System, cancellationToken);
         foreach (var width in Widths)
         {
             await CompareAsync(kernel, photos, width, cancellationToken);
@@ -66,9 +67,9 @@ internal static class EncodersCommand
         foreach (var (format, quality, effort) in Trials.SelectMany(Settings))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var cpu = ProcessFigures.Read(kernel.ProcessId)!.Own;
+            var cpu = ProcessStats.Read(kernel.ProcessId)!.Own;
             var results = await ConvertAllAsync(kernel, photos, width, Query(format, quality, effort));
-            cpu = ProcessFigures.Read(kernel.ProcessId)!.Own - cpu;
+            cpu = ProcessStats.Read(kernel.ProcessId)!.Own - cpu;
             var abilities = EncodingDefaults.GetCapabilities(format);
             var mark = quality == abilities.Quality && effort == abilities.Effort ? "**" : "";
             table.Add(
@@ -99,11 +100,11 @@ internal static class EncodersCommand
         var results = new List<byte[]>();
         foreach (var photo in photos)
         {
-            results.Add(await Lane.ConvertAsync(kernel, photo, transform));
+            results.Add(await ConversionVariant.ConvertAsync(kernel, photo, transform));
         }
         return results;
     }
 
     private static string Ssim(List<byte[]> results, List<byte[]> exact) =>
-        results.Zip(exact, Likeness.Ssim).Average().ToString("0.0000", CultureInfo.InvariantCulture);
+        results.Zip(exact, ImageSimilarity.Ssim).Average().ToString("0.0000", CultureInfo.InvariantCulture);
 }

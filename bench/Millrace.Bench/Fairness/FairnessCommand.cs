@@ -21,10 +21,10 @@ internal static class FairnessCommand
     private const int WholeSeconds = 10;
     private const int BriefSeconds = 3;
     private const int Alone = 500;
-    private const int KernelsAtOnce = 8;
+    private const int KernelCount = 8;
     private static readonly TimeSpan Conversion = TimeSpan.FromMilliseconds(20);
 
-    private static readonly Option<int?> Rounds = BenchOptions.Count(
+    private static readonly Option<int?> Rounds = BenchOptions.CreateCountOption(
         "--rounds", "Number of rounds; each runs with and without the greedy tenant", WholeRounds, BriefRounds);
 
     public static Command Create()
@@ -42,20 +42,20 @@ internal static class FairnessCommand
         BenchOptions.PrintTitle("Fairness", $"fairness --rounds {rounds}");
         Console.Out.WriteLine(FormattableString.Invariant(
             $"{Others} tenants send {PerSecond}/s each and one sends {HogPerSecond}/s. The edge uses a stub for ")
-            + FormattableString.Invariant($"{KernelsAtOnce} kernels at {Conversion.TotalMilliseconds} ms per image ")
+            + FormattableString.Invariant($"{KernelCount} kernels at {Conversion.TotalMilliseconds} ms per image ")
             + "(400/s). This process generates the load.\n");
         var table = new Table(
             "edge", "greedy tenant", "others sent", "succeeded", "vs. baseline", "p50 ms", "p99 ms", "greedy: 200",
             "429", "503", "429 p50 ms", "p99 ms", "server-side p50 ms", "p99 ms");
-        await CompareAsync("rate limit of 50/s", TenHundredths, [], rounds, span, table, cancellationToken);
+        await CompareAsync("rate limit of 50/s", RateLimited, [], rounds, span, table, cancellationToken);
         (string, string)[] small = [("Edge:Admission:RequestsMax", "64"), ("Edge:Admission:Lanes", "8")];
         await CompareAsync("no rate limit, 64 slots", NoLimits, small, rounds, span, table, cancellationToken);
         table.Print();
-        await PrintAloneAsync(cancellationToken);
-        PlacesFigures.Print();
+        await PrintIdleRejectionsAsync(cancellationToken);
+        AdmissionCost.Print();
     }
 
-    private static TenantLimits TenHundredths(int tenant) =>
+    private static TenantLimits RateLimited(int tenant) =>
         BenchTenants.Limits with { RequestsPerSecond = HogPerSecond / 10, Burst = 50, InFlight = 50 };
 
     // All tenants have the same quota, like tenants on the same plan.
@@ -65,13 +65,13 @@ internal static class FairnessCommand
         string name, Func<int, TenantLimits> limits, (string, string)[] settings, int rounds, TimeSpan span,
         Table table, CancellationToken cancellationToken)
     {
-        using var kernels = new SlowConverter(KernelsAtOnce, Conversion);
+        using var kernels = new SlowConverter(KernelCount, Conversion);
         var tenants = new BenchTenants(Others + 1, limits);
         var refusals = new ConcurrentQueue<double>();
         await using var edge = await BenchEdge.StartAsync(
             name, tenants, cancellationToken, kernels, usage: null, refusals, add: null, settings);
-        using var without = new Crowd(edge.Address, tenants);
-        using var with = new Crowd(edge.Address, tenants);
+        using var without = new TenantLoads(edge.Address, tenants);
+        using var with = new TenantLoads(edge.Address, tenants);
         for (var round = -1; round < rounds; round++)
         {
             await without.RunAsync(span, isGreedy: false, cancellationToken);
@@ -79,8 +79,8 @@ internal static class FairnessCommand
             if (round >= 0) continue;
 
             // The first round is a warm-up.
-            without.Forget();
-            with.Forget();
+            without.Reset();
+            with.Reset();
             refusals.Clear();
         }
         without.Add(table, name, "no", without, []);
@@ -88,36 +88,36 @@ internal static class FairnessCommand
     }
 
     // Measures 429 responses on an idle edge by sending sequential requests for a tenant that is over its rate limit.
-    private static async Task PrintAloneAsync(CancellationToken cancellationToken)
+    private static async Task PrintIdleRejectionsAsync(CancellationToken cancellationToken)
     {
         var tenants = new BenchTenants(1, _ => BenchTenants.Limits with { RequestsPerSecond = 0.001, Burst = 1 });
         await using var edge = await BenchEdge.StartAsync("alone", tenants, cancellationToken);
-        using var load = new PacedLoad(edge.Address, tenants.KeyOf(0), 1, TimeProvider.System);
+        using var load = new PacedLoad(edge.Address, tenants.GetKey(0), 1, TimeProvider.System);
         await load.RunAsync(Alone, cancellationToken);
-        load.Forget();
+        load.Reset();
         await load.RunAsync(Alone, cancellationToken);
-        var times = load.Answers.Where(answer => answer.Status == HttpStatusCode.TooManyRequests)
+        var times = load.Responses.Where(answer => answer.Status == HttpStatusCode.TooManyRequests)
             .Select(answer => answer.Milliseconds).ToList();
         var figures = new Table("429 on an idle edge", "responses", "p50 ms", "p99 ms");
         figures.Add(
-            "sequential, new connection each", times.Count, Figures.Median(times), Figures.Quantile(times, 0.99));
+            "sequential, new connection each", times.Count, Statistics.Median(times), Statistics.Quantile(times, 0.99));
         figures.Print();
     }
 
     /// <summary>The load of the well-behaved tenants and the greedy tenant.</summary>
-    private sealed class Crowd : IDisposable
+    private sealed class TenantLoads : IDisposable
     {
         private readonly List<PacedLoad> _others;
         private readonly PacedLoad _greedy;
 
-        public Crowd(Uri address, BenchTenants tenants)
+        public TenantLoads(Uri address, BenchTenants tenants)
         {
             _others = [.. Enumerable.Range(0, Others).Select(
-                tenant => new PacedLoad(address, tenants.KeyOf(tenant), PerSecond, TimeProvider.System))];
-            _greedy = new PacedLoad(address, tenants.KeyOf(Hog), HogPerSecond, TimeProvider.System);
+                tenant => new PacedLoad(address, tenants.GetKey(tenant), PerSecond, TimeProvider.System))];
+            _greedy = new PacedLoad(address, tenants.GetKey(Hog), HogPerSecond, TimeProvider.System);
         }
 
-        private double Goodput => (double)_others.Sum(Answered) / _others.Sum(load => load.Sent);
+        private double Goodput => (double)_others.Sum(CountSuccesses) / _others.Sum(load => load.Sent);
 
         public Task RunAsync(TimeSpan span, bool isGreedy, CancellationToken cancellationToken)
         {
@@ -125,24 +125,24 @@ internal static class FairnessCommand
             return Task.WhenAll(isGreedy ? running.Append(_greedy.RunAsync(span, cancellationToken)) : running);
         }
 
-        public void Forget()
+        public void Reset()
         {
-            _others.ForEach(load => load.Forget());
-            _greedy.Forget();
+            _others.ForEach(load => load.Reset());
+            _greedy.Reset();
         }
 
         public void Add(
-            Table table, string edge, string beside, Crowd without, IReadOnlyCollection<double> atTheEdge)
+            Table table, string edge, string beside, TenantLoads without, IReadOnlyCollection<double> atTheEdge)
         {
-            var times = _others.SelectMany(load => load.Answers).Where(answer => answer.Status == HttpStatusCode.OK)
+            var times = _others.SelectMany(load => load.Responses).Where(answer => answer.Status == HttpStatusCode.OK)
                 .Select(answer => answer.Milliseconds).ToList();
-            var refused = _greedy.Answers.Where(answer => answer.Status == HttpStatusCode.TooManyRequests)
+            var refused = _greedy.Responses.Where(answer => answer.Status == HttpStatusCode.TooManyRequests)
                 .Select(answer => answer.Milliseconds).ToList();
             table.Add(
-                edge, beside, _others.Sum(load => load.Sent), _others.Sum(Answered), Goodput / without.Goodput,
-                Figures.Median(times), Figures.Quantile(times, 0.99), Answered(_greedy),
-                refused.Count, Count(HttpStatusCode.ServiceUnavailable), Figures.Median(refused),
-                Figures.Quantile(refused, 0.99), Figures.Median(atTheEdge), Figures.Quantile(atTheEdge, 0.99));
+                edge, beside, _others.Sum(load => load.Sent), _others.Sum(CountSuccesses), Goodput / without.Goodput,
+                Statistics.Median(times), Statistics.Quantile(times, 0.99), CountSuccesses(_greedy),
+                refused.Count, Count(HttpStatusCode.ServiceUnavailable), Statistics.Median(refused),
+                Statistics.Quantile(refused, 0.99), Statistics.Median(atTheEdge), Statistics.Quantile(atTheEdge, 0.99));
         }
 
         public void Dispose()
@@ -151,9 +151,9 @@ internal static class FairnessCommand
             _greedy.Dispose();
         }
 
-        private int Count(HttpStatusCode status) => _greedy.Answers.Count(answer => answer.Status == status);
+        private int Count(HttpStatusCode status) => _greedy.Responses.Count(answer => answer.Status == status);
 
-        private static int Answered(PacedLoad load) =>
-            load.Answers.Count(answer => answer.Status == HttpStatusCode.OK);
+        private static int CountSuccesses(PacedLoad load) =>
+            load.Responses.Count(answer => answer.Status == HttpStatusCode.OK);
     }
 }

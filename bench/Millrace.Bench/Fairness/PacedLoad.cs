@@ -22,7 +22,7 @@ internal sealed class PacedLoad(Uri address, string key, double perSecond, TimeP
 
     public int Sent { get; private set; }
 
-    public IReadOnlyCollection<(HttpStatusCode Status, double Milliseconds)> Answers => _answers;
+    public IReadOnlyCollection<(HttpStatusCode Status, double Milliseconds)> Responses => _answers;
 
     /// <summary>Sends requests for the given duration and waits for the responses.</summary>
     public async Task RunAsync(TimeSpan span, CancellationToken cancellationToken)
@@ -50,7 +50,7 @@ internal sealed class PacedLoad(Uri address, string key, double perSecond, TimeP
     }
 
     /// <summary>Clears the recorded results.</summary>
-    public void Forget() => (Sent, _) = (0, Clear());
+    public void Reset() => (Sent, _) = (0, Clear());
 
     public void Dispose() => _client.Dispose();
 
@@ -62,7 +62,7 @@ internal sealed class PacedLoad(Uri address, string key, double perSecond, TimeP
 
     private async Task SendAsync(CancellationToken cancellationToken)
     {
-        using var content = new ByteArrayContent(BenchEdge.Picture.Bytes);
+        using var content = new ByteArrayContent(BenchEdge.FakeImage.Bytes);
         using var request = new HttpRequestMessage(HttpMethod.Post, address) { Content = content };
         request.Headers.TryAddWithoutValidation("Authorization", "Bearer " + key);
         var began = time.GetTimestamp();

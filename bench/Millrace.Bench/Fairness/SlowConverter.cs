@@ -14,7 +14,7 @@ internal sealed class SlowConverter(int kernels, TimeSpan conversion) : IConvert
         try
         {
             await Task.Delay(conversion, TimeProvider.System, cancellationToken);
-            return BenchEdge.Answer() with { Timing = new ConversionTiming(TimeSpan.Zero, conversion, 1) };
+            return BenchEdge.CreateOutcome() with { Timing = new ConversionTiming(TimeSpan.Zero, conversion, 1) };
         }
         finally
         {

@@ -20,11 +20,11 @@ namespace Millrace.Bench.Identity;
 /// <summary>An in-process edge. By default, its converter returns immediately.</summary>
 internal sealed class BenchEdge : IAsyncDisposable
 {
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
     private static readonly byte[] Result = new byte[1024];
 
     /// <summary>A fake PNG that has a valid header but no valid pixel data.</summary>
-    public static readonly Photo Picture = new("made.png", Png());
+    public static readonly Photo FakeImage = new("made.png", Png());
 
     private readonly WebApplication _app;
     private readonly Uri _address;
@@ -60,7 +60,7 @@ internal sealed class BenchEdge : IAsyncDisposable
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Configuration.AddInMemoryCollection(settings.ToDictionary(s => s.Key, s => (string?)s.Value));
-        builder.Services.AddSingleton(usage ?? new NoUsage());
+        builder.Services.AddSingleton(usage ?? new DiscardingUsageRecorder());
         builder.Services.AddEdge();
         if (feed is null) builder.Services.AddEdgeOpen();
         else builder.Services.AddSingleton(feed).AddEdgeIdentity(seed: 1);
@@ -69,11 +69,11 @@ internal sealed class BenchEdge : IAsyncDisposable
         // Register the converter last so that it replaces the dispatcher, which would need workers.
         builder.Services.AddSingleton(convert ?? new InstantConverter());
         var app = builder.Build();
-        if (refusals is not null) app.Use(next => context => WatchAsync(context, next, refusals));
+        if (refusals is not null) app.Use(next => context => TimeRejectionAsync(context, next, refusals));
         app.MapEdge();
         await app.StartAsync(cancellationToken);
         while (app.Services.GetService<IdentityCache>() is { Table: null })
-            await Task.Delay(Look, TimeProvider.System, cancellationToken);
+            await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
         return new BenchEdge(name, app);
     }
 
@@ -85,17 +85,18 @@ internal sealed class BenchEdge : IAsyncDisposable
             index => (_address, photos[index % photos.Count]), requests, concurrency, cancellationToken);
         if (!isCounted) return;
         PerSecond.Add(run.PerSecond);
-        Milliseconds.Add(Figures.Median(run.Milliseconds));
+        Milliseconds.Add(Statistics.Median(run.Milliseconds));
     }
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();
 
     /// <summary>Creates a successful outcome with a 1 KB image.</summary>
-    public static ConversionOutcome Answer() => ConversionOutcome.From(
+    public static ConversionOutcome CreateOutcome() => ConversionOutcome.From(
         new ConvertedImage(Result, ImageFormat.Jpeg, 40, 30, 1, new ImageHeader(ImageFormat.Png, 40, 30), null),
         new ConversionTiming(TimeSpan.Zero, TimeSpan.FromMilliseconds(1), 1));
 
-    private static async Task WatchAsync(HttpContext context, RequestDelegate next, ConcurrentQueue<double> refusals)
+    private static async Task TimeRejectionAsync(
+        HttpContext context, RequestDelegate next, ConcurrentQueue<double> refusals)
     {
         var began = TimeProvider.System.GetTimestamp();
         await next(context);
@@ -124,5 +125,5 @@ internal sealed class BenchEdge : IAsyncDisposable
 internal sealed class InstantConverter : IConverter
 {
     public Task<ConversionOutcome> ConvertAsync(ConversionOrder order, CancellationToken cancellationToken) =>
-        Task.FromResult(BenchEdge.Answer());
+        Task.FromResult(BenchEdge.CreateOutcome());
 }

@@ -22,7 +22,7 @@ internal sealed class BenchTenants : IIdentityFeed
     public BenchTenants(int tenants, Func<int, TenantLimits?>? limitsOf = null)
     {
         Keys = [.. Enumerable.Range(0, tenants * KeysEach).Select(KeyText)];
-        _entries = Make(tenants, limitsOf ?? (_ => null));
+        _entries = CreateEntries(tenants, limitsOf ?? (_ => null));
         var sum = _entries.Aggregate(0UL, (sum, entry) => sum + IdentityDigest.ComputeHash(entry));
         _digest = new IdentityDigest(_entries.Length, _entries.Length, sum);
     }
@@ -40,7 +40,7 @@ internal sealed class BenchTenants : IIdentityFeed
         {
             // Serialize and parse the page, as a real feed would.
             var text = IdentitySerializer.Write(
-                PageOf(page, page[^1].Revision) with { IsLast = index == pages.Count - 1 });
+                CreatePage(page, page[^1].Revision) with { IsLast = index == pages.Count - 1 });
             yield return IdentitySerializer.ReadPage(text).Value!;
         }
         await Task.CompletedTask;
@@ -50,7 +50,7 @@ internal sealed class BenchTenants : IIdentityFeed
         IdentityReader reader, FeedPosition after, TimeSpan wait, CancellationToken cancellationToken)
     {
         await Task.Delay(wait, TimeProvider.System, cancellationToken);
-        return PageOf([], after.Revision);
+        return CreatePage([], after.Revision);
     }
 
     public ValueTask<IReadOnlyList<IdentityEntry>> FindKeyAsync(
@@ -59,19 +59,19 @@ internal sealed class BenchTenants : IIdentityFeed
     public ValueTask<IdentityDigest> GetDigestAsync(IdentityReader reader, CancellationToken cancellationToken) =>
         new(_digest);
 
-    private static IdentityEntry[] Make(int tenants, Func<int, TenantLimits?> limitsOf)
+    private static IdentityEntry[] CreateEntries(int tenants, Func<int, TenantLimits?> limitsOf)
     {
         var entries = new List<IdentityEntry>();
         for (var plan = 0; plan < Plans; plan++)
-            entries.Add(new PlanEntry { Revision = entries.Count + 1, Plan = PlanOf(plan), Limits = Limits });
+            entries.Add(new PlanEntry { Revision = entries.Count + 1, Plan = GetPlanName(plan), Limits = Limits });
         for (var tenant = 0; tenant < tenants; tenant++)
         {
             entries.Add(new TenantEntry
             {
                 Revision = entries.Count + 1,
-                Tenant = NameOf(tenant),
+                Tenant = GetTenantName(tenant),
                 State = TenantState.Active,
-                Plan = PlanOf(tenant),
+                Plan = GetPlanName(tenant),
                 Limits = limitsOf(tenant),
             });
         }
@@ -82,14 +82,14 @@ internal sealed class BenchTenants : IIdentityFeed
                 Revision = entries.Count + 1,
                 Hash = KeyHash.Compute(KeyText(key)),
                 Id = "key_" + Digits(key).PadLeft(16, 'k'),
-                Tenant = NameOf(key / KeysEach),
+                Tenant = GetTenantName(key / KeysEach),
                 Scopes = KeyScopes.All,
             });
         }
         return [.. entries];
     }
 
-    private IdentityPage PageOf(IReadOnlyList<IdentityEntry> entries, long reaches) => new()
+    private IdentityPage CreatePage(IReadOnlyList<IdentityEntry> entries, long reaches) => new()
     {
         Entries = entries,
         Reaches = reaches,
@@ -99,16 +99,16 @@ internal sealed class BenchTenants : IIdentityFeed
     };
 
     // The names have the same length as those that the management service generates.
-    private static string NameOf(int tenant) => "t-" + Digits(tenant).PadLeft(20, '0');
+    private static string GetTenantName(int tenant) => "t-" + Digits(tenant).PadLeft(20, '0');
 
-    private static string PlanOf(int number) => "plan-" + Digits(number % Plans);
+    private static string GetPlanName(int number) => "plan-" + Digits(number % Plans);
 
     private static string KeyText(int key) => ApiKeyFormat.Create(Digits(key).PadLeft(ApiKeyFormat.RandomLength, 'k'));
 
     private static string Digits(int number) => number.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>Returns the first key of the tenant with the given index.</summary>
-    public string KeyOf(int tenant) => Keys[tenant * KeysEach];
+    public string GetKey(int tenant) => Keys[tenant * KeysEach];
 
     /// <summary>Limits that are effectively unlimited.</summary>
     public static TenantLimits Limits { get; } = new()

@@ -19,11 +19,11 @@ internal sealed class EdgePair(EdgePair.StartEdge with, EdgePair.StartEdge witho
     public delegate Task<BenchEdge> StartEdge(IConverter? convert);
 
     /// <summary>Runs the comparison with both converters and prints a table for each.</summary>
-    public async Task RunAsync(Places paths, CancellationToken cancellationToken)
+    public async Task RunAsync(BenchPaths paths, CancellationToken cancellationToken)
     {
         Console.Out.WriteLine(FormattableString.Invariant(
             $"In-process edge with {Concurrency} concurrent requests. The same process generates the load.\n"));
-        await MeasureAsync("stub", null, [BenchEdge.Picture], EmptyRequests, cancellationToken);
+        await MeasureAsync("stub", null, [BenchEdge.FakeImage], EmptyRequests, cancellationToken);
         var photos = Photo.Jpegs(paths);
         using var meters = new BenchMeters();
         await using var kernels = await BenchKernels.StartAsync(paths, meters, cancellationToken);
@@ -46,8 +46,9 @@ internal sealed class EdgePair(EdgePair.StartEdge with, EdgePair.StartEdge witho
         foreach (var edge in new[] { first, second })
         {
             figures.Add(
-                converter, edge.Name, Figures.Median(edge.PerSecond), Figures.Ratio(edge.PerSecond, second.PerSecond),
-                Figures.Median(edge.Milliseconds), Figures.Ratio(edge.Milliseconds, second.Milliseconds));
+                converter, edge.Name, Statistics.Median(edge.PerSecond),
+                Statistics.Ratio(edge.PerSecond, second.PerSecond),
+                Statistics.Median(edge.Milliseconds), Statistics.Ratio(edge.Milliseconds, second.Milliseconds));
         }
         figures.Print();
     }

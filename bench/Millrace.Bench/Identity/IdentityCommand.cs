@@ -21,10 +21,12 @@ internal static class IdentityCommand
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(20);
 
     private static readonly Option<int?> Tenants =
-        BenchOptions.Count("--tenants", "Number of tenants, each with two keys", WholeTenants, BriefTenants);
+        BenchOptions.CreateCountOption(
+            "--tenants", "Number of tenants, each with two keys", WholeTenants, BriefTenants);
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Number of rounds with and without authentication", WholeRounds, BriefRounds);
+        BenchOptions.CreateCountOption(
+            "--rounds", "Number of rounds with and without authentication", WholeRounds, BriefRounds);
 
     public static Command Create()
     {
@@ -42,7 +44,7 @@ internal static class IdentityCommand
         var tenants = new BenchTenants(count);
         var table = await PrintLoadsAsync(tenants, cancellationToken);
         PrintLookups(table, tenants.Keys);
-        await PrintServiceAsync(tenants, rounds, new Places(BenchOptions.RootOf(parsed)), cancellationToken);
+        await PrintServiceAsync(tenants, rounds, new BenchPaths(BenchOptions.GetRoot(parsed)), cancellationToken);
     }
 
     private static async Task<IdentityTable> PrintLoadsAsync(BenchTenants tenants, CancellationToken cancellationToken)
@@ -53,7 +55,7 @@ internal static class IdentityCommand
         {
             var copy = new IdentitySnapshotFile(folder.FullName);
             var began = time.GetTimestamp();
-            await copy.WriteAsync(TableOf(tenants), time.GetUtcNow(), cancellationToken);
+            await copy.WriteAsync(BuildTable(tenants), time.GetUtcNow(), cancellationToken);
             var written = time.GetElapsedTime(began).TotalSeconds;
             var reads = Enumerable.Range(0, Loads).Select(_ => Seconds(() => copy.Read())).ToList();
             var before = GC.GetTotalMemory(forceFullCollection: true);
@@ -62,7 +64,7 @@ internal static class IdentityCommand
             var bytes = folder.EnumerateFiles().Sum(file => file.Length) / Megabyte;
             var figures = new Table("tenants", "keys", "memory MB", "file MB", "load s", "first load s", "write s");
             figures.Add(
-                tenants.Keys.Length / 2, tenants.Keys.Length, held, bytes, Figures.Median(reads), reads[0], written);
+                tenants.Keys.Length / 2, tenants.Keys.Length, held, bytes, Statistics.Median(reads), reads[0], written);
             figures.Print();
             return table;
         }
@@ -72,7 +74,7 @@ internal static class IdentityCommand
         }
     }
 
-    private static IdentityTable TableOf(BenchTenants tenants)
+    private static IdentityTable BuildTable(BenchTenants tenants)
     {
         var table = new IdentityTable();
         table.Apply(tenants.Entries, tenants.Entries.Count);
@@ -108,7 +110,7 @@ internal static class IdentityCommand
     }
 
     private static async Task PrintServiceAsync(
-        BenchTenants tenants, int rounds, Places paths, CancellationToken cancellationToken)
+        BenchTenants tenants, int rounds, BenchPaths paths, CancellationToken cancellationToken)
     {
         await PrintIdleAsync(tenants, cancellationToken);
         using var load = new LoadGenerator(TimeProvider.System, "Bearer " + tenants.Keys[^1]);

@@ -19,7 +19,7 @@ internal sealed class BenchKernels : IConverter, IAsyncDisposable
         _pool.ConvertAsync(order.Request, cancellationToken);
 
     public static async Task<BenchKernels> StartAsync(
-        Places paths, IMeterFactory meters, CancellationToken cancellationToken)
+        BenchPaths paths, IMeterFactory meters, CancellationToken cancellationToken)
     {
         var options = new KernelPoolOptions { KernelPath = paths.NativeKernel };
         var pool = new KernelPool(

@@ -11,7 +11,8 @@ internal static class KernelCommand
     private const int BriefRounds = 5;
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Number of passes over the corpus per variant", WholeRounds, BriefRounds);
+        BenchOptions.CreateCountOption(
+            "--rounds", "Number of passes over the corpus per variant", WholeRounds, BriefRounds);
 
     public static Command Create()
     {
@@ -24,7 +25,7 @@ internal static class KernelCommand
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
-        var paths = new Places(BenchOptions.RootOf(parsed));
+        var paths = new BenchPaths(BenchOptions.GetRoot(parsed));
         await PinAsync(Environment.ProcessorCount - 1, cancellationToken);
         try
         {
@@ -43,18 +44,20 @@ internal static class KernelCommand
     }
 
     private static async Task CompareAsync(
-        Places paths, string title, string effort, bool optimise, int rounds, CancellationToken cancellationToken)
+        BenchPaths paths, string title, string effort, bool optimise, int rounds, CancellationToken cancellationToken)
     {
         var (photos, time) = (Photo.Jpegs(paths), TimeProvider.System);
         var transform = "width=300&format=jpeg&quality=80" + effort;
-        await using var native = await Lane.StartKernelAsync(paths.NativeKernel, time, cancellationToken);
-        await using var managed = await Lane.StartKernelAsync(Places.ManagedKernel, time, cancellationToken);
+        await using var native = await ConversionVariant.StartKernelAsync(paths.NativeKernel, time, cancellationToken);
+        await using var managed = await ConversionVariant.StartKernelAsync(
+            BenchPaths.ManagedKernel, time, cancellationToken);
         using var floor = new CodecFloor(photos);
-        Lane[] lanes =
+        ConversionVariant[] lanes =
         [
-            Lane.InProcess(optimise), Lane.InProcessShrunk(optimise),
+            ConversionVariant.InProcess(optimise), ConversionVariant.InProcessShrunk(optimise),
             new("floor: libjpeg-turbo decode and encode", photo => Task.FromResult(floor.Convert(photo)), null),
-            Lane.Of("kernel, native", native, transform), Lane.Of("kernel, .NET", managed, transform),
+            ConversionVariant.ForKernel("kernel, native", native, transform),
+            ConversionVariant.ForKernel("kernel, .NET", managed, transform),
         ];
         await WarmUpAsync(lanes, photos);
         for (var round = 0; round < rounds; round++)
@@ -69,7 +72,7 @@ internal static class KernelCommand
     }
 
     /// <summary>Runs every variant until it is JIT-compiled, and checks that the output dimensions agree.</summary>
-    private static async Task WarmUpAsync(Lane[] lanes, IReadOnlyList<Photo> photos)
+    private static async Task WarmUpAsync(ConversionVariant[] lanes, IReadOnlyList<Photo> photos)
     {
         for (var pass = 0; pass < 3; pass++)
         {
@@ -78,15 +81,15 @@ internal static class KernelCommand
                 PixelSize? wanted = null;
                 foreach (var lane in lanes)
                 {
-                    var size = PixelSize.Of(await lane.ConvertAsync(photo));
+                    var size = PixelSize.From(await lane.ConvertAsync(photo));
                     wanted ??= size;
-                    size.RequireLike(wanted.Value, $"{lane.Name}, {photo.Name}");
+                    size.EnsureMatches(wanted.Value, $"{lane.Name}, {photo.Name}");
                 }
             }
         }
     }
 
-    private static void Print(string title, Lane[] lanes, int photos)
+    private static void Print(string title, ConversionVariant[] lanes, int photos)
     {
         Console.Out.WriteLine($"JPEG with {title}:\n");
         var (plain, shrunk, floor) = (lanes[0], lanes[1], lanes[2]);
@@ -95,9 +98,9 @@ internal static class KernelCommand
         foreach (var lane in lanes)
         {
             table.Add(
-                lane.Name, photos / Figures.Median(lane.Seconds),
-                Figures.Ratio(plain.Seconds, lane.Seconds), Figures.Ratio(shrunk.Seconds, lane.Seconds),
-                Figures.Median(lane.CpuMilliseconds), Figures.Ratio(lane.Seconds, floor.Seconds),
+                lane.Name, photos / Statistics.Median(lane.Seconds),
+                Statistics.Ratio(plain.Seconds, lane.Seconds), Statistics.Ratio(shrunk.Seconds, lane.Seconds),
+                Statistics.Median(lane.CpuMilliseconds), Statistics.Ratio(lane.Seconds, floor.Seconds),
                 lane.Bytes / 1000.0 / photos);
         }
         table.Print();

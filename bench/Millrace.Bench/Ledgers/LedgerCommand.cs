@@ -24,10 +24,10 @@ internal static class LedgerCommand
     private const int BriefRounds = 2;
     private const int Tenants = 20;
     private static readonly DateTimeOffset Start = new(2026, 11, 25, 0, 0, 0, TimeSpan.Zero);
-    private static readonly int[] AtOnce = [1, 8];
+    private static readonly int[] ConcurrencyLevels = [1, 8];
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Number of rounds per ledger", WholeRounds, BriefRounds);
+        BenchOptions.CreateCountOption("--rounds", "Number of rounds per ledger", WholeRounds, BriefRounds);
 
     private static readonly Option<int> Rows = new("--rows")
     {
@@ -52,7 +52,7 @@ internal static class LedgerCommand
         BenchOptions.PrintTitle("Usage ledger", $"ledger --rounds {rounds} --rows {rows}");
 
         // Avoid /tmp, which may be a RAM-backed file system.
-        var folder = Directory.CreateDirectory(Path.Combine(BenchOptions.RootOf(parsed), "artifacts", "bench-ledger"));
+        var folder = Directory.CreateDirectory(Path.Combine(BenchOptions.GetRoot(parsed), "artifacts", "bench-ledger"));
         try
         {
             await using var sqlite = await OpenSqliteAsync(folder);
@@ -60,7 +60,7 @@ internal static class LedgerCommand
                 Path.Combine(folder.FullName, "dynalite"), EngineHost.Loopback);
             using var dynamo = OpenDynamo(dynalite);
             var table = new Table("ledger", "concurrent batches", "put, rows/s", "client CPU, µs/row", "read, rows/s");
-            foreach (var atOnce in AtOnce)
+            foreach (var atOnce in ConcurrencyLevels)
             {
                 table.Add(await MeasureAsync("SQLite", sqlite, rounds, rows, atOnce, cancellationToken));
                 table.Add(await MeasureAsync("DynamoDB API", dynamo, rounds, rows, atOnce, cancellationToken));
@@ -92,7 +92,7 @@ internal static class LedgerCommand
             cpu.Add(used * 1e6 / (16 * rows));
             read.Add(found / reading);
         }
-        return [name, atOnce, Figures.Median(put), Figures.Median(cpu), Figures.Median(read)];
+        return [name, atOnce, Statistics.Median(put), Statistics.Median(cpu), Statistics.Median(read)];
     }
 
     private static async Task<(double Seconds, double CpuSeconds)> TimedAsync(Func<Task> act)

@@ -13,7 +13,7 @@ internal static class MemoryCommand
     private const int FirstShare = 10;
     private const int Concurrency = 8;
     private const double Megabyte = 1e6;
-    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// The repeating sequence of 20 output formats: 9 JPEG, 7 WebP and one each of the other formats.
@@ -25,7 +25,8 @@ internal static class MemoryCommand
     ];
 
     private static readonly Option<int?> Conversions =
-        BenchOptions.Count("--conversions", "Total number of conversions", WholeConversions, BriefConversions);
+        BenchOptions.CreateCountOption(
+            "--conversions", "Total number of conversions", WholeConversions, BriefConversions);
 
     public static Command Create()
     {
@@ -38,11 +39,11 @@ internal static class MemoryCommand
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var conversions = BenchOptions.Get(parsed, Conversions, WholeConversions, BriefConversions);
-        var paths = new Places(BenchOptions.RootOf(parsed));
+        var paths = new BenchPaths(BenchOptions.GetRoot(parsed));
         BenchOptions.PrintTitle("Memory", $"memory --conversions {conversions}");
         await using var server = await RunningServer.MillraceAsync(paths, "width=300", cancellationToken);
         using var load = new LoadGenerator(TimeProvider.System);
-        var (photos, before) = (Photo.All(paths), await LookAsync(server, cancellationToken));
+        var (photos, before) = (Photo.All(paths), await SampleAsync(server, cancellationToken));
         var first = await ConvertAsync(server, load, photos, 0, conversions / FirstShare, cancellationToken);
         var last = await ConvertAsync(server, load, photos, conversions / FirstShare, conversions, cancellationToken);
         Console.Out.WriteLine(
@@ -53,28 +54,28 @@ internal static class MemoryCommand
         Print(before, first, last, conversions);
     }
 
-    private static async Task<Look> ConvertAsync(
+    private static async Task<MemorySample> ConvertAsync(
         RunningServer server, LoadGenerator load, IReadOnlyList<Photo> photos, int from, int to,
         CancellationToken cancellationToken)
     {
         await load.RunAsync(
             index => (With(server.Address, Mix[(from + index) % Mix.Length]), photos[(from + index) % photos.Count]),
             to - from, Concurrency, cancellationToken);
-        return await LookAsync(server, cancellationToken);
+        return await SampleAsync(server, cancellationToken);
     }
 
     private static Uri With(Uri address, string format) => new($"{address}&format={format}");
 
-    private static async Task<Look> LookAsync(RunningServer server, CancellationToken cancellationToken)
+    private static async Task<MemorySample> SampleAsync(RunningServer server, CancellationToken cancellationToken)
     {
-        await Task.Delay(Rest, TimeProvider.System, cancellationToken);
-        var tree = ProcessFigures.Tree(server.ProcessId);
-        return new Look(
+        await Task.Delay(IdleTime, TimeProvider.System, cancellationToken);
+        var tree = ProcessStats.Tree(server.ProcessId);
+        return new MemorySample(
             tree[0].ResidentBytes / Megabyte, tree.Skip(1).Sum(process => process.ResidentBytes) / Megabyte,
             tree.Sum(process => process.ProportionalBytes()) / Megabyte, tree.Count - 1);
     }
 
-    private static void Print(Look before, Look first, Look last, int conversions)
+    private static void Print(MemorySample before, MemorySample first, MemorySample last, int conversions)
     {
         var table = new Table("after", "server RSS MB", "kernels RSS MB", "kernels", "sum RSS MB", "sum PSS MB");
         Add("0", before);
@@ -85,12 +86,12 @@ internal static class MemoryCommand
             last.Proportional / first.Proportional);
         table.Print();
 
-        void Add(string title, Look look) =>
+        void Add(string title, MemorySample look) =>
             table.Add(title, look.Server, look.Kernels, look.Count, look.Sum, look.Proportional);
     }
 
     /// <summary>A memory sample, in megabytes.</summary>
-    private sealed record Look(double Server, double Kernels, double Proportional, int Count)
+    private sealed record MemorySample(double Server, double Kernels, double Proportional, int Count)
     {
         public double Sum => Server + Kernels;
     }

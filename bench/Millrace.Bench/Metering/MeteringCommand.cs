@@ -22,10 +22,11 @@ internal static class MeteringCommand
     private const int Tenants = 1_000;
 
     private static readonly Option<int?> Records =
-        BenchOptions.Count("--records", "Number of records to write and ship", WholeRecords, BriefRecords);
+        BenchOptions.CreateCountOption("--records", "Number of records to write and ship", WholeRecords, BriefRecords);
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Number of rounds with and without metering", WholeRounds, BriefRounds);
+        BenchOptions.CreateCountOption(
+            "--rounds", "Number of rounds with and without metering", WholeRounds, BriefRounds);
 
     public static Command Create()
     {
@@ -44,12 +45,12 @@ internal static class MeteringCommand
         BenchOptions.PrintTitle("Metering", $"metering --records {records} --rounds {rounds}");
 
         // Avoid /tmp, which may be a RAM-backed file system.
-        var folder = Directory.CreateDirectory(Path.Combine(BenchOptions.RootOf(parsed), "artifacts", "bench-usage"));
+        var folder = Directory.CreateDirectory(Path.Combine(BenchOptions.GetRoot(parsed), "artifacts", "bench-usage"));
         try
         {
             await PrintRecordsAsync(folder.FullName, records, cancellationToken);
             await PrintServiceAsync(
-                folder.FullName, rounds, new Places(BenchOptions.RootOf(parsed)), cancellationToken);
+                folder.FullName, rounds, new BenchPaths(BenchOptions.GetRoot(parsed)), cancellationToken);
         }
         finally
         {
@@ -59,7 +60,7 @@ internal static class MeteringCommand
 
     private static async Task PrintRecordsAsync(string folder, int count, CancellationToken cancellationToken)
     {
-        var (stores, made) = (new CountingStores(), Make(count));
+        var (stores, made) = (new CountingStores(), CreateRecords(count));
         var recording = Start(folder, "records", stores);
         var figures = new Table(
             "threads", "ns/record", "million/s", "p99 us", "max ms", "journal bytes/record");
@@ -68,8 +69,8 @@ internal static class MeteringCommand
             var before = recording.Journal.Bytes;
             var (seconds, ticks) = Write(recording, made, threads);
             figures.Add(
-                threads, seconds / count * 1e9 * threads, count / seconds / 1e6, At(ticks, 0.99) * 1e6,
-                At(ticks, 1) * 1e3, (double)(recording.Journal.Bytes - before) / count);
+                threads, seconds / count * 1e9 * threads, count / seconds / 1e6, GetQuantileSeconds(ticks, 0.99) * 1e6,
+                GetQuantileSeconds(ticks, 1) * 1e3, (double)(recording.Journal.Bytes - before) / count);
         }
         figures.Print();
         var (spent, written) = (Cpu(), recording.Journal.Written);
@@ -107,7 +108,7 @@ internal static class MeteringCommand
     }
 
     private static async Task PrintServiceAsync(
-        string folder, int rounds, Places paths, CancellationToken cancellationToken)
+        string folder, int rounds, BenchPaths paths, CancellationToken cancellationToken)
     {
         using var recording = Start(folder, "service", new CountingStores());
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -135,7 +136,7 @@ internal static class MeteringCommand
     }
 
     // Generates realistic records: time-based IDs, many tenants and a wide range of image sizes.
-    private static UsageRecord[] Make(int count)
+    private static UsageRecord[] CreateRecords(int count)
     {
         var (chance, now) = (new Random(1), TimeProvider.System.GetUtcNow());
         return
@@ -160,7 +161,7 @@ internal static class MeteringCommand
         ];
     }
 
-    private static double At(long[] ordered, double share) =>
+    private static double GetQuantileSeconds(long[] ordered, double share) =>
         ordered[(int)((ordered.Length - 1) * share)] / (double)TimeProvider.System.TimestampFrequency;
 
     private static TimeSpan Cpu()

@@ -20,7 +20,7 @@ public class HeaderProbeBenchmarks
 
     [GlobalSetup]
     public void Load() => _bytes = System.IO.File.ReadAllBytes(
-        Path.Combine(new Places(Directory.GetCurrentDirectory()).Corpus, File));
+        Path.Combine(new BenchPaths(Directory.GetCurrentDirectory()).Corpus, File));
 
     [Benchmark]
     public ProbeOutcome Probe() => HeaderProbe.Read(_bytes);

@@ -10,7 +10,7 @@ namespace Millrace.Bench.Micro;
 /// <summary>Runs the BenchmarkDotNet microbenchmarks.</summary>
 internal static class MicroCommand
 {
-    private static readonly Type[] Pieces =
+    private static readonly Type[] BenchmarkTypes =
     [
         typeof(HeaderProbeBenchmarks), typeof(TransformBenchmarks), typeof(PictureUrlBenchmarks),
         typeof(FrameHeaderBenchmarks),
@@ -40,10 +40,10 @@ internal static class MicroCommand
             .AddColumnProvider(BenchmarkDotNet.Columns.DefaultColumnProviders.Instance)
             .AddLogger(NullLogger.Instance)
             .AddDiagnoser(BenchmarkDotNet.Diagnosers.MemoryDiagnoser.Default)
-            .WithArtifactsPath(Path.Combine(BenchOptions.RootOf(parsed), "artifacts", "bench", "micro"))
+            .WithArtifactsPath(Path.Combine(BenchOptions.GetRoot(parsed), "artifacts", "bench", "micro"))
             .WithOptions(ConfigOptions.DisableLogFile | ConfigOptions.JoinSummary);
         var only = parsed.GetRequiredValue(Only);
-        var pieces = Pieces.Where(piece => piece.Name.Contains(only, StringComparison.OrdinalIgnoreCase));
+        var pieces = BenchmarkTypes.Where(piece => piece.Name.Contains(only, StringComparison.OrdinalIgnoreCase));
         var summaries = BenchmarkRunner.Run([.. pieces], config);
         foreach (var summary in summaries)
         {

@@ -16,10 +16,10 @@ internal static class StoreCommand
     private const int BriefRounds = 2;
     private const int ContentBytes = 256 * 1024;
 
-    private static readonly int[] AtOnce = [1, 4, 16];
+    private static readonly int[] ConcurrencyLevels = [1, 4, 16];
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Number of rounds per variant", WholeRounds, BriefRounds);
+        BenchOptions.CreateCountOption("--rounds", "Number of rounds per variant", WholeRounds, BriefRounds);
 
     private static readonly Option<int> Objects = new("--objects")
     {
@@ -44,14 +44,14 @@ internal static class StoreCommand
         BenchOptions.PrintTitle("Object store", $"store --rounds {rounds} --objects {objects}");
 
         // Avoid /tmp, which may be a RAM-backed file system.
-        var folder = Directory.CreateDirectory(Path.Combine(BenchOptions.RootOf(parsed), "artifacts", "bench-store"));
+        var folder = Directory.CreateDirectory(Path.Combine(BenchOptions.GetRoot(parsed), "artifacts", "bench-store"));
         try
         {
             using var store = new FileObjectStore(
                 Options.Create(new FileObjectStoreOptions { Folder = Path.Combine(folder.FullName, "objects") }),
                 TimeProvider.System, () => new Guid(RandomNumberGenerator.GetBytes(16)));
             var table = new Table("concurrent puts", "FileObjectStore, 1/s", "plain files, 1/s", "ratio");
-            foreach (var atOnce in AtOnce)
+            foreach (var atOnce in ConcurrencyLevels)
             {
                 var (ours, plain) = await CompareAsync(store, folder, rounds, objects, atOnce, cancellationToken);
                 table.Add(atOnce, ours, plain, ours / plain);

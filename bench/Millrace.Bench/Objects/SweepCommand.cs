@@ -17,15 +17,15 @@ internal static class SweepCommand
 {
     private const int WholeJobs = 20_000;
     private const int BriefJobs = 2_000;
-    private const int RequestsARound = 200;
+    private const int RequestsPerRound = 200;
     private const int Callers = 2;
 
     // A local Swift server handles only a few hundred requests per second.
-    private const int S3Share = 20;
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
+    private const int S3Divisor = 20;
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private static readonly Option<int?> Jobs =
-        BenchOptions.Count("--jobs", "Number of expired jobs (divided by 20 for S3)", WholeJobs, BriefJobs);
+        BenchOptions.CreateCountOption("--jobs", "Number of expired jobs (divided by 20 for S3)", WholeJobs, BriefJobs);
 
     public static Command Create()
     {
@@ -40,14 +40,14 @@ internal static class SweepCommand
         BenchOptions.PrintTitle("Sweep of expired jobs", $"sweep --jobs {jobs}");
 
         // Avoid /tmp, which may be a RAM-backed file system.
-        var folder = Directory.CreateDirectory(Path.Combine(BenchOptions.RootOf(parsed), "artifacts", "bench-sweep"));
+        var folder = Directory.CreateDirectory(Path.Combine(BenchOptions.GetRoot(parsed), "artifacts", "bench-sweep"));
         try
         {
-            await using (var files = SweptStore.OpenFiles(Path.Combine(folder.FullName, "objects")))
+            await using (var files = ExpiredJobStore.OpenFiles(Path.Combine(folder.FullName, "objects")))
                 await MeasureAsync(files, folder, jobs, cancellationToken);
             var swift = Path.Combine(folder.FullName, "swift");
-            await using (var s3 = await SweptStore.OpenS3Async(swift, cancellationToken))
-                await MeasureAsync(s3, folder, jobs / S3Share, cancellationToken);
+            await using (var s3 = await ExpiredJobStore.OpenS3Async(swift, cancellationToken))
+                await MeasureAsync(s3, folder, jobs / S3Divisor, cancellationToken);
         }
         finally
         {
@@ -56,7 +56,7 @@ internal static class SweepCommand
     }
 
     private static async Task MeasureAsync(
-        SweptStore store, DirectoryInfo folder, int jobs, CancellationToken cancellationToken)
+        ExpiredJobStore store, DirectoryInfo folder, int jobs, CancellationToken cancellationToken)
     {
         var table = new Table(
             "store", "concurrency", "deleted, jobs/s", "median request during sweep, ms", "without sweep, ms");
@@ -67,29 +67,29 @@ internal static class SweepCommand
             await using var edge = await StartAsync(store.Store, folder, atOnce, cancellationToken);
 
             // Warm up, then measure the baseline in the second or so before the first sweep.
-            await edge.RunAsync(load, [BenchEdge.Picture], RequestsARound, Callers, false, cancellationToken);
-            await edge.RunAsync(load, [BenchEdge.Picture], RequestsARound, Callers, true, cancellationToken);
-            var without = Figures.Median(edge.Milliseconds);
+            await edge.RunAsync(load, [BenchEdge.FakeImage], RequestsPerRound, Callers, false, cancellationToken);
+            await edge.RunAsync(load, [BenchEdge.FakeImage], RequestsPerRound, Callers, true, cancellationToken);
+            var without = Statistics.Median(edge.Milliseconds);
             edge.Milliseconds.Clear();
-            await BeginsAsync(store, cancellationToken);
+            await WaitForSweepAsync(store, cancellationToken);
             var start = TimeProvider.System.GetTimestamp();
             while (await store.HasJobsAsync(cancellationToken))
-                await edge.RunAsync(load, [BenchEdge.Picture], RequestsARound, Callers, true, cancellationToken);
+                await edge.RunAsync(load, [BenchEdge.FakeImage], RequestsPerRound, Callers, true, cancellationToken);
             var seconds = TimeProvider.System.GetElapsedTime(start).TotalSeconds;
-            table.Add(store.Name, atOnce, jobs / seconds, Figures.Median(edge.Milliseconds), without);
+            table.Add(store.Name, atOnce, jobs / seconds, Statistics.Median(edge.Milliseconds), without);
         }
         table.Print();
     }
 
     // Detects the start of the sweep, which deletes the first tenant's newest job first.
-    private static async Task BeginsAsync(SweptStore store, CancellationToken cancellationToken)
+    private static async Task WaitForSweepAsync(ExpiredJobStore store, CancellationToken cancellationToken)
     {
         var first = await FirstAsync(store, cancellationToken);
         while (await FirstAsync(store, cancellationToken) == first)
-            await Task.Delay(Look, TimeProvider.System, cancellationToken);
+            await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
     }
 
-    private static async Task<ObjectKey?> FirstAsync(SweptStore store, CancellationToken cancellationToken)
+    private static async Task<ObjectKey?> FirstAsync(ExpiredJobStore store, CancellationToken cancellationToken)
     {
         await foreach (var head in store.Store.ListAsync("jobs/", null, cancellationToken)) return head.Key;
         return null;

@@ -6,7 +6,7 @@ namespace Millrace.Bench.Pictures;
 internal static class UrlCost
 {
     private const int Rounds = 20;
-    private const int UrlsARound = 20_000;
+    private const int UrlsPerRound = 20_000;
 
     public static void Print()
     {
@@ -17,8 +17,8 @@ internal static class UrlCost
             piece.Sign();
             var rounds = Enumerable.Range(0, Rounds).Select(_ => Measure(piece)).Skip(Rounds / 2).ToList();
             table.Add(
-                name, Figures.Median(rounds.Select(round => round.Microseconds)),
-                Figures.Median(rounds.Select(round => round.Bytes)));
+                name, Statistics.Median(rounds.Select(round => round.Microseconds)),
+                Statistics.Median(rounds.Select(round => round.Bytes)));
         }
         table.Print();
     }
@@ -26,13 +26,13 @@ internal static class UrlCost
     private static (double Microseconds, double Bytes) Measure(PictureUrlBenchmarks piece)
     {
         var (allocated, began) = (GC.GetAllocatedBytesForCurrentThread(), TimeProvider.System.GetTimestamp());
-        for (var i = 0; i < UrlsARound; i++)
+        for (var i = 0; i < UrlsPerRound; i++)
         {
             if (!piece.CheckAndRead()) throw new InvalidOperationException($"The URL {piece.Path} was rejected.");
         }
         var took = TimeProvider.System.GetElapsedTime(began);
         return (
-            took.TotalMicroseconds / UrlsARound,
-            (double)(GC.GetAllocatedBytesForCurrentThread() - allocated) / UrlsARound);
+            took.TotalMicroseconds / UrlsPerRound,
+            (double)(GC.GetAllocatedBytesForCurrentThread() - allocated) / UrlsPerRound);
     }
 }

@@ -16,7 +16,7 @@ internal static class QueueCommand
     private const int Nodes = 3;
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Number of rounds per queue", WholeRounds, BriefRounds);
+        BenchOptions.CreateCountOption("--rounds", "Number of rounds per queue", WholeRounds, BriefRounds);
 
     private static readonly Option<int> Tickets = new("--tickets")
     {
@@ -51,7 +51,8 @@ internal static class QueueCommand
             await using var brokers = await RabbitCluster.StartAsync(
                 Path.Combine(folder.FullName, "brokers"), Nodes, cancellationToken);
             await using var bare = await BareRabbitLoop.CreateAsync(
-                brokers, TicketSerializer.Write(PortLoop.Ticket(1, Lane.Interactive, Cells)), Cells, cancellationToken);
+                brokers, TicketSerializer.Write(JobQueueLoop.Ticket(1, Lane.Interactive, Cells)), Cells,
+                cancellationToken);
             await using var rabbit = await QueueHosts.RabbitAsync("RabbitJobQueue, 4 cells", brokers, Cells);
             await using var memory = await QueueHosts.EmbeddedAsync(
                 "SqliteJobQueue, in memory", Path.Combine(folder.FullName, "memory"), Lane.Interactive);
@@ -73,7 +74,7 @@ internal static class QueueCommand
         foreach (var one in all)
         {
             await one.RunAsync(WarmUpTickets, inFlight, TimeProvider.System, cancellationToken);
-            one.Forget();
+            one.Reset();
         }
         for (var round = 0; round < rounds; round++)
         {
@@ -87,8 +88,8 @@ internal static class QueueCommand
         foreach (var one in all)
         {
             table.Add(
-                one.Name, Figures.Median(one.PerSecond), Figures.Ratio(one.PerSecond, all[0].PerSecond),
-                Figures.Median(one.OwnCpu), Figures.Median(one.EngineCpu));
+                one.Name, Statistics.Median(one.PerSecond), Statistics.Ratio(one.PerSecond, all[0].PerSecond),
+                Statistics.Median(one.OwnCpu), Statistics.Median(one.EngineCpu));
         }
         table.Print();
     }

@@ -23,15 +23,15 @@ internal sealed class QueueRounds(ITicketLoop loop)
     }
 
     /// <summary>Discards the warm-up rounds.</summary>
-    public void Forget()
+    public void Reset()
     {
         PerSecond.Clear();
         OwnCpu.Clear();
         EngineCpu.Clear();
     }
 
-    private static TimeSpan OwnCpuTime() => ProcessFigures.Read(Environment.ProcessId)!.Own;
+    private static TimeSpan OwnCpuTime() => ProcessStats.Read(Environment.ProcessId)!.Own;
 
     private TimeSpan EngineCpuTime() => loop.Engines.Aggregate(
-        TimeSpan.Zero, (sum, engine) => sum + (ProcessFigures.Read(engine)?.Own ?? TimeSpan.Zero));
+        TimeSpan.Zero, (sum, engine) => sum + (ProcessStats.Read(engine)?.Own ?? TimeSpan.Zero));
 }

@@ -21,7 +21,7 @@ internal static class RegionCommand
     private const string Query = "width=300&format=jpeg&quality=80";
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Number of rounds per deployment", WholeRounds, BriefRounds);
+        BenchOptions.CreateCountOption("--rounds", "Number of rounds per deployment", WholeRounds, BriefRounds);
 
     public static Command Create()
     {
@@ -32,7 +32,7 @@ internal static class RegionCommand
 
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var paths = new Places(BenchOptions.RootOf(parsed));
+        var paths = new BenchPaths(BenchOptions.GetRoot(parsed));
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
         BenchOptions.PrintTitle("Region", $"region --rounds {rounds}");
         await using var embedded = await RunningServer.MillraceAsync(paths, Query, cancellationToken);
@@ -45,7 +45,7 @@ internal static class RegionCommand
             Workers = 1,
         };
         await using var region = await RunningRegion.StartAsync(options, cancellationToken);
-        Way[] ways =
+        Variant[] ways =
         [
             new("embedded", embedded.Address, [embedded.ProcessId], []),
             new("edge, worker, RabbitMQ", new Uri(region.Edges[0].Start.Address, "/v1/images:convert?" + Query),
@@ -58,10 +58,11 @@ internal static class RegionCommand
     }
 
     private static async Task CompareAsync(
-        Way[] ways, LoadGenerator load, IReadOnlyList<Photo> photos, int rounds, CancellationToken cancellationToken)
+        Variant[] ways, LoadGenerator load, IReadOnlyList<Photo> photos, int rounds,
+        CancellationToken cancellationToken)
     {
         foreach (var way in ways) await way.RunAsync(load, photos, WarmUpPasses, Concurrency, cancellationToken);
-        foreach (var way in ways) way.Forget();
+        foreach (var way in ways) way.Reset();
         for (var round = 0; round < rounds; round++)
         {
             foreach (var way in ways)
@@ -72,7 +73,7 @@ internal static class RegionCommand
         }
     }
 
-    private static void Print(Way[] ways)
+    private static void Print(Variant[] ways)
     {
         var table = new Table(
             "deployment", "requests/s", "vs. embedded", "p50 ms", "p99 ms", "sequential p50 ms", "added ms",
@@ -80,16 +81,17 @@ internal static class RegionCommand
         foreach (var way in ways)
         {
             table.Add(
-                way.Name, Figures.Median(way.PerSecond), Figures.Ratio(way.PerSecond, ways[0].PerSecond),
-                Figures.Median(way.Median), Figures.Median(way.P99), Figures.Median(way.Alone),
-                Figures.Median(way.Alone) - Figures.Median(ways[0].Alone), Figures.Median(way.Cpu),
-                Figures.Median(way.EngineCpu));
+                way.Name, Statistics.Median(way.PerSecond), Statistics.Ratio(way.PerSecond, ways[0].PerSecond),
+                Statistics.Median(way.Median), Statistics.Median(way.P99), Statistics.Median(way.SequentialMedian),
+                Statistics.Median(way.SequentialMedian) - Statistics.Median(ways[0].SequentialMedian),
+                Statistics.Median(way.Cpu),
+                Statistics.Median(way.EngineCpu));
         }
         table.Print();
     }
 
     /// <summary>One deployment under test, with its measurements.</summary>
-    private sealed class Way(string name, Uri address, int[] processes, int[] engines)
+    private sealed class Variant(string name, Uri address, int[] processes, int[] engines)
     {
         public string Name { get; } = name;
 
@@ -100,7 +102,7 @@ internal static class RegionCommand
         public List<double> P99 { get; } = [];
 
         /// <summary>Median latency of sequential requests.</summary>
-        public List<double> Alone { get; } = [];
+        public List<double> SequentialMedian { get; } = [];
 
         public List<double> Cpu { get; } = [];
 
@@ -111,28 +113,28 @@ internal static class RegionCommand
             CancellationToken cancellationToken)
         {
             var requests = photos.Count * passes;
-            var (own, engine) = (CpuOf(processes), CpuOf(engines));
+            var (own, engine) = (GetCpuTime(processes), GetCpuTime(engines));
             var run = await load.RunAsync(
                 index => (address, photos[index % photos.Count]), requests, concurrency, cancellationToken);
             if (concurrency == 1)
             {
-                Alone.Add(Figures.Median(run.Milliseconds));
+                SequentialMedian.Add(Statistics.Median(run.Milliseconds));
                 return;
             }
             PerSecond.Add(run.PerSecond);
-            Median.Add(Figures.Median(run.Milliseconds));
-            P99.Add(Figures.Quantile(run.Milliseconds, 0.99));
-            Cpu.Add((CpuOf(processes) - own).TotalMilliseconds / requests);
-            EngineCpu.Add((CpuOf(engines) - engine).TotalMilliseconds / requests);
+            Median.Add(Statistics.Median(run.Milliseconds));
+            P99.Add(Statistics.Quantile(run.Milliseconds, 0.99));
+            Cpu.Add((GetCpuTime(processes) - own).TotalMilliseconds / requests);
+            EngineCpu.Add((GetCpuTime(engines) - engine).TotalMilliseconds / requests);
         }
 
         /// <summary>Discards the warm-up rounds.</summary>
-        public void Forget()
+        public void Reset()
         {
-            foreach (var figures in new[] { PerSecond, Median, P99, Alone, Cpu, EngineCpu }) figures.Clear();
+            foreach (var figures in new[] { PerSecond, Median, P99, SequentialMedian, Cpu, EngineCpu }) figures.Clear();
         }
 
-        private static TimeSpan CpuOf(int[] roots) =>
-            roots.Aggregate(TimeSpan.Zero, (sum, root) => sum + ProcessFigures.CpuOf(root));
+        private static TimeSpan GetCpuTime(int[] roots) =>
+            roots.Aggregate(TimeSpan.Zero, (sum, root) => sum + ProcessStats.GetCpuTime(root));
     }
 }

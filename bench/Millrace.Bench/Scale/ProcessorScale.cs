@@ -9,11 +9,11 @@ internal static class ProcessorScale
 
     public static async Task RunAsync(ScaleRun run, CancellationToken cancellationToken)
     {
-        await using var one = await RunningServer.MillraceAsync(run.Places, ScaleRun.Query, cancellationToken, "0");
-        await using var two = await RunningServer.MillraceAsync(run.Places, ScaleRun.Query, cancellationToken, "0,1");
-        Contestant[] contestants = [new(one, "1"), new(two, "2")];
+        await using var one = await RunningServer.MillraceAsync(run.Paths, ScaleRun.Query, cancellationToken, "0");
+        await using var two = await RunningServer.MillraceAsync(run.Paths, ScaleRun.Query, cancellationToken, "0,1");
+        MeasuredServer[] contestants = [new(one, "1"), new(two, "2")];
         using var load = new LoadGenerator(TimeProvider.System);
-        var photos = Photo.Jpegs(run.Places);
+        var photos = Photo.Jpegs(run.Paths);
         foreach (var contestant in contestants)
             await contestant.WarmUpAsync(load, photos, ScaleRun.Concurrency, cancellationToken);
         for (var round = 0; round < run.Rounds; round++)
@@ -25,8 +25,8 @@ internal static class ProcessorScale
         foreach (var contestant in contestants)
         {
             table.Add(
-                contestant.Name, Figures.Median(contestant.PerSecond), Figures.Median(contestant.Cpu),
-                Figures.Ratio(contestant.Cpu, contestants[0].Cpu));
+                contestant.Name, Statistics.Median(contestant.PerSecond), Statistics.Median(contestant.Cpu),
+                Statistics.Ratio(contestant.Cpu, contestants[0].Cpu));
         }
         table.Print();
     }

@@ -40,7 +40,7 @@ internal static class QueueScale
     }
 
     private static async Task MeasureAsync(
-        PortLoop loop, int[] depths, int rounds, Table table, CancellationToken cancellationToken)
+        JobQueueLoop loop, int[] depths, int rounds, Table table, CancellationToken cancellationToken)
     {
         var (waiting, first) = (0, double.NaN);
         await loop.RunAsync(Tickets, InFlight, cancellationToken);
@@ -51,9 +51,9 @@ internal static class QueueScale
             var figures = new QueueRounds(loop);
             for (var round = 0; round < rounds; round++)
                 await figures.RunAsync(Tickets, InFlight, TimeProvider.System, cancellationToken);
-            var (own, engines) = (Figures.Median(figures.OwnCpu), Figures.Median(figures.EngineCpu));
+            var (own, engines) = (Statistics.Median(figures.OwnCpu), Statistics.Median(figures.EngineCpu));
             if (double.IsNaN(first)) first = own + engines;
-            table.Add(loop.Name, depth, Figures.Median(figures.PerSecond), own, engines, (own + engines) / first);
+            table.Add(loop.Name, depth, Statistics.Median(figures.PerSecond), own, engines, (own + engines) / first);
         }
     }
 }

@@ -15,7 +15,7 @@ internal static class ScaleCommand
     ];
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Number of rounds per size", WholeRounds, BriefRounds);
+        BenchOptions.CreateCountOption("--rounds", "Number of rounds per size", WholeRounds, BriefRounds);
 
     private static readonly Option<string[]> Only = new("--part")
     {
@@ -35,7 +35,7 @@ internal static class ScaleCommand
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var run = new ScaleRun(
-            new Places(BenchOptions.RootOf(parsed)), BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds),
+            new BenchPaths(BenchOptions.GetRoot(parsed)), BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds),
             BenchOptions.IsShort(parsed));
         BenchOptions.PrintTitle("Scale", $"scale --rounds {run.Rounds}{(run.IsShort ? " --short" : "")}");
         var only = parsed.GetValue(Only) ?? [];
@@ -49,7 +49,7 @@ internal static class ScaleCommand
 /// <summary>Settings shared by all parts of the scale benchmark.</summary>
 /// <param name="Rounds">Number of rounds per size.</param>
 /// <param name="IsShort">Whether to use fewer and smaller sizes.</param>
-internal sealed record ScaleRun(Places Places, int Rounds, bool IsShort)
+internal sealed record ScaleRun(BenchPaths Paths, int Rounds, bool IsShort)
 {
     public const string Query = "width=300&format=jpeg&quality=80";
     public const int Concurrency = 8;

@@ -31,7 +31,7 @@ internal static class TenantScale
         int size, int rounds, int requests, CancellationToken cancellationToken)
     {
         var tenants = new BenchTenants(size);
-        string[] keys = [.. Enumerable.Range(0, size).Select(tenant => "Bearer " + tenants.KeyOf(tenant))];
+        string[] keys = [.. Enumerable.Range(0, size).Select(tenant => "Bearer " + tenants.GetKey(tenant))];
         await using var edge = await BenchEdge.StartAsync("", tenants, cancellationToken);
         using var load = new LoadGenerator(TimeProvider.System, keys);
         var costs = new List<double>();
@@ -39,9 +39,9 @@ internal static class TenantScale
         {
             var before = Environment.CpuUsage.TotalTime;
             await edge.RunAsync(
-                load, [BenchEdge.Picture], requests, ScaleRun.Concurrency, isCounted: round >= 0, cancellationToken);
+                load, [BenchEdge.FakeImage], requests, ScaleRun.Concurrency, isCounted: round >= 0, cancellationToken);
             if (round >= 0) costs.Add((Environment.CpuUsage.TotalTime - before).TotalMicroseconds / requests);
         }
-        return (Figures.Median(edge.PerSecond), Figures.Median(costs));
+        return (Statistics.Median(edge.PerSecond), Statistics.Median(costs));
     }
 }

@@ -31,16 +31,16 @@ internal static class WorkerScale
         await using var region = await RunningRegion.StartAsync(
             new RegionOptions
             {
-                Root = run.Places.Root,
-                Folder = Path.Combine(run.Places.Root, "artifacts", "bench", "region"),
-                Program = run.Places.Service,
+                Root = run.Paths.Root,
+                Folder = Path.Combine(run.Paths.Root, "artifacts", "bench", "region"),
+                Program = run.Paths.Service,
                 Edges = 1,
                 Workers = workers,
                 Kernels = 1,
             },
             cancellationToken);
         using var load = new LoadGenerator(TimeProvider.System);
-        var photos = Photo.Jpegs(run.Places);
+        var photos = Photo.Jpegs(run.Paths);
         var address = new Uri(region.Edges[0].Start.Address, "/v1/images:convert?" + ScaleRun.Query);
         await LoadAsync(WarmUpPasses);
         var (perSecond, costs) = (new List<double>(), new List<Cpu>());
@@ -50,7 +50,7 @@ internal static class WorkerScale
             perSecond.Add((await LoadAsync(Passes)).PerSecond);
             costs.Add(Cpu.Read(region).Since(before, photos.Count * Passes));
         }
-        return (Figures.Median(perSecond), Cpu.Median(costs));
+        return (Statistics.Median(perSecond), Cpu.Median(costs));
 
         Task<LoadRun> LoadAsync(int passes) => load.RunAsync(
             index => (address, photos[index % photos.Count]), photos.Count * passes, ScaleRun.Concurrency,
@@ -62,16 +62,16 @@ internal static class WorkerScale
     {
         public static Cpu Read(RunningRegion region)
         {
-            var workers = region.Workers.Sum(worker => ProcessFigures.Read(worker.Id)!.Own.TotalMilliseconds);
+            var workers = region.Workers.Sum(worker => ProcessStats.Read(worker.Id)!.Own.TotalMilliseconds);
             return new Cpu(
-                ProcessFigures.CpuOf(region.Edges[0].Id).TotalMilliseconds, workers,
-                region.Workers.Sum(worker => ProcessFigures.CpuOf(worker.Id).TotalMilliseconds) - workers,
-                region.Brokers.Nodes.Sum(node => ProcessFigures.CpuOf(node.ProcessId).TotalMilliseconds));
+                ProcessStats.GetCpuTime(region.Edges[0].Id).TotalMilliseconds, workers,
+                region.Workers.Sum(worker => ProcessStats.GetCpuTime(worker.Id).TotalMilliseconds) - workers,
+                region.Brokers.Nodes.Sum(node => ProcessStats.GetCpuTime(node.ProcessId).TotalMilliseconds));
         }
 
         public static Cpu Median(IReadOnlyList<Cpu> all) => new(
-            Figures.Median(all.Select(one => one.Edge)), Figures.Median(all.Select(one => one.Workers)),
-            Figures.Median(all.Select(one => one.Kernels)), Figures.Median(all.Select(one => one.Brokers)));
+            Statistics.Median(all.Select(one => one.Edge)), Statistics.Median(all.Select(one => one.Workers)),
+            Statistics.Median(all.Select(one => one.Kernels)), Statistics.Median(all.Select(one => one.Brokers)));
 
         public Cpu Since(Cpu before, int requests) => new(
             (Edge - before.Edge) / requests, (Workers - before.Workers) / requests,

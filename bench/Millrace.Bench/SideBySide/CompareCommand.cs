@@ -26,10 +26,11 @@ internal static class CompareCommand
     };
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Number of rounds per server", WholeRounds, BriefRounds);
+        BenchOptions.CreateCountOption("--rounds", "Number of rounds per server", WholeRounds, BriefRounds);
 
     private static readonly Option<int?> Seconds =
-        BenchOptions.Count("--seconds", "Approximate duration of one round per server", WholeSeconds, BriefSeconds);
+        BenchOptions.CreateCountOption(
+            "--seconds", "Approximate duration of one round per server", WholeSeconds, BriefSeconds);
 
     private static readonly Option<string[]> Jobs = new("--job")
     {
@@ -47,7 +48,7 @@ internal static class CompareCommand
 
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var paths = new Places(BenchOptions.RootOf(parsed));
+        var paths = new BenchPaths(BenchOptions.GetRoot(parsed));
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
         var seconds = BenchOptions.Get(parsed, Seconds, WholeSeconds, BriefSeconds);
         var wanted = parsed.GetValue(Jobs) ?? [];
@@ -65,7 +66,7 @@ internal static class CompareCommand
         foreach (var job in jobs)
         {
             if (wanted.Length > 0 && !wanted.Any(part => job.Name.Contains(part, StringComparison.Ordinal))) continue;
-            var results = new List<Made>();
+            var results = new List<OutputQuality>();
             foreach (var server in servers)
                 results.Add(await WarmUpAsync(job, server, load, warmUp, cancellationToken));
             warmUp = LaterWarmUp;
@@ -76,7 +77,8 @@ internal static class CompareCommand
     }
 
     private static async Task CompareAsync(
-        CompareJob job, List<Made> results, LoadGenerator load, int rounds, TimeSpan length, int[] concurrencies,
+        CompareJob job, List<OutputQuality> results, LoadGenerator load, int rounds, TimeSpan length,
+        int[] concurrencies,
         CancellationToken cancellationToken)
     {
         RunningServer[] servers = [.. results.Select(result => result.Server)];
@@ -85,9 +87,9 @@ internal static class CompareCommand
             "KB out", "SSIM");
         foreach (var concurrency in concurrencies)
         {
-            var figures = servers.ToDictionary(server => server, _ => new CompareFigures());
+            var figures = servers.ToDictionary(server => server, _ => new CompareResults());
             var first = Math.Max(RequestsMin, concurrency);
-            var trial = await new CompareFigures()
+            var trial = await new CompareResults()
                 .RunAsync(job, servers[0], load, first, concurrency, cancellationToken);
             var requests = Math.Max(RequestsMin, (int)(trial.PerSecond * length.TotalSeconds));
             for (var round = 0; round < rounds; round++)
@@ -99,18 +101,18 @@ internal static class CompareCommand
             {
                 var (one, ours) = (figures[server], figures[servers[0]]);
                 table.Add(
-                    server.Name, concurrency, Figures.Median(one.PerSecond),
-                    Figures.Ratio(one.PerSecond, ours.PerSecond), Figures.Median(one.Median),
-                    Figures.Median(one.P99), Figures.Median(one.Cpu), Figures.Median(one.Megabytes),
+                    server.Name, concurrency, Statistics.Median(one.PerSecond),
+                    Statistics.Ratio(one.PerSecond, ours.PerSecond), Statistics.Median(one.Median),
+                    Statistics.Median(one.P99), Statistics.Median(one.Cpu), Statistics.Median(one.Megabytes),
                     kilobytes, likeness);
             }
         }
-        Console.Out.WriteLine($"{job.Name}, width {job.Width}, {job.Photos.Count} images; {Floor(job)}\n");
+        Console.Out.WriteLine($"{job.Name}, width {job.Width}, {job.Photos.Count} images; {DescribeFloor(job)}\n");
         table.Print();
     }
 
     /// <summary>Warms up the server, then converts each photo once to measure size and similarity.</summary>
-    private static async Task<Made> WarmUpAsync(
+    private static async Task<OutputQuality> WarmUpAsync(
         CompareJob job, RunningServer server, LoadGenerator load, int requests, CancellationToken cancellationToken)
     {
         await load.RunAsync(i => job.Request(server, i), requests, 8, cancellationToken);
@@ -118,13 +120,14 @@ internal static class CompareCommand
         for (var i = 0; i < job.Photos.Count; i++)
         {
             var (address, photo) = job.Request(server, i);
-            results.Add(await load.AskAsync(address, photo, cancellationToken));
+            results.Add(await load.SendAsync(address, photo, cancellationToken));
         }
-        return new Made(server, results.Average(result => result.Length / 1000.0), job.Likeness(results));
+        return new OutputQuality(
+            server, results.Average(result => result.Length / 1000.0), job.ComputeMeanSimilarity(results));
     }
 
     /// <summary>Describes the time that libvips needs only to decode at the smallest scale and to encode.</summary>
-    private static string Floor(CompareJob job)
+    private static string DescribeFloor(CompareJob job)
     {
         const int passes = 5;
         var least = job.Photos.Select(photo =>
@@ -147,5 +150,5 @@ internal static class CompareCommand
     }
 
     /// <summary>The mean size of a server's results and their similarity to a linear-light reference resize.</summary>
-    private sealed record Made(RunningServer Server, double Kilobytes, double Likeness);
+    private sealed record OutputQuality(RunningServer Server, double Kilobytes, double Likeness);
 }

@@ -25,7 +25,7 @@ internal sealed record CompareJob(string Name, IReadOnlyList<Photo> Photos, int 
         return (new Uri(server.Address, path), null);
     }
 
-    public static IReadOnlyList<CompareJob> All(Places paths)
+    public static IReadOnlyList<CompareJob> All(BenchPaths paths)
     {
         var jpegs = Photo.Jpegs(paths);
         var progressive = jpegs.Where(IsProgressive).ToList();
@@ -48,22 +48,22 @@ internal sealed record CompareJob(string Name, IReadOnlyList<Photo> Photos, int 
     /// Returns the mean structural similarity of the results to a full-resolution resize in linear light.
     /// </summary>
     /// <param name="results">One result per photo.</param>
-    public double Likeness(IReadOnlyList<byte[]> results) => Photos.Zip(results)
-        .Select(pair => LikenessOf(pair.First, pair.Second)).Average();
+    public double ComputeMeanSimilarity(IReadOnlyList<byte[]> results) => Photos.Zip(results)
+        .Select(pair => ComputeSimilarity(pair.First, pair.Second)).Average();
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 
-    private double LikenessOf(Photo photo, byte[] result)
+    private double ComputeSimilarity(Photo photo, byte[] result)
     {
-        var size = PixelSize.Of(result);
+        var size = PixelSize.From(result);
         if (!_reductions.TryGetValue((photo, size), out var reduction))
         {
-            _reductions.Add((photo, size), reduction = Reduced(photo, size));
+            _reductions.Add((photo, size), reduction = CreateReference(photo, size));
         }
-        return Encoders.Likeness.Ssim(reduction, result);
+        return Encoders.ImageSimilarity.Ssim(reduction, result);
     }
 
-    private static byte[] Reduced(Photo photo, PixelSize size)
+    private static byte[] CreateReference(Photo photo, PixelSize size)
     {
         using var whole = Image.NewFromBuffer(photo.Bytes);
         using var light = whole.Autorot().Colourspace(Enums.Interpretation.Scrgb);

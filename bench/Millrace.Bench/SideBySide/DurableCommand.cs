@@ -19,11 +19,11 @@ internal static class DurableCommand
     private const int Passes = 20;
     private const int Concurrency = 8;
     private const string Query = "width=300&format=jpeg&quality=80";
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan EndTimeout = TimeSpan.FromMinutes(2);
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Number of rounds per variant", WholeRounds, BriefRounds);
+        BenchOptions.CreateCountOption("--rounds", "Number of rounds per variant", WholeRounds, BriefRounds);
 
     public static Command Create()
     {
@@ -34,30 +34,30 @@ internal static class DurableCommand
 
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var paths = new Places(BenchOptions.RootOf(parsed));
+        var paths = new BenchPaths(BenchOptions.GetRoot(parsed));
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
         BenchOptions.PrintTitle("Durable jobs", $"durable --rounds {rounds}");
         await using var server = await RunningServer.MillraceAsync(paths, Query, cancellationToken);
         using var load = new LoadGenerator(TimeProvider.System);
         using var jobs = new JobLoad(new Uri(server.Address, "/v1/jobs?" + Query));
         var photos = Photo.Jpegs(paths);
-        var (interactive, durable) = (new Way("interactive"), new Way("durable"));
+        var (interactive, durable) = (new Variant("interactive"), new Variant("durable"));
         for (var round = 1 - WarmUpRounds; round <= rounds; round++)
         {
             await interactive.RunAsync(
-                server, () => AnswerAsync(load, server, photos, cancellationToken), photos.Count);
+                server, () => RunInteractiveAsync(load, server, photos, cancellationToken), photos.Count);
             await durable.RunAsync(server, () => jobs.RunAsync(photos, cancellationToken), photos.Count);
             await jobs.VerifyAsync(cancellationToken);
             if (round != 0) continue;
 
             // Discard the warm-up rounds.
-            interactive.Forget();
-            durable.Forget();
+            interactive.Reset();
+            durable.Reset();
         }
         Print(interactive, durable);
     }
 
-    private static async Task<TimeSpan> AnswerAsync(
+    private static async Task<TimeSpan> RunInteractiveAsync(
         LoadGenerator load, RunningServer server, IReadOnlyList<Photo> photos, CancellationToken cancellationToken)
     {
         var run = await load.RunAsync(
@@ -66,20 +66,20 @@ internal static class DurableCommand
         return run.Elapsed;
     }
 
-    private static void Print(Way interactive, Way durable)
+    private static void Print(Variant interactive, Variant durable)
     {
         var table = new Table("variant", "images/s", "vs. interactive", "CPU ms/image");
         foreach (var way in new[] { interactive, durable })
         {
             table.Add(
-                way.Name, Figures.Median(way.PerSecond), Figures.Ratio(way.PerSecond, interactive.PerSecond),
-                Figures.Median(way.Cpu));
+                way.Name, Statistics.Median(way.PerSecond), Statistics.Ratio(way.PerSecond, interactive.PerSecond),
+                Statistics.Median(way.Cpu));
         }
         table.Print();
     }
 
     /// <summary>One variant under test, with its measurements.</summary>
-    private sealed class Way(string name)
+    private sealed class Variant(string name)
     {
         public string Name { get; } = name;
 
@@ -89,13 +89,13 @@ internal static class DurableCommand
 
         public async Task RunAsync(RunningServer server, Func<Task<TimeSpan>> run, int photos)
         {
-            var before = ProcessFigures.CpuOf(server.ProcessId);
+            var before = ProcessStats.GetCpuTime(server.ProcessId);
             var took = await run();
             PerSecond.Add(photos * Passes / took.TotalSeconds);
-            Cpu.Add((ProcessFigures.CpuOf(server.ProcessId) - before).TotalMilliseconds / (photos * Passes));
+            Cpu.Add((ProcessStats.GetCpuTime(server.ProcessId) - before).TotalMilliseconds / (photos * Passes));
         }
 
-        public void Forget()
+        public void Reset()
         {
             PerSecond.Clear();
             Cpu.Clear();
@@ -126,7 +126,7 @@ internal static class DurableCommand
 
             // Jobs finish in order, except for those that run concurrently, so only the last few are polled. Poll one
             // at a time, because polling is extra work that interactive requests do not cause.
-            foreach (var job in jobs[^Concurrency..].Reverse()) await EndAsync(job, cancellationToken);
+            foreach (var job in jobs[^Concurrency..].Reverse()) await WaitForJobAsync(job, cancellationToken);
             var took = TimeProvider.System.GetElapsedTime(start);
             _jobs = jobs;
             return took;
@@ -154,14 +154,14 @@ internal static class DurableCommand
             return response.Headers.Location!;
         }
 
-        private async Task EndAsync(Uri job, CancellationToken cancellationToken)
+        private async Task WaitForJobAsync(Uri job, CancellationToken cancellationToken)
         {
             var start = TimeProvider.System.GetTimestamp();
             while (!await HasEndedAsync(job, cancellationToken))
             {
                 if (TimeProvider.System.GetElapsedTime(start) > EndTimeout)
                     throw new InvalidOperationException($"Job {job} did not finish in {EndTimeout.TotalSeconds} s.");
-                await Task.Delay(Look, TimeProvider.System, cancellationToken);
+                await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
             }
         }
 

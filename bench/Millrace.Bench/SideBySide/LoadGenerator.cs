@@ -44,7 +44,7 @@ internal sealed class LoadGenerator(TimeProvider time, params string[] authoriza
             {
                 var (address, photo) = request(index);
                 var sent = time.GetTimestamp();
-                var result = await AskAsync(address, photo, cancellationToken);
+                var result = await SendAsync(address, photo, cancellationToken);
                 milliseconds.Add(time.GetElapsedTime(sent).TotalMilliseconds);
                 Interlocked.Add(ref bytes, result.Length);
             }
@@ -52,7 +52,7 @@ internal sealed class LoadGenerator(TimeProvider time, params string[] authoriza
     }
 
     /// <summary>Posts the photo, or sends a GET request if there is no photo, and returns the response body.</summary>
-    public Task<byte[]> AskAsync(Uri address, Photo? photo, CancellationToken cancellationToken) => photo is null
+    public Task<byte[]> SendAsync(Uri address, Photo? photo, CancellationToken cancellationToken) => photo is null
         ? GetAsync(address, cancellationToken)
         : ConvertAsync(address, photo, cancellationToken);
 

@@ -30,8 +30,8 @@ internal sealed class RunningServer : IAsyncDisposable
     private RunningServer(string name, Process process, Uri address, DirectoryInfo folder)
     {
         (Name, Address, _process, _folder) = (name, address, process, folder);
-        process.OutputDataReceived += (_, line) => Keep(line.Data);
-        process.ErrorDataReceived += (_, line) => Keep(line.Data);
+        process.OutputDataReceived += (_, line) => RecordLine(line.Data);
+        process.ErrorDataReceived += (_, line) => RecordLine(line.Data);
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
     }
@@ -50,7 +50,7 @@ internal sealed class RunningServer : IAsyncDisposable
     /// <param name="query">The transform, as a query string.</param>
     /// <param name="processors">The CPU list to pass to taskset.</param>
     public static Task<RunningServer> MillraceAsync(
-        Places paths, string query, CancellationToken cancellationToken, string processors = "0-1023")
+        BenchPaths paths, string query, CancellationToken cancellationToken, string processors = "0-1023")
     {
         var folder = Directory.CreateTempSubdirectory("millrace-bench-");
         return StartAsync(
@@ -63,25 +63,26 @@ internal sealed class RunningServer : IAsyncDisposable
             "/v1/images:convert?" + query, folder, cancellationToken);
     }
 
-    public static Task<RunningServer> BareAsync(Places paths, bool optimise, CancellationToken cancellationToken) =>
+    public static Task<RunningServer> BareAsync(BenchPaths paths, bool optimise, CancellationToken cancellationToken) =>
         StartAsync(
             "bare ASP.NET + NetVips", paths.BareServer, port => ["--urls", $"http://127.0.0.1:{port}"],
-            "/?optimise=" + Word(optimise), Directory.CreateTempSubdirectory("millrace-bench-"), cancellationToken);
+            "/?optimise=" + FormatBool(optimise), Directory.CreateTempSubdirectory("millrace-bench-"),
+            cancellationToken);
 
     public static Task<RunningServer> SharpAsync(
-        Places paths, bool optimise, SharpSettings settings, CancellationToken cancellationToken) =>
+        BenchPaths paths, bool optimise, SharpSettings settings, CancellationToken cancellationToken) =>
         StartAsync(
             $"node + sharp, {settings.Processes} processes", "node",
             port =>
             [
-                paths.SharpServer, $"{port}", Word(optimise), $"{settings.Processes}", $"{settings.Threads}",
-                Word(settings.Fast),
+                paths.SharpServer, $"{port}", FormatBool(optimise), $"{settings.Processes}", $"{settings.Threads}",
+                FormatBool(settings.Fast),
             ],
             "/", Directory.CreateTempSubdirectory("millrace-bench-"), cancellationToken);
 
     /// <summary>Starts ipx, which does not accept uploads and serves the photos by name.</summary>
     public static Task<RunningServer> IpxAsync(
-        Places paths, IEnumerable<Photo> photos, int processes, CancellationToken cancellationToken)
+        BenchPaths paths, IEnumerable<Photo> photos, int processes, CancellationToken cancellationToken)
     {
         var folder = Directory.CreateTempSubdirectory("millrace-bench-");
         foreach (var photo in photos) File.WriteAllBytes(Path.Combine(folder.FullName, photo.Name), photo.Bytes);
@@ -186,7 +187,7 @@ internal sealed class RunningServer : IAsyncDisposable
         }
     }
 
-    private void Keep(string? line)
+    private void RecordLine(string? line)
     {
         if (line is null) return;
         _lines.Enqueue(line);
@@ -200,5 +201,5 @@ internal sealed class RunningServer : IAsyncDisposable
         return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 
-    private static string Word(bool value) => value ? "true" : "false";
+    private static string FormatBool(bool value) => value ? "true" : "false";
 }

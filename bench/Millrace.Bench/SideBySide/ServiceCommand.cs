@@ -14,10 +14,11 @@ internal static class ServiceCommand
     private const int Concurrency = 8;
 
     private static readonly Option<int?> Rounds =
-        BenchOptions.Count("--rounds", "Number of rounds per server", WholeRounds, BriefRounds);
+        BenchOptions.CreateCountOption("--rounds", "Number of rounds per server", WholeRounds, BriefRounds);
 
     private static readonly Option<int?> Passes =
-        BenchOptions.Count("--passes", "Number of passes over the 24 photos per round", WholePasses, BriefPasses);
+        BenchOptions.CreateCountOption(
+            "--passes", "Number of passes over the 24 photos per round", WholePasses, BriefPasses);
 
     private static readonly Option<bool> Plain = new("--plain")
     {
@@ -54,7 +55,7 @@ internal static class ServiceCommand
 
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var paths = new Places(BenchOptions.RootOf(parsed));
+        var paths = new BenchPaths(BenchOptions.GetRoot(parsed));
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
         var passes = BenchOptions.Get(parsed, Passes, WholePasses, BriefPasses);
         var optimise = !parsed.GetValue(Plain);
@@ -65,7 +66,7 @@ internal static class ServiceCommand
         var settings = new SharpSettings(
             parsed.GetValue(SharpProcesses), parsed.GetValue(SharpThreads), Fast: !parsed.GetValue(SharpExact));
         await using var sharp = await RunningServer.SharpAsync(paths, optimise, settings, cancellationToken);
-        Contestant[] contestants = [new(millrace), new(bare), new(sharp)];
+        MeasuredServer[] contestants = [new(millrace), new(bare), new(sharp)];
         await CompareAsync(contestants, Photo.Jpegs(paths), rounds, passes, cancellationToken);
         Console.Out.WriteLine(
             $"{Concurrency} concurrent requests. 24 JPEGs are resized to width 300, auto-rotated, stripped and encoded "
@@ -78,7 +79,7 @@ internal static class ServiceCommand
         new[] { Plain, SharpExact }.Where(parsed.GetValue).Select(option => " " + option.Name));
 
     private static async Task CompareAsync(
-        Contestant[] contestants, IReadOnlyList<Photo> photos, int rounds, int passes,
+        MeasuredServer[] contestants, IReadOnlyList<Photo> photos, int rounds, int passes,
         CancellationToken cancellationToken)
     {
         using var load = new LoadGenerator(TimeProvider.System);
@@ -89,7 +90,7 @@ internal static class ServiceCommand
             sizes ??= found;
             for (var i = 0; i < found.Count; i++)
             {
-                found[i].RequireLike(sizes[i], $"{contestant.Name}, {photos[i].Name}");
+                found[i].EnsureMatches(sizes[i], $"{contestant.Name}, {photos[i].Name}");
             }
         }
         for (var round = 0; round < rounds; round++)
@@ -101,7 +102,7 @@ internal static class ServiceCommand
         }
     }
 
-    private static void Print(Contestant[] contestants)
+    private static void Print(MeasuredServer[] contestants)
     {
         var table = new Table(
             "server", "requests/s", "p50 ms", "p99 ms", "pooled p99 ms", "server CPU ms/request", "RSS MB", "PSS MB",
@@ -109,22 +110,23 @@ internal static class ServiceCommand
         foreach (var one in contestants)
         {
             table.Add(
-                one.Name, Figures.Median(one.PerSecond), Figures.Median(one.Median), Figures.Median(one.P99),
-                one.PooledP99, Figures.Median(one.Cpu), Figures.Median(one.ResidentMegabytes),
-                Figures.Median(one.ProportionalMegabytes), one.KilobytesOut);
+                one.Name, Statistics.Median(one.PerSecond), Statistics.Median(one.Median), Statistics.Median(one.P99),
+                one.PooledP99, Statistics.Median(one.Cpu), Statistics.Median(one.ResidentMegabytes),
+                Statistics.Median(one.ProportionalMegabytes), one.KilobytesOut);
         }
         table.Print();
         PrintRatios(contestants[0], contestants[1..]);
     }
 
-    private static void PrintRatios(Contestant ours, Contestant[] others)
+    private static void PrintRatios(MeasuredServer ours, MeasuredServer[] others)
     {
         var table = new Table("Millrace vs.", "requests/s", "p50", "p99", "CPU/request");
         foreach (var other in others)
         {
             table.Add(
-                other.Name, Figures.Ratio(ours.PerSecond, other.PerSecond), Figures.Ratio(ours.Median, other.Median),
-                Figures.Ratio(ours.P99, other.P99), Figures.Ratio(ours.Cpu, other.Cpu));
+                other.Name, Statistics.Ratio(ours.PerSecond, other.PerSecond),
+                Statistics.Ratio(ours.Median, other.Median),
+                Statistics.Ratio(ours.P99, other.P99), Statistics.Ratio(ours.Cpu, other.Cpu));
         }
         table.Print();
     }

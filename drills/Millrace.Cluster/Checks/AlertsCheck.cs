@@ -18,31 +18,31 @@ internal static class AlertsCheck
     /// All durations in the rules are divided by this factor, so one minute becomes 15 seconds. Thresholds do not
     /// change, so the same number of kernels must crash in a quarter of the time.
     /// </summary>
-    private const int Haste = 4;
+    private const int Speedup = 4;
 
-    private static readonly TimeSpan Ordinary = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan NormalLoadTime = TimeSpan.FromSeconds(45);
 
-    public static async Task<Verdict> RunAsync(Ground context, CancellationToken cancellationToken)
+    public static async Task<Verdict> RunAsync(CheckContext context, CancellationToken cancellationToken)
     {
         var (verdict, begun) = (new Verdict("alerts"), context.Time.GetTimestamp());
         using var thread = new EngineThread();
         await using var billing = await StartBillingAsync(context.Region, thread, cancellationToken);
         await using var prometheus = await StartPrometheusAsync(context, billing, thread, cancellationToken);
         using var load = await OrdinaryLoad.StartAsync(context, cancellationToken);
-        Console.Out.WriteLine($"Prometheus at {prometheus.Address}; durations in alerts.yml are divided by {Haste}");
+        Console.Out.WriteLine($"Prometheus at {prometheus.Address}; durations in alerts.yml are divided by {Speedup}");
 
-        await Task.Delay(Ordinary, context.Time, cancellationToken);
+        await Task.Delay(NormalLoadTime, context.Time, cancellationToken);
         var early = await prometheus.FiringAsync(cancellationToken);
         verdict.Expect(early.Count == 0, $"{early.Count} alerts fired under normal load {string.Join(' ', early)}");
 
-        var shift = new OperatorShift(context, prometheus, load, verdict);
-        await shift.ManagementDiesAsync(cancellationToken);
-        await shift.KernelsDieAsync(cancellationToken);
-        await shift.WorkersDieAsync(cancellationToken);
-        await shift.ManagementComesBackAsync(cancellationToken);
+        var shift = new AlertScenario(context, prometheus, load, verdict);
+        await shift.KillManagementAsync(cancellationToken);
+        await shift.CrashKernelsAsync(cancellationToken);
+        await shift.KillWorkersAsync(cancellationToken);
+        await shift.RestartManagementAsync(cancellationToken);
         await shift.UntilAsync(firing => firing.Count == 0, "all alerts resolved", cancellationToken);
         await load.StopAsync();
-        await DashboardPictures.TakeAsync(
+        await DashboardScreenshots.TakeAsync(
             context, prometheus.Address, context.Time.GetElapsedTime(begun), verdict, cancellationToken);
         return verdict;
     }
@@ -57,7 +57,7 @@ internal static class AlertsCheck
     }
 
     private static async Task<PrometheusServer> StartPrometheusAsync(
-        Ground context, RoleProcess billing, EngineThread thread, CancellationToken cancellationToken)
+        CheckContext context, RoleProcess billing, EngineThread thread, CancellationToken cancellationToken)
     {
         var region = context.Region;
         var rules = await File.ReadAllTextAsync(
@@ -68,7 +68,8 @@ internal static class AlertsCheck
             .Concat(region.Management!.Replicas.Select(replica => ("manage", replica.Start.Address)))
             .Append(("bill", billing.Start.Address));
         return await PrometheusServer.StartAsync(
-            FreeAddress(), Path.Combine(region.Folder, "prometheus"), PrometheusServer.Hasten(rules, Haste), members,
+            FreeAddress(), Path.Combine(region.Folder, "prometheus"), PrometheusServer.ScaleDurations(rules, Speedup),
+            members,
             thread, cancellationToken);
     }
 

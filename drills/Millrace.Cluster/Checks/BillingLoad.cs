@@ -8,23 +8,24 @@ namespace Millrace.Cluster.Checks;
 /// Generates load for many tenants, with one durable job for every four interactive conversions. Each tenant counts the
 /// results that it receives.
 /// </summary>
-internal sealed class BillingLoad(Ground context, IReadOnlyList<MeteredTenant> tenants) : IDisposable
+internal sealed class BillingLoad(CheckContext context, IReadOnlyList<MeteredTenant> tenants) : IDisposable
 {
     private const int Concurrency = 6;
     private const int Turn = 5;
     private const string Query = "width=160&format=jpeg";
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan EndLimit = TimeSpan.FromMinutes(3);
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly Balancer _balancer = new(() => context.EdgeAddresses, TimeSpan.FromSeconds(30), context.Time);
     private readonly ConcurrentBag<(MeteredTenant Tenant, Guid Job, int Bytes)> _jobs = [];
     private readonly JobClient _client = new(
-        () => context.EdgeAddresses, Patience, context.Time, tenants.ToDictionary(each => each.Id, each => each.Key)
+        () => context.EdgeAddresses, RequestTimeout, context.Time,
+        tenants.ToDictionary(each => each.Id, each => each.Key)
             .GetValueOrDefault!);
 
     /// <summary>Responses to the interactive requests.</summary>
-    public ConcurrentBag<Answer> Answers { get; } = [];
+    public ConcurrentBag<ClientResponse> Responses { get; } = [];
 
     /// <summary>Number of accepted durable jobs.</summary>
     public int Jobs => _jobs.Count;
@@ -36,12 +37,12 @@ internal sealed class BillingLoad(Ground context, IReadOnlyList<MeteredTenant> t
         var start = context.Time.GetTimestamp();
         var next = -1;
         await Task.WhenAll(Enumerable.Range(0, Concurrency).Select(_ => WorkAsync()));
-        foreach (var job in _jobs) await EndAsync(job.Tenant, job.Job, job.Bytes, cancellationToken);
+        foreach (var job in _jobs) await WaitForJobAsync(job.Tenant, job.Job, job.Bytes, cancellationToken);
 
         async Task WorkAsync()
         {
             while (context.Time.GetElapsedTime(start) < time)
-                await UseAsync(Interlocked.Increment(ref next), cancellationToken);
+                await SendAsync(Interlocked.Increment(ref next), cancellationToken);
         }
     }
 
@@ -52,7 +53,7 @@ internal sealed class BillingLoad(Ground context, IReadOnlyList<MeteredTenant> t
         _client.Dispose();
     }
 
-    private Task UseAsync(int number, CancellationToken cancellationToken)
+    private Task SendAsync(int number, CancellationToken cancellationToken)
     {
         var (tenant, image) = (tenants[number / Turn % tenants.Count], context.Photos[number]);
         return number % Turn == 0
@@ -63,9 +64,9 @@ internal sealed class BillingLoad(Ground context, IReadOnlyList<MeteredTenant> t
     private async Task ConvertAsync(MeteredTenant tenant, byte[] image, CancellationToken cancellationToken)
     {
         var answer = await _balancer.ConvertAsync(image, Query, tenant.Id, cancellationToken, tenant.Key);
-        Answers.Add(answer);
-        if (answer.IsConverted) tenant.Count.Give(image.Length, answer.Bytes);
-        else if (answer is { Status: 0, Code: not "unreachable" }) tenant.Count.Doubt(image.Length);
+        Responses.Add(answer);
+        if (answer.IsConverted) tenant.Count.AddReceived(image.Length, answer.Bytes);
+        else if (answer is { Status: 0, Code: not "unreachable" }) tenant.Count.AddUncertain(image.Length);
     }
 
     private async Task SubmitAsync(
@@ -76,12 +77,12 @@ internal sealed class BillingLoad(Ground context, IReadOnlyList<MeteredTenant> t
         _jobs.Add((tenant, job, image.Length));
     }
 
-    private async Task EndAsync(MeteredTenant tenant, Guid job, int bytes, CancellationToken cancellationToken)
+    private async Task WaitForJobAsync(MeteredTenant tenant, Guid job, int bytes, CancellationToken cancellationToken)
     {
         var start = context.Time.GetTimestamp();
         while (true)
         {
-            using (var look = await _client.LookAsync(job, tenant.Id, cancellationToken))
+            using (var look = await _client.GetStatusAsync(job, tenant.Id, cancellationToken))
             {
                 var state = look.RootElement.GetProperty("state").GetString();
                 if (state is "succeeded") break;
@@ -90,9 +91,9 @@ internal sealed class BillingLoad(Ground context, IReadOnlyList<MeteredTenant> t
             }
             if (context.Time.GetElapsedTime(start) > EndLimit)
                 throw new TimeoutException($"Job {job} did not finish in time.");
-            await Task.Delay(Look, context.Time, cancellationToken);
+            await Task.Delay(PollInterval, context.Time, cancellationToken);
         }
         var result = await _client.FetchAsync($"/v1/jobs/{job}/result", tenant.Id, cancellationToken);
-        tenant.Count.Give(bytes, result.Length);
+        tenant.Count.AddReceived(bytes, result.Length);
     }
 }

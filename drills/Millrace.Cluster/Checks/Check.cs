@@ -7,7 +7,7 @@ namespace Millrace.Cluster.Checks;
 /// <summary>The environment in which a check runs.</summary>
 /// <param name="Region">A region that has started completely.</param>
 /// <param name="Photos">The images to convert.</param>
-internal sealed record Ground(RunningRegion Region, Photos Photos, TimeProvider Time)
+internal sealed record CheckContext(RunningRegion Region, Photos Photos, TimeProvider Time)
 {
     /// <summary>
     /// Names of the edges that receive no requests. Immutable, because the load generator reads it concurrently.
@@ -23,7 +23,7 @@ internal sealed record Ground(RunningRegion Region, Photos Photos, TimeProvider 
 /// <param name="Demands">Adjusts the region's options to what the check requires.</param>
 internal sealed record Check(
     string Name, string Description, Func<RegionOptions, RegionOptions> Demands,
-    Func<Ground, CancellationToken, Task<Verdict>> RunAsync)
+    Func<CheckContext, CancellationToken, Task<Verdict>> RunAsync)
 {
     /// <summary>Number of management replicas.</summary>
     public const int Replicas = 2;

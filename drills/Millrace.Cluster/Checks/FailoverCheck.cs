@@ -12,15 +12,15 @@ internal static class FailoverCheck
     private const int WarmUpRequests = 1000;
     private const int WarmUpConcurrency = 4;
     private const string Query = "width=200";
-    private static readonly TimeSpan HarmAt = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan FaultAt = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan HangFor = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan KilledWorst = TimeSpan.FromSeconds(3);
 
     // Connections to a paused node are closed after two missed heartbeats (5 s each by default).
     private static readonly TimeSpan PausedWorst = TimeSpan.FromSeconds(14.5);
 
-    public static async Task<Verdict> RunAsync(Ground context, CancellationToken cancellationToken)
+    public static async Task<Verdict> RunAsync(CheckContext context, CancellationToken cancellationToken)
     {
         var verdict = new Verdict("failover");
         await WarmUpAsync(context, cancellationToken);
@@ -42,16 +42,16 @@ internal static class FailoverCheck
 
         async Task PartAsync(string harm, TimeSpan worstMax, Func<Task> harmAsync)
         {
-            using var balancer = new Balancer(() => context.EdgeAddresses, Patience, context.Time);
+            using var balancer = new Balancer(() => context.EdgeAddresses, RequestTimeout, context.Time);
             var load = ClosedLoop.AtRateAsync(
                 PerSecond * Seconds, PerSecond,
                 index => balancer.ConvertAsync(
                     context.Photos.Smallest, Query, $"tenant-{index % Tenants}", cancellationToken),
                 context.Time);
-            await Task.Delay(HarmAt, context.Time, cancellationToken);
+            await Task.Delay(FaultAt, context.Time, cancellationToken);
             await harmAsync();
             var answers = await load;
-            Console.Out.WriteLine($"leader {harm}: {Summary.Of(answers)}");
+            Console.Out.WriteLine($"leader {harm}: {Summary.Format(answers)}");
             var failed = answers.Count(answer => !answer.IsConverted);
             var worst = answers.Max(answer => answer.Took);
             verdict.Expect(failed == 0, $"leader {harm}: {failed} of {answers.Count} requests failed");
@@ -60,13 +60,13 @@ internal static class FailoverCheck
     }
 
     // Warm up first, so that JIT compilation does not distort the failover latency.
-    private static async Task WarmUpAsync(Ground context, CancellationToken cancellationToken)
+    private static async Task WarmUpAsync(CheckContext context, CancellationToken cancellationToken)
     {
-        using var balancer = new Balancer(() => context.EdgeAddresses, Patience, context.Time);
+        using var balancer = new Balancer(() => context.EdgeAddresses, RequestTimeout, context.Time);
         var answers = await ClosedLoop.RunAsync(
             WarmUpRequests, WarmUpConcurrency,
             index => balancer.ConvertAsync(
                 context.Photos.Smallest, Query, $"tenant-{index % Tenants}", cancellationToken));
-        Console.Out.WriteLine($"warm-up: {Summary.Of(answers)}");
+        Console.Out.WriteLine($"warm-up: {Summary.Format(answers)}");
     }
 }

@@ -20,9 +20,9 @@ internal static class IdentityCheck
     private static readonly TimeSpan ColdStartAt = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan KnownLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
 
-    public static async Task<Verdict> RunAsync(Ground context, CancellationToken cancellationToken)
+    public static async Task<Verdict> RunAsync(CheckContext context, CancellationToken cancellationToken)
     {
         var verdict = new Verdict("identity");
         var management = context.Region.Management!;
@@ -30,12 +30,16 @@ internal static class IdentityCheck
         var keys = new List<string>();
         for (var i = 0; i < Tenants; i++)
         {
-            var tenant = await management.TenantAsync($"tenant {i}", cancellationToken);
-            for (var j = 0; j < KeysEach; j++) keys.Add((await management.KeyAsync(tenant, cancellationToken)).Text);
+            var tenant = await management.CreateTenantAsync($"tenant {i}", cancellationToken);
+            for (var j = 0; j < KeysEach; j++)
+            {
+                keys.Add(
+                    (await management.CreateKeyAsync(tenant, cancellationToken)).Text);
+            }
         }
         foreach (var edge in context.EdgeAddresses)
         {
-            foreach (var key in keys) await probe.UntilAsync(edge, key, true, KnownLimit, cancellationToken);
+            foreach (var key in keys) await probe.WaitUntilAsync(edge, key, true, KnownLimit, cancellationToken);
         }
         await OutageAsync(context, keys, verdict, probe, cancellationToken);
         await CatchUpAsync(context, verdict, probe, cancellationToken);
@@ -44,11 +48,11 @@ internal static class IdentityCheck
     }
 
     private static async Task OutageAsync(
-        Ground context, List<string> keys, Verdict verdict, KeyProbe probe, CancellationToken cancellationToken)
+        CheckContext context, List<string> keys, Verdict verdict, KeyProbe probe, CancellationToken cancellationToken)
     {
         var management = context.Region.Management!;
         var length = context.Region.IsLong ? Long : Short;
-        using var balancer = new Balancer(() => context.EdgeAddresses, Patience, context.Time);
+        using var balancer = new Balancer(() => context.EdgeAddresses, RequestTimeout, context.Time);
         var load = ClosedLoop.AtRateAsync(
             (int)length.TotalSeconds * PerSecond, PerSecond,
             index => balancer.ConvertAsync(
@@ -58,21 +62,21 @@ internal static class IdentityCheck
         await Task.Delay(KillAt, context.Time, cancellationToken);
         await management.KillAsync();
         Console.Out.WriteLine("Killed PostgreSQL and management.");
-        await Task.Delay(ColdStartAt - KillAt - Patience, context.Time, cancellationToken);
+        await Task.Delay(ColdStartAt - KillAt - RequestTimeout, context.Time, cancellationToken);
         // Drain the edge first. Otherwise the kill would break open connections, which is unrelated to identity.
         var cold = context.Region.Edges[^1];
         context.Withdrawn = [cold.Name];
-        await Task.Delay(Patience, context.Time, cancellationToken);
+        await Task.Delay(RequestTimeout, context.Time, cancellationToken);
         await cold.KillAsync();
         cold = await context.Region.RestartAsync(cold, cancellationToken);
         context.Withdrawn = [];
         var known = 0;
         foreach (var key in keys)
         {
-            if (await probe.IsTakenAsync(cold.Start.Address, key, cancellationToken)) known++;
+            if (await probe.IsAcceptedAsync(cold.Start.Address, key, cancellationToken)) known++;
         }
         var answers = await load;
-        Console.Out.WriteLine($"without management: {Summary.Of(answers)}");
+        Console.Out.WriteLine($"without management: {Summary.Format(answers)}");
         var failed = answers.Count(answer => !answer.IsConverted);
         verdict.Expect(failed == 0, $"{failed} of {answers.Count} requests failed while management was down");
         verdict.Expect(
@@ -84,46 +88,46 @@ internal static class IdentityCheck
     // Edges back off while management is down, so the first change after the outage takes longer than later changes. It
     // is therefore measured separately.
     private static async Task CatchUpAsync(
-        Ground context, Verdict verdict, KeyProbe probe, CancellationToken cancellationToken)
+        CheckContext context, Verdict verdict, KeyProbe probe, CancellationToken cancellationToken)
     {
         var management = context.Region.Management!;
-        var tenant = await management.TenantAsync("first after", cancellationToken);
-        var (key, id) = await management.KeyAsync(tenant, cancellationToken);
-        await EverywhereAsync(context, probe, key, true, cancellationToken);
-        await management.AskAsync(
+        var tenant = await management.CreateTenantAsync("first after", cancellationToken);
+        var (key, id) = await management.CreateKeyAsync(tenant, cancellationToken);
+        await WaitForAllEdgesAsync(context, probe, key, true, cancellationToken);
+        await management.SendAsync(
             HttpMethod.Delete, $"/admin/v1/tenants/{tenant}/keys/{id}", null, cancellationToken);
-        var took = (await EverywhereAsync(context, probe, key, false, cancellationToken)).Max();
+        var took = (await WaitForAllEdgesAsync(context, probe, key, false, cancellationToken)).Max();
         verdict.Expect(
             took <= CatchUpLimit,
             $"the first revocation after the outage reached every edge in {took.TotalSeconds:0.0} s");
     }
 
     private static async Task PropagationAsync(
-        Ground context, Verdict verdict, KeyProbe probe, CancellationToken cancellationToken)
+        CheckContext context, Verdict verdict, KeyProbe probe, CancellationToken cancellationToken)
     {
         var management = context.Region.Management!;
-        var tenant = await management.TenantAsync("after", cancellationToken);
+        var tenant = await management.CreateTenantAsync("after", cancellationToken);
         var (made, revoked) = (new List<TimeSpan>(), new List<TimeSpan>());
         for (var round = 0; round < Rounds; round++)
         {
             // Alternate between the replicas. A change made on one must also reach edges that follow the other.
             var replica = round % management.Replicas.Count;
-            var (key, id) = await management.KeyAsync(tenant, cancellationToken, replica);
-            made.AddRange(await EverywhereAsync(context, probe, key, true, cancellationToken));
-            await management.AskAsync(
+            var (key, id) = await management.CreateKeyAsync(tenant, cancellationToken, replica);
+            made.AddRange(await WaitForAllEdgesAsync(context, probe, key, true, cancellationToken));
+            await management.SendAsync(
                 HttpMethod.Delete, $"/admin/v1/tenants/{tenant}/keys/{id}", null, cancellationToken, replica);
-            revoked.AddRange(await EverywhereAsync(context, probe, key, false, cancellationToken));
+            revoked.AddRange(await WaitForAllEdgesAsync(context, probe, key, false, cancellationToken));
         }
-        Judge("a new key works", made, verdict);
-        Judge("a revoked key is rejected", revoked, verdict);
+        VerifyLatency("a new key works", made, verdict);
+        VerifyLatency("a revoked key is rejected", revoked, verdict);
     }
 
-    private static Task<TimeSpan[]> EverywhereAsync(
-        Ground context, KeyProbe probe, string key, bool taken, CancellationToken cancellationToken) =>
+    private static Task<TimeSpan[]> WaitForAllEdgesAsync(
+        CheckContext context, KeyProbe probe, string key, bool taken, CancellationToken cancellationToken) =>
         Task.WhenAll(context.EdgeAddresses.Select(
-            edge => probe.UntilAsync(edge, key, taken, KnownLimit, cancellationToken)));
+            edge => probe.WaitUntilAsync(edge, key, taken, KnownLimit, cancellationToken)));
 
-    private static void Judge(string what, List<TimeSpan> took, Verdict verdict)
+    private static void VerifyLatency(string what, List<TimeSpan> took, Verdict verdict)
     {
         took.Sort();
         var (p50, p99) = (took[took.Count / 2], took[(int)Math.Ceiling(took.Count * 0.99) - 1]);

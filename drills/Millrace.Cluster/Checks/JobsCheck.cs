@@ -15,25 +15,25 @@ internal static class JobsCheck
 {
     private const int Concurrency = 16;
     private const string Query = "width=300&format=jpeg";
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan EndLimit = TimeSpan.FromMinutes(20);
-    private static readonly TimeSpan HearLimit = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WebhookTimeout = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    public static async Task<Verdict> RunAsync(Ground context, CancellationToken cancellationToken)
+    public static async Task<Verdict> RunAsync(CheckContext context, CancellationToken cancellationToken)
     {
         var verdict = new Verdict("jobs");
-        using var client = new JobClient(() => context.EdgeAddresses, Patience, context.Time);
-        var expected = await ExpectAsync(context, client, cancellationToken);
+        using var client = new JobClient(() => context.EdgeAddresses, RequestTimeout, context.Time);
+        var expected = await GetExpectedHashesAsync(context, client, cancellationToken);
         var jobs = await SubmitAsync(context, client, verdict, cancellationToken);
-        var outcomes = await JudgeEndsAsync(context, client, jobs, expected, verdict, cancellationToken);
-        await JudgeWebhooksAsync(context, jobs, verdict, cancellationToken);
-        await JudgeOnceAsync(client, jobs, outcomes, verdict, cancellationToken);
+        var outcomes = await VerifyOutcomesAsync(context, client, jobs, expected, verdict, cancellationToken);
+        await VerifyWebhooksAsync(context, jobs, verdict, cancellationToken);
+        await VerifyOutcomesUnchangedAsync(client, jobs, outcomes, verdict, cancellationToken);
         return verdict;
     }
 
-    private static async Task<IReadOnlyList<string>> ExpectAsync(
-        Ground context, JobClient client, CancellationToken cancellationToken)
+    private static async Task<IReadOnlyList<string>> GetExpectedHashesAsync(
+        CheckContext context, JobClient client, CancellationToken cancellationToken)
     {
         var hashes = new List<string>();
         for (var photo = 0; photo < context.Photos.Count; photo++)
@@ -41,20 +41,20 @@ internal static class JobsCheck
         return hashes;
     }
 
-    private static async Task<IReadOnlyList<Handed>> SubmitAsync(
-        Ground context, JobClient client, Verdict verdict, CancellationToken cancellationToken)
+    private static async Task<IReadOnlyList<AcceptedJob>> SubmitAsync(
+        CheckContext context, JobClient client, Verdict verdict, CancellationToken cancellationToken)
     {
         var total = context.Region.Jobs;
         Console.Out.WriteLine($"{total} jobs, concurrency {Concurrency}:");
-        var jobs = new ConcurrentBag<Handed>();
-        var harm = new JobHarm(context, total, cancellationToken);
+        var jobs = new ConcurrentBag<AcceptedJob>();
+        var harm = new JobFaults(context, total, cancellationToken);
         var start = context.Time.GetTimestamp();
         await Parallel.ForAsync(
             0, total,
             new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = cancellationToken },
             async (number, cancelled) =>
             {
-                harm.At(number);
+                harm.OnProgress(number);
                 var tenant = $"tenant-{number % RegionSettings.Tenants}";
                 var query = $"{Query}&webhook=ear";
                 var key = number.ToString(CultureInfo.InvariantCulture);
@@ -66,14 +66,15 @@ internal static class JobsCheck
         var retries = client.Retries.Select(retry => $"{retry.Key}: {retry.Value}").DefaultIfEmpty("nothing");
         Console.Out.WriteLine($"  all accepted in {took.TotalSeconds:0} s; retried: {string.Join(", ", retries)}");
         verdict.Expect(
-            harm.Happened.Count == JobHarm.Harms, $"injected faults: {string.Join(", ", harm.Happened)}");
+            harm.Happened.Count == JobFaults.StepCount, $"injected faults: {string.Join(", ", harm.Happened)}");
         var ids = jobs.Select(job => job.Id).Distinct().Count();
         verdict.Expect(ids == total, $"{ids} jobs were accepted for {total} idempotency keys");
         return [.. jobs];
     }
 
-    private static async Task<IReadOnlyDictionary<int, string>> JudgeEndsAsync(
-        Ground context, JobClient client, IReadOnlyList<Handed> jobs, IReadOnlyList<string> expected, Verdict verdict,
+    private static async Task<IReadOnlyDictionary<int, string>> VerifyOutcomesAsync(
+        CheckContext context, JobClient client, IReadOnlyList<AcceptedJob> jobs, IReadOnlyList<string> expected,
+        Verdict verdict,
         CancellationToken cancellationToken)
     {
         var start = context.Time.GetTimestamp();
@@ -85,7 +86,7 @@ internal static class JobsCheck
             new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = cancellationToken },
             async (job, cancelled) =>
             {
-                (var state, outcomes[job.Number]) = await EndAsync(context, client, job, start, cancelled);
+                (var state, outcomes[job.Number]) = await WaitForJobAsync(context, client, job, start, cancelled);
                 ends.AddOrUpdate(state, 1, (_, before) => before + 1);
                 if (state != "succeeded") return;
                 var result = await client.FetchAsync($"/v1/jobs/{job.Id}/result", job.Tenant, cancelled);
@@ -99,26 +100,26 @@ internal static class JobsCheck
     }
 
     /// <returns>The job's state and the parts of its outcome that must never change.</returns>
-    private static async Task<(string State, string Outcome)> EndAsync(
-        Ground context, JobClient client, Handed job, long start, CancellationToken cancellationToken)
+    private static async Task<(string State, string Outcome)> WaitForJobAsync(
+        CheckContext context, JobClient client, AcceptedJob job, long start, CancellationToken cancellationToken)
     {
         while (true)
         {
-            using var look = await client.LookAsync(job.Id, job.Tenant, cancellationToken);
+            using var look = await client.GetStatusAsync(job.Id, job.Tenant, cancellationToken);
             var state = look.RootElement.GetProperty("state").GetString()!;
-            if (state is not ("accepted" or "working")) return (state, OutcomeOf(look.RootElement));
+            if (state is not ("accepted" or "working")) return (state, GetOutcome(look.RootElement));
             if (context.Time.GetElapsedTime(start) > EndLimit)
                 return ($"still {state} after {EndLimit.TotalMinutes} min", "");
-            await Task.Delay(Look, context.Time, cancellationToken);
+            await Task.Delay(PollInterval, context.Time, cancellationToken);
         }
     }
 
-    private static string OutcomeOf(JsonElement job) =>
+    private static string GetOutcome(JsonElement job) =>
         $"{job.GetProperty("state")} {job.GetProperty("finishedAt")} {job.GetProperty("results")}";
 
     // Listings can be stale after a storage node outage, so fetch each job by ID.
-    private static async Task JudgeOnceAsync(
-        JobClient client, IReadOnlyList<Handed> jobs, IReadOnlyDictionary<int, string> outcomes, Verdict verdict,
+    private static async Task VerifyOutcomesUnchangedAsync(
+        JobClient client, IReadOnlyList<AcceptedJob> jobs, IReadOnlyDictionary<int, string> outcomes, Verdict verdict,
         CancellationToken cancellationToken)
     {
         var changed = 0;
@@ -127,30 +128,33 @@ internal static class JobsCheck
             new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = cancellationToken },
             async (job, cancelled) =>
             {
-                using var look = await client.LookAsync(job.Id, job.Tenant, cancelled);
-                if (OutcomeOf(look.RootElement) != outcomes[job.Number]) Interlocked.Increment(ref changed);
+                using var look = await client.GetStatusAsync(job.Id, job.Tenant, cancelled);
+                if (GetOutcome(look.RootElement) != outcomes[job.Number]) Interlocked.Increment(ref changed);
             });
         verdict.Expect(
             changed == 0 && outcomes.Count == jobs.Count,
             $"{outcomes.Count} outcomes of {jobs.Count} jobs, {changed} of them changed afterwards");
     }
 
-    private static async Task JudgeWebhooksAsync(
-        Ground context, IReadOnlyList<Handed> jobs, Verdict verdict, CancellationToken cancellationToken)
+    private static async Task VerifyWebhooksAsync(
+        CheckContext context, IReadOnlyList<AcceptedJob> jobs, Verdict verdict, CancellationToken cancellationToken)
     {
-        var listener = context.Region.Ear!;
+        var listener = context.Region.WebhookReceiver!;
         var start = context.Time.GetTimestamp();
         var ids = jobs.Select(job => job.Id.ToString()).ToList();
-        while (ids.Exists(id => !listener.Heard.ContainsKey(id)) && context.Time.GetElapsedTime(start) < HearLimit)
-            await Task.Delay(Look, context.Time, cancellationToken);
-        var unheard = ids.Count(id => !listener.Heard.ContainsKey(id));
-        var twice = listener.Heard.Values.Count(times => times > 1);
+        while (ids.Exists(id => !listener.Received.ContainsKey(id))
+            && context.Time.GetElapsedTime(start) < WebhookTimeout)
+        {
+            await Task.Delay(PollInterval, context.Time, cancellationToken);
+        }
+        var unheard = ids.Count(id => !listener.Received.ContainsKey(id));
+        var twice = listener.Received.Values.Count(times => times > 1);
         verdict.Expect(
             unheard == 0, $"{unheard} of {ids.Count} jobs had no webhook; {twice} had more than one");
-            verdict.Expect(listener.Refused == 0, $"{listener.Refused} webhooks failed signature verification");
+        verdict.Expect(listener.Invalid == 0, $"{listener.Invalid} webhooks failed signature verification");
     }
 
     private static string Hash(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 
-    private sealed record Handed(int Number, string Tenant, Guid Id);
+    private sealed record AcceptedJob(int Number, string Tenant, Guid Id);
 }

@@ -18,32 +18,33 @@ internal static class LossPart
     private const int KillWorkerAt = 1100;
     private const int RestartWorkerAt = 1400;
     private const int DrainEdgeAt = 1600;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 
-    public static async Task RunAsync(Ground context, Verdict verdict, CancellationToken cancellationToken)
+    public static async Task RunAsync(CheckContext context, Verdict verdict, CancellationToken cancellationToken)
     {
-        using var balancer = new Balancer(() => context.EdgeAddresses, Patience, context.Time);
-        var losses = new Losses(context, cancellationToken);
+        using var balancer = new Balancer(() => context.EdgeAddresses, RequestTimeout, context.Time);
+        var losses = new FaultSequence(context, cancellationToken);
         Console.Out.WriteLine($"{Requests} conversions, concurrency {Concurrency}:");
         var answers = await ClosedLoop.RunAsync(
             Requests, Concurrency,
             index => balancer.ConvertAsync(
                 context.Photos[index], "width=300&format=jpeg", $"tenant-{index % Tenants}", cancellationToken),
-            losses.At);
+            losses.OnProgress);
         await losses.EndAsync();
-        Console.Out.WriteLine("  " + Summary.Of(answers));
+        Console.Out.WriteLine("  " + Summary.Format(answers));
         foreach (var bad in answers.Where(answer => !answer.IsConverted))
             Console.Out.WriteLine($"  {bad.Status} {bad.Code}: job {bad.Job} of {bad.Tenant}");
         var failed = answers.Count(answer => !answer.IsConverted);
         verdict.Expect(failed == 0, $"{failed} of {Requests} requests failed");
         verdict.Expect(losses.Happened.Count == 5, $"injected faults: {string.Join(", ", losses.Happened)}");
-        JudgeOrder(context, verdict);
+        VerifyOrder(context, verdict);
     }
 
-    private static void JudgeOrder(Ground context, Verdict verdict)
+    private static void VerifyOrder(CheckContext context, Verdict verdict)
     {
         var logs = context.Region.Edges.Concat(context.Region.Workers).Select(role => role.Start.LogPath);
-        var order = OrderJudge.Judge(logs.SelectMany(File.ReadLines).Select(TicketTrace.Read).OfType<TicketTrace>());
+        var order = TicketOrderChecker.Check(
+            logs.SelectMany(File.ReadLines).Select(TicketTrace.Read).OfType<TicketTrace>());
         verdict.Expect(
             order is { Violations: 0, Pairs: > 0 },
             $"{order.Violations} of {order.Pairs} ticket pairs of the same tenant and lane were delivered out of order "
@@ -51,14 +52,14 @@ internal static class LossPart
     }
 
     /// <summary>Injects the faults in sequence as the load progresses.</summary>
-    private sealed class Losses(Ground context, CancellationToken cancellationToken)
+    private sealed class FaultSequence(CheckContext context, CancellationToken cancellationToken)
     {
         private Task _last = Task.CompletedTask;
         private RabbitNode? _leader;
 
         public List<string> Happened { get; } = [];
 
-        public void At(int count)
+        public void OnProgress(int count)
         {
             Func<Task>? harm = count switch
             {

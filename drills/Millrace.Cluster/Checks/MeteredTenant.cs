@@ -5,5 +5,5 @@ namespace Millrace.Cluster.Checks;
 /// <summary>A tenant with a client-side count of the results that it received.</summary>
 internal sealed record MeteredTenant(string Id, string Key)
 {
-    public OwnCount Count { get; } = new();
+    public ClientUsageCount Count { get; } = new();
 }

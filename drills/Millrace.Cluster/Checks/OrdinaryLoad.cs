@@ -12,10 +12,10 @@ internal sealed class OrdinaryLoad : IDisposable
     private const string Receiver = "main";
     private const int JobEvery = 4;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
     private static readonly string[] Formats = ["jpeg", "webp", "png"];
 
-    private readonly Ground _context;
+    private readonly CheckContext _context;
     private readonly (string Id, string Key) _tenant;
     private readonly (string Id, string Key) _other;
     private readonly Balancer _balancer;
@@ -23,11 +23,11 @@ internal sealed class OrdinaryLoad : IDisposable
     private readonly CancellationTokenSource _stopping = new();
     private Task _sending = Task.CompletedTask;
 
-    private OrdinaryLoad(Ground context, (string Id, string Key) tenant, (string Id, string Key) other)
+    private OrdinaryLoad(CheckContext context, (string Id, string Key) tenant, (string Id, string Key) other)
     {
         (_context, _tenant, _other) = (context, tenant, other);
-        _balancer = new Balancer(() => context.EdgeAddresses, Patience, context.Time);
-        _jobs = new JobClient(() => context.EdgeAddresses, Patience, context.Time, _ => tenant.Key);
+        _balancer = new Balancer(() => context.EdgeAddresses, RequestTimeout, context.Time);
+        _jobs = new JobClient(() => context.EdgeAddresses, RequestTimeout, context.Time, _ => tenant.Key);
     }
 
     /// <summary>ID of the second tenant.</summary>
@@ -36,19 +36,20 @@ internal sealed class OrdinaryLoad : IDisposable
     /// <summary>
     /// Creates both tenants and a webhook endpoint, and starts the load when every edge accepts their keys.
     /// </summary>
-    public static async Task<OrdinaryLoad> StartAsync(Ground context, CancellationToken cancellationToken)
+    public static async Task<OrdinaryLoad> StartAsync(CheckContext context, CancellationToken cancellationToken)
     {
-        var (management, listener) = (context.Region.Management!, context.Region.Ear!);
+        var (management, listener) = (context.Region.Management!, context.Region.WebhookReceiver!);
         var tenant = await TenantAsync(context, "ordinary", cancellationToken);
-        var secret = await management.EndpointAsync(tenant.Id, Receiver, listener.AddressOf(tenant.Id), cancellationToken);
-        listener.Know(tenant.Id, secret);
+        var secret = await management.CreateEndpointAsync(
+            tenant.Id, Receiver, listener.GetAddress(tenant.Id), cancellationToken);
+        listener.SetSecret(tenant.Id, secret);
         var load = new OrdinaryLoad(context, tenant, await TenantAsync(context, "other", cancellationToken));
         load._sending = load.SendAsync();
         return load;
     }
 
     /// <summary>Sends an image as the second tenant.</summary>
-    public Task<Answer> SendAsOtherAsync(byte[] image, string query, CancellationToken cancellationToken) =>
+    public Task<ClientResponse> SendAsOtherAsync(byte[] image, string query, CancellationToken cancellationToken) =>
         _balancer.ConvertAsync(image, query, _other.Id, cancellationToken, _other.Key);
 
     /// <summary>Stops the load and waits for the requests in flight.</summary>
@@ -67,13 +68,13 @@ internal sealed class OrdinaryLoad : IDisposable
     }
 
     private static async Task<(string Id, string Key)> TenantAsync(
-        Ground context, string name, CancellationToken cancellationToken)
+        CheckContext context, string name, CancellationToken cancellationToken)
     {
-        var id = await context.Region.Management!.TenantAsync(name, cancellationToken);
-        var (key, _) = await context.Region.Management.KeyAsync(id, cancellationToken);
+        var id = await context.Region.Management!.CreateTenantAsync(name, cancellationToken);
+        var (key, _) = await context.Region.Management.CreateKeyAsync(id, cancellationToken);
         using var probe = new KeyProbe(context.Time);
         foreach (var edge in context.EdgeAddresses)
-            await probe.UntilAsync(edge, key, true, Patience, cancellationToken);
+            await probe.WaitUntilAsync(edge, key, true, RequestTimeout, cancellationToken);
         return (id, key);
     }
 

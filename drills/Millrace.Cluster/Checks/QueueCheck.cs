@@ -3,7 +3,7 @@ namespace Millrace.Cluster.Checks;
 /// <summary>Checks the queue in two parts: process failures under load, and poison images.</summary>
 internal static class QueueCheck
 {
-    public static async Task<Verdict> RunAsync(Ground context, CancellationToken cancellationToken)
+    public static async Task<Verdict> RunAsync(CheckContext context, CancellationToken cancellationToken)
     {
         var verdict = new Verdict("queue");
         await LossPart.RunAsync(context, verdict, cancellationToken);

@@ -12,10 +12,10 @@ internal static class AllDrills
     [
         .. QueueDrills.All, .. DiskDrills.All, .. RoleDrills.All, .. IdentityDrills.All,
         .. PoisonDrills.All, .. LoadDrills.All, .. ClientDrills.All, .. UsageDrills.All, .. WebhookDrills.All,
-        .. PictureDrills.All,
+        .. ImageUrlDrills.All,
         .. MixDrill.All,
     ];
 
     /// <summary>Returns the drill with the given name, or null if there is none.</summary>
-    public static Drill? Named(string name) => List.FirstOrDefault(drill => drill.Name == name);
+    public static Drill? Find(string name) => List.FirstOrDefault(drill => drill.Name == name);
 }

@@ -7,7 +7,7 @@ namespace Millrace.Drills.Drills;
 /// </summary>
 internal static class MixDrill
 {
-    private const int AtOnce = 2;
+    private const int ConcurrentFaults = 2;
     private const double SecondsMin = 3;
     private const double RestMin = 2;
     private const double RestMax = 8;
@@ -19,26 +19,27 @@ internal static class MixDrill
             + "is lost, no job has two outcomes, and all usage is billed exactly once.", ActAsync)
         {
             IsBilled = true,
-            IsAsLongAsTold = true,
+            UsesMinutes = true,
             Limits = new()
             {
                 GapMax = TimeSpan.FromSeconds(20),
                 RecoveryMax = TimeSpan.FromSeconds(20),
-                FailedShareMax = 0.02,
-                TracelessShareMax = 0.2,
+                FailureRateMax = 0.02,
+                IneffectiveFaultRateMax = 0.2,
             },
         },
     ];
 
     // If one loop fails to inject its fault, the other loops are canceled and heal their faults.
-    private static async Task ActAsync(Scene context, CancellationToken cancellationToken)
+    private static async Task ActAsync(DrillContext context, CancellationToken cancellationToken)
     {
         var length = context.Length < LengthMin ? LengthMin : context.Length;
         var start = context.Time.GetTimestamp();
-        var parts = new FreeParts();
+        var parts = new FaultPicker();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var nemeses = Enumerable.Range(0, AtOnce)
-            .Select(_ => HarmAsync(context, new Random(context.Random.Next()), parts, IsOver, stop.Token)).ToList();
+        var nemeses = Enumerable.Range(0, ConcurrentFaults)
+            .Select(
+                _ => InjectFaultsAsync(context, new Random(context.Random.Next()), parts, IsOver, stop.Token)).ToList();
         try
         {
             await await Task.WhenAny(nemeses);
@@ -56,8 +57,8 @@ internal static class MixDrill
         bool IsOver() => context.Time.GetElapsedTime(start) >= length;
     }
 
-    private static async Task HarmAsync(
-        Scene context, Random random, FreeParts parts, Func<bool> isOver, CancellationToken cancellationToken)
+    private static async Task InjectFaultsAsync(
+        DrillContext context, Random random, FaultPicker parts, Func<bool> isOver, CancellationToken cancellationToken)
     {
         while (!isOver())
         {
@@ -65,13 +66,13 @@ internal static class MixDrill
             try
             {
                 var seconds = Between(random, SecondsMin, kind.SecondsMax);
-                await context.DoAsync(kind.Make(context, random), seconds, cancellationToken);
+                await context.InjectAsync(kind.Create(context, random), seconds, cancellationToken);
             }
             finally
             {
-                parts.GiveBack(kind.Part);
+                parts.Release(kind.Part);
             }
-            await context.PassAsync(Between(random, RestMin, RestMax), cancellationToken);
+            await context.WaitAsync(Between(random, RestMin, RestMax), cancellationToken);
         }
     }
 

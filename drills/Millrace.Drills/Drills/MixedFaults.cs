@@ -12,7 +12,7 @@ internal static class MixedFaults
 {
     private const double Loss = 0.3;
     private const double LossEverywhere = 0.1;
-    private const double SmallShareOfACore = 0.1;
+    private const double CoreFraction = 0.1;
     private const int WritesPerSecond = 10;
     private const int WorkerKilobits = 500;
     private const int EdgeKilobits = 1000;
@@ -22,13 +22,13 @@ internal static class MixedFaults
         new(MixedPart.Broker, 20, (context, random) => new KillFault(Broker(context, random))),
         new(MixedPart.Broker, 15, (context, random) => new PauseFault(Broker(context, random))),
         new(MixedPart.Broker, 20, (context, random) => PacketFault.Loss(Loss, [Broker(context, random).Host])),
-        new(MixedPart.Broker, 15, PartBroker),
+        new(MixedPart.Broker, 15, PartitionBroker),
         new(MixedPart.Broker, 15, (context, random) => CutPower(context, Broker(context, random))),
         new(MixedPart.Broker, 20, (context, random) => HangDisk(context, Broker(context, random))),
         new(MixedPart.Broker, 20, (context, random) => SlowDisk(context, Broker(context, random))),
         new(MixedPart.Worker, 10, (context, random) => new KillFault(Worker(context, random))),
         new(MixedPart.Worker, 15, (context, random) => new PauseFault(Worker(context, random))),
-        new(MixedPart.Worker, 20, (context, random) => new CpuCapFault(Worker(context, random), SmallShareOfACore)),
+        new(MixedPart.Worker, 20, (context, random) => new CpuCapFault(Worker(context, random), CoreFraction)),
         new(MixedPart.Worker, 20, (context, random) => PacketFault.Loss(Loss, [Worker(context, random).Host])),
         new(MixedPart.Worker, 15, (context, random) => new SlowLinkFault(Worker(context, random).Host, WorkerKilobits)),
         new(MixedPart.Worker, 3, (context, random) => Restart(context, Worker(context, random))),
@@ -46,18 +46,19 @@ internal static class MixedFaults
         new(MixedPart.Management, 15, (context, _) => new ManagementFault(context.Region.Region.Management!)),
     ];
 
-    private static Target Broker(Scene context, Random random) =>
+    private static Target Broker(DrillContext context, Random random) =>
         context.Region.BrokerTargets[random.Next(DrillRegion.Brokers)];
 
-    private static Target Worker(Scene context, Random random) => Role(context, "worker", random, DrillRegion.Workers);
+    private static Target Worker(DrillContext context, Random random) =>
+        Role(context, "worker", random, DrillRegion.Workers);
 
-    private static Target Edge(Scene context, Random random) => Role(context, "edge", random, DrillRegion.Edges);
+    private static Target Edge(DrillContext context, Random random) => Role(context, "edge", random, DrillRegion.Edges);
 
-    private static Target Role(Scene context, string kind, Random random, int count) =>
+    private static Target Role(DrillContext context, string kind, Random random, int count) =>
         context.Region.Role($"{kind}-{random.Next(count) + 1}");
 
     // Partitions a broker from the other brokers only. Clients can still reach it.
-    private static PacketFault PartBroker(Scene context, Random random)
+    private static PacketFault PartitionBroker(DrillContext context, Random random)
     {
         var one = Broker(context, random).Host;
         List<EngineHost> others =
@@ -65,19 +66,19 @@ internal static class MixedFaults
         return PacketFault.Partition([one], others, oneWay: random.Next(2) == 0);
     }
 
-    private static PowerCutFault CutPower(Scene context, Target target) =>
+    private static PowerCutFault CutPower(DrillContext context, Target target) =>
         new((target, context.Region.Disks[target.Host.Name]));
 
-    private static HungDiskFault HangDisk(Scene context, Target target) =>
+    private static HungDiskFault HangDisk(DrillContext context, Target target) =>
         new(target, context.Region.Disks[target.Host.Name]);
 
-    private static FullDiskFault FillDisk(Scene context, Target target) =>
+    private static FullDiskFault FillDisk(DrillContext context, Target target) =>
         new(target, context.Region.Disks[target.Host.Name]);
 
-    private static SlowDiskFault SlowDisk(Scene context, Target target) =>
+    private static SlowDiskFault SlowDisk(DrillContext context, Target target) =>
         new(target, WritesPerSecond, context.Region.Disks[target.Host.Name].Folder, context.Time);
 
-    private static RestartFault Restart(Scene context, Target target) =>
+    private static RestartFault Restart(DrillContext context, Target target) =>
         new(target.Name, () => context.Region.RestartAsync(target.Name));
 }
 
@@ -108,5 +109,5 @@ internal enum MixedPart
 
 /// <summary>A kind of fault that the mix drill can inject.</summary>
 /// <param name="SecondsMax">Maximum duration of the fault.</param>
-/// <param name="Make">Creates the fault for a randomly selected target.</param>
-internal sealed record MixedFault(MixedPart Part, double SecondsMax, Func<Scene, Random, IFault> Make);
+/// <param name="Create">Creates the fault for a randomly selected target.</param>
+internal sealed record MixedFault(MixedPart Part, double SecondsMax, Func<DrillContext, Random, IFault> Create);

@@ -15,10 +15,10 @@ internal static class PoisonDrills
     private const string Deaths = "millrace_worker_kernel_deaths_total";
     private const int Tenants = 5;
     private const int Copies = 10;
-    private const int InTurn = 200;
-    private const int AtOnce = 200;
+    private const int SequentialRequests = 200;
+    private const int ConcurrentRequests = 200;
     private const int Concurrency = 20;
-    private const int DeathsInTurn = 2;
+    private const int SequentialCrashes = 2;
     private const long Mebibyte = 1024 * 1024;
     private static readonly TimeSpan CountedWithin = TimeSpan.FromSeconds(2);
 
@@ -32,57 +32,63 @@ internal static class PoisonDrills
         new("poison-crash", "A poison image sent by five tenants crashes two kernels if the requests are sequential, "
             + "and at most one per edge plus one if they are concurrent. No other request fails.", CrashAsync)
         {
-            Judge = JudgeCrash,
+            Checks = CheckCrashes,
         },
         new("poison-greedy", "Images that exhaust memory or hang are stopped at the kernel's memory limit or deadline "
             + "and get a specific error. Other requests that wait for a worker's last kernel may be rejected.",
-            GreedAsync)
+            ExhaustResourcesAsync)
         {
-            Limits = new() { FailedShareMax = 0.01 },
-            Judge = JudgeGreed,
+            Limits = new() { FailureRateMax = 0.01 },
+            Checks = CheckResourceLimits,
         },
         new("poison-worker", "An image that crashes a whole worker is quarantined after crashing at most two workers. "
             + "No other request fails.", LoseWorkersAsync)
         {
-            Judge = static (context, facts) => JudgeLostWorkers(context, facts, DeathsInTurn),
+            Checks = static (context, facts) => CheckLostWorkers(context, facts, SequentialCrashes),
         },
         new("poison-stream-torn", "While the poison stream is corrupt, edges stay ready and a poison image crashes at "
-            + "most two workers per edge. After the stream is replaced, the image crashes no more.", TearStreamAsync)
+            + "most two workers per edge. After the stream is replaced, the image crashes no more.", CorruptStreamAsync)
         {
             HasBalancer = true,
-            Limits = QueueDrills.Away,
-            Judge = JudgeTornStream,
+            Limits = QueueDrills.OutageLimits,
+            Checks = CheckCorruptStream,
         },
     ];
 
-    private static async Task CrashAsync(Scene context, CancellationToken cancellationToken)
+    private static async Task CrashAsync(DrillContext context, CancellationToken cancellationToken)
     {
-        var callers = await context.Region.CallersAsync($"pills {context.Random.Next()}", Tenants, cancellationToken);
-        context.Faults.Note(Name, EntryType.Invoke, "");
-        var before = await DeathsAsync(context, "signal", cancellationToken);
+        var callers = await context.Region.CreateCallersAsync(
+            $"pills {context.Random.Next()}", Tenants, cancellationToken);
+        context.Faults.Record(Name, EntryType.Invoke, "");
+        var before = await CountCrashesAsync(context, "signal", cancellationToken);
         var variant = context.Random.Next();
-        await SendAsync(context, callers, Pill(context, "crash", variant), InTurn, 1);
-        var between = await DeathsAsync(context, "signal", cancellationToken);
-        await SendAsync(context, callers, Pill(context, "crash", variant + 1), AtOnce, Concurrency);
-        var after = await DeathsAsync(context, "signal", cancellationToken);
-        context.Found["in turn"] = between - before;
-        context.Found["at once"] = after - between;
+        await SendAsync(context, callers, CreatePoisonImage(context, "crash", variant), SequentialRequests, 1);
+        var between = await CountCrashesAsync(context, "signal", cancellationToken);
+        await SendAsync(
+            context, callers, CreatePoisonImage(context, "crash", variant + 1), ConcurrentRequests, Concurrency);
+        var after = await CountCrashesAsync(context, "signal", cancellationToken);
+        context.Measurements["in turn"] = between - before;
+        context.Measurements["at once"] = after - between;
         var bit = after > before;
-        context.Faults.Note(Name, bit ? EntryType.Ok : EntryType.Info, bit ? $"{after - before} kernels crashed" : "");
-        context.Faults.Note(Name, EntryType.Ok, "", Operation.Heal);
+        context.Faults.Record(
+            Name, bit ? EntryType.Ok : EntryType.Info, bit ? $"{after - before} kernels crashed" : "");
+        context.Faults.Record(Name, EntryType.Ok, "", Operation.Heal);
     }
 
-    private static byte[] Pill(Scene context, string fault, int variant) => context.Region.Photos.Pill(fault, variant);
+    private static byte[] CreatePoisonImage(DrillContext context, string fault, int variant) =>
+        context.Region.Photos.CreatePoisonImage(fault, variant);
 
     private static Task SendAsync(
-        Scene context, IReadOnlyList<Caller> callers, byte[] poison, int count, int concurrency) => Parallel.ForAsync(
+        DrillContext context, IReadOnlyList<Caller> callers, byte[] poison, int count, int concurrency) =>
+            Parallel.ForAsync(
             0, count, new ParallelOptions { MaxDegreeOfParallelism = concurrency },
             async (number, _) => await context.Conversions.ConvertAsync(
                 callers[number % callers.Count],
-                new Subject(Name, poison, FormattableString.Invariant($"width={100 + number}")), Name));
+                new TestImage(Name, poison, FormattableString.Invariant($"width={100 + number}")), Name));
 
     // A crash is counted only when the kernel is reaped, and the metrics page is cached briefly.
-    private static async Task<double> DeathsAsync(Scene context, string cause, CancellationToken cancellationToken)
+    private static async Task<double> CountCrashesAsync(
+        DrillContext context, string cause, CancellationToken cancellationToken)
     {
         await Task.Delay(CountedWithin, context.Time, cancellationToken);
         using var client = new HttpClient();
@@ -91,128 +97,137 @@ internal static class PoisonDrills
             labels => labels.Contains($"cause=\"{cause}\"", StringComparison.Ordinal), cancellationToken);
     }
 
-    private static IEnumerable<Ruling> JudgeCrash(Scene context, Facts facts)
+    private static IEnumerable<CheckResult> CheckCrashes(DrillContext context, HistoryIndex facts)
     {
         const int most = DrillRegion.Edges + 1;
-        var (turn, once) = (context.Found["in turn"], context.Found["at once"]);
-        yield return Ruling.Expect(
-            "sequential poison", turn == DeathsInTurn, $"{InTurn} requests crashed {turn} kernels");
-        yield return Ruling.Expect(
-            "concurrent poison", once is >= DeathsInTurn and <= most,
-            $"{AtOnce} requests crashed {once} kernels (limit {most})");
-        yield return JudgeNames(facts);
+        var (turn, once) = (context.Measurements["in turn"], context.Measurements["at once"]);
+        yield return CheckResult.Expect(
+            "sequential poison", turn == SequentialCrashes, $"{SequentialRequests} requests crashed {turn} kernels");
+        yield return CheckResult.Expect(
+            "concurrent poison", once is >= SequentialCrashes and <= most,
+            $"{ConcurrentRequests} requests crashed {once} kernels (limit {most})");
+        yield return CheckErrorResponses(facts);
     }
 
-    private static async Task GreedAsync(Scene context, CancellationToken cancellationToken)
+    private static async Task ExhaustResourcesAsync(DrillContext context, CancellationToken cancellationToken)
     {
         const int eaters = 10;
         const int hangers = 3;
-        var callers = await context.Region.CallersAsync($"greed {context.Random.Next()}", Tenants, cancellationToken);
-        context.Faults.Note(Name, EntryType.Invoke, "");
+        var callers = await context.Region.CreateCallersAsync(
+            $"greed {context.Random.Next()}", Tenants, cancellationToken);
+        context.Faults.Record(Name, EntryType.Invoke, "");
         var (eaten, hung) = (
-            await DeathsAsync(context, "memory", cancellationToken),
-            await DeathsAsync(context, "deadline", cancellationToken));
+            await CountCrashesAsync(context, "memory", cancellationToken),
+            await CountCrashesAsync(context, "deadline", cancellationToken));
         var peak = new MemoryPeak(context.Region.Region.Workers.Select(worker => worker.Id), context.Time);
         var variant = context.Random.Next();
-        await Meanwhile.RunAsync(
+        await BackgroundActivity.RunAsync(
             peak.WatchAsync,
             async () =>
             {
-                await SendAsync(context, callers, Pill(context, "memory", variant), eaters, 1);
-                await SendAsync(context, callers, Pill(context, "hang", variant), hangers, hangers);
+                await SendAsync(context, callers, CreatePoisonImage(context, "memory", variant), eaters, 1);
+                await SendAsync(context, callers, CreatePoisonImage(context, "hang", variant), hangers, hangers);
             },
             cancellationToken);
-        context.Found["peak"] = peak.Bytes;
-        context.Found["eaten"] = await DeathsAsync(context, "memory", cancellationToken) - eaten;
-        context.Found["hung"] = await DeathsAsync(context, "deadline", cancellationToken) - hung;
-        var bit = context.Found["eaten"] > 0 && context.Found["hung"] > 0;
-        context.Faults.Note(Name, bit ? EntryType.Ok : EntryType.Info, string.Create(
+        context.Measurements["peak"] = peak.Bytes;
+        context.Measurements["eaten"] = await CountCrashesAsync(context, "memory", cancellationToken) - eaten;
+        context.Measurements["hung"] = await CountCrashesAsync(context, "deadline", cancellationToken) - hung;
+        var bit = context.Measurements["eaten"] > 0 && context.Measurements["hung"] > 0;
+        context.Faults.Record(Name, bit ? EntryType.Ok : EntryType.Info, string.Create(
             CultureInfo.InvariantCulture,
-            $"{context.Found["eaten"]} kernels killed at the memory limit, {context.Found["hung"]} at the deadline"));
-        context.Faults.Note(Name, EntryType.Ok, "", Operation.Heal);
+            $"{context.Measurements["eaten"]} kernels killed at the memory limit, {context.Measurements["hung"]} at "
+                + $"the deadline"));
+        context.Faults.Record(Name, EntryType.Ok, "", Operation.Heal);
     }
 
-    private static IEnumerable<Ruling> JudgeGreed(Scene context, Facts facts)
+    private static IEnumerable<CheckResult> CheckResourceLimits(DrillContext context, HistoryIndex facts)
     {
-        var longest = Spans.Of(facts, Name).Select(span => TimeSpan.FromMicroseconds((span.ToNs - span.FromNs) / 1000))
+        var longest = RequestSpan.From(facts, Name).Select(
+            span => TimeSpan.FromMicroseconds((span.ToNs - span.FromNs) / 1000))
             .DefaultIfEmpty().Max();
-        yield return Ruling.Expect("deadline", longest <= DeadlineMax, string.Create(
+        yield return CheckResult.Expect("deadline", longest <= DeadlineMax, string.Create(
             CultureInfo.InvariantCulture,
             $"the slowest poison request took {longest.TotalSeconds:0.0} s (limit {DeadlineMax.TotalSeconds:0})"));
-        yield return Ruling.Expect("memory", context.Found["peak"] is > 0 and <= MemoryMax, string.Create(
+        yield return CheckResult.Expect("memory", context.Measurements["peak"] is > 0 and <= MemoryMax, string.Create(
             CultureInfo.InvariantCulture,
-            $"peak kernel memory was {context.Found["peak"] / Mebibyte:0} MiB (limit {MemoryMax / Mebibyte})"));
-        yield return JudgeNames(facts);
+            $"peak kernel memory was {context.Measurements["peak"] / Mebibyte:0} MiB (limit {MemoryMax / Mebibyte})"));
+        yield return CheckErrorResponses(facts);
     }
 
-    private static async Task TearStreamAsync(Scene context, CancellationToken cancellationToken)
+    private static async Task CorruptStreamAsync(DrillContext context, CancellationToken cancellationToken)
     {
         // Drills with the same seed draw the same numbers. Halve the number to avoid an image that another drill has
         // already had quarantined.
-        var poison = Pill(context, "hang", context.Random.Next() / 2);
+        var poison = CreatePoisonImage(context, "hang", context.Random.Next() / 2);
         var fault = new TornStreamFault(context.Region.Region, context.Time);
-        await context.Faults.DoAsync(fault, WhileTornAsync, cancellationToken);
-        context.Found["after"] = await KilledByAsync(context, poison, Copies, cancellationToken);
+        await context.Faults.InjectAsync(fault, WhileTornAsync, cancellationToken);
+        context.Measurements["after"] = await CountKilledWorkersAsync(context, poison, Copies, cancellationToken);
 
         async Task WhileTornAsync()
         {
             // Wait for the lanes to elect their leaders.
-            await context.PassAsync(15, cancellationToken);
+            await context.WaitAsync(15, cancellationToken);
             var before = Failed();
-            await context.PassAsync(15, cancellationToken);
-            context.Found["failed"] = Failed() - before;
+            await context.WaitAsync(15, cancellationToken);
+            context.Measurements["failed"] = Failed() - before;
             // Let killed workers restart before the next request, because two per edge is more workers than the region
             // has.
-            context.Found["workers"] = 0;
+            context.Measurements["workers"] = 0;
             for (var copy = 0; copy < Copies; copy++)
-                context.Found["workers"] += await KilledByAsync(context, poison, 1, cancellationToken);
+                context.Measurements["workers"] += await CountKilledWorkersAsync(context, poison, 1, cancellationToken);
         }
 
-        int Failed() => new Facts(context.Book.Entries).Of(Operation.Convert)
+        int Failed() => new HistoryIndex(context.History.Entries).GetEntries(Operation.Convert)
             .Count(entry => entry.Type is not (EntryType.Invoke or EntryType.Ok));
     }
 
-    private static IEnumerable<Ruling> JudgeTornStream(Scene context, Facts facts) =>
+    private static IEnumerable<CheckResult> CheckCorruptStream(DrillContext context, HistoryIndex facts) =>
     [
-        Ruling.Expect("served", context.Found["failed"] == 0, $"{context.Found["failed"]} failures without the stream"),
-        .. JudgeLostWorkers(context, facts, DeathsInTurn * DrillRegion.Edges),
-        Ruling.Expect("remembered", context.Found["after"] == 0, $"{context.Found["after"]} workers lost after the repair"),
+        CheckResult.Expect("served", context.Measurements["failed"] == 0,
+            $"{context.Measurements["failed"]} failures without the stream"),
+        .. CheckLostWorkers(context, facts, SequentialCrashes * DrillRegion.Edges),
+        CheckResult.Expect("remembered", context.Measurements["after"] == 0,
+            $"{context.Measurements["after"]} workers lost after the repair"),
     ];
 
-    private static async Task LoseWorkersAsync(Scene context, CancellationToken cancellationToken)
+    private static async Task LoseWorkersAsync(DrillContext context, CancellationToken cancellationToken)
     {
-        context.Faults.Note(Name, EntryType.Invoke, "");
-        var killed = await KilledByAsync(context, Pill(context, "hang", context.Random.Next()), Copies, cancellationToken);
-        context.Found["workers"] = killed;
-        context.Faults.Note(Name, killed > 0 ? EntryType.Ok : EntryType.Info, $"{killed} workers were lost");
-        context.Faults.Note(Name, EntryType.Ok, "", Operation.Heal);
+        context.Faults.Record(Name, EntryType.Invoke, "");
+        var killed = await CountKilledWorkersAsync(
+            context, CreatePoisonImage(context, "hang", context.Random.Next()), Copies, cancellationToken);
+        context.Measurements["workers"] = killed;
+        context.Faults.Record(Name, killed > 0 ? EntryType.Ok : EntryType.Info, $"{killed} workers were lost");
+        context.Faults.Record(Name, EntryType.Ok, "", Operation.Heal);
     }
 
-    private static async Task<int> KilledByAsync(
-        Scene context, byte[] poison, int copies, CancellationToken cancellationToken)
+    private static async Task<int> CountKilledWorkersAsync(
+        DrillContext context, byte[] poison, int copies, CancellationToken cancellationToken)
     {
-        var callers = await context.Region.CallersAsync($"lost {context.Random.Next()}", Tenants, cancellationToken);
+        var callers = await context.Region.CreateCallersAsync(
+            $"lost {context.Random.Next()}", Tenants, cancellationToken);
         var killer = new WorkerKiller(
-            context.Region.Region, context.Region.Role, callers.Select(caller => caller.Tenant).ToHashSet(), context.Time);
-        await Meanwhile.RunAsync(
+            context.Region.Region, context.Region.Role, callers.Select(caller => caller.Tenant).ToHashSet(),
+            context.Time);
+        await BackgroundActivity.RunAsync(
             killer.RunAsync, () => SendAsync(context, callers, poison, copies, 1), cancellationToken);
         return killer.Killed;
     }
 
-    private static IEnumerable<Ruling> JudgeLostWorkers(Scene context, Facts facts, int most)
+    private static IEnumerable<CheckResult> CheckLostWorkers(DrillContext context, HistoryIndex facts, int most)
     {
-        yield return Ruling.Expect("workers", context.Found["workers"] is > 0 and var lost && lost <= most, string.Create(
-            CultureInfo.InvariantCulture, $"{context.Found["workers"]} workers were lost (limit {most})"));
-        yield return JudgeNames(facts);
+        yield return CheckResult.Expect(
+            "workers", context.Measurements["workers"] is > 0 and var lost && lost <= most, string.Create(
+            CultureInfo.InvariantCulture, $"{context.Measurements["workers"]} workers were lost (limit {most})"));
+        yield return CheckErrorResponses(facts);
     }
 
-    private static Ruling JudgeNames(Facts facts)
+    private static CheckResult CheckErrorResponses(HistoryIndex facts)
     {
-        var ends = facts.Of(Name).Where(entry => entry.Type is not EntryType.Invoke).ToList();
+        var ends = facts.GetEntries(Name).Where(entry => entry.Type is not EntryType.Invoke).ToList();
         var wrong = ends.Where(entry => entry.Status != "422")
             .Select(entry => $"{entry.Status} {entry.Error}").ToList();
         var names = string.Join(", ", ends.CountBy(entry => entry.Error).Select(name => $"{name.Value} {name.Key}"));
-        return Ruling.Of(
+        return CheckResult.From(
             "poison errors", ends.Count, string.Create(
                 CultureInfo.InvariantCulture,
                 $"{wrong.Count} of {ends.Count} poison requests had a status other than 422: {names}"), wrong);

@@ -16,11 +16,11 @@ internal static class UsageDrills
     private const string LostEdge = "edge-1";
 
     // These drills check only usage. The edge-kill and worker-kill drills check availability.
-    private static readonly DrillLimits UsageAlone = new()
+    private static readonly DrillLimits UsageOnlyLimits = new()
     {
         GapMax = TimeSpan.FromSeconds(60),
         RecoveryMax = TimeSpan.FromSeconds(60),
-        FailedShareMax = 1,
+        FailureRateMax = 1,
     };
 
     public static IReadOnlyList<Drill> All { get; } =
@@ -34,32 +34,32 @@ internal static class UsageDrills
             + "the ledger and on the invoice, whether or not the ledger stored the batch.", KillShippersAsync)
         {
             IsBilled = true,
-            Limits = UsageAlone,
+            Limits = UsageOnlyLimits,
         },
         new("clock-wrong", "When an edge's clock is an hour ahead, the edge keeps serving and all usage is billed "
             + "exactly once.", SetClockAsync)
         {
             IsBilled = true,
-            Limits = UsageAlone,
+            Limits = UsageOnlyLimits,
         },
         new("disk-lost", "When an edge's disk is lost with unshipped usage, sealing waits and reports the missing "
             + "records. After an operator declares them lost, all other usage is billed.", LoseDiskAsync)
         {
             IsBilled = true,
             BeforeBillAsync = DeclareAsync,
-            Limits = UsageAlone,
-            Judge = JudgeLostDisk,
+            Limits = UsageOnlyLimits,
+            Checks = CheckLostDisk,
         },
     ];
 
-    private static async Task LedgerDownAsync(Scene context, CancellationToken cancellationToken)
+    private static async Task LedgerDownAsync(DrillContext context, CancellationToken cancellationToken)
     {
-        await context.DoAsync(new KillFault(context.Region.Ledger), 8, cancellationToken);
-        await context.PassAsync(2, cancellationToken);
-        await context.DoAsync(new PauseFault(context.Region.Ledger), 6, cancellationToken);
+        await context.InjectAsync(new KillFault(context.Region.Ledger), 8, cancellationToken);
+        await context.WaitAsync(2, cancellationToken);
+        await context.InjectAsync(new PauseFault(context.Region.Ledger), 6, cancellationToken);
     }
 
-    private static async Task KillShippersAsync(Scene context, CancellationToken cancellationToken)
+    private static async Task KillShippersAsync(DrillContext context, CancellationToken cancellationToken)
     {
         string[] edges = ["edge-1", "edge-2", "edge-3"];
         context.Random.Shuffle(edges);
@@ -70,22 +70,25 @@ internal static class UsageDrills
         async Task KillAsync(string name, bool takes)
         {
             var fault = new ShipmentKillFault(
-                context.Region.Ledger, context.Region.Role(name), context.Region.DiskOf(name), takes, context.Time);
-            await context.DoAsync(fault, 0, cancellationToken);
-            await context.PassAsync(3, cancellationToken);
+                context.Region.Ledger, context.Region.Role(name), context.Region.GetRecorderDisk(name), takes,
+                context.Time);
+            await context.InjectAsync(fault, 0, cancellationToken);
+            await context.WaitAsync(3, cancellationToken);
         }
     }
 
-    private static async Task SetClockAsync(Scene context, CancellationToken cancellationToken)
+    private static async Task SetClockAsync(DrillContext context, CancellationToken cancellationToken)
     {
         var edge = $"edge-{context.Random.Next(DrillRegion.Edges) + 1}";
-        await context.DoAsync(new ClockFault(context.Region.Region, edge, TimeSpan.FromHours(1)), 20, cancellationToken);
+        await context.InjectAsync(
+            new ClockFault(context.Region.Region, edge, TimeSpan.FromHours(1)), 20, cancellationToken);
     }
 
-    private static async Task LoseDiskAsync(Scene context, CancellationToken cancellationToken)
+    private static async Task LoseDiskAsync(DrillContext context, CancellationToken cancellationToken)
     {
-        var fault = new LostDiskFault(context.Region.Role(LostEdge), context.Region.DiskOf(LostEdge), context.Time);
-        await context.DoAsync(fault, 5, cancellationToken);
+        var fault = new LostDiskFault(
+            context.Region.Role(LostEdge), context.Region.GetRecorderDisk(LostEdge), context.Time);
+        await context.InjectAsync(fault, 5, cancellationToken);
         if (fault.Lost is not { } lost) return;
         var loss = new HistoryEntry
         {
@@ -95,39 +98,41 @@ internal static class UsageDrills
             Status = lost.Missing,
             Units = lost.Last - lost.First + 1,
         };
-        context.Book.AppendAt(loss, lost.From);
-        context.Book.AppendAt(loss with { Type = EntryType.Ok }, lost.At);
-        (context.Told[Missing], context.Told["epoch"]) = (lost.Missing, loss.Key);
+        context.History.AppendAt(loss, lost.From);
+        context.History.AppendAt(loss with { Type = EntryType.Ok }, lost.At);
+        (context.Outputs[Missing], context.Outputs["epoch"]) = (lost.Missing, loss.Key);
         context.Region.LostEpochs.Add((LostEdge, loss.Key));
     }
 
     // The first attempt to seal must fail and report the missing records, which are then declared lost.
-    private static async Task DeclareAsync(Scene context, BillingRunner runner, CancellationToken cancellationToken)
+    private static async Task DeclareAsync(
+        DrillContext context, BillingRunner runner, CancellationToken cancellationToken)
     {
-        if (!context.Told.TryGetValue("epoch", out var epoch)) return;
+        if (!context.Outputs.TryGetValue("epoch", out var epoch)) return;
         var seal = await runner.SealAsync(cancellationToken);
-        context.Told[Sealed] = seal.Said;
+        context.Outputs[Sealed] = seal.Transcript;
         string[] declaration = ["bill", "declare-lost", LostEdge, epoch, "--reason", "its disk is lost"];
         var declared = await runner.RunAsync(runner.At, declaration, cancellationToken);
-        context.Told[Declared] = declared.Said;
+        context.Outputs[Declared] = declared.Transcript;
     }
 
-    private static IEnumerable<Ruling> JudgeLostDisk(Scene context, Facts facts)
+    private static IEnumerable<CheckResult> CheckLostDisk(DrillContext context, HistoryIndex facts)
     {
-        var (missing, epoch) = (context.Told.GetValueOrDefault(Missing), context.Told.GetValueOrDefault("epoch"));
+        var (missing, epoch) = (context.Outputs.GetValueOrDefault(Missing), context.Outputs.GetValueOrDefault("epoch"));
         var (seal, declared) = (
-            context.Told.GetValueOrDefault(Sealed) ?? "nothing", context.Told.GetValueOrDefault(Declared) ?? "nothing");
+            context.Outputs.GetValueOrDefault(Sealed) ?? "nothing",
+            context.Outputs.GetValueOrDefault(Declared) ?? "nothing");
         var waits = $"{LostEdge}, epoch {epoch}: it has delivered up to";
-        yield return Ruling.Expect(
+        yield return CheckResult.Expect(
             "seal", seal.Contains(waits, StringComparison.Ordinal)
                 && seal.Contains($"sequences {missing} ", StringComparison.Ordinal), $"bill seal: {seal}");
-        yield return Ruling.Expect(
+        yield return CheckResult.Expect(
             "declared", declared.StartsWith("exit 0", StringComparison.Ordinal)
                 && declared.Contains($"sequences {missing},", StringComparison.Ordinal), $"declare-lost: {declared}");
-        var counts = BillJudge.Counts(facts);
-        var given = counts.Values.Sum(count => count.Given.Results);
-        var billed = facts.Of(Operation.Bill).Where(bill => bill.Key == "first").Sum(bill => bill.Units);
-        yield return Ruling.Expect(
+        var counts = BillingChecker.Counts(facts);
+        var given = counts.Values.Sum(count => count.Received.Results);
+        var billed = facts.GetEntries(Operation.Bill).Where(bill => bill.Key == "first").Sum(bill => bill.Units);
+        yield return CheckResult.Expect(
             "loss", billed > 0 && billed < given, string.Create(
                 CultureInfo.InvariantCulture, $"{given - billed} of {given} delivered results were not billed"));
     }

@@ -9,8 +9,8 @@ internal sealed class ClockFault(RunningRegion region, string name, TimeSpan ahe
 {
     // Every line of the JSON log has a timestamp.
     private const string Stamp = "\"Timestamp\":\"";
-    private RoleStart? _right;
-    private long _said;
+    private RoleStart? _originalStart;
+    private long _logOffset;
 
     public string Name => string.Create(
         CultureInfo.InvariantCulture, $"the clock of {name} is {ahead.TotalMinutes:0} minutes ahead");
@@ -18,19 +18,19 @@ internal sealed class ClockFault(RunningRegion region, string name, TimeSpan ahe
     public async Task InjectAsync(CancellationToken cancellationToken)
     {
         var role = Find();
-        _right = role.Start;
+        _originalStart = role.Start;
         await role.StopAsync();
-        _said = new FileInfo(_right.LogPath).Length;
-        var environment = new Dictionary<string, string>(_right.Environment);
-        foreach (var (key, value) in OtherClock.Ahead(ahead)) environment[key] = value;
-        await region.RestartAsync(role, cancellationToken, _right with { Environment = environment });
+        _logOffset = new FileInfo(_originalStart.LogPath).Length;
+        var environment = new Dictionary<string, string>(_originalStart.Environment);
+        foreach (var (key, value) in FakeClockEnvironment.Ahead(ahead)) environment[key] = value;
+        await region.RestartAsync(role, cancellationToken, _originalStart with { Environment = environment });
     }
 
-    public async Task<string?> TraceAsync(CancellationToken cancellationToken)
+    public async Task<string?> GetEvidenceAsync(CancellationToken cancellationToken)
     {
         var path = Find().Start.LogPath;
         await using var log = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-        log.Seek(_said, SeekOrigin.Begin);
+        log.Seek(_logOffset, SeekOrigin.Begin);
         using var reader = new StreamReader(log, Encoding.UTF8);
         var text = await reader.ReadToEndAsync(cancellationToken);
         var at = text.LastIndexOf(Stamp, StringComparison.Ordinal) + Stamp.Length;
@@ -42,7 +42,7 @@ internal sealed class ClockFault(RunningRegion region, string name, TimeSpan ahe
     }
 
     public Task HealAsync(CancellationToken cancellationToken) =>
-        region.RestartAsync(Find(), cancellationToken, _right);
+        region.RestartAsync(Find(), cancellationToken, _originalStart);
 
     private RoleProcess Find() => region.Edges.Concat(region.Workers).Single(role => role.Name == name);
 }

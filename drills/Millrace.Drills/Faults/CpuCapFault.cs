@@ -18,10 +18,10 @@ internal sealed class CpuCapFault(Target target, double share) : IFault
         Directory.CreateDirectory(_group);
         await WriteAsync("cpu.cfs_period_us", PeriodMicroseconds);
         await WriteAsync("cpu.cfs_quota_us", (int)(PeriodMicroseconds * share));
-        foreach (var id in ProcessTree.Family(target.ProcessId())) await WriteAsync("cgroup.procs", id);
+        foreach (var id in ProcessTree.SelfAndDescendants(target.ProcessId())) await WriteAsync("cgroup.procs", id);
     }
 
-    public async Task<string?> TraceAsync(CancellationToken cancellationToken)
+    public async Task<string?> GetEvidenceAsync(CancellationToken cancellationToken)
     {
         var stat = await File.ReadAllLinesAsync(Path.Combine(_group, "cpu.stat"), cancellationToken);
         var line = stat.First(entry => entry.StartsWith("nr_throttled ", StringComparison.Ordinal));

@@ -12,20 +12,20 @@ internal sealed class FailingDiskFault(Target target, HostDisk disk) : IFault
 
     public Task InjectAsync(CancellationToken cancellationToken)
     {
-        disk.Cut();
+        disk.CutPower();
         return Task.CompletedTask;
     }
 
-    public async Task<string?> TraceAsync(CancellationToken cancellationToken)
+    public async Task<string?> GetEvidenceAsync(CancellationToken cancellationToken)
     {
         if (await disk.IsWritableAsync()) return null;
-        return "writes fail with an I/O error; " + (target.Runs ? "the process is running" : "the process exited");
+        return "writes fail with an I/O error; " + (target.IsRunning ? "the process is running" : "the process exited");
     }
 
     public async Task HealAsync(CancellationToken cancellationToken)
     {
-        if (target.Runs) await target.KillAsync();
-        await disk.MendAsync();
+        if (target.IsRunning) await target.KillAsync();
+        await disk.RemountAsync();
         await target.StartAsync(cancellationToken);
     }
 }

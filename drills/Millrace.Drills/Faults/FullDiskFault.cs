@@ -8,23 +8,25 @@ internal sealed class FullDiskFault(Target target, HostDisk disk) : IFault
 {
     // The process may delete its own files when the disk fills up. The disk still counts as full below this amount,
     // which is too small for a journal or log.
-    private const long Nothing = 8 << 20;
+    private const long FreeBytesMax = 8 << 20;
 
     public string Name => $"the disk of {target.Name} is full";
 
     public Task InjectAsync(CancellationToken cancellationToken) => disk.FillAsync();
 
-    public Task<string?> TraceAsync(CancellationToken cancellationToken)
+    public Task<string?> GetEvidenceAsync(CancellationToken cancellationToken)
     {
         var free = disk.Free;
-        var state = target.Runs ? "the process is running" : "the process exited";
+        var state = target.IsRunning ? "the process is running" : "the process exited";
         return Task.FromResult(
-            free > Nothing ? null : string.Create(CultureInfo.InvariantCulture, $"{free} bytes are free; {state}"));
+            free > FreeBytesMax
+                ? null
+                : string.Create(CultureInfo.InvariantCulture, $"{free} bytes are free; {state}"));
     }
 
     public async Task HealAsync(CancellationToken cancellationToken)
     {
         disk.Empty();
-        if (!target.Runs) await target.StartAsync(cancellationToken);
+        if (!target.IsRunning) await target.StartAsync(cancellationToken);
     }
 }

@@ -15,7 +15,7 @@ internal sealed class HungDiskFault(Target target, HostDisk disk) : IFault
         _write = disk.IsWritableAsync();
     }
 
-    public Task<string?> TraceAsync(CancellationToken cancellationToken) =>
+    public Task<string?> GetEvidenceAsync(CancellationToken cancellationToken) =>
         Task.FromResult(_write is { IsCompleted: false } ? "a test write is still blocked" : null);
 
     public async Task HealAsync(CancellationToken cancellationToken)

@@ -12,7 +12,7 @@ internal interface IFault
     /// <summary>
     /// Returns evidence that the fault took effect, or null if there is none. Called just before healing.
     /// </summary>
-    Task<string?> TraceAsync(CancellationToken cancellationToken);
+    Task<string?> GetEvidenceAsync(CancellationToken cancellationToken);
 
     /// <summary>Removes the fault and restarts any processes that it killed.</summary>
     Task HealAsync(CancellationToken cancellationToken);

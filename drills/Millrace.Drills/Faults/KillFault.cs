@@ -17,7 +17,7 @@ internal sealed class KillFault(params IReadOnlyList<Target> targets) : IFault
             .Select(process => string.Create(CultureInfo.InvariantCulture, $"{process.Name} ({process.Id})")));
     }
 
-    public Task<string?> TraceAsync(CancellationToken cancellationToken) => Task.FromResult(
+    public Task<string?> GetEvidenceAsync(CancellationToken cancellationToken) => Task.FromResult(
         _ended.Count == targets.Count ? $"{string.Join(", ", _ended)} exited" : null);
 
     // Start the processes concurrently, because a queue node waits for its peers during startup.

@@ -12,7 +12,7 @@ internal sealed class LeaderFault(IFault fault, RabbitCluster brokers, RabbitNod
 
     /// <summary>Finds the lane's leader and creates a fault for that node.</summary>
     /// <param name="make">Creates the fault for the node with the given index.</param>
-    public static async Task<LeaderFault> OfAsync(RabbitCluster brokers, string lane, Func<int, IFault> make)
+    public static async Task<LeaderFault> CreateAsync(RabbitCluster brokers, string lane, Func<int, IFault> make)
     {
         var leader = await Leaders.BusiestAsync(brokers, lane);
         var place = brokers.Nodes.Index().Single(node => node.Item == leader).Index;
@@ -21,9 +21,9 @@ internal sealed class LeaderFault(IFault fault, RabbitCluster brokers, RabbitNod
 
     public Task InjectAsync(CancellationToken cancellationToken) => fault.InjectAsync(cancellationToken);
 
-    public async Task<string?> TraceAsync(CancellationToken cancellationToken)
+    public async Task<string?> GetEvidenceAsync(CancellationToken cancellationToken)
     {
-        if (await fault.TraceAsync(cancellationToken) is not { } trace) return null;
+        if (await fault.GetEvidenceAsync(cancellationToken) is not { } trace) return null;
         var asked = brokers.Nodes.First(node => node != leader);
         var now = await Leaders.BusiestAsync(brokers, asked, lane);
         return now == leader ? null : $"{trace}; {now.Name} is now the leader of {lane}";

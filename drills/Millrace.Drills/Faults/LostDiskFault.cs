@@ -8,7 +8,7 @@ namespace Millrace.Drills.Faults;
 /// </summary>
 internal sealed class LostDiskFault(Target recorder, RecorderDisk disk, TimeProvider time) : IFault
 {
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
     public string Name => $"lose {recorder.Name} with its disk";
@@ -19,18 +19,18 @@ internal sealed class LostDiskFault(Target recorder, RecorderDisk disk, TimeProv
     public async Task InjectAsync(CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        var before = Ahead();
+        var before = FindLedgerOnlyRecords();
         while (Lost is null && time.GetElapsedTime(start) < Limit)
         {
-            await Task.Delay(Look, time, cancellationToken);
-            var now = Ahead();
+            await Task.Delay(PollInterval, time, cancellationToken);
+            var now = FindLedgerOnlyRecords();
             // Require the same state twice, so that the checkpoint that follows each shipment has also been sent.
             if (now is not null && now == before) await LoseAsync(now);
             before = now;
         }
     }
 
-    public Task<string?> TraceAsync(CancellationToken cancellationToken) => Task.FromResult(
+    public Task<string?> GetEvidenceAsync(CancellationToken cancellationToken) => Task.FromResult(
         Lost is null ? null : $"epoch {Number(Lost.Epoch)}: sequences {Lost.Missing} are only in the ledger");
 
     public Task HealAsync(CancellationToken cancellationToken) =>
@@ -40,7 +40,7 @@ internal sealed class LostDiskFault(Target recorder, RecorderDisk disk, TimeProv
     private async Task LoseAsync(LostDisk wanted)
     {
         await recorder.PauseAsync();
-        if (Ahead() != wanted)
+        if (FindLedgerOnlyRecords() != wanted)
         {
             await recorder.ResumeAsync();
             return;
@@ -54,7 +54,7 @@ internal sealed class LostDiskFault(Target recorder, RecorderDisk disk, TimeProv
         }
     }
 
-    private LostDisk? Ahead()
+    private LostDisk? FindLedgerOnlyRecords()
     {
         if (disk.Shipped("ledger") is not { IsShipping: false } ledger) return null;
         if (disk.Shipped("raw") is not { IsShipping: false } raw || ledger.Done <= raw.Done) return null;

@@ -9,8 +9,8 @@ internal sealed class ManagementFault(RegionManagement management) : IFault
 
     public Task InjectAsync(CancellationToken cancellationToken) => management.KillAsync();
 
-    public Task<string?> TraceAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(management.Replicas.Any(replica => replica.Runs) ? null : "both exited");
+    public Task<string?> GetEvidenceAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(management.Replicas.Any(replica => replica.IsRunning) ? null : "both exited");
 
     public Task HealAsync(CancellationToken cancellationToken) => management.RestartAsync(cancellationToken);
 }

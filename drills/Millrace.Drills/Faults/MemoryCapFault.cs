@@ -25,18 +25,18 @@ internal sealed class MemoryCapFault(Target target) : IFault
         if (!Directory.Exists(Root)) throw new InvalidOperationException($"Cannot limit memory: {Root} is missing.");
         Directory.CreateDirectory(_group);
         await WriteAsync("memory.limit_in_bytes", MoreBytes);
-        foreach (var id in ProcessTree.Family(target.ProcessId())) await WriteAsync("cgroup.procs", id);
+        foreach (var id in ProcessTree.SelfAndDescendants(target.ProcessId())) await WriteAsync("cgroup.procs", id);
         if (ProcessTree.Children(target.ProcessId()) is not [var kernel, ..])
             throw new InvalidOperationException($"{target.Name} has no kernels.");
         await Shell.RunAsync(string.Create(CultureInfo.InvariantCulture, $"kill -KILL {kernel}"));
     }
 
-    public async Task<string?> TraceAsync(CancellationToken cancellationToken)
+    public async Task<string?> GetEvidenceAsync(CancellationToken cancellationToken)
     {
         const string killed = "oom_kill ";
         var control = await File.ReadAllLinesAsync(Path.Combine(_group, "memory.oom_control"), cancellationToken);
         var line = control.First(entry => entry.StartsWith(killed, StringComparison.Ordinal));
-        var state = target.Runs ? "but not the worker" : "including the worker";
+        var state = target.IsRunning ? "but not the worker" : "including the worker";
         return line[killed.Length..] == "0" ? null : $"{line[killed.Length..]} processes were killed, {state}";
     }
 
@@ -46,7 +46,7 @@ internal sealed class MemoryCapFault(Target target) : IFault
         foreach (var id in await File.ReadAllLinesAsync(Path.Combine(_group, "cgroup.procs"), cancellationToken))
             await File.WriteAllTextAsync(Path.Combine(Root, "cgroup.procs"), id, cancellationToken);
         Directory.Delete(_group);
-        if (!target.Runs) await target.StartAsync(cancellationToken);
+        if (!target.IsRunning) await target.StartAsync(cancellationToken);
     }
 
     private Task WriteAsync(string file, long value) => File.WriteAllTextAsync(

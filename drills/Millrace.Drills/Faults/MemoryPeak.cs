@@ -6,7 +6,7 @@ namespace Millrace.Drills.Faults;
 internal sealed class MemoryPeak(IEnumerable<int> parents, TimeProvider time)
 {
     private const int BytesPerUnit = 1024;
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private readonly List<int> _parents = [.. parents];
 
     /// <summary>The peak resident memory so far, in bytes.</summary>
@@ -18,7 +18,7 @@ internal sealed class MemoryPeak(IEnumerable<int> parents, TimeProvider time)
         while (!stop.IsCancellationRequested)
         {
             Bytes = Math.Max(Bytes, _parents.SelectMany(ProcessTree.Children).Select(Resident).DefaultIfEmpty().Max());
-            await Task.Delay(Look, time, CancellationToken.None);
+            await Task.Delay(PollInterval, time, CancellationToken.None);
         }
     }
 

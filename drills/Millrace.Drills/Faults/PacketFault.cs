@@ -40,7 +40,7 @@ internal sealed class PacketFault : IFault
 
     public Task InjectAsync(CancellationToken cancellationToken) => ChangeAsync("-I");
 
-    public async Task<string?> TraceAsync(CancellationToken cancellationToken)
+    public async Task<string?> GetEvidenceAsync(CancellationToken cancellationToken)
     {
         var dropped = 0L;
         foreach (var host in _rules.Select(rule => rule.At).Distinct())

@@ -12,7 +12,7 @@ internal sealed class PauseFault(params IReadOnlyList<Target> targets) : IFault
     public Task InjectAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(targets.Select(target => target.PauseAsync()));
 
-    public async Task<string?> TraceAsync(CancellationToken cancellationToken)
+    public async Task<string?> GetEvidenceAsync(CancellationToken cancellationToken)
     {
         foreach (var target in targets)
         {

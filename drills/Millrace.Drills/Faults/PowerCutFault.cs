@@ -14,22 +14,22 @@ internal sealed class PowerCutFault(params IReadOnlyList<(Target Target, HostDis
 
     public Task InjectAsync(CancellationToken cancellationToken)
     {
-        foreach (var (_, disk) in hosts) disk.Cut();
+        foreach (var (_, disk) in hosts) disk.CutPower();
         return Task.WhenAll(hosts.Select(host => host.Target.KillAsync()));
     }
 
-    public async Task<string?> TraceAsync(CancellationToken cancellationToken)
+    public async Task<string?> GetEvidenceAsync(CancellationToken cancellationToken)
     {
         foreach (var (target, disk) in hosts)
         {
-            if (target.Runs || await disk.IsWritableAsync()) return null;
+            if (target.IsRunning || await disk.IsWritableAsync()) return null;
         }
         return $"{Names} exited and lost all unflushed data";
     }
 
     public async Task HealAsync(CancellationToken cancellationToken)
     {
-        foreach (var (_, disk) in hosts) await disk.MendAsync();
+        foreach (var (_, disk) in hosts) await disk.RemountAsync();
         await Task.WhenAll(hosts.Select(host => host.Target.StartAsync(cancellationToken)));
     }
 }

@@ -6,7 +6,8 @@ namespace Millrace.Drills.Faults;
 internal static class ProcessTree
 {
     /// <summary>Returns a process and all its descendants.</summary>
-    public static IEnumerable<int> Family(int id) => Children(id).SelectMany(Family).Prepend(id);
+    public static IEnumerable<int> SelfAndDescendants(int id) =>
+        Children(id).SelectMany(SelfAndDescendants).Prepend(id);
 
     /// <summary>Returns the current children of a process, or an empty list if it has exited.</summary>
     public static IReadOnlyList<int> Children(int id)

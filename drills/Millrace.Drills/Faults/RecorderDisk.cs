@@ -18,13 +18,13 @@ internal sealed class RecorderDisk(string folder)
     /// Returns the latest epoch's shipping progress for a store, or null if none has been written yet.
     /// </summary>
     /// <param name="store"><c>ledger</c>, or <c>raw</c> for the object store.</param>
-    public ShippedSoFar? Shipped(string store)
+    public ShippedState? Shipped(string store)
     {
         var path = Path.Combine(folder, Epoch.ToString(CultureInfo.InvariantCulture), store + ".json");
         if (!File.Exists(path)) return null;
         using var read = JsonDocument.Parse(File.ReadAllBytes(path));
         var root = read.RootElement;
-        return new ShippedSoFar(
+        return new ShippedState(
             root.GetProperty("done").GetInt64(), root.GetProperty("reaches").GetDateTimeOffset(),
             root.GetProperty("cut").ValueKind is not JsonValueKind.Null);
     }
@@ -37,4 +37,4 @@ internal sealed class RecorderDisk(string folder)
 /// <param name="Done">Sequence number of the last record that the store has confirmed.</param>
 /// <param name="Reaches">Lower bound on the timestamps of all later records.</param>
 /// <param name="IsShipping">Whether a shipment is in flight.</param>
-internal sealed record ShippedSoFar(long Done, DateTimeOffset Reaches, bool IsShipping);
+internal sealed record ShippedState(long Done, DateTimeOffset Reaches, bool IsShipping);

@@ -12,7 +12,7 @@ internal sealed class RestartFault(string name, Func<Task<string?>> restartAsync
 
     public async Task InjectAsync(CancellationToken cancellationToken) => _trace = await restartAsync();
 
-    public Task<string?> TraceAsync(CancellationToken cancellationToken) => Task.FromResult(_trace);
+    public Task<string?> GetEvidenceAsync(CancellationToken cancellationToken) => Task.FromResult(_trace);
 
     public Task HealAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

@@ -11,8 +11,8 @@ namespace Millrace.Drills.Faults;
 internal sealed class ShipmentKillFault(
     Target ledger, Target recorder, RecorderDisk disk, bool takes, TimeProvider time) : IFault
 {
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan CatchTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
     private long _unread;
 
@@ -26,14 +26,14 @@ internal sealed class ShipmentKillFault(
         {
             // The recorder is blocked on the checkpoint that it sends between two batches. Let that through.
             await ledger.ResumeAsync();
-            await Task.Delay(Look, time, cancellationToken);
+            await Task.Delay(PollInterval, time, cancellationToken);
         }
         await recorder.KillAsync();
         // The recorder's files no longer change, so they show what was in flight at the kill.
         _unread = await UnreadAsync();
     }
 
-    public Task<string?> TraceAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(
+    public Task<string?> GetEvidenceAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(
         _unread == 0 ? null : string.Create(
             CultureInfo.InvariantCulture, $"{_unread} bytes from {recorder.Name} were in flight at the kill"));
 
@@ -54,10 +54,10 @@ internal sealed class ShipmentKillFault(
     private async Task<bool> IsCaughtAsync(CancellationToken cancellationToken)
     {
         await ledger.PauseAsync();
-        for (var waited = TimeSpan.Zero; waited < Patience; waited += Look)
+        for (var waited = TimeSpan.Zero; waited < CatchTimeout; waited += PollInterval)
         {
             if (await UnreadAsync() > 0) return true;
-            await Task.Delay(Look, time, cancellationToken);
+            await Task.Delay(PollInterval, time, cancellationToken);
         }
         return false;
     }

@@ -29,7 +29,7 @@ internal sealed class SlowDiskFault(Target target, int writesPerSecond, string f
     }
 
     // Time a flush by another process in the same cgroup.
-    public async Task<string?> TraceAsync(CancellationToken cancellationToken)
+    public async Task<string?> GetEvidenceAsync(CancellationToken cancellationToken)
     {
         var file = Path.Combine(folder, "flush");
         var start = time.GetTimestamp();

@@ -14,7 +14,7 @@ internal sealed partial class SlowLinkFault(EngineHost host, int kilobits) : IFa
         host, "tc", "qdisc", "add", "dev", "eth0", "root", "tbf", "rate",
         FormattableString.Invariant($"{kilobits}kbit"), "burst", "16kb", "latency", "2s");
 
-    public async Task<string?> TraceAsync(CancellationToken cancellationToken)
+    public async Task<string?> GetEvidenceAsync(CancellationToken cancellationToken)
     {
         var said = await Shell.RunAsync(host, "tc", "-s", "qdisc", "show", "dev", "eth0");
         var held = long.Parse(Overlimits().Match(said).Groups[1].Value, CultureInfo.InvariantCulture);

@@ -12,7 +12,7 @@ internal sealed record Target(
     string Name, EngineHost Host, Func<int> ProcessId, Func<Task> KillAsync, Func<CancellationToken, Task> StartAsync)
 {
     /// <summary>Whether the process exists.</summary>
-    public bool Runs => Directory.Exists(string.Create(CultureInfo.InvariantCulture, $"/proc/{ProcessId()}"));
+    public bool IsRunning => Directory.Exists(string.Create(CultureInfo.InvariantCulture, $"/proc/{ProcessId()}"));
 
     /// <summary>Sends SIGSTOP.</summary>
     public Task PauseAsync() => SignalAsync("STOP");

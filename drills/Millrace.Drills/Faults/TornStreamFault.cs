@@ -18,14 +18,14 @@ internal sealed class TornStreamFault(RunningRegion region, TimeProvider time) :
         await Task.WhenAll(nodes.Select(node => node.StartAsync(cancellationToken)));
     }
 
-    public async Task<string?> TraceAsync(CancellationToken cancellationToken) =>
-        await PoisonStream.BehindAsync(region, cancellationToken) is > 0 and var behind
+    public async Task<string?> GetEvidenceAsync(CancellationToken cancellationToken) =>
+        await PoisonStream.CountBehindAsync(region, cancellationToken) is > 0 and var behind
             ? $"{behind} processes cannot read the stream"
             : null;
 
     public async Task HealAsync(CancellationToken cancellationToken)
     {
         await PoisonStream.DeleteAsync(region);
-        await PoisonStream.StuckAsync(region, time, cancellationToken);
+        await PoisonStream.CountStuckAsync(region, time, cancellationToken);
     }
 }

@@ -12,9 +12,9 @@ namespace Millrace.Drills.Faults;
 internal sealed class WorkerKiller(
     RunningRegion region, Func<string, Target> role, IReadOnlySet<string> tenants, TimeProvider time)
 {
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private readonly Dictionary<string, long> _read = [];
-    private readonly StartReading _starts = new(tenants);
+    private readonly KernelStartParser _starts = new(tenants);
 
     /// <summary>Number of workers killed.</summary>
     public int Killed { get; private set; }
@@ -23,20 +23,20 @@ internal sealed class WorkerKiller(
     public async Task RunAsync(CancellationToken stop)
     {
         // Read the existing log lines first to learn the workers' names.
-        foreach (var edge in region.Edges) _ = NewLines(edge.Start.LogPath).Select(_starts.Hear).ToList();
+        foreach (var edge in region.Edges) _ = NewLines(edge.Start.LogPath).Select(_starts.ParseLine).ToList();
         // A restart takes seconds, during which other workers may receive the image, so do not wait for it here.
         var starts = new List<Task>();
         while (!stop.IsCancellationRequested)
         {
             var lines = region.Edges.SelectMany(edge => NewLines(edge.Start.LogPath));
-            foreach (var name in lines.Select(_starts.Hear).OfType<string>().Distinct().ToList())
+            foreach (var name in lines.Select(_starts.ParseLine).OfType<string>().Distinct().ToList())
             {
                 var worker = role(name);
                 await worker.KillAsync();
                 Killed++;
                 starts.Add(worker.StartAsync(CancellationToken.None));
             }
-            await Task.Delay(Look, time, CancellationToken.None);
+            await Task.Delay(PollInterval, time, CancellationToken.None);
         }
         await Task.WhenAll(starts);
     }
@@ -55,14 +55,14 @@ internal sealed class WorkerKiller(
 }
 
 /// <summary>Parses edge logs to detect when a worker passes an image of the given tenants to a kernel.</summary>
-internal sealed class StartReading(IReadOnlySet<string> tenants)
+internal sealed class KernelStartParser(IReadOnlySet<string> tenants)
 {
     private readonly Dictionary<string, string> _names = [];
     private readonly HashSet<string> _jobs = [];
 
     /// <summary>Processes the next log line.</summary>
     /// <returns>The worker's name if the line reports such an image; otherwise null.</returns>
-    public string? Hear(string line)
+    public string? ParseLine(string line)
     {
         if (!line.EndsWith('}')) return null;
         using var entry = JsonDocument.Parse(line);

@@ -27,23 +27,23 @@ internal sealed class HistoryRecorder(TextWriter lines, TimeProvider time)
     /// <exception cref="InvalidOperationException">The history is full.</exception>
     public void Append(HistoryEntry entry)
     {
-        lock (_lock) Keep(entry with { TNs = NowNs });
+        lock (_lock) Store(entry with { TNs = NowNs });
     }
 
     /// <summary>Appends an entry for an event from a process's log, with the logged time.</summary>
     /// <exception cref="InvalidOperationException">The history is full.</exception>
     public void AppendAt(HistoryEntry entry, DateTimeOffset at)
     {
-        lock (_lock) Keep(entry with { TNs = Nanoseconds(at - _startedAt) });
+        lock (_lock) Store(entry with { TNs = Nanoseconds(at - _startedAt) });
     }
 
-    private void Keep(HistoryEntry entry)
+    private void Store(HistoryEntry entry)
     {
         if (_entries.Count == EntriesMax)
             throw new InvalidOperationException($"The history is limited to {EntriesMax} entries.");
         entry = entry with { Index = _entries.Count };
         _entries.Add(entry);
-        lines.WriteLine(HistoryText.Write(entry));
+        lines.WriteLine(HistorySerializer.Write(entry));
     }
 
     private static long Nanoseconds(TimeSpan span) => span.Ticks * TimeSpan.NanosecondsPerTick;

@@ -12,7 +12,7 @@ internal static class Operation
     /// <summary>
     /// A job status request. The Ok entry has the state and, for a terminal state, the hash of the outcome.
     /// </summary>
-    public const string Look = "look";
+    public const string Poll = "look";
 
     /// <summary>Download of a job's result. The Ok entry has the hash of the bytes.</summary>
     public const string Result = "result";
@@ -49,7 +49,7 @@ internal static class Operation
     /// <summary>
     /// A webhook was received. The key is the message ID. A Fail entry means that the signature was invalid.
     /// </summary>
-    public const string Hear = "hear";
+    public const string Webhook = "hear";
 
     /// <summary>
     /// A fault. Invoke marks the injection, Ok means that there is evidence of its effect, and Info means that there is

@@ -17,7 +17,7 @@ internal sealed class HaProxy : IAsyncDisposable
     private const string Program = "/usr/sbin/haproxy";
     private const string Backend = "edges";
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly EngineThread _thread = new();
     private readonly string _control;
@@ -44,7 +44,7 @@ internal sealed class HaProxy : IAsyncDisposable
             await File.WriteAllTextAsync(settings, balancer.Settings(edges), cancellationToken);
             balancer._process = await balancer._thread.StartAsync(
                 new ProcessStartInfo(Program, ["-db", "-f", settings]), Path.Combine(folder, "haproxy.log"));
-            foreach (var edge in edges) await balancer.UntilReadyAsync(edge.Name, cancellationToken);
+            foreach (var edge in edges) await balancer.WaitUntilReadyAsync(edge.Name, cancellationToken);
             return balancer;
         }
         catch
@@ -56,14 +56,14 @@ internal sealed class HaProxy : IAsyncDisposable
 
     /// <summary>Waits until HAProxy routes requests to the given edge.</summary>
     /// <exception cref="TimeoutException">The edge did not become ready within 30 s.</exception>
-    public async Task UntilReadyAsync(string edge, CancellationToken cancellationToken)
+    public async Task WaitUntilReadyAsync(string edge, CancellationToken cancellationToken)
     {
         var start = TimeProvider.System.GetTimestamp();
         while (await StateAsync(edge, cancellationToken) != "UP")
         {
             if (TimeProvider.System.GetElapsedTime(start) > Limit)
                 throw new TimeoutException($"HAProxy does not report {edge} as ready. See its log next to {_control}.");
-            await Task.Delay(Look, TimeProvider.System, cancellationToken);
+            await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
         }
     }
 

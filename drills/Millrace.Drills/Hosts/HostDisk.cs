@@ -34,7 +34,7 @@ internal sealed partial class HostDisk : IAsyncDisposable
     /// <summary>Creates and mounts an empty disk.</summary>
     /// <param name="folder">The mount point. The image file is created next to it.</param>
     /// <exception cref="InvalidOperationException">A system command failed. The message has its output.</exception>
-    public static async Task<HostDisk> MakeAsync(string folder, int megabytes)
+    public static async Task<HostDisk> CreateAsync(string folder, int megabytes)
     {
         var disk = new HostDisk(folder);
         Directory.CreateDirectory(folder);
@@ -49,10 +49,10 @@ internal sealed partial class HostDisk : IAsyncDisposable
 
     /// <summary>
     /// Simulates a power loss. Unflushed data is lost, and further writes fail with an I/O error. Call
-    /// <see cref="MendAsync"/> to recover after all files are closed.
+    /// <see cref="RemountAsync"/> to recover after all files are closed.
     /// </summary>
     /// <exception cref="IOException">The file system could not be shut down.</exception>
-    public void Cut()
+    public void CutPower()
     {
         using var folder = Open(Folder, 0);
         var how = WithoutFlush;
@@ -81,7 +81,7 @@ internal sealed partial class HostDisk : IAsyncDisposable
 
     /// <summary>Remounts the disk, which replays its journal as after a reboot.</summary>
     /// <exception cref="InvalidOperationException">A process still has a file open on the disk.</exception>
-    public async Task MendAsync()
+    public async Task RemountAsync()
     {
         await UnmountAsync();
         await MountAsync();

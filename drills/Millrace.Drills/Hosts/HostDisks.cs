@@ -21,8 +21,8 @@ internal sealed class HostDisks : IAsyncDisposable
 
     /// <summary>Creates a disk for a host.</summary>
     /// <param name="path">The mount point, relative to <see cref="Folder"/>.</param>
-    public async Task<HostDisk> MakeAsync(string host, string path, int megabytes) =>
-        _disks[host] = await HostDisk.MakeAsync(Path.Combine(Folder, path), megabytes);
+    public async Task<HostDisk> CreateAsync(string host, string path, int megabytes) =>
+        _disks[host] = await HostDisk.CreateAsync(Path.Combine(Folder, path), megabytes);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

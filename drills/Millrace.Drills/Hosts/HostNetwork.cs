@@ -31,7 +31,7 @@ internal sealed class HostNetwork : IAsyncDisposable
     /// <param name="run">Prefix for the namespace names.</param>
     /// <param name="folder">Directory for the hosts file.</param>
     /// <exception cref="InvalidOperationException">This program is not in its own network namespace.</exception>
-    public static async Task<HostNetwork> MakeAsync(string run, string folder, IReadOnlyList<string> names)
+    public static async Task<HostNetwork> CreateAsync(string run, string folder, IReadOnlyList<string> names)
     {
         await RequireOwnNamespaceAsync();
         var network = new HostNetwork();
@@ -42,18 +42,18 @@ internal sealed class HostNetwork : IAsyncDisposable
         await Shell.RunAsync($"ip addr add {ClientAddress}/24 dev hub");
         await Shell.RunAsync("ip link set hub up");
         foreach (var (number, name) in names.Index()) await network.AddAsync(run, number, name);
-        await network.NameAsync(folder);
+        await network.ConfigureNamesAsync(folder);
         return network;
     }
 
     /// <summary>Returns the host with the given name.</summary>
     /// <exception cref="KeyNotFoundException">The host does not exist.</exception>
-    public EngineHost Of(string name) => _hosts[name];
+    public EngineHost GetHost(string name) => _hosts[name];
 
     /// <summary>
     /// Attaches a private disk to a host. Processes started afterwards store their persistent data on it.
     /// </summary>
-    public void Give(string name, HostDisk disk) => _hosts[name] = _hosts[name] with { DiskFolder = disk.Folder };
+    public void AttachDisk(string name, HostDisk disk) => _hosts[name] = _hosts[name] with { DiskFolder = disk.Folder };
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -93,7 +93,7 @@ internal sealed class HostNetwork : IAsyncDisposable
     }
 
     // The private mount namespace allows replacing the hosts file without affecting the machine.
-    private async Task NameAsync(string folder)
+    private async Task ConfigureNamesAsync(string folder)
     {
         var path = Path.Combine(folder, "hosts");
         var known = await File.ReadAllLinesAsync(HostsFile);

@@ -22,13 +22,13 @@ internal static class Leftovers
 
     /// <summary>Kills the marked processes whose harness no longer exists.</summary>
     /// <returns>The number of processes killed.</returns>
-    public static int End()
+    public static int KillAll()
     {
         var ended = 0;
         foreach (var folder in Directory.EnumerateDirectories("/proc"))
         {
             if (!int.TryParse(Path.GetFileName(folder), CultureInfo.InvariantCulture, out var id)) continue;
-            if (MarkOf(folder) is not { } mark || Lives(mark)) continue;
+            if (ReadMark(folder) is not { } mark || IsHarnessAlive(mark)) continue;
             try
             {
                 using var process = Process.GetProcessById(id);
@@ -43,7 +43,7 @@ internal static class Leftovers
         return ended;
     }
 
-    private static string? MarkOf(string folder)
+    private static string? ReadMark(string folder)
     {
         try
         {
@@ -56,7 +56,7 @@ internal static class Leftovers
         }
     }
 
-    private static bool Lives(string mark)
+    private static bool IsHarnessAlive(string mark)
     {
         var parts = mark.Split('.');
         return parts.Length == 2 && int.TryParse(parts[0], CultureInfo.InvariantCulture, out var harness)

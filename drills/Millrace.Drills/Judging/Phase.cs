@@ -14,17 +14,17 @@ internal sealed record Phase(string Name, int Begun, int Failed, double P50Ms, d
     private static readonly string[] Names = ["before", "during", "after"];
 
     /// <summary>Returns three phases: before the first fault, until the last healing, and after it.</summary>
-    public static IReadOnlyList<Phase> Of(Facts facts, string operation)
+    public static IReadOnlyList<Phase> From(HistoryIndex facts, string operation)
     {
         var faults = facts.Entries.Where(entry => entry.F is Operation.Fault or Operation.Heal)
             .Select(entry => entry.TNs).DefaultIfEmpty(long.MaxValue).ToList();
         var (from, to) = (faults.Min(), faults.Max());
-        var ends = Spans.Of(facts, operation).ToLookup(span =>
+        var ends = RequestSpan.From(facts, operation).ToLookup(span =>
             span.ToNs < from ? "before" : span.FromNs > to ? "after" : "during");
-        return [.. Names.Select(name => Make(name, [.. ends[name]]))];
+        return [.. Names.Select(name => Create(name, [.. ends[name]]))];
     }
 
-    private static Phase Make(string name, List<Spans> spans)
+    private static Phase Create(string name, List<RequestSpan> spans)
     {
         var well = spans.Where(span => span.Type is EntryType.Ok)
             .Select(span => (span.ToNs - span.FromNs) / NsPerMs).Order().ToList();
@@ -36,18 +36,19 @@ internal sealed record Phase(string Name, int Begun, int Failed, double P50Ms, d
 }
 
 /// <summary>The start time, end time and result of a request.</summary>
-internal sealed record Spans(long FromNs, long ToNs, EntryType Type)
+internal sealed record RequestSpan(long FromNs, long ToNs, EntryType Type)
 {
     /// <summary>
     /// Returns the requests of an operation by pairing each Invoke entry with the same process's next entry.
     /// </summary>
-    public static IEnumerable<Spans> Of(Facts facts, string operation)
+    public static IEnumerable<RequestSpan> From(HistoryIndex facts, string operation)
     {
         var begun = new Dictionary<string, long>();
-        foreach (var entry in facts.Of(operation))
+        foreach (var entry in facts.GetEntries(operation))
         {
             if (entry.Type is EntryType.Invoke) begun[entry.Process] = entry.TNs;
-            else if (begun.Remove(entry.Process, out var from)) yield return new Spans(from, entry.TNs, entry.Type);
+            else if (begun.Remove(entry.Process, out var from))
+                yield return new RequestSpan(from, entry.TNs, entry.Type);
         }
     }
 }

@@ -14,7 +14,7 @@ internal sealed class ApiClient : IDisposable
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
 
     // Longer than an edge's longest response time, so a timeout means that no response will come.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(35);
+    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(35);
     private readonly Func<IReadOnlyList<Uri>> _edges;
     private readonly HttpClient _client;
     private int _next;
@@ -31,7 +31,7 @@ internal sealed class ApiClient : IDisposable
             AllowAutoRedirect = false,
             ConnectCallback = ConnectAsync,
         };
-        _client = new HttpClient(handler) { Timeout = timeout ?? Patience };
+        _client = new HttpClient(handler) { Timeout = timeout ?? DefaultTimeout };
     }
 
     /// <summary>Sends a request, failing over to other edges if necessary.</summary>
@@ -42,14 +42,14 @@ internal sealed class ApiClient : IDisposable
         var edges = _edges();
         var first = (uint)Interlocked.Increment(ref _next);
         var reply = new Reply(0, Reply.NotSent, "", []);
-        for (var i = 0; i < edges.Count && reply.IsElsewhere; i++)
+        for (var i = 0; i < edges.Count && reply.ShouldFailOver; i++)
         {
             using var request = new HttpRequestMessage(method, new Uri(edges[(int)((first + i) % edges.Count)], path));
             request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", key);
             request.Headers.Accept.ParseAdd(method == HttpMethod.Get ? "application/json, image/*" : "*/*");
             if (idempotencyKey is not null)
                 request.Headers.TryAddWithoutValidation("Idempotency-Key", $"\"{idempotencyKey}\"");
-            if (body is not null) request.Content = Image(body);
+            if (body is not null) request.Content = CreateContent(body);
             reply = await TryAsync(request, cancellationToken);
         }
         return reply;
@@ -86,7 +86,7 @@ internal sealed class ApiClient : IDisposable
             using var response = await _client.SendAsync(request, cancellationToken);
             var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
             var job = response.Headers.TryGetValues("Millrace-Job", out var ids) ? ids.First() : "";
-            var code = (int)response.StatusCode < 400 ? "" : CodeOf(body);
+            var code = (int)response.StatusCode < 400 ? "" : ReadErrorCode(body);
             return new Reply((int)response.StatusCode, code, job, body);
         }
         catch (HttpRequestException exception)
@@ -100,14 +100,14 @@ internal sealed class ApiClient : IDisposable
         }
     }
 
-    private static ByteArrayContent Image(byte[] body)
+    private static ByteArrayContent CreateContent(byte[] body)
     {
         var content = new ByteArrayContent(body);
         content.Headers.ContentType = new MediaTypeHeaderValue("application/octet-stream");
         return content;
     }
 
-    private static string CodeOf(byte[] body)
+    private static string ReadErrorCode(byte[] body)
     {
         try
         {

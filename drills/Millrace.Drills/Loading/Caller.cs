@@ -4,4 +4,4 @@ namespace Millrace.Drills.Loading;
 internal sealed record Caller(string Tenant, string Key);
 
 /// <summary>A test image: its name in the oracle, its bytes and the transform to apply.</summary>
-internal sealed record Subject(string Name, byte[] Bytes, string Query);
+internal sealed record TestImage(string Name, byte[] Bytes, string Query);

@@ -13,7 +13,7 @@ internal sealed class Conversions(ApiClient client, HistoryRecorder history, Can
     /// <param name="operation">
     /// The operation name in the history, which separates normal load from disruptive load.
     /// </param>
-    public async Task<Reply> ConvertAsync(Caller caller, Subject subject, string operation = Operation.Convert)
+    public async Task<Reply> ConvertAsync(Caller caller, TestImage subject, string operation = Operation.Convert)
     {
         var number = Interlocked.Increment(ref _processes).ToString(CultureInfo.InvariantCulture);
         var entry = new HistoryEntry

@@ -18,34 +18,34 @@ internal sealed class DurableJobs(
     ApiClient client, HistoryRecorder history, string? receiver, TimeProvider time, CancellationToken stop)
 {
     private const int SubmitsMax = 40;
-    private const int AgainEvery = 10;
-    private const int LooksAtOnce = 6;
+    private const int ResubmitEvery = 10;
+    private const int PollConcurrency = 6;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     // Each poll reads the store three times, so frequent polling would dominate the store's load.
-    private static readonly TimeSpan FirstLook = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LastLook = TimeSpan.FromSeconds(4);
-    private readonly ConcurrentDictionary<string, (Caller Caller, Subject Subject)> _promised = new();
+    private static readonly TimeSpan FirstPollDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxPollDelay = TimeSpan.FromSeconds(4);
+    private readonly ConcurrentDictionary<string, (Caller Caller, TestImage Subject)> _accepted = new();
     private readonly ConcurrentDictionary<string, bool> _ended = new();
 
     /// <summary>Number of accepted jobs that have not been seen to finish.</summary>
-    public int Open => _promised.Count - _ended.Count;
+    public int Open => _accepted.Count - _ended.Count;
 
     /// <summary>IDs of the jobs that have been seen to finish.</summary>
     public IEnumerable<string> Ended => _ended.Keys;
 
     /// <summary>Submits one job and polls it until it finishes or the drill ends.</summary>
-    public async Task DoAsync(int number, Caller caller, Subject subject)
+    public async Task RunAsync(int number, Caller caller, TestImage subject)
     {
         var key = number.ToString(CultureInfo.InvariantCulture);
         if (await SubmitAsync(key, caller, subject) is not { } job) return;
-        if (number % AgainEvery == 0) await SubmitAsync(key, caller, subject);
+        if (number % ResubmitEvery == 0) await SubmitAsync(key, caller, subject);
         try
         {
-            for (var wait = FirstLook; ; wait = wait < LastLook ? 2 * wait : LastLook)
+            for (var wait = FirstPollDelay; ; wait = wait < MaxPollDelay ? 2 * wait : MaxPollDelay)
             {
                 await Task.Delay(wait, time, stop);
-                if (await EndedAsync(job, caller, subject)) break;
+                if (await TryFinishAsync(job, caller, subject)) break;
             }
         }
         catch (OperationCanceledException)
@@ -55,27 +55,27 @@ internal sealed class DurableJobs(
     }
 
     /// <summary>Reads every accepted job again, and lists the jobs of each tenant.</summary>
-    public async Task LookAgainAsync(IReadOnlyList<Caller> callers)
+    public async Task RecheckAsync(IReadOnlyList<Caller> callers)
     {
         await Parallel.ForEachAsync(
-            _promised, new ParallelOptions { MaxDegreeOfParallelism = LooksAtOnce },
+            _accepted, new ParallelOptions { MaxDegreeOfParallelism = PollConcurrency },
             async (promise, _) =>
             {
                 var (job, (caller, subject)) = promise;
-                if (await EndAsync(job, caller)) await ReadAsync(job, caller, subject);
+                if (await PollAsync(job, caller)) await ReadAsync(job, caller, subject);
             });
         foreach (var caller in callers) await ListAsync(caller);
     }
 
-    private async Task<string?> SubmitAsync(string key, Caller caller, Subject subject)
+    private async Task<string?> SubmitAsync(string key, Caller caller, TestImage subject)
     {
         for (var i = 1; i <= SubmitsMax && !stop.IsCancellationRequested; i++)
         {
             var reply = await SubmitOnceAsync(key, caller, subject);
             if (reply.Type is EntryType.Ok)
             {
-                var job = JobOf(reply.Body);
-                _promised.TryAdd(job, (caller, subject));
+                var job = ReadJobId(reply.Body);
+                _accepted.TryAdd(job, (caller, subject));
                 return job;
             }
             if (reply.Status is >= 400 and < 409 or > 409 and < 429) return null;
@@ -84,7 +84,7 @@ internal sealed class DurableJobs(
         return null;
     }
 
-    private async Task<Reply> SubmitOnceAsync(string key, Caller caller, Subject subject)
+    private async Task<Reply> SubmitOnceAsync(string key, Caller caller, TestImage subject)
     {
         var entry = Entry(Operation.Submit, caller) with
         {
@@ -100,22 +100,22 @@ internal sealed class DurableJobs(
         history.Append(entry with
         {
             Type = reply.Type,
-            JobId = reply.Type is EntryType.Ok ? JobOf(reply.Body) : "",
+            JobId = reply.Type is EntryType.Ok ? ReadJobId(reply.Body) : "",
             Status = Text(reply.Status),
             Error = reply.Code,
         });
         return reply;
     }
 
-    private async Task<bool> EndedAsync(string job, Caller caller, Subject subject)
+    private async Task<bool> TryFinishAsync(string job, Caller caller, TestImage subject)
     {
-        if (!await EndAsync(job, caller)) return false;
+        if (!await PollAsync(job, caller)) return false;
         _ended[job] = true;
         await ReadAsync(job, caller, subject);
         return true;
     }
 
-    private async Task<bool> EndAsync(string job, Caller caller)
+    private async Task<bool> PollAsync(string job, Caller caller)
     {
         var reply = await client.SendAsync(
             HttpMethod.Get, $"/v1/jobs/{job}", caller.Key, null, null, CancellationToken.None);
@@ -123,24 +123,24 @@ internal sealed class DurableJobs(
         using var look = JsonDocument.Parse(reply.Body);
         var state = look.RootElement.GetProperty("state").GetString()!;
         if (state is "accepted" or "working") return false;
-        history.Append(Entry(Operation.Look, caller) with
+        history.Append(Entry(Operation.Poll, caller) with
         {
             Type = EntryType.Ok,
             JobId = job,
             Status = state,
-            Sha256 = Fixed(look.RootElement),
+            Sha256 = HashOutcome(look.RootElement),
         });
         return true;
     }
 
     // Hashes the fields of an outcome that must never change.
-    private static string Fixed(JsonElement job)
+    private static string HashOutcome(JsonElement job)
     {
         var finished = job.TryGetProperty("finishedAt", out var at) ? at.ToString() : "";
         return Hash(Encoding.UTF8.GetBytes($"{job.GetProperty("state")} {finished} {job.GetProperty("results")}"));
     }
 
-    private async Task ReadAsync(string job, Caller caller, Subject subject)
+    private async Task ReadAsync(string job, Caller caller, TestImage subject)
     {
         var reply = await client.SendAsync(
             HttpMethod.Get, $"/v1/jobs/{job}/result", caller.Key, null, null, CancellationToken.None);
@@ -180,7 +180,7 @@ internal sealed class DurableJobs(
     private static HistoryEntry Entry(string operation, Caller caller) =>
         new() { Process = $"jobs-{caller.Tenant}", F = operation, Tenant = caller.Tenant, Lane = "bulk" };
 
-    private static string JobOf(byte[] body)
+    private static string ReadJobId(byte[] body)
     {
         using var job = JsonDocument.Parse(body);
         return job.RootElement.GetProperty("id").GetString()!;

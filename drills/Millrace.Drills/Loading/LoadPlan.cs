@@ -10,5 +10,5 @@ internal sealed record LoadPlan
     public double JobsPerSecond { get; init; } = 1;
 
     /// <summary>Maximum requests in flight of each kind. Further requests are skipped. Default: 400.</summary>
-    public int UnderWayMax { get; init; } = 400;
+    public int InFlightMax { get; init; } = 400;
 }

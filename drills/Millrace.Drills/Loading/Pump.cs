@@ -5,13 +5,13 @@ internal sealed class Pump(int underWayMax, TimeProvider time)
 {
     private const double SlowestRate = 0.001;
     private static readonly TimeSpan LongestWait = TimeSpan.FromMilliseconds(100);
-    private int _underWay;
+    private int _inFlight;
 
     /// <summary>Number of operations in flight.</summary>
-    public int UnderWay => Volatile.Read(ref _underWay);
+    public int InFlight => Volatile.Read(ref _inFlight);
 
     /// <summary>Number of operations that were skipped because too many were in flight.</summary>
-    public int Withheld { get; private set; }
+    public int Skipped { get; private set; }
 
     /// <summary>Runs until it is stopped and all started operations have finished.</summary>
     /// <param name="perSecond">
@@ -32,7 +32,7 @@ internal sealed class Pump(int underWayMax, TimeProvider time)
                 continue;
             }
             last = Math.Max(last + Period(perSecond()), time.GetTimestamp() - time.TimestampFrequency);
-            if (UnderWay >= underWayMax) Withheld++;
+            if (InFlight >= underWayMax) Skipped++;
             else running.Add(CountedAsync(begin(number++)));
             if (running.Count > 2 * underWayMax) running.RemoveAll(task => task.IsCompletedSuccessfully);
         }
@@ -59,14 +59,14 @@ internal sealed class Pump(int underWayMax, TimeProvider time)
 
     private async Task CountedAsync(Task operation)
     {
-        Interlocked.Increment(ref _underWay);
+        Interlocked.Increment(ref _inFlight);
         try
         {
             await operation;
         }
         finally
         {
-            Interlocked.Decrement(ref _underWay);
+            Interlocked.Decrement(ref _inFlight);
         }
     }
 }

@@ -11,10 +11,10 @@ internal sealed record Reply(int Status, string Code, string Job, byte[] Body)
     /// <summary>The connection failed, so nothing was sent.</summary>
     public const string NotSent = "not-sent";
 
-    private static readonly HashSet<string> Refusals =
+    private static readonly HashSet<string> RejectionCodes =
         [NotSent, "stopping", "requests-full", "bytes-full", "wait-too-long", "shed"];
 
-    private static readonly HashSet<string> Movable =
+    private static readonly HashSet<string> FailoverCodes =
     [
         NotSent, "stopping", "queue-unavailable", "store-unavailable", "identity-unavailable", "no-kernel",
         "usage-unrecorded",
@@ -24,13 +24,13 @@ internal sealed record Reply(int Status, string Code, string Job, byte[] Body)
     /// Whether to retry on another edge, as a load balancer would. True if the request was not sent or the edge cannot
     /// serve, but not if the edge is overloaded.
     /// </summary>
-    public bool IsElsewhere => Movable.Contains(Code);
+    public bool ShouldFailOver => FailoverCodes.Contains(Code);
 
     /// <summary>The entry type to record in the history.</summary>
     public EntryType Type => Status switch
     {
         >= 200 and < 400 => EntryType.Ok,
         >= 400 and < 500 => EntryType.Fail,
-        _ => Refusals.Contains(Code) ? EntryType.Fail : EntryType.Info,
+        _ => RejectionCodes.Contains(Code) ? EntryType.Fail : EntryType.Info,
     };
 }

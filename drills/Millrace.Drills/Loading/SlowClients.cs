@@ -78,7 +78,7 @@ internal sealed class SlowClients(IReadOnlyList<Uri> edges, string key, TimeProv
         {
             var stream = client.GetStream();
             await stream.WriteAsync(first, stop);
-            var answer = EndAsync(stream, stop);
+            var answer = ReadToEndAsync(stream, stop);
             while (await Task.WhenAny(answer, Task.Delay(Interval, time, stop)) != answer)
                 await stream.WriteAsync(then, stop);
             await answer;
@@ -90,7 +90,7 @@ internal sealed class SlowClients(IReadOnlyList<Uri> edges, string key, TimeProv
     }
 
     // The edge may respond before it closes the connection, so read until the end of the stream.
-    private static async Task EndAsync(NetworkStream stream, CancellationToken stop)
+    private static async Task ReadToEndAsync(NetworkStream stream, CancellationToken stop)
     {
         var buffer = new byte[1024];
         while (await stream.ReadAsync(buffer, stop) > 0)

@@ -15,7 +15,7 @@ internal static class SmuggledRequests
         $"POST /v1/images:convert?width=100 HTTP/1.1\r\nHost: edge\r\nAuthorization: Bearer {KeyMark}\r\n";
 
     private const string Hidden = "GET /v1/service HTTP/1.1\r\nHost: edge\r\n\r\n";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>The name and raw text of each request.</summary>
     public static IReadOnlyList<(string Name, string Text)> All { get; } =
@@ -35,11 +35,11 @@ internal static class SmuggledRequests
     /// <summary>Sends a request and reads until the edge closes the connection, for at most 15 s.</summary>
     /// <param name="text">One of the requests in <see cref="All"/>.</param>
     /// <returns>The status code of each response.</returns>
-    public static async Task<IReadOnlyList<string>> AnswersAsync(
+    public static async Task<IReadOnlyList<string>> SendAsync(
         Uri edge, string key, string text, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Patience);
+        limit.CancelAfter(ReadTimeout);
         using var client = new TcpClient();
         await client.ConnectAsync(edge.Host, edge.Port, limit.Token);
         var stream = client.GetStream();

@@ -13,12 +13,12 @@ internal static class Report
         foreach (var ruling in verdict.Rulings)
         {
             Console.Out.WriteLine($"    {Sign(ruling.State)} {ruling.Judge}: {ruling.Text}");
-            if (ruling.State is not RulingState.Broken) continue;
+            if (ruling.State is not CheckState.Broken) continue;
             foreach (var example in ruling.Examples) Console.Out.WriteLine($"           {example}");
         }
         foreach (var phase in verdict.Phases) Console.Out.WriteLine("    " + Line(phase));
-        Console.Out.WriteLine($"drill {verdict.Name}: {verdict.Word}; {folder}");
-        if (!verdict.Passed) Console.Out.WriteLine($"  again: {verdict.Again}");
+        Console.Out.WriteLine($"drill {verdict.Name}: {verdict.StateText}; {folder}");
+        if (!verdict.Passed) Console.Out.WriteLine($"  again: {verdict.ReproCommand}");
     }
 
     /// <summary>Returns a Markdown table with each drill's guarantee and latest result.</summary>
@@ -48,10 +48,10 @@ internal static class Report
         $"{phase.Name}: {phase.Begun} conversions, {phase.Failed} failed, p50 {phase.P50Ms:0} ms, "
         + $"p99 {phase.P99Ms:0} ms, worst {phase.WorstMs:0} ms");
 
-    private static string Sign(RulingState state) => state switch
+    private static string Sign(CheckState state) => state switch
     {
-        RulingState.Holds => "ok  ",
-        RulingState.Broken => "FAIL",
+        CheckState.Holds => "ok  ",
+        CheckState.Broken => "FAIL",
         _ => "  ? ",
     };
 }

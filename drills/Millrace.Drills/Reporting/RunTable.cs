@@ -21,7 +21,7 @@ internal sealed class RunTable(string savedPath, string localPath)
     /// </summary>
     public IReadOnlyList<DrillVerdict> Runs =>
     [
-        .. Read(savedPath).Concat(Read(localPath)).Where(run => run.State is not RulingState.Unknown)
+        .. Read(savedPath).Concat(Read(localPath)).Where(run => run.State is not CheckState.Unknown)
             .OrderByDescending(run => run.EndedAt).DistinctBy(run => run.Name)
             .OrderBy(run => run.Name, StringComparer.Ordinal),
     ];

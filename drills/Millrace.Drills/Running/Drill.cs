@@ -8,7 +8,7 @@ namespace Millrace.Drills.Running;
 /// <param name="Name">The name on the command line.</param>
 /// <param name="Promise">The guarantee, as published in the manual.</param>
 /// <param name="ActAsync">Injects the faults while the load runs.</param>
-internal sealed record Drill(string Name, string Promise, Func<Scene, CancellationToken, Task> ActAsync)
+internal sealed record Drill(string Name, string Promise, Func<DrillContext, CancellationToken, Task> ActAsync)
 {
     /// <summary>The background load.</summary>
     public LoadPlan Load { get; init; } = new();
@@ -32,13 +32,13 @@ internal sealed record Drill(string Name, string Promise, Func<Scene, Cancellati
     public bool IsBilled { get; init; }
 
     /// <summary>An optional operator action that runs before billing.</summary>
-    public Func<Scene, BillingRunner, CancellationToken, Task>? BeforeBillAsync { get; init; }
+    public Func<DrillContext, BillingRunner, CancellationToken, Task>? BeforeBillAsync { get; init; }
 
     /// <summary>Whether the drill runs for the remaining time of --minutes.</summary>
-    public bool IsAsLongAsTold { get; init; }
+    public bool UsesMinutes { get; init; }
 
     public DrillLimits Limits { get; init; } = new();
 
     /// <summary>Drill-specific checks of the history.</summary>
-    public Func<Scene, Facts, IEnumerable<Ruling>> Judge { get; init; } = static (_, _) => [];
+    public Func<DrillContext, HistoryIndex, IEnumerable<CheckResult>> Checks { get; init; } = static (_, _) => [];
 }

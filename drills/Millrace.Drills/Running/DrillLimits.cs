@@ -10,8 +10,8 @@ internal sealed record DrillLimits
     public TimeSpan RecoveryMax { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Fraction of all conversions that may fail. Default: 0.</summary>
-    public double FailedShareMax { get; init; }
+    public double FailureRateMax { get; init; }
 
     /// <summary>Fraction of the faults that may lack evidence of an effect. Default: 0.</summary>
-    public double TracelessShareMax { get; init; }
+    public double IneffectiveFaultRateMax { get; init; }
 }

@@ -23,7 +23,7 @@ internal sealed class DrillRegion : IAsyncDisposable
     /// <summary>Name of every tenant's webhook endpoint.</summary>
     public const string Receiver = "ear";
 
-    private const int Subjects = 4;
+    private const int ImageCount = 4;
 
     // Enough for several write-ahead logs plus the free space that RabbitMQ requires to accept messages.
     private const int BrokerDiskMegabytes = 600;
@@ -56,7 +56,7 @@ internal sealed class DrillRegion : IAsyncDisposable
     public List<(string Edge, string Epoch)> LostEpochs { get; } = [];
 
     /// <summary>The test images.</summary>
-    public IReadOnlyList<Subject> Images { get; private set; } = [];
+    public IReadOnlyList<TestImage> Images { get; private set; } = [];
 
     /// <summary>The expected result hash of each test image, by name.</summary>
     public IReadOnlyDictionary<string, string> Oracle { get; private set; } = new Dictionary<string, string>();
@@ -93,17 +93,17 @@ internal sealed class DrillRegion : IAsyncDisposable
     {
         Directory.CreateDirectory(options.Folder);
         var beside = Path.GetDirectoryName(options.Folder)!;
-        var network = await HostNetwork.MakeAsync($"d{Environment.ProcessId}", beside, HostNames);
+        var network = await HostNetwork.CreateAsync($"d{Environment.ProcessId}", beside, HostNames);
         var disks = new HostDisks(Path.Combine(beside, "disks"));
         try
         {
             foreach (var name in Named("broker", Brokers))
-                network.Give(name, await disks.MakeAsync(name, name, BrokerDiskMegabytes));
+                network.AttachDisk(name, await disks.CreateAsync(name, name, BrokerDiskMegabytes));
             foreach (var name in Named("edge", Edges))
-                await disks.MakeAsync(name, Path.Combine("usage", name), EdgeDiskMegabytes);
+                await disks.CreateAsync(name, Path.Combine("usage", name), EdgeDiskMegabytes);
             options = options with
             {
-                HostOf = network.Of,
+                HostOf = network.GetHost,
                 Brokers = Brokers,
                 Edges = Edges,
                 Workers = Workers,
@@ -119,7 +119,7 @@ internal sealed class DrillRegion : IAsyncDisposable
                 options, network, disks, await RunningRegion.StartAsync(options, cancellationToken), startedAt);
             var seconds = (TimeProvider.System.GetUtcNow() - startedAt).TotalSeconds;
             Console.Out.WriteLine($"  all processes started after {seconds:0} s; warming up");
-            await region.AskOracleAsync();
+            await region.BuildOracleAsync();
             await region.WarmUpAsync(cancellationToken);
             return region;
         }
@@ -131,40 +131,41 @@ internal sealed class DrillRegion : IAsyncDisposable
     }
 
     /// <summary>Creates tenants with one key each, and waits until every edge accepts the keys.</summary>
-    public async Task<IReadOnlyList<Caller>> CallersAsync(
+    public async Task<IReadOnlyList<Caller>> CreateCallersAsync(
         string name, int count, CancellationToken cancellationToken, Func<string, Task<string>>? make = null)
     {
         var management = Region.Management!;
-        make ??= tenant => management.TenantAsync(tenant, cancellationToken);
+        make ??= tenant => management.CreateTenantAsync(tenant, cancellationToken);
         var callers = new List<Caller>();
         for (var i = 1; i <= count; i++)
         {
             var tenant = await make($"{name} {i}");
-            callers.Add(new Caller(tenant, (await management.KeyAsync(tenant, cancellationToken)).Text));
+            callers.Add(new Caller(tenant, (await management.CreateKeyAsync(tenant, cancellationToken)).Text));
         }
         using var probe = new KeyProbe(TimeProvider.System);
         foreach (var edge in EdgeAddresses)
         {
             foreach (var caller in callers)
-                await probe.UntilAsync(edge, caller.Key, true, TimeSpan.FromSeconds(20), cancellationToken);
+                await probe.WaitUntilAsync(edge, caller.Key, true, TimeSpan.FromSeconds(20), cancellationToken);
         }
         return callers;
     }
 
     /// <summary>Creates a tenant with a webhook endpoint named <see cref="Receiver"/>.</summary>
     /// <returns>The tenant ID, which also identifies the tenant at the recording receiver.</returns>
-    public async Task<string> ListeningTenantAsync(string name, CancellationToken cancellationToken)
+    public async Task<string> CreateWebhookTenantAsync(string name, CancellationToken cancellationToken)
     {
-        var (management, listener) = (Region.Management!, Region.Ear!);
-        var tenant = await management.TenantAsync(name, cancellationToken);
-        listener.Know(tenant, await management.EndpointAsync(tenant, Receiver, listener.AddressOf(tenant), cancellationToken));
+        var (management, listener) = (Region.Management!, Region.WebhookReceiver!);
+        var tenant = await management.CreateTenantAsync(name, cancellationToken);
+        listener.SetSecret(tenant,
+            await management.CreateEndpointAsync(tenant, Receiver, listener.GetAddress(tenant), cancellationToken));
         return tenant;
     }
 
     /// <summary>Returns the edge, worker or webhook sender with the given name as a fault target.</summary>
     public Target Role(string name)
     {
-        return new Target(name, Network.Of(name), () => Find(name).Id, () => Find(name).KillAsync(), StartAsync);
+        return new Target(name, Network.GetHost(name), () => Find(name).Id, () => Find(name).KillAsync(), StartAsync);
 
         Task StartAsync(CancellationToken cancellationToken) => Region.RestartAsync(Find(name), cancellationToken);
     }
@@ -184,7 +185,7 @@ internal sealed class DrillRegion : IAsyncDisposable
         Region.Edges.Concat(Region.Workers).Concat(Region.WebhookSenders).Single(role => role.Name == name);
 
     /// <summary>Returns the directory in which an edge or worker stores unshipped usage.</summary>
-    public RecorderDisk DiskOf(string name) => new(Path.Combine(Options.UsageFolder, name));
+    public RecorderDisk GetRecorderDisk(string name) => new(Path.Combine(Options.UsageFolder, name));
 
     /// <summary>Returns an object store node by its one-based number.</summary>
     public Target StoreNode(int number)
@@ -229,7 +230,7 @@ internal sealed class DrillRegion : IAsyncDisposable
     {
         const int requests = 300;
         const int concurrency = 6;
-        var callers = await CallersAsync("warm-up", 1, cancellationToken);
+        var callers = await CreateCallersAsync("warm-up", 1, cancellationToken);
         using var client = new ApiClient(() => EdgeAddresses);
         await Parallel.ForAsync(
             0, requests, new ParallelOptions { MaxDegreeOfParallelism = concurrency },
@@ -242,17 +243,17 @@ internal sealed class DrillRegion : IAsyncDisposable
         Enumerable.Range(1, count).Select(number => FormattableString.Invariant($"{kind}-{number}"));
 
     // The expected results come from the convert command, which works without a region.
-    private async Task AskOracleAsync()
+    private async Task BuildOracleAsync()
     {
         var (from, to) = (Path.Combine(Options.Folder, "images"), Path.Combine(Options.Folder, "oracle"));
         Directory.CreateDirectory(from);
         var photos = Enumerable.Range(0, Photos.Count).Select(number => Photos[number])
-            .OrderBy(photo => photo.Length).Take(Subjects).Index().ToList();
+            .OrderBy(photo => photo.Length).Take(ImageCount).Index().ToList();
         foreach (var (number, photo) in photos)
             await File.WriteAllBytesAsync(Path.Combine(from, $"{number}.jpg"), photo);
         await Shell.RunAsync(
             EngineHost.Loopback, Options.ProgramPath, "convert", from, to, "--width", "200", "--format", "jpeg");
-        Images = [.. photos.Select(photo => new Subject($"photo-{photo.Index}", photo.Item, Query))];
+        Images = [.. photos.Select(photo => new TestImage($"photo-{photo.Index}", photo.Item, Query))];
         Oracle = photos.ToDictionary(
             photo => $"photo-{photo.Index}",
             photo => Hash(Directory.EnumerateFiles(to, $"{photo.Index}.*").Single()));

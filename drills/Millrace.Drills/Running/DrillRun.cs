@@ -17,9 +17,9 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
     private const double BeforeSeconds = 8;
     private const double AfterSeconds = 10;
     private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan HearLimit = TimeSpan.FromSeconds(90);
-    private static readonly TimeSpan CopiesLimit = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan WebhookTimeout = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan ReplicaTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
     private string _phase = "starting";
 
@@ -30,9 +30,9 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
     {
         await region.ServeAsync(cancellationToken);
         var lostBefore = region.LostEpochs.ToList();
-        var callers = await region.CallersAsync(
+        var callers = await region.CreateCallersAsync(
             $"{drill.Name} {seed}", Callers, cancellationToken,
-            drill.WantsWebhooks ? name => region.ListeningTenantAsync(name, cancellationToken) : null);
+            drill.WantsWebhooks ? name => region.CreateWebhookTenantAsync(name, cancellationToken) : null);
         var history = new HistoryRecorder(lines, time);
         foreach (var (name, hash) in region.Oracle)
             history.Append(new() { F = Operation.Oracle, Image = name, Sha256 = hash, Type = EntryType.Ok });
@@ -41,37 +41,37 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
             ? await HaProxy.StartAsync(region.Region.Edges, region.Options.Folder, cancellationToken)
             : null;
         using var client = new ApiClient(() => balancer is null ? region.EdgeAddresses : [balancer.Address]);
-        var context = Stage(history, client, callers, balancer, cancellationToken);
-        await PlayAsync(context, client, cancellationToken);
-        var copies = await CopiesAsync(cancellationToken);
-        var stuck = await PoisonStream.StuckAsync(region.Region, time, cancellationToken);
-        var ledger = Ruling.Expect("poison ledger", stuck == 0, $"{stuck} processes cannot read the stream");
+        var context = CreateContext(history, client, callers, balancer, cancellationToken);
+        await RunUnderLoadAsync(context, client, cancellationToken);
+        var copies = await CheckReplicasAsync(cancellationToken);
+        var stuck = await PoisonStream.CountStuckAsync(region.Region, time, cancellationToken);
+        var ledger = CheckResult.Expect("poison ledger", stuck == 0, $"{stuck} processes cannot read the stream");
         if (drill.IsBilled)
         {
-            Say("billing");
-            await new DrillBill(region, drill, context, lostBefore).RunAsync(cancellationToken);
+            Log("billing");
+            await new DrillBilling(region, drill, context, lostBefore).RunAsync(cancellationToken);
         }
         logs.ReadInto(history);
-        return Judge(context, new Facts(history.Entries), [copies, ledger]);
+        return CreateVerdict(context, new HistoryIndex(history.Entries), [copies, ledger]);
     }
 
     // Rebuild the nodes that have dead replicas so that the next drill starts with a healthy cluster.
-    private async Task<Ruling> CopiesAsync(CancellationToken cancellationToken)
+    private async Task<CheckResult> CheckReplicasAsync(CancellationToken cancellationToken)
     {
-        var dead = await Copies.DeadAsync(region.Region.Brokers, CopiesLimit, time, cancellationToken);
-        await Copies.RebuildAsync(
+        var dead = await QueueReplicas.FindDeadAsync(region.Region.Brokers, ReplicaTimeout, time, cancellationToken);
+        await QueueReplicas.RebuildAsync(
             region.Region.Brokers, dead.Select(copy => copy.Node).Distinct(), cancellationToken);
-        return Ruling.Expect("replicas", dead.Count == 0, Copies.Tell(dead));
+        return CheckResult.Expect("replicas", dead.Count == 0, QueueReplicas.Describe(dead));
     }
 
-    private Scene Stage(
+    private DrillContext CreateContext(
         HistoryRecorder history, ApiClient client, IReadOnlyList<Caller> callers, HaProxy? balancer,
         CancellationToken cancellationToken) => new()
         {
             Region = region,
             Balancer = balancer,
-            Faults = new FaultRun(history, Say, time),
-            Book = history,
+            Faults = new FaultInjector(history, Log, time),
+            History = history,
             Conversions = new Conversions(client, history, cancellationToken),
             Callers = callers,
             Random = new Random(seed),
@@ -81,30 +81,33 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
             JobsPerSecond = drill.Load.JobsPerSecond,
         };
 
-    private async Task PlayAsync(Scene context, ApiClient client, CancellationToken cancellationToken)
+    private async Task RunUnderLoadAsync(DrillContext context, ApiClient client, CancellationToken cancellationToken)
     {
         using var load = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var hearing = drill.WantsWebhooks ? new Hearing(region.Region.Ear!, context.Book, time) : null;
+        using var hearing = drill.WantsWebhooks
+            ? new WebhookRecorder(region.Region.WebhookReceiver!, context.History, time)
+            : null;
         var jobs = new DurableJobs(
-            client, context.Book, drill.WantsWebhooks ? DrillRegion.Receiver : null, time, over.Token);
-        var (converting, handing) = (new Pump(drill.Load.UnderWayMax, time), new Pump(drill.Load.UnderWayMax, time));
+            client, context.History, drill.WantsWebhooks ? DrillRegion.Receiver : null, time, over.Token);
+        var (converting, handing) = (new Pump(drill.Load.InFlightMax, time), new Pump(drill.Load.InFlightMax, time));
         var conversions = converting.RunAsync(
             () => context.ConversionsPerSecond,
-            number => context.Conversions.ConvertAsync(At(context.Callers, number), At(region.Images, number)), load.Token);
+            number => context.Conversions.ConvertAsync(At(context.Callers, number), At(region.Images, number)),
+            load.Token);
         var durable = handing.RunAsync(
             () => context.JobsPerSecond,
-            number => jobs.DoAsync(number, At(context.Callers, number), At(region.Images, number)), load.Token);
+            number => jobs.RunAsync(number, At(context.Callers, number), At(region.Images, number)), load.Token);
         using var shown = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var progress = ShowAsync(context.Book, converting, jobs, shown.Token);
+        var progress = ReportProgressAsync(context.History, converting, jobs, shown.Token);
         try
         {
             _phase = "before";
-            await context.PassAsync(BeforeSeconds, cancellationToken);
+            await context.WaitAsync(BeforeSeconds, cancellationToken);
             _phase = "faults";
             await drill.ActAsync(context, cancellationToken);
             _phase = "after";
-            await context.PassAsync(AfterSeconds, cancellationToken);
+            await context.WaitAsync(AfterSeconds, cancellationToken);
         }
         finally
         {
@@ -115,8 +118,8 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
             await shown.CancelAsync();
             await progress;
         }
-        if (hearing is not null) await hearing.UntilAsync(jobs.Ended, HearLimit, cancellationToken);
-        await jobs.LookAgainAsync(context.Callers);
+        if (hearing is not null) await hearing.WaitForAsync(jobs.Ended, WebhookTimeout, cancellationToken);
+        await jobs.RecheckAsync(context.Callers);
     }
 
     // Wait up to a minute for the jobs to finish. The checkers evaluate any that do not.
@@ -126,7 +129,8 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
         await durable;
     }
 
-    private async Task ShowAsync(HistoryRecorder history, Pump converting, DurableJobs jobs, CancellationToken stop)
+    private async Task ReportProgressAsync(
+        HistoryRecorder history, Pump converting, DurableJobs jobs, CancellationToken stop)
     {
         var seen = 0;
         using var depth = new QueueDepth();
@@ -137,45 +141,46 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
                 .Where(entry => entry.Type is not EntryType.Invoke).ToList();
             seen = entries.Count;
             var errors = ends.Count(entry => entry.Type is not EntryType.Ok);
-            var waiting = await depth.TellAsync(region.Region.Workers);
-            Say(string.Create(
+            var waiting = await depth.ReadAsync(region.Region.Workers);
+            Log(string.Create(
                 CultureInfo.InvariantCulture,
                 $"{_phase}: {ends.Count / ProgressInterval.TotalSeconds:0} conversions/s, {errors} errors, "
-                + $"{converting.UnderWay} in flight, {jobs.Open} jobs open, queue depth {waiting}"));
+                + $"{converting.InFlight} in flight, {jobs.Open} jobs open, queue depth {waiting}"));
         }
     }
 
     private async Task<bool> PausedAsync(CancellationToken stop)
     {
-        for (var waited = TimeSpan.Zero; waited < ProgressInterval; waited += Look)
+        for (var waited = TimeSpan.Zero; waited < ProgressInterval; waited += PollInterval)
         {
             if (stop.IsCancellationRequested) return false;
-            await Task.Delay(Look, time, CancellationToken.None);
+            await Task.Delay(PollInterval, time, CancellationToken.None);
         }
         return true;
     }
 
-    private DrillVerdict Judge(Scene context, Facts facts, IEnumerable<Ruling> aftermath)
+    private DrillVerdict CreateVerdict(DrillContext context, HistoryIndex facts, IEnumerable<CheckResult> aftermath)
     {
-        var phases = Phase.Of(facts, Operation.Convert);
-        List<Ruling> rulings =
+        var phases = Phase.From(facts, Operation.Convert);
+        List<CheckResult> rulings =
         [
-            .. Court.Judge(facts, drill.Limits.TracelessShareMax),
-            GapJudge.Judge(facts, Operation.Convert, drill.Limits.GapMax, drill.Limits.RecoveryMax),
-            FailedJudge.Judge(facts, drill.Limits.FailedShareMax),
+            .. HistoryChecker.Check(facts, drill.Limits.IneffectiveFaultRateMax),
+            GapChecker.Check(facts, Operation.Convert, drill.Limits.GapMax, drill.Limits.RecoveryMax),
+            FailureRateChecker.Check(facts, drill.Limits.FailureRateMax),
             .. aftermath,
-            .. drill.Judge(context, facts),
+            .. drill.Checks(context, facts),
         ];
-        return new DrillVerdict(drill.Name, drill.Promise, seed, time.GetUtcNow(), Court.Sum(rulings), rulings, phases)
+        return new DrillVerdict(
+            drill.Name, drill.Promise, seed, time.GetUtcNow(), HistoryChecker.Summarize(rulings), rulings, phases)
         {
-            Minutes = drill.IsAsLongAsTold ? Math.Max(0, length.TotalMinutes) : 0,
-            FaultEvents = facts.Of(Operation.Fault).Count(Facts.IsOk),
-            LongestGapSeconds = Gaps.Of(facts, Operation.Convert)?.LongestGap.TotalSeconds,
+            Minutes = drill.UsesMinutes ? Math.Max(0, length.TotalMinutes) : 0,
+            FaultEvents = facts.GetEntries(Operation.Fault).Count(HistoryIndex.IsOk),
+            LongestGapSeconds = Gaps.Measure(facts, Operation.Convert)?.LongestGap.TotalSeconds,
             Facts = facts,
         };
     }
 
     private static T At<T>(IReadOnlyList<T> list, int number) => list[number % list.Count];
 
-    private void Say(string text) => Console.Out.WriteLine($"  [{drill.Name}] {text}");
+    private void Log(string text) => Console.Out.WriteLine($"  [{drill.Name}] {text}");
 }

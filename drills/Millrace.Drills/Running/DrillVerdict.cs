@@ -11,8 +11,8 @@ namespace Millrace.Drills.Running;
 /// <param name="Rulings">The result of each check.</param>
 /// <param name="Phases">Conversion statistics before, during and after the faults.</param>
 internal sealed record DrillVerdict(
-    string Name, string Promise, int Seed, DateTimeOffset EndedAt, RulingState State,
-    IReadOnlyList<Ruling> Rulings, IReadOnlyList<Phase> Phases)
+    string Name, string Promise, int Seed, DateTimeOffset EndedAt, CheckState State,
+    IReadOnlyList<CheckResult> Rulings, IReadOnlyList<Phase> Phases)
 {
     /// <summary>Number of faults that demonstrably took effect.</summary>
     public int FaultEvents { get; init; }
@@ -22,29 +22,29 @@ internal sealed record DrillVerdict(
 
     /// <summary>The command line that reproduces this run.</summary>
     [JsonIgnore]
-    public string Again => AgainOf(Name, Seed, Minutes);
+    public string ReproCommand => FormatCommand(Name, Seed, Minutes);
 
     /// <summary>The longest time without a successful conversion, or null if none succeeded.</summary>
     public double? LongestGapSeconds { get; init; }
 
     /// <summary>The history that was checked.</summary>
     [JsonIgnore]
-    public Facts? Facts { get; init; }
+    public HistoryIndex? Facts { get; init; }
 
     [JsonIgnore]
-    public bool Passed => State is RulingState.Holds;
+    public bool Passed => State is CheckState.Holds;
 
     /// <summary>Returns the command line that reproduces a run.</summary>
-    public static string AgainOf(string name, int seed, double minutes) => string.Create(
+    public static string FormatCommand(string name, int seed, double minutes) => string.Create(
         CultureInfo.InvariantCulture,
         $"./dev drill {name} --seed {seed}{(minutes > 0 ? $" --minutes {minutes:0.#}" : "")}");
 
     /// <summary>The state as "passed", "failed" or "unknown".</summary>
     [JsonIgnore]
-    public string Word => State switch
+    public string StateText => State switch
     {
-        RulingState.Holds => "passed",
-        RulingState.Broken => "failed",
+        CheckState.Holds => "passed",
+        CheckState.Broken => "failed",
         _ => "unknown",
     };
 }

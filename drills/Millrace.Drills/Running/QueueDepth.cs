@@ -8,11 +8,11 @@ namespace Millrace.Drills.Running;
 internal sealed class QueueDepth : IDisposable
 {
     private const string Name = "millrace_queue_depth";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
-    private readonly HttpClient _client = new() { Timeout = Patience };
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(1);
+    private readonly HttpClient _client = new() { Timeout = RequestTimeout };
 
     /// <summary>Returns the depth as text, or "unknown" if no worker responds.</summary>
-    public async Task<string> TellAsync(IReadOnlyList<RoleProcess> workers)
+    public async Task<string> ReadAsync(IReadOnlyList<RoleProcess> workers)
     {
         var metrics = new Metrics(_client);
         foreach (var worker in workers)

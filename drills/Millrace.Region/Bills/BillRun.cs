@@ -12,7 +12,7 @@ internal sealed class BillRun(string program, string settingsPath, IReadOnlyDict
     /// <param name="at">The time on the command's clock when it starts.</param>
     /// <param name="arguments">The arguments, excluding --settings.</param>
     /// <exception cref="FileNotFoundException">libfaketime is not installed.</exception>
-    public async Task<BillAnswer> RunAsync(
+    public async Task<BillCommandResult> RunAsync(
         DateTimeOffset at, IEnumerable<string> arguments, CancellationToken cancellationToken)
     {
         var start = new ProcessStartInfo(program, [.. arguments, "--settings", settingsPath])
@@ -21,7 +21,7 @@ internal sealed class BillRun(string program, string settingsPath, IReadOnlyDict
             RedirectStandardError = true,
         };
         foreach (var (name, value) in environment) start.Environment[name] = value;
-        foreach (var (name, value) in OtherClock.At(at)) start.Environment[name] = value;
+        foreach (var (name, value) in FakeClockEnvironment.At(at)) start.Environment[name] = value;
         using var process = Process.Start(start)!;
         var output = process.StandardOutput.ReadToEndAsync(cancellationToken);
         var errors = process.StandardError.ReadToEndAsync(cancellationToken);
@@ -33,13 +33,13 @@ internal sealed class BillRun(string program, string settingsPath, IReadOnlyDict
         {
             if (!process.HasExited) process.Kill();
         }
-        return new BillAnswer(process.ExitCode, await output, await errors);
+        return new BillCommandResult(process.ExitCode, await output, await errors);
     }
 }
 
 /// <summary>The exit code, standard output and standard error of a billing command.</summary>
-internal sealed record BillAnswer(int ExitCode, string Output, string Errors)
+internal sealed record BillCommandResult(int ExitCode, string Output, string Errors)
 {
     /// <summary>The exit code and all output on one line.</summary>
-    public string Said => $"exit {ExitCode}: {Output} {Errors}".ReplaceLineEndings(" ").Trim();
+    public string Transcript => $"exit {ExitCode}: {Output} {Errors}".ReplaceLineEndings(" ").Trim();
 }

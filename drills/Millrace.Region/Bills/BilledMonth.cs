@@ -18,7 +18,7 @@ internal static class BilledMonth
             using var invoice = JsonDocument.Parse(await File.ReadAllBytesAsync(path, cancellationToken));
             var value = invoice.RootElement.GetProperty("value");
             var tenant = value.GetProperty("tenant").GetString()!;
-            if (!billed.TryAdd(tenant, new TenantBill(Use(value), await HashAsync(path, cancellationToken))))
+            if (!billed.TryAdd(tenant, new TenantBill(ReadUsage(value), await HashAsync(path, cancellationToken))))
                 throw new InvalidDataException($"{tenant} has two invoices.");
         }
         return billed;
@@ -56,31 +56,31 @@ internal static class BilledMonth
     private static IEnumerable<string> Names(string folder) =>
         Directory.EnumerateFiles(folder).Select(path => Path.GetFileName(path));
 
-    private static BilledUse Use(JsonElement invoice)
+    private static BilledUsage ReadUsage(JsonElement invoice)
     {
         long Units(string unit) => invoice.GetProperty("lines").EnumerateArray()
             .Where(line => line.TryGetProperty("unit", out var name)
                 && string.Equals(name.GetString(), unit, StringComparison.OrdinalIgnoreCase))
             .Sum(line => line.GetProperty("units").GetInt64());
-        return new BilledUse(Units("StandardResults"), Units("BytesIn"), Units("BytesOut"));
+        return new BilledUsage(Units("StandardResults"), Units("BytesIn"), Units("BytesOut"));
     }
 }
 
 /// <summary>A tenant's invoice.</summary>
 /// <param name="Use">The billed usage.</param>
 /// <param name="Sha256">Hash of the invoice in all its file formats.</param>
-internal readonly record struct TenantBill(BilledUse Use, string Sha256);
+internal readonly record struct TenantBill(BilledUsage Use, string Sha256);
 
 /// <summary>A tenant's usage, according to its invoice or the client's own count.</summary>
 /// <param name="Results">Number of converted images.</param>
 /// <param name="BytesIn">Total size of the source images.</param>
 /// <param name="BytesOut">Total size of the results.</param>
-internal readonly record struct BilledUse(long Results, long BytesIn, long BytesOut)
+internal readonly record struct BilledUsage(long Results, long BytesIn, long BytesOut)
 {
-    public static BilledUse operator +(BilledUse one, BilledUse other) => new(
+    public static BilledUsage operator +(BilledUsage one, BilledUsage other) => new(
         one.Results + other.Results, one.BytesIn + other.BytesIn, one.BytesOut + other.BytesOut);
 
-    public static BilledUse operator -(BilledUse one, BilledUse other) => new(
+    public static BilledUsage operator -(BilledUsage one, BilledUsage other) => new(
         one.Results - other.Results, one.BytesIn - other.BytesIn, one.BytesOut - other.BytesOut);
 
     /// <inheritdoc/>

@@ -45,7 +45,7 @@ internal sealed class BillingRunner
     public string Cold => Path.Combine(_folder, "cold");
 
     /// <summary>Returns the invoice directory of a billing run.</summary>
-    public string Out(string run) => Path.Combine(_folder, "invoices", run);
+    public string GetInvoiceDirectory(string run) => Path.Combine(_folder, "invoices", run);
 
     /// <summary>
     /// Returns the start settings of the billing role, which seals hours automatically by the real clock.
@@ -58,21 +58,22 @@ internal sealed class BillingRunner
     /// <summary>Runs a billing command.</summary>
     /// <param name="at">The time on the command's clock.</param>
     /// <param name="arguments">The arguments, excluding --settings.</param>
-    public Task<BillAnswer> RunAsync(
+    public Task<BillCommandResult> RunAsync(
         DateTimeOffset at, IEnumerable<string> arguments, CancellationToken cancellationToken) =>
         _run.RunAsync(at, arguments, cancellationToken);
 
     /// <summary>Seals every hour of the month.</summary>
-    public Task<BillAnswer> SealAsync(CancellationToken cancellationToken) =>
+    public Task<BillCommandResult> SealAsync(CancellationToken cancellationToken) =>
         RunAsync(At, ["bill", "seal"], cancellationToken);
 
-    /// <summary>Bills the month and writes the invoices to <see cref="Out"/>.</summary>
-    public Task<BillAnswer> BillAsync(string run, CancellationToken cancellationToken) =>
-        RunAsync(At, ["bill", "--period", Month, "--out", Out(run)], cancellationToken);
+    /// <summary>Bills the month and writes the invoices to <see cref="GetInvoiceDirectory"/>.</summary>
+    public Task<BillCommandResult> BillAsync(string run, CancellationToken cancellationToken) =>
+        RunAsync(At, ["bill", "--period", Month, "--out", GetInvoiceDirectory(run)], cancellationToken);
 
     /// <summary>Reads each tenant's invoice from a billing run.</summary>
-    public Task<IReadOnlyDictionary<string, TenantBill>> BilledAsync(
-        string run, CancellationToken cancellationToken) => BilledMonth.ReadAsync(Out(run), cancellationToken);
+    public Task<IReadOnlyDictionary<string, TenantBill>> ReadInvoicesAsync(
+        string run, CancellationToken cancellationToken) =>
+            BilledMonth.ReadAsync(GetInvoiceDirectory(run), cancellationToken);
 
     private JsonObject Settings(RunningRegion region, JsonNode storage, string database) => new()
     {

@@ -16,19 +16,19 @@ internal static class Recorders
     {
         const int starts = 2;
         await StopAllAsync(region);
-        for (var again = 0; again < starts && Left(region).Count > 0; again++)
+        for (var again = 0; again < starts && FindRemainingJournals(region).Count > 0; again++)
         {
             foreach (var role in region.Edges.Concat(region.Workers).ToList())
                 await region.RestartAsync(role, cancellationToken);
             await StopAllAsync(region);
         }
-        return Left(region);
+        return FindRemainingJournals(region);
     }
 
     private static Task<int[]> StopAllAsync(RunningRegion region) =>
         Task.WhenAll(region.Edges.Concat(region.Workers).Select(role => role.StopAsync()));
 
-    private static List<string> Left(RunningRegion region) =>
+    private static List<string> FindRemainingJournals(RunningRegion region) =>
     [
         .. Directory.EnumerateFiles(region.Options.UsageFolder, "*" + Journal, SearchOption.AllDirectories)
             .Select(path => Path.GetRelativePath(region.Options.UsageFolder, path)),

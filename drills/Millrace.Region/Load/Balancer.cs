@@ -26,18 +26,18 @@ internal sealed class Balancer : IDisposable
     }
 
     /// <summary>Converts one image. Without a key, the tenant is identified by the Millrace-Tenant header.</summary>
-    public async Task<Answer> ConvertAsync(
+    public async Task<ClientResponse> ConvertAsync(
         byte[] image, string query, string tenant, CancellationToken cancellationToken, string? key = null)
     {
         var start = _time.GetTimestamp();
         var edges = _edges();
         var first = Interlocked.Increment(ref _next);
-        Answer? answer = null;
+        ClientResponse? answer = null;
         for (var i = 0; i < edges.Count; i++)
         {
             var edge = edges[(int)((uint)(first + i) % (uint)edges.Count)];
             answer = await SendAsync(edge, image, query, (tenant, key), cancellationToken);
-            answer = answer with { Sendings = i + 1, Took = _time.GetElapsedTime(start) };
+            answer = answer with { Attempts = i + 1, Took = _time.GetElapsedTime(start) };
             if (answer.Code is not ("stopping" or "unreachable")) break;
         }
         return answer ?? throw new InvalidOperationException("There are no edges.");
@@ -45,7 +45,7 @@ internal sealed class Balancer : IDisposable
 
     public void Dispose() => _client.Dispose();
 
-    private async Task<Answer> SendAsync(
+    private async Task<ClientResponse> SendAsync(
         Uri edge, byte[] image, string query, (string Tenant, string? Key) caller, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(edge, "/v1/images:convert?" + query));
@@ -58,23 +58,23 @@ internal sealed class Balancer : IDisposable
         {
             using var response = await _client.SendAsync(request, cancellationToken);
             var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
-            var code = response.IsSuccessStatusCode ? "" : CodeOf(body);
+            var code = response.IsSuccessStatusCode ? "" : ReadErrorCode(body);
             var job = response.Headers.TryGetValues("Millrace-Job", out var ids) ? ids.First() : "";
-            return new Answer(tenant, (int)response.StatusCode, code, job, default, 1) { Bytes = body.Length };
+            return new ClientResponse(tenant, (int)response.StatusCode, code, job, default, 1) { Bytes = body.Length };
         }
         catch (HttpRequestException exception)
         {
             var unreachable = exception.HttpRequestError == HttpRequestError.ConnectionError;
             var code = unreachable ? "unreachable" : exception.HttpRequestError.ToString();
-            return new Answer(tenant, 0, code, "", default, 1);
+            return new ClientResponse(tenant, 0, code, "", default, 1);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return new Answer(tenant, 0, "timeout", "", default, 1);
+            return new ClientResponse(tenant, 0, "timeout", "", default, 1);
         }
     }
 
-    private static string CodeOf(byte[] body)
+    private static string ReadErrorCode(byte[] body)
     {
         try
         {

@@ -14,7 +14,7 @@ internal sealed class JobClient : IDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
     private readonly Func<IReadOnlyList<Uri>> _edges;
-    private readonly TimeSpan _patience;
+    private readonly TimeSpan _retryTimeout;
     private readonly TimeProvider _time;
     private readonly Func<string, string>? _keyOf;
     private readonly HttpClient _client;
@@ -27,7 +27,7 @@ internal sealed class JobClient : IDisposable
     public JobClient(
         Func<IReadOnlyList<Uri>> edges, TimeSpan timeout, TimeProvider time, Func<string, string>? keyOf = null)
     {
-        (_edges, _patience, _time, _keyOf) = (edges, timeout, time, keyOf);
+        (_edges, _retryTimeout, _time, _keyOf) = (edges, timeout, time, keyOf);
         var handler = new SocketsHttpHandler
         {
             UseProxy = false,
@@ -54,7 +54,7 @@ internal sealed class JobClient : IDisposable
     }
 
     /// <summary>Returns the status of a job.</summary>
-    public Task<JsonDocument> LookAsync(Guid job, string tenant, CancellationToken cancellationToken) =>
+    public Task<JsonDocument> GetStatusAsync(Guid job, string tenant, CancellationToken cancellationToken) =>
         SendAsync(edge => Get(edge, $"/v1/jobs/{job}", tenant, "application/json"), IsOk, cancellationToken);
 
     /// <summary>Returns the response body of a GET request.</summary>
@@ -87,7 +87,8 @@ internal sealed class JobClient : IDisposable
             var (got, trouble) = await TryAsync(() => make(edge), isWanted, read, cancellationToken);
             if (got is not null) return got;
             Retries.AddOrUpdate(trouble, 1, (_, before) => before + 1);
-            if (_time.GetElapsedTime(start) > _patience) throw new TimeoutException($"Retries timed out: {trouble}");
+            if (_time.GetElapsedTime(start) > _retryTimeout)
+                throw new TimeoutException($"Retries timed out: {trouble}");
             await Task.Delay(Pause, _time, cancellationToken);
         }
     }

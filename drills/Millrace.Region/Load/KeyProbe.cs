@@ -12,7 +12,7 @@ internal sealed class KeyProbe(TimeProvider time) : IDisposable
 
     /// <summary>Sends a request without an image. A 400 response means that the key was accepted.</summary>
     /// <exception cref="InvalidOperationException">The response has an unexpected status.</exception>
-    public async Task<bool> IsTakenAsync(Uri edge, string key, CancellationToken cancellationToken)
+    public async Task<bool> IsAcceptedAsync(Uri edge, string key, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(edge, "/v1/images:convert?width=1"));
         request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", key);
@@ -29,11 +29,11 @@ internal sealed class KeyProbe(TimeProvider time) : IDisposable
     /// <summary>Polls until the edge accepts or rejects the key, as specified.</summary>
     /// <returns>The elapsed time.</returns>
     /// <exception cref="TimeoutException">The time limit was exceeded.</exception>
-    public async Task<TimeSpan> UntilAsync(
+    public async Task<TimeSpan> WaitUntilAsync(
         Uri edge, string key, bool taken, TimeSpan limit, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        while (await IsTakenAsync(edge, key, cancellationToken) != taken)
+        while (await IsAcceptedAsync(edge, key, cancellationToken) != taken)
         {
             if (time.GetElapsedTime(start) > limit)
                 throw new TimeoutException($"A key change did not reach {edge} within {limit.TotalSeconds:0} s.");

@@ -22,6 +22,6 @@ internal sealed class Photos(string root)
     /// <summary>
     /// Returns an image that triggers the named fault in the test kernel. Each variant has a different hash.
     /// </summary>
-    public byte[] Pill(string fault, int variant) =>
+    public byte[] CreatePoisonImage(string fault, int variant) =>
         [.. _all[0], .. Encoding.ASCII.GetBytes($"variant {variant} {FaultMarker}{fault}")];
 }

@@ -15,10 +15,10 @@ namespace Millrace.Region.Load;
 /// <summary>A received webhook.</summary>
 /// <param name="Job">The job ID, or empty if verification failed.</param>
 /// <param name="Message">The message ID, or empty if verification failed.</param>
-internal sealed record HeardMessage(string Receiver, string Job, string Message);
+internal sealed record ReceivedWebhook(string Receiver, string Job, string Message);
 
 /// <summary>How a receiver handles webhooks.</summary>
-internal enum EarMood
+internal enum ReceiverMode
 {
     Listens,
 
@@ -41,7 +41,7 @@ internal sealed class RecordingReceiver : IAsyncDisposable
     private const string Script = "tests/Millrace.Webhooks.Tests/verify/verify-lines.mjs";
     private const string Hooks = "/hooks";
     private const int WaitingMax = 10_000;
-    private static readonly TimeSpan PonderTime = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SlowResponseDelay = TimeSpan.FromSeconds(1);
     private readonly WebApplication _app;
     private readonly Process _verifier;
     private readonly Channel<(string Receiver, string Line)> _lines =
@@ -49,13 +49,13 @@ internal sealed class RecordingReceiver : IAsyncDisposable
 
     // The receiver of each message that is waiting for the verifier, in order.
     private readonly ConcurrentQueue<string> _receivers = new();
-    private readonly ConcurrentDictionary<string, int> _heard = new();
+    private readonly ConcurrentDictionary<string, int> _received = new();
     private readonly ConcurrentDictionary<string, string> _secrets = new();
-    private readonly ConcurrentDictionary<string, EarMood> _moods = new();
-    private readonly ConcurrentDictionary<string, int> _unheard = new();
+    private readonly ConcurrentDictionary<string, ReceiverMode> _modes = new();
+    private readonly ConcurrentDictionary<string, int> _dropped = new();
     private readonly Task _writing;
     private readonly Task _reading;
-    private int _refused;
+    private int _invalid;
 
     private RecordingReceiver(WebApplication app, Process verifier)
     {
@@ -72,13 +72,13 @@ internal sealed class RecordingReceiver : IAsyncDisposable
         .Get<IServerAddressesFeature>()!.Addresses.First() + Hooks;
 
     /// <summary>Number of verified messages, by job ID.</summary>
-    public IReadOnlyDictionary<string, int> Heard => _heard;
+    public IReadOnlyDictionary<string, int> Received => _received;
 
     /// <summary>Number of messages that failed verification.</summary>
-    public int Refused => Volatile.Read(ref _refused);
+    public int Invalid => Volatile.Read(ref _invalid);
 
     /// <summary>Raised for each message after verification, whether or not it succeeded.</summary>
-    public event Action<HeardMessage>? MessageHeard;
+    public event Action<ReceivedWebhook>? MessageHeard;
 
     /// <summary>Starts the server and the verifier.</summary>
     /// <param name="root">Root directory of the repository.</param>
@@ -102,22 +102,22 @@ internal sealed class RecordingReceiver : IAsyncDisposable
         builder.WebHost.UseKestrelCore().UseUrls($"http://{host}:0");
         var app = builder.Build();
         var listener = new RecordingReceiver(app, verifier);
-        app.Run(listener.HearAsync);
+        app.Run(listener.ReceiveAsync);
         await app.StartAsync(cancellationToken);
         return listener;
     }
 
     /// <summary>Returns the URL of a named receiver.</summary>
-    public string AddressOf(string receiver) => $"{Address}/{receiver}";
+    public string GetAddress(string receiver) => $"{Address}/{receiver}";
 
     /// <summary>Sets a receiver's signing secret.</summary>
-    public void Know(string receiver, string secret) => _secrets[receiver] = secret;
+    public void SetSecret(string receiver, string secret) => _secrets[receiver] = secret;
 
     /// <summary>Sets how a receiver handles further messages.</summary>
-    public void Feel(string receiver, EarMood mood) => _moods[receiver] = mood;
+    public void SetMode(string receiver, ReceiverMode mood) => _modes[receiver] = mood;
 
     /// <summary>Returns the number of messages that a receiver dropped because it was hanging or failing.</summary>
-    public int Unheard(string receiver) => _unheard.GetValueOrDefault(receiver);
+    public int GetDroppedCount(string receiver) => _dropped.GetValueOrDefault(receiver);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -131,10 +131,10 @@ internal sealed class RecordingReceiver : IAsyncDisposable
         _verifier.Dispose();
     }
 
-    private async Task HearAsync(HttpContext context)
+    private async Task ReceiveAsync(HttpContext context)
     {
         var receiver = context.Request.Path.Value![Hooks.Length..].Trim('/');
-        if (!await TakesAsync(receiver, context)) return;
+        if (!await TryAcceptAsync(receiver, context)) return;
         using var body = new MemoryStream();
         await context.Request.Body.CopyToAsync(body, context.RequestAborted);
         var headers = context.Request.Headers
@@ -143,21 +143,21 @@ internal sealed class RecordingReceiver : IAsyncDisposable
         var secret = _secrets.GetValueOrDefault(receiver, Secret);
         var line = JsonSerializer.Serialize(new { secret, headers, body = Convert.ToBase64String(body.ToArray()) });
         await _lines.Writer.WriteAsync((receiver, line), context.RequestAborted);
-        if (MoodOf(receiver) is EarMood.Ponders) await WaitAsync(PonderTime, context.RequestAborted);
+        if (GetMode(receiver) is ReceiverMode.Ponders) await WaitAsync(SlowResponseDelay, context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    private async Task<bool> TakesAsync(string receiver, HttpContext context)
+    private async Task<bool> TryAcceptAsync(string receiver, HttpContext context)
     {
-        var mood = MoodOf(receiver);
-        if (mood is EarMood.Listens or EarMood.Ponders) return true;
-        _unheard.AddOrUpdate(receiver, 1, (_, before) => before + 1);
+        var mood = GetMode(receiver);
+        if (mood is ReceiverMode.Listens or ReceiverMode.Ponders) return true;
+        _dropped.AddOrUpdate(receiver, 1, (_, before) => before + 1);
         context.Response.StatusCode = StatusCodes.Status500InternalServerError;
-        if (mood is EarMood.Hangs) await WaitAsync(Timeout.InfiniteTimeSpan, context.RequestAborted);
+        if (mood is ReceiverMode.Hangs) await WaitAsync(Timeout.InfiniteTimeSpan, context.RequestAborted);
         return false;
     }
 
-    private EarMood MoodOf(string receiver) => _moods.GetValueOrDefault(receiver);
+    private ReceiverMode GetMode(string receiver) => _modes.GetValueOrDefault(receiver);
 
     private static async Task WaitAsync(TimeSpan time, CancellationToken aborted)
     {
@@ -190,12 +190,12 @@ internal sealed class RecordingReceiver : IAsyncDisposable
             var parts = told.Split('\t');
             if (parts is [{ } job, { } message])
             {
-                _heard.AddOrUpdate(job, 1, (_, before) => before + 1);
+                _received.AddOrUpdate(job, 1, (_, before) => before + 1);
                 MessageHeard?.Invoke(new(receiver!, job, message));
             }
             else
             {
-                Interlocked.Increment(ref _refused);
+                Interlocked.Increment(ref _invalid);
                 MessageHeard?.Invoke(new(receiver!, "", ""));
             }
         }

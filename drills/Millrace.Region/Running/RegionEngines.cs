@@ -17,7 +17,7 @@ internal sealed class RegionEngines : IAsyncDisposable
     public RegionStore? Store { get; private set; }
 
     /// <summary>The webhook receiver, or null if durable jobs or webhooks are disabled.</summary>
-    public RecordingReceiver? Ear { get; private set; }
+    public RecordingReceiver? WebhookReceiver { get; private set; }
 
     /// <summary>The usage ledger, or null if the region has none.</summary>
     public RegionLedger? Ledger { get; private set; }
@@ -25,12 +25,12 @@ internal sealed class RegionEngines : IAsyncDisposable
     /// <summary>Starts the configured services concurrently.</summary>
     public Task StartAsync(RegionOptions options, CancellationToken cancellationToken) => Task.WhenAll(
         StartBrokersAsync(options, cancellationToken), StartLedgerAsync(options),
-        StartStoreAsync(options, cancellationToken), StartEarAsync(options, cancellationToken));
+        StartStoreAsync(options, cancellationToken), StartWebhookReceiverAsync(options, cancellationToken));
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        if (Ear is not null) await Ear.DisposeAsync();
+        if (WebhookReceiver is not null) await WebhookReceiver.DisposeAsync();
         if (Ledger is not null) await Ledger.DisposeAsync();
         if (Store is not null) await Store.DisposeAsync();
         if (_brokers is not null) await _brokers.DisposeAsync();
@@ -54,9 +54,9 @@ internal sealed class RegionEngines : IAsyncDisposable
             options.Hosts("store", options.StorageNodes), cancellationToken);
     }
 
-    private async Task StartEarAsync(RegionOptions options, CancellationToken cancellationToken)
+    private async Task StartWebhookReceiverAsync(RegionOptions options, CancellationToken cancellationToken)
     {
         if (options is { Webhooks: true, HasStore: true })
-            Ear = await RecordingReceiver.StartAsync(options.Root, options.EarHost, cancellationToken);
+            WebhookReceiver = await RecordingReceiver.StartAsync(options.Root, options.EarHost, cancellationToken);
     }
 }

@@ -13,13 +13,13 @@ internal sealed partial class RegionManagement : IAsyncDisposable
 {
     private const string PasswordField = "Password=";
     private const string DatabaseName = "postgres";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
     private readonly PostgresServer _database;
     private readonly EngineThread _thread;
     private readonly List<RoleProcess> _replicas = [];
     private readonly HashSet<string> _plans = [];
-    private readonly HttpClient _client = new() { Timeout = Patience };
+    private readonly HttpClient _client = new() { Timeout = RequestTimeout };
 
     private RegionManagement(PostgresServer database, EngineThread thread) => (_database, _thread) = (database, thread);
 
@@ -90,14 +90,14 @@ internal sealed partial class RegionManagement : IAsyncDisposable
     }
 
     /// <summary>Backs up the database with the documented procedure.</summary>
-    public Task SaveAsync(string path, CancellationToken cancellationToken) =>
-        _database.SaveAsync(DatabaseName, path, cancellationToken);
+    public Task BackUpAsync(string path, CancellationToken cancellationToken) =>
+        _database.BackUpAsync(DatabaseName, path, cancellationToken);
 
     /// <summary>Stops the replicas gracefully and restores a backup.</summary>
-    public async Task PlayBackAsync(string path, CancellationToken cancellationToken)
+    public async Task RestoreAsync(string path, CancellationToken cancellationToken)
     {
         foreach (var replica in _replicas) await replica.StopAsync();
-        await _database.PlayBackAsync(DatabaseName, path, cancellationToken);
+        await _database.RestoreAsync(DatabaseName, path, cancellationToken);
     }
 
     /// <summary>Restarts the replicas at their previous addresses.</summary>
@@ -112,7 +112,7 @@ internal sealed partial class RegionManagement : IAsyncDisposable
 
     /// <summary>Sends a request to a replica and parses the response.</summary>
     /// <exception cref="HttpRequestException">The request failed.</exception>
-    public async Task<JsonNode?> AskAsync(
+    public async Task<JsonNode?> SendAsync(
         HttpMethod method, string path, JsonNode? body, CancellationToken cancellationToken, int replica = 0)
     {
         using var request = new HttpRequestMessage(method, new Uri(_replicas[replica].Start.Address, path));
@@ -138,43 +138,43 @@ internal sealed partial class RegionManagement : IAsyncDisposable
 
     /// <summary>Creates a tenant on the plan <c>all</c>, and creates the plan if necessary.</summary>
     /// <returns>The tenant ID.</returns>
-    public async Task<string> TenantAsync(string name, CancellationToken cancellationToken)
+    public async Task<string> CreateTenantAsync(string name, CancellationToken cancellationToken)
     {
-        var plans = await AskAsync(HttpMethod.Get, "/admin/v1/plans", null, cancellationToken);
+        var plans = await SendAsync(HttpMethod.Get, "/admin/v1/plans", null, cancellationToken);
         if (plans!["items"]!.AsArray().Count == 0)
-            await AskAsync(HttpMethod.Put, "/admin/v1/plans/all", Plan(), cancellationToken);
+            await SendAsync(HttpMethod.Put, "/admin/v1/plans/all", Plan(), cancellationToken);
         var tenant = new JsonObject { ["name"] = name, ["plan"] = "all" };
-        return (await AskAsync(HttpMethod.Post, "/admin/v1/tenants", tenant, cancellationToken))!["id"]!.ToString();
+        return (await SendAsync(HttpMethod.Post, "/admin/v1/tenants", tenant, cancellationToken))!["id"]!.ToString();
     }
 
     /// <summary>Creates a tenant on a plan with the given rate limit, and creates the plan if necessary.</summary>
     /// <returns>The tenant ID.</returns>
-    public async Task<string> TenantAsync(string name, int perSecond, CancellationToken cancellationToken)
+    public async Task<string> CreateTenantAsync(string name, int perSecond, CancellationToken cancellationToken)
     {
         var plan = string.Create(CultureInfo.InvariantCulture, $"at-{perSecond}");
         if (_plans.Add(plan))
-            await AskAsync(HttpMethod.Put, $"/admin/v1/plans/{plan}", Plan(perSecond), cancellationToken);
+            await SendAsync(HttpMethod.Put, $"/admin/v1/plans/{plan}", Plan(perSecond), cancellationToken);
         var tenant = new JsonObject { ["name"] = name, ["plan"] = plan };
-        return (await AskAsync(HttpMethod.Post, "/admin/v1/tenants", tenant, cancellationToken))!["id"]!.ToString();
+        return (await SendAsync(HttpMethod.Post, "/admin/v1/tenants", tenant, cancellationToken))!["id"]!.ToString();
     }
 
     /// <summary>Creates an API key.</summary>
     /// <returns>The key and its ID.</returns>
-    public async Task<(string Text, string Id)> KeyAsync(
+    public async Task<(string Text, string Id)> CreateKeyAsync(
         string tenant, CancellationToken cancellationToken, int replica = 0)
     {
         var requested = new JsonObject { ["name"] = "cluster", ["scopes"] = new JsonArray("convert", "jobs") };
-        var made = await AskAsync(
+        var made = await SendAsync(
             HttpMethod.Post, $"/admin/v1/tenants/{tenant}/keys", requested, cancellationToken, replica);
         return (made!["key"]!.ToString(), made["id"]!.ToString());
     }
 
     /// <summary>Creates a webhook endpoint.</summary>
     /// <returns>The endpoint's signing secret.</returns>
-    public async Task<string> EndpointAsync(
+    public async Task<string> CreateEndpointAsync(
         string tenant, string name, string url, CancellationToken cancellationToken)
     {
-        var made = await AskAsync(
+        var made = await SendAsync(
             HttpMethod.Put, $"/admin/v1/tenants/{tenant}/endpoints/{name}", new JsonObject { ["url"] = url },
             cancellationToken);
         return made!["secret"]!.ToString();

@@ -11,7 +11,7 @@ internal static class RegionSettings
 
     /// <summary>Returns the settings as JSON.</summary>
     /// <param name="engines">The region's external services, which must be running.</param>
-    public static string Of(RegionOptions options, RegionEngines engines)
+    public static string Build(RegionOptions options, RegionEngines engines)
     {
         var settings = new JsonObject { ["Metering"] = Metering(options) };
         if (options.TracesTickets)
@@ -24,7 +24,7 @@ internal static class RegionSettings
         if (engines.Store is { } store) settings["Storage"] = store.Settings;
         else if (options.SharedFiles) settings["Storage"] = Files(options.ObjectsPath);
         if (engines.Ledger is { } ledger) settings["Ledger"] = ledger.Settings;
-        if (engines.Ear is { } listener)
+        if (engines.WebhookReceiver is { } listener)
         {
             // If management is running, it provides the endpoints instead.
             if (options.Management == 0) settings["Webhooks"] = new JsonObject { ["Endpoints"] = Endpoints(listener) };

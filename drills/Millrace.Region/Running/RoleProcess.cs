@@ -12,7 +12,7 @@ internal sealed class RoleProcess : IAsyncDisposable
     private const string ReadyMark = "is ready";
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly Process _process;
 
@@ -36,7 +36,7 @@ internal sealed class RoleProcess : IAsyncDisposable
         var role = new RoleProcess(start, await thread.StartAsync(start.Host.Enter(info), start.LogPath));
         try
         {
-            await role.BecomeReadyAsync(said, cancellationToken);
+            await role.WaitUntilReadyAsync(said, cancellationToken);
             return role;
         }
         catch
@@ -47,7 +47,7 @@ internal sealed class RoleProcess : IAsyncDisposable
     }
 
     /// <summary>Whether the process is running.</summary>
-    public bool Runs => !_process.HasExited;
+    public bool IsRunning => !_process.HasExited;
 
     /// <summary>Sends SIGSTOP.</summary>
     public void Pause() => Signals.Send(_process, Signals.Stop);
@@ -86,14 +86,14 @@ internal sealed class RoleProcess : IAsyncDisposable
         _process.Dispose();
     }
 
-    private async Task BecomeReadyAsync(long said, CancellationToken cancellationToken)
+    private async Task WaitUntilReadyAsync(long said, CancellationToken cancellationToken)
     {
         var start = TimeProvider.System.GetTimestamp();
         while (!IsReady(said))
         {
             if (_process.HasExited || TimeProvider.System.GetElapsedTime(start) > StartTimeout)
                 throw new InvalidOperationException($"{Name} did not become ready. See {Start.LogPath}.");
-            await Task.Delay(LookInterval, TimeProvider.System, cancellationToken);
+            await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
         }
     }
 

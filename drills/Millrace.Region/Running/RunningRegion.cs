@@ -31,7 +31,7 @@ internal sealed class RunningRegion : IAsyncDisposable
     public RegionStore? Store => _engines.Store;
 
     /// <summary>Receives the webhooks of all tenants. Null if durable jobs or webhooks are disabled.</summary>
-    public RecordingReceiver? Ear => _engines.Ear;
+    public RecordingReceiver? WebhookReceiver => _engines.WebhookReceiver;
 
     /// <summary>The usage ledger, or null if the region has none.</summary>
     public RegionLedger? Ledger => _engines.Ledger;
@@ -68,7 +68,7 @@ internal sealed class RunningRegion : IAsyncDisposable
             await Task.WhenAll(
                 region._engines.StartAsync(options, cancellationToken),
                 region.StartManagementAsync(cancellationToken));
-            File.WriteAllText(options.SettingsPath, RegionSettings.Of(options, region._engines));
+            File.WriteAllText(options.SettingsPath, RegionSettings.Build(options, region._engines));
             await region.StartRolesAsync(cancellationToken);
             return region;
         }
@@ -116,7 +116,7 @@ internal sealed class RunningRegion : IAsyncDisposable
     {
         _workers = await StartAllAsync(_options.Workers, Worker, cancellationToken);
         _edges = await StartAllAsync(_options.Edges, Edge, cancellationToken);
-        if (Ear is not null) _senders = await StartAllAsync(Senders, Sender, cancellationToken);
+        if (WebhookReceiver is not null) _senders = await StartAllAsync(Senders, Sender, cancellationToken);
     }
 
     // Starts the processes concurrently. If one fails to start, the others are stopped.
@@ -143,13 +143,14 @@ internal sealed class RunningRegion : IAsyncDisposable
         var (address, inside) = (FreeAddress(host), FreeAddress(host));
         string[] arguments =
         [
-            "edge", .. Callers($"edge-{number}"), "--name", $"edge-{number}", "--urls", Text(address),
+            "edge", .. GetIdentityArguments($"edge-{number}"), "--name", $"edge-{number}", "--urls", Text(address),
             "--internal-urls", Text(inside),
             "--brokers", BrokerList(), "--secret-file", SecretPath, "--settings", _options.SettingsPath,
             "--log", "json",
         ];
         return new RoleStart(
-            $"edge-{number}", _options.ProgramPath, arguments, WithPictures($"edge-{number}"), Log($"edge-{number}"),
+            $"edge-{number}", _options.ProgramPath, arguments, GetEdgeEnvironment($"edge-{number}"),
+            Log($"edge-{number}"),
             address, inside)
         {
             Host = host,
@@ -157,14 +158,14 @@ internal sealed class RunningRegion : IAsyncDisposable
     }
 
     // The image cache shares the edge's disk with the usage journal, and is limited to a small part of it.
-    private Dictionary<string, string> WithPictures(string edge) => new(Environment())
+    private Dictionary<string, string> GetEdgeEnvironment(string edge) => new(Environment())
     {
         ["Pictures__Cache__Folder"] = Path.Combine(_options.UsageFolder, edge, "pictures"),
         ["Pictures__Cache__BytesMax"] = "33554432",
         ["Pictures__Cache__FreeBytesMin"] = "16777216",
     };
 
-    private string[] Callers(string role) => Management is { } management
+    private string[] GetIdentityArguments(string role) => Management is { } management
         ? ["--management", management.Addresses, "--identity", Path.Combine(_options.Folder, $"identity-{role}")]
         : ["--open"];
 
@@ -194,7 +195,7 @@ internal sealed class RunningRegion : IAsyncDisposable
         var address = FreeAddress(host);
         string[] arguments =
         [
-            "webhooks", .. Callers(name), "--urls", Text(address), "--brokers", BrokerList(),
+            "webhooks", .. GetIdentityArguments(name), "--urls", Text(address), "--brokers", BrokerList(),
             "--secret-file", SecretPath, "--settings", _options.SettingsPath, "--log", "json",
         ];
         return new RoleStart(name, _options.ProgramPath, arguments, Environment(), Log(name), address, null)

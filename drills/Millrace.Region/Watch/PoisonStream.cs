@@ -7,10 +7,10 @@ internal static class PoisonStream
 {
     public const string Name = "millrace.v1.poison";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ReconnectTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Returns the number of edges and workers that are not following the stream.</summary>
-    public static async Task<int> BehindAsync(RunningRegion region, CancellationToken cancellationToken)
+    public static async Task<int> CountBehindAsync(RunningRegion region, CancellationToken cancellationToken)
     {
         using var client = new HttpClient();
         return (int)await new Metrics(client).SumAsync(
@@ -21,14 +21,14 @@ internal static class PoisonStream
     /// <summary>
     /// Returns the number of edges and workers that are still not following the stream after time to reconnect.
     /// </summary>
-    public static async Task<int> StuckAsync(
+    public static async Task<int> CountStuckAsync(
         RunningRegion region, TimeProvider time, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
         while (true)
         {
-            var behind = await BehindAsync(region, cancellationToken);
-            if (behind == 0 || time.GetElapsedTime(start) > Patience) return behind;
+            var behind = await CountBehindAsync(region, cancellationToken);
+            if (behind == 0 || time.GetElapsedTime(start) > ReconnectTimeout) return behind;
             await Task.Delay(TimeSpan.FromSeconds(1), time, cancellationToken);
         }
     }

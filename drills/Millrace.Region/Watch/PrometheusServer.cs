@@ -48,7 +48,7 @@ internal sealed partial class PrometheusServer : IAsyncDisposable
     /// Divides every "for" duration and range window in the rules by a factor, so that alerts fire and resolve sooner.
     /// Thresholds do not change.
     /// </summary>
-    public static string Hasten(string rules, int factor) => Time().Replace(rules, time =>
+    public static string ScaleDurations(string rules, int factor) => Time().Replace(rules, time =>
     {
         var unit = time.Groups[3].Value switch { "s" => 1, "m" => 60, _ => 3600 };
         var seconds = int.Parse(time.Groups[2].Value, CultureInfo.InvariantCulture) * unit / factor;

@@ -7,11 +7,11 @@ namespace Millrace.Billing.Tests.Archive;
 
 public sealed class ArchiverTests : IDisposable
 {
-    private static readonly DateTimeOffset First = Office.At("2026-11-29T10:00:00Z");
-    private readonly Office _office = new();
+    private static readonly DateTimeOffset First = BillingFixture.At("2026-11-29T10:00:00Z");
+    private readonly BillingFixture _office = new();
     private MemoryObjectStore _cold = new();
 
-    public ArchiverTests() => _office.Time.SetUtcNow(Office.At("2026-12-01T00:20:00Z"));
+    public ArchiverTests() => _office.Time.SetUtcNow(BillingFixture.At("2026-12-01T00:20:00Z"));
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -20,30 +20,30 @@ public sealed class ArchiverTests : IDisposable
     [Fact]
     public async Task Archive_WhenDaysAreOldAndBilled_RemovesThemAndRestoresIdenticalData()
     {
-        await FillAsync();
-        var before = Raw();
-        var invoices = _office.StoredInvoices();
+        await SeedBilledMonthAsync();
+        var before = GetRawObjects();
+        var invoices = _office.GetStoredInvoices();
 
         var run = await ArchiveAsync();
         Assert.Equal(2, run.Lines.Count(line => line.Contains("retain until", StringComparison.Ordinal)));
         Assert.Empty(run.Failures);
-        Assert.Empty(Raw());
-        Assert.Empty((await NewOffice().VerifyAsync(null, Cancel)).Failures);
-        var restored = await NewOffice().RestoreAsync("2026-11-29", "2026-11-30", Cancel);
+        Assert.Empty(GetRawObjects());
+        Assert.Empty((await CreateService().VerifyAsync(null, Cancel)).Failures);
+        var restored = await CreateService().RestoreAsync("2026-11-29", "2026-11-30", Cancel);
         await _office.BillAsync("2026-11");
 
         Assert.Empty(restored.Failures);
-        Assert.Equal(before, Raw());
-        Assert.Equal(invoices, _office.StoredInvoices());
+        Assert.Equal(before, GetRawObjects());
+        Assert.Equal(invoices, _office.GetStoredInvoices());
     }
 
     [Fact]
     public async Task Bill_FromRestoredUsageOnly_ProducesTheSameInvoices()
     {
-        await FillAsync();
-        var invoices = _office.StoredInvoices();
+        await SeedBilledMonthAsync();
+        var invoices = _office.GetStoredInvoices();
         await ArchiveAsync();
-        await NewOffice().RestoreAsync("2026-11-29", "2026-11-30", Cancel);
+        await CreateService().RestoreAsync("2026-11-29", "2026-11-30", Cancel);
 
         // Delete all billing state, but keep the raw usage and the epoch checkpoints.
         foreach (var key in _office.Store.Keys.Where(key => key.StartsWith("billing/", StringComparison.Ordinal)))
@@ -51,7 +51,7 @@ public sealed class ArchiverTests : IDisposable
         await _office.SealAsync();
         await _office.BillAsync("2026-11");
 
-        Assert.Equal(invoices, _office.StoredInvoices());
+        Assert.Equal(invoices, _office.GetStoredInvoices());
     }
 
     [Fact]
@@ -64,13 +64,13 @@ public sealed class ArchiverTests : IDisposable
         var run = await ArchiveAsync(advance: false);
 
         Assert.Contains("2026-11-29 was not archived: 2026-11 has not been billed", run.Failures);
-        Assert.NotEmpty(Raw());
+        Assert.NotEmpty(GetRawObjects());
     }
 
     [Fact]
     public async Task Verify_WhenAnyVolumeByteIsFlipped_ReportsTheVolume()
     {
-        await FillAsync();
+        await SeedBilledMonthAsync();
         await ArchiveAsync();
         var key = ObjectKey.Parse(_cold.Keys.First(key => key.EndsWith(".tar", StringComparison.Ordinal)));
         var bytes = _cold.Bytes(key)!;
@@ -80,28 +80,28 @@ public sealed class ArchiverTests : IDisposable
             var flipped = bytes.ToArray();
             flipped[place] ^= 4;
             _cold.Set(key, flipped);
-            var fault = Assert.Single((await NewOffice().VerifyAsync(null, Cancel)).Failures);
+            var fault = Assert.Single((await CreateService().VerifyAsync(null, Cancel)).Failures);
             Assert.Contains(key.ToString(), fault, StringComparison.Ordinal);
             Assert.Contains("altered", fault, StringComparison.Ordinal);
         }
         _cold.Set(key, bytes);
-        Assert.Empty((await NewOffice().VerifyAsync(null, Cancel)).Failures);
+        Assert.Empty((await CreateService().VerifyAsync(null, Cancel)).Failures);
     }
 
     [Fact]
     public async Task Verify_WhenAnyManifestIsMissingOrAltered_ReportsIt()
     {
-        await FillAsync();
+        await SeedBilledMonthAsync();
         await ArchiveAsync();
         foreach (var number in (long[])[1, 2])
         {
             var key = ArchiveSerializer.GetManifestKey(number);
             var bytes = _cold.Bytes(key)!;
             _cold.Set(key, [.. bytes.Select(b => b == (byte)'6' ? (byte)'7' : b)]);
-            Assert.Contains((await NewOffice().VerifyAsync(null, Cancel)).Failures, fault =>
+            Assert.Contains((await CreateService().VerifyAsync(null, Cancel)).Failures, fault =>
                 fault.Contains(key.ToString(), StringComparison.Ordinal));
             await _cold.DeleteAsync(key, Cancel);
-            Assert.Contains((await NewOffice().VerifyAsync(null, Cancel)).Failures, fault =>
+            Assert.Contains((await CreateService().VerifyAsync(null, Cancel)).Failures, fault =>
                 fault == $"The manifest '{key}' is missing.");
             _cold.Set(key, bytes);
         }
@@ -110,8 +110,8 @@ public sealed class ArchiverTests : IDisposable
     [Fact]
     public async Task Archive_WhenResumedAfterACrashAtEachStep_LosesNothing()
     {
-        await FillAsync();
-        var (store, before) = (_office.Store, Raw());
+        await SeedBilledMonthAsync();
+        var (store, before) = (_office.Store, GetRawObjects());
         _office.Time.Advance(TimeSpan.FromDays(100));
         for (var step = 1; step <= 14; step++)
         {
@@ -119,15 +119,15 @@ public sealed class ArchiverTests : IDisposable
             {
                 (_cold, _office.Store) = (new MemoryObjectStore(_office.Time), Copy(store));
                 (inCold ? _cold : _office.Store).Failure = new StoreFailure(step, Happens: step % 2 == 0, Lasts: true);
-                await TryAsync();
+                await ArchiveUntilFailureAsync();
                 _cold.Heal();
                 _office.Store.Heal();
                 var run = await ArchiveAsync(advance: false);
                 Assert.Empty(run.Failures);
-                Assert.Empty(Raw());
-                Assert.Empty((await NewOffice().VerifyAsync(null, Cancel)).Failures);
-                await NewOffice().RestoreAsync("2026-11-29", "2026-11-30", Cancel);
-                Assert.Equal(before, Raw());
+                Assert.Empty(GetRawObjects());
+                Assert.Empty((await CreateService().VerifyAsync(null, Cancel)).Failures);
+                await CreateService().RestoreAsync("2026-11-29", "2026-11-30", Cancel);
+                Assert.Equal(before, GetRawObjects());
             }
         }
     }
@@ -135,21 +135,21 @@ public sealed class ArchiverTests : IDisposable
     [Fact]
     public async Task Archive_WhenRestoredDataExpires_RemovesItWithoutANewVolume()
     {
-        await FillAsync();
+        await SeedBilledMonthAsync();
         await ArchiveAsync();
-        await NewOffice().RestoreAsync("2026-11-29", "2026-11-29", Cancel);
+        await CreateService().RestoreAsync("2026-11-29", "2026-11-29", Cancel);
         var cold = _cold.Keys;
 
         await ArchiveAsync(advance: false);
-        Assert.NotEmpty(Raw());
+        Assert.NotEmpty(GetRawObjects());
         _office.Time.Advance(TimeSpan.FromDays(8));
         await ArchiveAsync(advance: false);
 
-        Assert.Empty(Raw());
+        Assert.Empty(GetRawObjects());
         Assert.Equal(cold, _cold.Keys);
     }
 
-    private async Task TryAsync()
+    private async Task ArchiveUntilFailureAsync()
     {
         try
         {
@@ -164,14 +164,14 @@ public sealed class ArchiverTests : IDisposable
     private async Task<BillingReport> ArchiveAsync(bool advance = true)
     {
         if (advance) _office.Time.Advance(TimeSpan.FromDays(100));
-        return await NewOffice().ArchiveAsync(Cancel);
+        return await CreateService().ArchiveAsync(Cancel);
     }
 
-    private BillingService NewOffice() => new(
-        _office.Store, null, _office.Plan(), new ColdStore(_cold), Options.Create(_office.Options),
+    private BillingService CreateService() => new(
+        _office.Store, null, _office.GetPlanHistory(), new ColdStore(_cold), Options.Create(_office.Options),
         Options.Create(new ArchiveOptions()), _office.Time);
 
-    private async Task FillAsync()
+    private async Task SeedBilledMonthAsync()
     {
         Ship();
         await _office.SealAsync();
@@ -182,10 +182,10 @@ public sealed class ArchiverTests : IDisposable
     {
         _office.Store = new MemoryObjectStore(_office.Time);
         new TestRecorder("edge-1", First).Records("acme", First, TimeSpan.FromHours(26), 25)
-            .ShipAndTell(_office.Store, Office.At("2026-12-01T00:00:00Z"), ended: true);
+            .ShipAndCheckpoint(_office.Store, BillingFixture.At("2026-12-01T00:00:00Z"), ended: true);
     }
 
-    private SortedDictionary<string, string> Raw() => new(
+    private SortedDictionary<string, string> GetRawObjects() => new(
         _office.Store.Keys.Where(key => key.StartsWith("usage/raw/", StringComparison.Ordinal))
             .ToDictionary(key => key, key => Convert.ToBase64String(_office.Store.Bytes(ObjectKey.Parse(key))!)),
         StringComparer.Ordinal);

@@ -6,9 +6,9 @@ namespace Millrace.Billing.Tests.Exporting;
 
 public sealed class SealedHoursTests : IDisposable
 {
-    private static readonly DateTimeOffset Ten = Office.At("2026-11-03T10:00:00Z");
+    private static readonly DateTimeOffset Ten = BillingFixture.At("2026-11-03T10:00:00Z");
 
-    private readonly Office _office = new();
+    private readonly BillingFixture _office = new();
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -17,15 +17,15 @@ public sealed class SealedHoursTests : IDisposable
     [Fact]
     public async Task ReadRows_ForSealedHours_ReturnsStableRowsPerTenantHourAndClass()
     {
-        Make("edge-1").Records("acme", Ten, TimeSpan.FromMinutes(110), 22)
+        CreateRecorder("edge-1").Records("acme", Ten, TimeSpan.FromMinutes(110), 22)
             .Records("quiet", Ten, TimeSpan.FromHours(1), 3)
             .Record("acme", Ten.AddMinutes(115), 1, record => record with { Class = UsageClass.Avif })
-            .ShipAndTell(_office.Store, Ten.AddHours(2), ended: true);
+            .ShipAndCheckpoint(_office.Store, Ten.AddHours(2), ended: true);
         await SealAsync();
 
         var rows = await RowsAsync();
-        var late = Make("edge-2").Records("acme", Ten, TimeSpan.FromMinutes(10), 2);
-        late.ShipAndTell(_office.Store, Ten.AddHours(2), ended: true);
+        var late = CreateRecorder("edge-2").Records("acme", Ten, TimeSpan.FromMinutes(10), 2);
+        late.ShipAndCheckpoint(_office.Store, Ten.AddHours(2), ended: true);
         await SealAsync();
         var after = await RowsAsync();
 
@@ -46,8 +46,8 @@ public sealed class SealedHoursTests : IDisposable
     {
         var hours = Open();
         Assert.Null(await hours.GetCompleteUntilAsync(Ten, Cancel));
-        Make("edge-1").Records("acme", Ten, TimeSpan.FromMinutes(50), 2)
-            .ShipAndTell(_office.Store, Ten.AddHours(1), ended: true);
+        CreateRecorder("edge-1").Records("acme", Ten, TimeSpan.FromMinutes(50), 2)
+            .ShipAndCheckpoint(_office.Store, Ten.AddHours(1), ended: true);
 
         await SealAsync();
 
@@ -55,7 +55,7 @@ public sealed class SealedHoursTests : IDisposable
         Assert.Equal(Ten.AddHours(5), await hours.GetCompleteUntilAsync(Ten.AddHours(5), Cancel));
     }
 
-    private static TestRecorder Make(string name) => new(name, Ten);
+    private static TestRecorder CreateRecorder(string name) => new(name, Ten);
 
     private SealedHours Open() => new(_office.Store, Options.Create(_office.Options));
 

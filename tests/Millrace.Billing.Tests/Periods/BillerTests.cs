@@ -9,7 +9,7 @@ namespace Millrace.Billing.Tests.Periods;
 
 public sealed class BillerTests : IDisposable
 {
-    private readonly Office _office = new();
+    private readonly BillingFixture _office = new();
 
     public void Dispose() => _office.Dispose();
 
@@ -17,7 +17,7 @@ public sealed class BillerTests : IDisposable
     public async Task Bill_ChargesUsageAtPlanPrices()
     {
         await SealMonthAsync("2026-11-01", "2026-12-01", edge => edge
-            .Records("acme", Office.At("2026-11-03T10:00:00Z"), TimeSpan.FromDays(20), 25));
+            .Records("acme", BillingFixture.At("2026-11-03T10:00:00Z"), TimeSpan.FromDays(20), 25));
 
         var (outcome, made) = await _office.BillAsync("2026-11");
 
@@ -41,10 +41,10 @@ public sealed class BillerTests : IDisposable
         }
         await SealMonthAsync("2026-11-01", "2026-12-01", edge =>
         {
-            edge.Records("acme", Office.At("2026-11-03T10:00:00Z"), TimeSpan.FromDays(20), 25);
+            edge.Records("acme", BillingFixture.At("2026-11-03T10:00:00Z"), TimeSpan.FromDays(20), 25);
             for (var i = 0; i < 30; i++)
             {
-                edge.Record("acme", Office.At("2026-11-24T10:00:00Z"), results: 0, with: record => record with
+                edge.Record("acme", BillingFixture.At("2026-11-24T10:00:00Z"), results: 0, with: record => record with
                 {
                     Class = UsageClass.Hit,
                 });
@@ -63,33 +63,33 @@ public sealed class BillerTests : IDisposable
     public async Task Bill_WhenRunTwice_ProducesIdenticalBytes()
     {
         await SealMonthAsync("2026-11-01", "2026-12-01", edge => edge
-            .Records("acme", Office.At("2026-11-03T10:00:00Z"), TimeSpan.FromDays(20), 25));
+            .Records("acme", BillingFixture.At("2026-11-03T10:00:00Z"), TimeSpan.FromDays(20), 25));
         await _office.BillAsync("2026-11");
-        var first = _office.StoredInvoices();
+        var first = _office.GetStoredInvoices();
 
         // A later price change must not affect a month that has already been billed.
         _office.PlansText = _office.PlansText.Replace("1000000 }", "9000000 }", StringComparison.Ordinal);
         var (outcome, made) = await _office.BillAsync("2026-11");
 
         Assert.Empty(outcome.Refusals);
-        Assert.Equal(first, _office.StoredInvoices());
+        Assert.Equal(first, _office.GetStoredInvoices());
         Assert.Equal(first["billing/invoices/2026-11/M00000001.json"], Convert.ToBase64String(made[0].Json));
     }
 
     [Fact]
     public async Task Bill_WhenMonthIsUnfinishedUnsealedOrOutOfOrder_IsRejectedWithTheReason()
     {
-        _office.Time.SetUtcNow(Office.At("2026-12-02T00:00:00Z"));
-        Assert.Contains("No hours have been sealed", await RefusalAsync("2026-11"), StringComparison.Ordinal);
+        _office.Time.SetUtcNow(BillingFixture.At("2026-12-02T00:00:00Z"));
+        Assert.Contains("No hours have been sealed", await GetRejectionAsync("2026-11"), StringComparison.Ordinal);
         await SealMonthAsync("2026-11-01", "2026-12-01", edge =>
-            edge.Record("acme", Office.At("2026-11-03T10:00:00Z")));
-        Assert.Contains("No usage was recorded before", await RefusalAsync("2026-10"), StringComparison.Ordinal);
-        _office.Time.SetUtcNow(Office.At("2031-01-02T00:00:00Z"));
-        Assert.Contains("next month to bill is 2026-11", await RefusalAsync("2026-12"), StringComparison.Ordinal);
+            edge.Record("acme", BillingFixture.At("2026-11-03T10:00:00Z")));
+        Assert.Contains("No usage was recorded before", await GetRejectionAsync("2026-10"), StringComparison.Ordinal);
+        _office.Time.SetUtcNow(BillingFixture.At("2031-01-02T00:00:00Z"));
+        Assert.Contains("next month to bill is 2026-11", await GetRejectionAsync("2026-12"), StringComparison.Ordinal);
         await _office.BillAsync("2026-11");
-        Assert.Contains("hours of 2026-12 are not sealed: 2026-12-03T23Z", await RefusalAsync("2026-12"),
+        Assert.Contains("hours of 2026-12 are not sealed: 2026-12-03T23Z", await GetRejectionAsync("2026-12"),
             StringComparison.Ordinal);
-        Assert.Contains("has not ended yet", await RefusalAsync("2031-01"), StringComparison.Ordinal);
+        Assert.Contains("has not ended yet", await GetRejectionAsync("2031-01"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -108,14 +108,14 @@ public sealed class BillerTests : IDisposable
     [Fact]
     public async Task Bill_OnLeapDayAndYearEnd_AssignsUsageToTheCorrectMonth()
     {
-        var edge = new TestRecorder("edge-1", Office.At("2027-12-01T00:00:00Z"));
+        var edge = new TestRecorder("edge-1", BillingFixture.At("2027-12-01T00:00:00Z"));
         string[] times =
         [
             "2027-12-31T23:59:59.999Z", "2028-01-01T00:00:00Z", "2028-02-29T23:59:59.999Z", "2028-03-01T00:00:00Z",
         ];
-        foreach (var time in times) edge.Record("acme", Office.At(time));
-        edge.ShipAndTell(_office.Store, Office.At("2028-04-01T00:00:00Z"), ended: true);
-        _office.Time.SetUtcNow(Office.At("2028-04-02T00:00:00Z"));
+        foreach (var time in times) edge.Record("acme", BillingFixture.At(time));
+        edge.ShipAndCheckpoint(_office.Store, BillingFixture.At("2028-04-01T00:00:00Z"), ended: true);
+        _office.Time.SetUtcNow(BillingFixture.At("2028-04-02T00:00:00Z"));
         await _office.SealAsync();
 
         (string Month, string Number)[] months =
@@ -139,9 +139,9 @@ public sealed class BillerTests : IDisposable
                 { "plan": "free", "from": "2026-11-16T10:30:00.500Z" } ]
             """, StringComparison.Ordinal);
         await SealMonthAsync("2026-11-01", "2026-12-01", edge => edge
-            .Record("acme", Office.At("2026-11-16T10:30:00.499Z"), 6)
-                .Record("acme", Office.At("2026-11-16T10:30:00.500Z"), 3)
-            .Record("acme", Office.At("2026-11-16T10:59:59Z"), 4));
+            .Record("acme", BillingFixture.At("2026-11-16T10:30:00.499Z"), 6)
+                .Record("acme", BillingFixture.At("2026-11-16T10:30:00.500Z"), 3)
+            .Record("acme", BillingFixture.At("2026-11-16T10:59:59Z"), 4));
 
         var invoice = Assert.Single((await _office.BillAsync("2026-11")).Invoices).Invoice;
 
@@ -156,17 +156,17 @@ public sealed class BillerTests : IDisposable
     [Fact]
     public async Task Bill_WithLateRecords_AddsThemToTheNextInvoiceAtTheOriginalPrices()
     {
-        var edge = new TestRecorder("edge-1", Office.At("2026-11-01T00:00:00Z"));
-        edge.Records("acme", Office.At("2026-11-03T10:00:00Z"), TimeSpan.FromHours(1), 9)
-            .ShipAndTell(_office.Store, Office.At("2027-01-01T00:00:00Z"), ended: true);
-        _office.Time.SetUtcNow(Office.At("2026-12-05T00:00:00Z"));
+        var edge = new TestRecorder("edge-1", BillingFixture.At("2026-11-01T00:00:00Z"));
+        edge.Records("acme", BillingFixture.At("2026-11-03T10:00:00Z"), TimeSpan.FromHours(1), 9)
+            .ShipAndCheckpoint(_office.Store, BillingFixture.At("2027-01-01T00:00:00Z"), ended: true);
+        _office.Time.SetUtcNow(BillingFixture.At("2026-12-05T00:00:00Z"));
         await _office.SealAsync();
         var november = Assert.Single((await _office.BillAsync("2026-11")).Invoices).Invoice;
-        new TestRecorder("worker-1", Office.At("2026-11-01T00:00:00Z"))
-            .Records("acme", Office.At("2026-11-03T10:30:00Z"), TimeSpan.FromMinutes(10), 4)
-            .ShipAndTell(_office.Store, Office.At("2027-01-01T00:00:00Z"), ended: true);
+        new TestRecorder("worker-1", BillingFixture.At("2026-11-01T00:00:00Z"))
+            .Records("acme", BillingFixture.At("2026-11-03T10:30:00Z"), TimeSpan.FromMinutes(10), 4)
+            .ShipAndCheckpoint(_office.Store, BillingFixture.At("2027-01-01T00:00:00Z"), ended: true);
         await _office.SealAsync();
-        _office.Time.SetUtcNow(Office.At("2027-01-05T00:00:00Z"));
+        _office.Time.SetUtcNow(BillingFixture.At("2027-01-05T00:00:00Z"));
         await _office.SealAsync();
 
         var december = Assert.Single((await _office.BillAsync("2026-12")).Invoices).Invoice;
@@ -181,17 +181,17 @@ public sealed class BillerTests : IDisposable
     [Fact]
     public async Task Bill_WithASecondBatchOfLateRecords_CountsAllPreviouslyBilledUnits()
     {
-        var used = Office.At("2026-11-29T10:00:00Z");
-        await ComeAsync("edge-1", used, 9, "2026-12-01T02:00:00Z");
-        Assert.Equal("10.00", await TotalAsync("2026-11"));
-        await ComeAsync("worker-1", used, 4, "2027-01-01T02:00:00Z");
-        Assert.Equal("13.00", await TotalAsync("2026-12"));
-        await ComeAsync("worker-2", used, 4, "2027-01-02T02:00:00Z");
-        _office.Time.SetUtcNow(Office.At("2027-02-01T02:00:00Z"));
+        var used = BillingFixture.At("2026-11-29T10:00:00Z");
+        await ShipAndSealAsync("edge-1", used, 9, "2026-12-01T02:00:00Z");
+        Assert.Equal("10.00", await BillAndGetTotalAsync("2026-11"));
+        await ShipAndSealAsync("worker-1", used, 4, "2027-01-01T02:00:00Z");
+        Assert.Equal("13.00", await BillAndGetTotalAsync("2026-12"));
+        await ShipAndSealAsync("worker-2", used, 4, "2027-01-02T02:00:00Z");
+        _office.Time.SetUtcNow(BillingFixture.At("2027-02-01T02:00:00Z"));
         await _office.SealAsync();
 
         // The first two batches used all ten included units, so the third batch is charged in full.
-        Assert.Equal("14.00", await TotalAsync("2027-01"));
+        Assert.Equal("14.00", await BillAndGetTotalAsync("2027-01"));
     }
 
     [Fact]
@@ -203,22 +203,22 @@ public sealed class BillerTests : IDisposable
             StringComparison.Ordinal);
         await SealMonthAsync("2026-11-01", "2026-12-01", edge => edge);
 
-        Assert.Equal("5.00", await TotalAsync("2026-11"));
+        Assert.Equal("5.00", await BillAndGetTotalAsync("2026-11"));
     }
 
     [Fact]
     public async Task Bill_WhenFreezeHasNoFormatVersion_UsesVersion1()
     {
         await SealMonthAsync("2026-11-01", "2026-12-01", edge =>
-            edge.Record("acme", Office.At("2026-11-03T10:00:00Z")));
+            edge.Record("acme", BillingFixture.At("2026-11-03T10:00:00Z")));
         await _office.BillAsync("2026-11");
-        var expected = _office.StoredInvoices();
-        await ForgetAsync("\"forms\":1,", "");
+        var expected = _office.GetStoredInvoices();
+        await EditFreezeAndReopenAsync("\"forms\":1,", "");
 
         await _office.BillAsync("2026-11");
-        Assert.Equal(expected, _office.StoredInvoices());
+        Assert.Equal(expected, _office.GetStoredInvoices());
 
-        await ForgetAsync("\"numberPrefix\"", "\"forms\":99,\"numberPrefix\"");
+        await EditFreezeAndReopenAsync("\"numberPrefix\"", "\"forms\":99,\"numberPrefix\"");
         var newer = await Assert.ThrowsAsync<InvalidDataException>(() => _office.BillAsync("2026-11"));
         Assert.Contains("invoice format version 99", newer.Message, StringComparison.Ordinal);
     }
@@ -226,12 +226,12 @@ public sealed class BillerTests : IDisposable
     [Fact]
     public async Task Bill_WhenLateTotalsEqualTheOriginalTotals_CountsBoth()
     {
-        var begin = Office.At("2026-11-01T00:00:00Z");
+        var begin = BillingFixture.At("2026-11-01T00:00:00Z");
         foreach (var name in (string[])["edge-1", "edge-2"])
         {
             new TestRecorder(name, begin).Record("acme", begin.AddDays(3), 20)
-                .ShipAndTell(_office.Store, begin.AddMonths(1), ended: true);
-            _office.Time.SetUtcNow(Office.At("2026-12-05T00:00:00Z"));
+                .ShipAndCheckpoint(_office.Store, begin.AddMonths(1), ended: true);
+            _office.Time.SetUtcNow(BillingFixture.At("2026-12-05T00:00:00Z"));
             await _office.SealAsync();
         }
 
@@ -242,7 +242,8 @@ public sealed class BillerTests : IDisposable
     public async Task Bill_WhenTenantHasNoPlan_ReportsTheUsageAsUnrated()
     {
         await SealMonthAsync("2026-11-01", "2026-12-01", edge => edge
-            .Record("stranger", Office.At("2026-11-03T10:00:00Z")).Record("acme", Office.At("2026-11-03T10:00:00Z")));
+            .Record("stranger", BillingFixture.At("2026-11-03T10:00:00Z")).Record(
+                "acme", BillingFixture.At("2026-11-03T10:00:00Z")));
 
         var (outcome, made) = await _office.BillAsync("2026-11");
 
@@ -257,7 +258,7 @@ public sealed class BillerTests : IDisposable
         var plans = _office.PlansText;
         _office.PlansText = plans.Replace("acme", "other", StringComparison.Ordinal);
         await SealMonthAsync("2026-11-01", "2026-12-01", edge => edge
-            .Record("acme", Office.At("2026-11-03T10:30:00Z"), 2));
+            .Record("acme", BillingFixture.At("2026-11-03T10:30:00Z"), 2));
         _office.PlansText = plans.Replace(
             """{ "plan": "basic", "from": "2020-01-01T00:00:00Z" }""",
             """{ "plan": "basic", "from": "2026-11-03T10:05:00Z" }""", StringComparison.Ordinal);
@@ -272,7 +273,7 @@ public sealed class BillerTests : IDisposable
     [Fact]
     public async Task Bill_WhenResumedAfterACrashAtEachStep_ProducesIdenticalBytes()
     {
-        var expected = await BilledAsync(null);
+        var expected = await BillWithFailureAsync(null);
         var steps = _office.Store.Steps;
         Assert.InRange(steps, 10, 400);
 
@@ -280,7 +281,7 @@ public sealed class BillerTests : IDisposable
         {
             // Fail at every billing step, but only at a sample of the sealing steps, which are repetitive.
             for (var step = 1; step <= steps; step += step < steps - 12 ? 41 : 1)
-                Assert.Equal(expected, await BilledAsync(new StoreFailure(step, happens, Lasts: true)));
+                Assert.Equal(expected, await BillWithFailureAsync(new StoreFailure(step, happens, Lasts: true)));
         }
     }
 
@@ -288,7 +289,7 @@ public sealed class BillerTests : IDisposable
     public async Task Bill_WhenAStoredInvoiceWasAltered_Throws()
     {
         await SealMonthAsync("2026-11-01", "2026-12-01", edge =>
-            edge.Record("acme", Office.At("2026-11-03T10:00:00Z")));
+            edge.Record("acme", BillingFixture.At("2026-11-03T10:00:00Z")));
         await _office.BillAsync("2026-11");
         _office.Store.Set(ObjectKey.Parse("billing/invoices/2026-11/M00000001.csv"), "0.00"u8.ToArray());
 
@@ -302,7 +303,7 @@ public sealed class BillerTests : IDisposable
     {
         _office.PlansText = _office.PlansText.Replace("\"basic\"", "\"<b>=1+1\"", StringComparison.Ordinal);
         await SealMonthAsync("2026-11-01", "2026-12-01", edge => edge
-            .Records("acme", Office.At("2026-11-03T10:00:00Z"), TimeSpan.FromDays(20), 25));
+            .Records("acme", BillingFixture.At("2026-11-03T10:00:00Z"), TimeSpan.FromDays(20), 25));
 
         var made = Assert.Single((await _office.BillAsync("2026-11")).Invoices);
 
@@ -316,7 +317,7 @@ public sealed class BillerTests : IDisposable
     }
 
     // Simulates a month that another build froze but did not close.
-    private async Task ForgetAsync(string text, string replacement)
+    private async Task EditFreezeAndReopenAsync(string text, string replacement)
     {
         Assert.True(Period.TryParse("2026-11", out var month));
         var frozen = Encoding.UTF8.GetString(_office.Store.Bytes(BillingKeys.Freeze(month))!);
@@ -328,36 +329,36 @@ public sealed class BillerTests : IDisposable
     }
 
     // Ships records from a recorder whose epoch ended at the end of November, then seals at the given time.
-    private async Task ComeAsync(string recorder, DateTimeOffset used, int count, string now)
+    private async Task ShipAndSealAsync(string recorder, DateTimeOffset used, int count, string now)
     {
         new TestRecorder(recorder, used.AddHours(-1)).Records("acme", used, TimeSpan.FromHours(1), count)
-            .ShipAndTell(_office.Store, Office.At("2026-12-01T00:00:00Z"), ended: true);
-        _office.Time.SetUtcNow(Office.At(now));
+            .ShipAndCheckpoint(_office.Store, BillingFixture.At("2026-12-01T00:00:00Z"), ended: true);
+        _office.Time.SetUtcNow(BillingFixture.At(now));
         await _office.SealAsync();
     }
 
-    private async Task<string> TotalAsync(string period) =>
+    private async Task<string> BillAndGetTotalAsync(string period) =>
         Assert.Single((await _office.BillAsync(period)).Invoices).Invoice.Total;
 
-    private async Task<string> RefusalAsync(string period) =>
+    private async Task<string> GetRejectionAsync(string period) =>
         string.Join(" ", (await _office.BillAsync(period)).Outcome.Refusals);
 
     private async Task SealMonthAsync(string from, string until, Func<TestRecorder, TestRecorder> record)
     {
-        var edge = new TestRecorder("edge-1", Office.At(from));
-        record(edge).ShipAndTell(_office.Store, Office.At(until), ended: true);
-        _office.Time.SetUtcNow(Office.At(until).AddDays(3));
+        var edge = new TestRecorder("edge-1", BillingFixture.At(from));
+        record(edge).ShipAndCheckpoint(_office.Store, BillingFixture.At(until), ended: true);
+        _office.Time.SetUtcNow(BillingFixture.At(until).AddDays(3));
         var report = await _office.SealAsync();
         Assert.Empty(report.OpenHours);
     }
 
-    private async Task<SortedDictionary<string, string>> BilledAsync(StoreFailure? failure)
+    private async Task<SortedDictionary<string, string>> BillWithFailureAsync(StoreFailure? failure)
     {
         _office.Store = new MemoryObjectStore(_office.Time);
-        var edge = new TestRecorder("edge-1", Office.At("2026-11-29T00:00:00Z"));
-        edge.Records("acme", Office.At("2026-11-29T10:00:00Z"), TimeSpan.FromHours(30), 25)
-            .ShipAndTell(_office.Store, Office.At("2026-12-01T00:00:00Z"), ended: true);
-        _office.Time.SetUtcNow(Office.At("2026-12-01T00:20:00Z"));
+        var edge = new TestRecorder("edge-1", BillingFixture.At("2026-11-29T00:00:00Z"));
+        edge.Records("acme", BillingFixture.At("2026-11-29T10:00:00Z"), TimeSpan.FromHours(30), 25)
+            .ShipAndCheckpoint(_office.Store, BillingFixture.At("2026-12-01T00:00:00Z"), ended: true);
+        _office.Time.SetUtcNow(BillingFixture.At("2026-12-01T00:20:00Z"));
         _office.Store.Failure = failure;
         try
         {
@@ -370,6 +371,6 @@ public sealed class BillerTests : IDisposable
             await _office.SealAsync();
             await _office.BillAsync("2026-11");
         }
-        return _office.StoredInvoices();
+        return _office.GetStoredInvoices();
     }
 }

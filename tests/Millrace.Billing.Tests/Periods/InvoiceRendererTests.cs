@@ -11,7 +11,7 @@ public sealed class InvoiceRendererTests
 {
     [Theory]
     [InlineData(1, "9ae62e506b54ada3", "1d79d7e5b9273e76", "86b308a526afcfd3")]
-    public void Write_OfAVersion_IsTheSameBytesForEver(int version, string json, string csv, string html)
+    public void Render_ForEachVersion_MatchesPinnedHashes(int version, string json, string csv, string html)
     {
         var made = InvoiceRenderer.Render(Sample(), version);
 
@@ -21,7 +21,7 @@ public sealed class InvoiceRendererTests
     [Fact]
     public void Latest_EveryVersionHasPinnedHashes()
     {
-        var held = typeof(InvoiceRendererTests).GetMethod(nameof(Write_OfAVersion_IsTheSameBytesForEver))!
+        var held = typeof(InvoiceRendererTests).GetMethod(nameof(Render_ForEachVersion_MatchesPinnedHashes))!
             .GetCustomAttributesData().Count(attribute => attribute.AttributeType == typeof(InlineDataAttribute));
 
         Assert.Equal(InvoiceRenderer.Latest, held);

@@ -14,8 +14,8 @@ namespace Millrace.Billing.Tests.Plans;
 public sealed class ManagedPlansTests : IDisposable
 {
     private const string Actor = "tests";
-    private readonly TestFolder _folder = new();
-    private readonly FakeTimeProvider _time = new(Office.At("2026-11-01T00:00:00Z"));
+    private readonly TestDirectory _folder = new();
+    private readonly FakeTimeProvider _time = new(BillingFixture.At("2026-11-01T00:00:00Z"));
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 

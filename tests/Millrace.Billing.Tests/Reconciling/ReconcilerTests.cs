@@ -6,7 +6,7 @@ namespace Millrace.Billing.Tests.Reconciling;
 
 public sealed class ReconcilerTests : IDisposable
 {
-    private readonly Office _office = new();
+    private readonly BillingFixture _office = new();
     private readonly MemoryUsageLedger _ledger = new();
 
     public void Dispose() => _office.Dispose();
@@ -44,10 +44,10 @@ public sealed class ReconcilerTests : IDisposable
 
     private async Task<TestRecorder> SealAsync()
     {
-        var edge = new TestRecorder("edge-1", Office.At("2026-11-03T10:00:00Z"))
-            .Records("acme", Office.At("2026-11-03T10:00:00Z"), TimeSpan.FromMinutes(50), 9);
-        edge.ShipAndTell(_office.Store, Office.At("2026-11-03T11:00:00Z"), ended: true);
-        _office.Time.SetUtcNow(Office.At("2026-11-03T12:00:00Z"));
+        var edge = new TestRecorder("edge-1", BillingFixture.At("2026-11-03T10:00:00Z"))
+            .Records("acme", BillingFixture.At("2026-11-03T10:00:00Z"), TimeSpan.FromMinutes(50), 9);
+        edge.ShipAndCheckpoint(_office.Store, BillingFixture.At("2026-11-03T11:00:00Z"), ended: true);
+        _office.Time.SetUtcNow(BillingFixture.At("2026-11-03T12:00:00Z"));
         await _office.SealAsync();
         return edge;
     }
@@ -55,7 +55,7 @@ public sealed class ReconcilerTests : IDisposable
     private async Task<BillingReport> ReconcileAsync()
     {
         using var office = new BillingService(
-            _office.Store, _ledger, _office.Plan(), null, Options.Create(_office.Options),
+            _office.Store, _ledger, _office.GetPlanHistory(), null, Options.Create(_office.Options),
             Options.Create(new ArchiveOptions()), _office.Time);
         return await office.ReconcileAsync(new Period(2026, 11), Cancel);
     }

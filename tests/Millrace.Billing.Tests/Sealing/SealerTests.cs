@@ -11,8 +11,8 @@ namespace Millrace.Billing.Tests.Sealing;
 
 public sealed class SealerTests : IDisposable
 {
-    private static readonly DateTimeOffset Eight = Office.At("2026-11-25T08:00:00Z");
-    private readonly Office _office = new();
+    private static readonly DateTimeOffset Eight = BillingFixture.At("2026-11-25T08:00:00Z");
+    private readonly BillingFixture _office = new();
 
     public void Dispose() => _office.Dispose();
 
@@ -23,9 +23,9 @@ public sealed class SealerTests : IDisposable
         var one = new TestRecorder("edge-1", Eight.AddMinutes(1));
         var two = new TestRecorder("edge-2", Eight.AddMinutes(2));
         one.Records("acme", Eight.AddMinutes(5), TimeSpan.FromMinutes(50), 7)
-            .ShipAndTell(_office.Store, Eight.AddHours(1));
+            .ShipAndCheckpoint(_office.Store, Eight.AddHours(1));
         two.Records("acme", Eight.AddMinutes(5), TimeSpan.FromMinutes(50), 5)
-            .ShipAndTell(_office.Store, Eight.AddHours(1));
+            .ShipAndCheckpoint(_office.Store, Eight.AddHours(1));
 
         var report = await _office.SealAsync();
 
@@ -40,8 +40,8 @@ public sealed class SealerTests : IDisposable
     {
         _office.Time.SetUtcNow(Eight.AddHours(2));
         new TestRecorder("edge-1", Eight).Record("acme", Eight.AddMinutes(5))
-            .ShipAndTell(_office.Store, Eight.AddHours(2));
-        new TestRecorder("edge-2", Eight).ShipAndTell(_office.Store, Eight.AddMinutes(59));
+            .ShipAndCheckpoint(_office.Store, Eight.AddHours(2));
+        new TestRecorder("edge-2", Eight).ShipAndCheckpoint(_office.Store, Eight.AddMinutes(59));
 
         var report = await _office.SealAsync();
 
@@ -59,9 +59,10 @@ public sealed class SealerTests : IDisposable
         var ledger = new MemoryUsageLedger();
         _office.Ledger = ledger;
         new TestRecorder("edge-1", Eight).Record("acme", Eight.AddMinutes(5))
-            .ShipAndTell(_office.Store, Eight.AddHours(2));
+            .ShipAndCheckpoint(_office.Store, Eight.AddHours(2));
         var lost = new TestRecorder("edge-9", Eight).Record("acme", Eight.AddMinutes(6));
-        await ledger.PutEpochAsync(lost.Word(Eight.AddHours(3), ended: false), TestContext.Current.CancellationToken);
+        await ledger.PutEpochAsync(
+            lost.CreateCheckpoint(Eight.AddHours(3), ended: false), TestContext.Current.CancellationToken);
 
         var report = await _office.SealAsync();
 
@@ -75,10 +76,10 @@ public sealed class SealerTests : IDisposable
         var ledger = new MemoryUsageLedger();
         _office.Ledger = ledger;
         var edge = new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromMinutes(10), 4);
-        edge.ShipAndTell(_office.Store, Eight.AddMinutes(10));
+        edge.ShipAndCheckpoint(_office.Store, Eight.AddMinutes(10));
         edge.Records("acme", Eight.AddMinutes(10), TimeSpan.FromMinutes(10), 3);
         await ledger.PutEpochAsync(
-            edge.Word(Eight.AddMinutes(20), ended: false), TestContext.Current.CancellationToken);
+            edge.CreateCheckpoint(Eight.AddMinutes(20), ended: false), TestContext.Current.CancellationToken);
 
         var report = await _office.SealAsync();
 
@@ -94,9 +95,9 @@ public sealed class SealerTests : IDisposable
         _office.Time.SetUtcNow(Eight.AddHours(1.5));
         var edge = new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromMinutes(10), 4);
         edge.Ship(_office.Store);
-        edge.Records("acme", Eight.AddMinutes(10), TimeSpan.FromMinutes(10), 3).Lose();
+        edge.Records("acme", Eight.AddMinutes(10), TimeSpan.FromMinutes(10), 3).DiscardPending();
         edge.Records("acme", Eight.AddMinutes(20), TimeSpan.FromMinutes(10), 2);
-        edge.ShipAndTell(_office.Store, Eight.AddHours(1));
+        edge.ShipAndCheckpoint(_office.Store, Eight.AddHours(1));
 
         var before = await _office.SealAsync();
         Assert.Contains("5-7 are missing", Assert.Single(before.OpenHours[Eight]).ToString(), StringComparison.Ordinal);
@@ -116,7 +117,7 @@ public sealed class SealerTests : IDisposable
     {
         _office.Time.SetUtcNow(Eight.AddHours(1.5));
         var edge = new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromMinutes(10), 4);
-        edge.ShipAndTell(_office.Store, Eight.AddMinutes(30));
+        edge.ShipAndCheckpoint(_office.Store, Eight.AddMinutes(30));
 
         var (lost, refusal) = await DeclareAsync(edge, new SequenceRange(2, 3));
 
@@ -129,7 +130,7 @@ public sealed class SealerTests : IDisposable
     {
         _office.Time.SetUtcNow(Eight.AddHours(2));
         var edge = new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromMinutes(10), 4);
-        edge.ShipAndTell(_office.Store, Eight.AddMinutes(30));
+        edge.ShipAndCheckpoint(_office.Store, Eight.AddMinutes(30));
         Assert.Equal(BlockerKind.Behind, Assert.Single((await _office.SealAsync()).OpenHours[Eight]).Kind);
 
         await DeclareAsync(edge, null);
@@ -137,7 +138,7 @@ public sealed class SealerTests : IDisposable
 
         Assert.Equal(4, Assert.Single(report.Seals).Answers);
         var late = edge.Records("acme", Eight.AddMinutes(40), TimeSpan.FromMinutes(1), 2);
-        late.ShipAndTell(_office.Store, Eight.AddHours(1), ended: true);
+        late.ShipAndCheckpoint(_office.Store, Eight.AddHours(1), ended: true);
         var more = Assert.Single((await _office.SealAsync()).Seals);
         Assert.Equal((true, 2L), (more.IsLate, more.Answers));
     }
@@ -149,10 +150,10 @@ public sealed class SealerTests : IDisposable
         var ledger = new MemoryUsageLedger();
         _office.Ledger = ledger;
         var edge = new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromMinutes(10), 4);
-        edge.ShipAndTell(_office.Store, Eight.AddMinutes(10));
+        edge.ShipAndCheckpoint(_office.Store, Eight.AddMinutes(10));
         edge.Records("acme", Eight.AddMinutes(10), TimeSpan.FromMinutes(10), 3);
         await ledger.PutEpochAsync(
-            edge.Word(Eight.AddMinutes(20), ended: false), TestContext.Current.CancellationToken);
+            edge.CreateCheckpoint(Eight.AddMinutes(20), ended: false), TestContext.Current.CancellationToken);
 
         var (lost, _) = await DeclareAsync(edge, null);
         var report = await _office.SealAsync();
@@ -166,9 +167,9 @@ public sealed class SealerTests : IDisposable
     public async Task GetStatus_BeforeTheHourIsDue_ReportsNoFailures()
     {
         var edge = new TestRecorder("edge-1", Eight).Record("acme", Eight.AddMinutes(1));
-        edge.ShipAndTell(_office.Store, Eight.AddMinutes(40));
+        edge.ShipAndCheckpoint(_office.Store, Eight.AddMinutes(40));
         using var office = new BillingService(
-            _office.Store, null, _office.Plan(), null, Options.Create(_office.Options),
+            _office.Store, null, _office.GetPlanHistory(), null, Options.Create(_office.Options),
             Options.Create(new ArchiveOptions()), _office.Time);
 
         _office.Time.SetUtcNow(Eight.AddMinutes(74));
@@ -186,10 +187,10 @@ public sealed class SealerTests : IDisposable
     {
         _office.Time.SetUtcNow(Eight.AddHours(2));
         var edge = new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromMinutes(10), 4);
-        edge.ShipAndTell(_office.Store, Eight.AddMinutes(30), ended: true);
-        var end = UsageSerializer.Write(edge.Word(Eight.AddMinutes(30), ended: true));
+        edge.ShipAndCheckpoint(_office.Store, Eight.AddMinutes(30), ended: true);
+        var end = UsageSerializer.Write(edge.CreateCheckpoint(Eight.AddMinutes(30), ended: true));
         _office.Store.Set(UsageKeys.EpochEnd("edge-1", edge.Epoch), end);
-        edge.Tell(_office.Store, Eight.AddMinutes(20));
+        edge.WriteCheckpoint(_office.Store, Eight.AddMinutes(20));
 
         var report = await _office.SealAsync();
 
@@ -202,7 +203,7 @@ public sealed class SealerTests : IDisposable
     {
         _office.Time.SetUtcNow(Eight.AddHours(2.5));
         var edge = new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromHours(2), 10);
-        var keys = edge.ShipAndTell(_office.Store, Eight.AddHours(3));
+        var keys = edge.ShipAndCheckpoint(_office.Store, Eight.AddHours(3));
         var bytes = _office.Store.Bytes(keys[0])!.ToArray();
         bytes[bytes.Length / 2] ^= 1;
         _office.Store.Set(keys[0], bytes);
@@ -221,7 +222,7 @@ public sealed class SealerTests : IDisposable
     {
         _office.Time.SetUtcNow(Eight.AddHours(1.5));
         var edge = new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromHours(2), 10);
-        var keys = edge.ShipAndTell(_office.Store, Eight.AddHours(2));
+        var keys = edge.ShipAndCheckpoint(_office.Store, Eight.AddHours(2));
         await _office.SealAsync();
         await _office.Store.DeleteAsync(keys[1], TestContext.Current.CancellationToken);
         await _office.Store.DeleteAsync(UsageKeys.Manifest(keys[1]), TestContext.Current.CancellationToken);
@@ -238,7 +239,7 @@ public sealed class SealerTests : IDisposable
     {
         _office.Time.SetUtcNow(Eight.AddHours(1.5));
         var edge = new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromMinutes(50), 6);
-        edge.ShipAndTell(_office.Store, Eight.AddHours(1));
+        edge.ShipAndCheckpoint(_office.Store, Eight.AddHours(1));
         Copy(edge, "other", 2, 4);
         Copy(edge, "third", 1, 6);
 
@@ -257,7 +258,7 @@ public sealed class SealerTests : IDisposable
         {
             new TestRecorder(name, Eight)
                 .Record("acme", Eight.AddMinutes(7), 3, record => record with { Id = id, Lane = Lane.Bulk })
-                .ShipAndTell(_office.Store, Eight.AddHours(1));
+                .ShipAndCheckpoint(_office.Store, Eight.AddHours(1));
         }
 
         var report = await _office.SealAsync();
@@ -283,14 +284,14 @@ public sealed class SealerTests : IDisposable
             Lane = Lane.Bulk,
             Class = UsageClass.Avif,
         });
-        before.ShipAndTell(_office.Store, Eight.AddHours(1));
+        before.ShipAndCheckpoint(_office.Store, Eight.AddHours(1));
         if (isLate) await _office.SealAsync();
         new TestRecorder("worker-2", Eight)
             .Record("acme", Eight.AddMinutes(7), 4, _ => before.All[0].Record with { Counts = new(3, 1, 0) })
-            .ShipAndTell(_office.Store, Eight.AddHours(1));
+            .ShipAndCheckpoint(_office.Store, Eight.AddHours(1));
         await _office.SealAsync();
 
-        var seals = (await _office.LogAsync()).Seals;
+        var seals = (await _office.ReadSealLogAsync()).Seals;
         Assert.Equal(1, seals.Sum(seal => seal.Answers));
         Assert.Equal([(0, 3L), (1, 1L)], await BillableAsync(seals));
     }
@@ -300,10 +301,10 @@ public sealed class SealerTests : IDisposable
     {
         _office.Time.SetUtcNow(Eight.AddHours(1.5));
         var edge = new TestRecorder("edge-1", Eight).Record("acme", Eight.AddMinutes(1));
-        edge.ShipAndTell(_office.Store, Eight.AddHours(1));
+        edge.ShipAndCheckpoint(_office.Store, Eight.AddHours(1));
         await _office.SealAsync();
         var worker = new TestRecorder("worker-1", Eight.AddHours(1)).Record("acme", Eight.AddMinutes(2));
-        worker.ShipAndTell(_office.Store, Eight.AddHours(1.4));
+        worker.ShipAndCheckpoint(_office.Store, Eight.AddHours(1.4));
 
         var report = await _office.SealAsync();
 
@@ -318,15 +319,15 @@ public sealed class SealerTests : IDisposable
     {
         _office.Time.SetUtcNow(Eight.AddHours(3.5));
         new TestRecorder("edge-1", Eight).Records("acme", Eight, TimeSpan.FromHours(3), 9)
-            .ShipAndTell(_office.Store, Eight.AddHours(4));
+            .ShipAndCheckpoint(_office.Store, Eight.AddHours(4));
         Assert.Equal(3, (await _office.SealAsync()).Seals.Count);
         var second = BillingKeys.Seal(2);
         var bytes = _office.Store.Bytes(second)!;
 
         _office.Store.Set(second, [.. bytes.Select(b => b == (byte)'3' ? (byte)'4' : b)]);
-        await Assert.ThrowsAsync<InvalidDataException>(_office.LogAsync);
+        await Assert.ThrowsAsync<InvalidDataException>(_office.ReadSealLogAsync);
         await _office.Store.DeleteAsync(second, TestContext.Current.CancellationToken);
-        var missing = await Assert.ThrowsAsync<InvalidDataException>(_office.LogAsync);
+        var missing = await Assert.ThrowsAsync<InvalidDataException>(_office.ReadSealLogAsync);
 
         Assert.Contains("000000000002.json' is missing", missing.Message, StringComparison.Ordinal);
     }
@@ -345,7 +346,7 @@ public sealed class SealerTests : IDisposable
 
     private async Task<(LostRecords? Lost, string? Refusal)> DeclareAsync(TestRecorder edge, SequenceRange? range)
     {
-        using var sealer = _office.NewSealer();
+        using var sealer = _office.CreateSealer();
         return await new LossDeclarer(_office.Store, sealer, _office.Time).RunAsync(
             new LossDeclaration(edge.Name, edge.Epoch, range, "its disk burned", "ada"),
                 TestContext.Current.CancellationToken);
@@ -357,7 +358,7 @@ public sealed class SealerTests : IDisposable
         var copy = new TestRecorder(edge.Name, DateTimeOffset.FromUnixTimeMilliseconds(edge.Epoch), region);
         foreach (var each in edge.All) copy.Record(each.Record.Tenant, each.Record.At, 1, _ => each.Record);
         var part = copy.All.GetRange(first - 1, last - first + 1);
-        copy.Lose();
+        copy.DiscardPending();
         copy.Reship(_office.Store, part);
     }
 }

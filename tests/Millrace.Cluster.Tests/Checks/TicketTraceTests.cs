@@ -33,5 +33,6 @@ public sealed class TicketTraceTests
     }
 
     [Fact]
-    public void Read_WhenCategoryDiffers_ReturnsNull() => Assert.Null(TicketTrace.Read("""{"Category":"Other","State":{}}"""));
+    public void Read_WhenCategoryDiffers_ReturnsNull() =>
+        Assert.Null(TicketTrace.Read("""{"Category":"Other","State":{}}"""));
 }

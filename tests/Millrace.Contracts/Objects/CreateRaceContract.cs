@@ -17,7 +17,7 @@ public abstract class CreateRaceContract : IAsyncLifetime
     /// <summary>
     /// Returns the start info for a Millrace.Storage.Victim process on the most recently created store.
     /// </summary>
-    protected abstract ProcessStartInfo Process();
+    protected abstract ProcessStartInfo CreateStartInfo();
 
     /// <summary>The number of objects that the processes race to create.</summary>
     protected abstract int Races { get; }
@@ -48,13 +48,14 @@ public abstract class CreateRaceContract : IAsyncLifetime
     public async Task Create_WithConcurrentProcesses_SucceedsExactlyOnce()
     {
         var store = await CreateAsync();
-        var processes = Enumerable.Range(0, 4).Select(_ => new StoreProcess(Process())).ToList();
-        await Task.WhenAll(processes.Select((process, i) => process.AskAsync($"create warm/{i} x")));
+        var processes = Enumerable.Range(0, 4).Select(_ => new StoreProcess(CreateStartInfo())).ToList();
+        await Task.WhenAll(processes.Select((process, i) => process.ExecuteAsync($"create warm/{i} x")));
 
         for (var round = 0; round < Races; round++)
         {
             var key = $"race/{round % 4}/{round}";
-            var answers = await Task.WhenAll(processes.Select((one, i) => one.AskAsync($"create {key} process-{i}")));
+            var answers = await Task.WhenAll(
+                processes.Select((one, i) => one.ExecuteAsync($"create {key} process-{i}")));
 
             var winner = Assert.Single(Enumerable.Range(0, answers.Length), i => answers[i] == "Stored");
             Assert.Equal(answers.Length - 1, answers.Count(answer => answer == "Exists"));

@@ -182,14 +182,14 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
         Assert.Equal(PutOutcome.Stored, await store.PutAsync("a/b", "text"));
 
         Task<PutOutcome> PutAsync(long real, long said) =>
-            store.PutAsync(key, new MadeStream(real), said, PutMode.Create, CancellationToken.None).Within();
+            store.PutAsync(key, new GeneratedStream(real), said, PutMode.Create, CancellationToken.None).Within();
     }
 
     [Fact]
     public async Task Put_WhenContentStreamThrows_RethrowsAndStoresNothing()
     {
         var store = await CreateAsync();
-        var content = new MadeStream(300_000, () => new InvalidDataException("The sender disconnected."));
+        var content = new GeneratedStream(300_000, () => new InvalidDataException("The sender disconnected."));
 
         await Assert.ThrowsAsync<InvalidDataException>(() => store.PutAsync(
             ObjectKey.Parse("a"), content, 500_000, PutMode.Create, CancellationToken.None).Within());
@@ -202,7 +202,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
     {
         var store = await CreateAsync();
         using var cancel = new CancellationTokenSource();
-        var content = new MadeStream(300_000, () =>
+        var content = new GeneratedStream(300_000, () =>
         {
             cancel.Cancel();
             return new OperationCanceledException(cancel.Token);
@@ -220,17 +220,17 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
         var store = await CreateAsync();
         await store.PutAsync("warm", new byte[1_000_000]);
         await store.GetBytesAsync("warm");
-        var held = new HeldBytes(every: BigBytes / 16);
+        var held = new MemoryGrowthMonitor(every: BigBytes / 16);
 
         await store.PutAsync(
-            ObjectKey.Parse("big"), held.Watch(new MadeStream(BigBytes)), BigBytes, PutMode.Create,
+            ObjectKey.Parse("big"), held.Watch(new GeneratedStream(BigBytes)), BigBytes, PutMode.Create,
             CancellationToken.None).Within();
         await using var found = await store.GetAsync(ObjectKey.Parse("big"), null, CancellationToken.None).Within();
-        var read = await MadeStream.CheckAsync(held.Watch(found!.Content), CancellationToken.None).Within();
+        var read = await GeneratedStream.CheckAsync(held.Watch(found!.Content), CancellationToken.None).Within();
 
         // The limit is far below the object size, so any code that buffers the whole object fails the test.
         Assert.Equal(BigBytes, read);
-        Assert.InRange(held.Most, 0, BigBytes / 4);
+        Assert.InRange(held.PeakBytes, 0, BigBytes / 4);
     }
 
     private static readonly TimeSpan OneSecond = TimeSpan.FromSeconds(1.1);

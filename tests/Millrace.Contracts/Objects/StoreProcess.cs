@@ -16,21 +16,21 @@ public sealed class StoreProcess : IDisposable
     }
 
     /// <summary>Sends a command and returns the first line of the response.</summary>
-    public async Task<string> AskAsync(string command)
+    public async Task<string> ExecuteAsync(string command)
     {
-        await TellAsync(command);
-        return await HearAsync() ?? throw new InvalidOperationException("The process exited; see its stderr.");
+        await SendAsync(command);
+        return await ReadLineAsync() ?? throw new InvalidOperationException("The process exited; see its stderr.");
     }
 
     /// <summary>Sends a command without waiting for a response.</summary>
-    public async Task TellAsync(string command)
+    public async Task SendAsync(string command)
     {
         await _process.StandardInput.WriteLineAsync(command);
         await _process.StandardInput.FlushAsync();
     }
 
     /// <summary>Reads the next output line, or returns null if the process has exited.</summary>
-    public Task<string?> HearAsync() => _process.StandardOutput.ReadLineAsync().Within();
+    public Task<string?> ReadLineAsync() => _process.StandardOutput.ReadLineAsync().Within();
 
     /// <summary>Sends SIGKILL. Output that the process has already written can still be read.</summary>
     public void Kill() => _process.Kill();

@@ -27,14 +27,14 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     public async Task Strike_OnceAndTwice_IsSuspectThenQuarantined()
     {
         var ledger = await CreateAsync();
-        Assert.Equal(PoisonVerdict.Clear, Judge(ledger, Image(1)));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(ledger, Image(1)));
 
         Assert.Equal(PoisonVerdict.Suspect, await StrikeAsync(ledger, Image(1)));
-        Assert.Equal(PoisonVerdict.Suspect, Judge(ledger, Image(1)));
+        Assert.Equal(PoisonVerdict.Suspect, GetVerdict(ledger, Image(1)));
         Assert.Equal(PoisonVerdict.Quarantined, await StrikeAsync(ledger, Image(1)));
 
-        Assert.Equal(PoisonVerdict.Quarantined, Judge(ledger, Image(1)));
-        Assert.Equal(PoisonVerdict.Clear, Judge(ledger, Image(2)));
+        Assert.Equal(PoisonVerdict.Quarantined, GetVerdict(ledger, Image(1)));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(ledger, Image(2)));
     }
 
     [Fact]
@@ -58,8 +58,8 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
         var ledger = await CreateAsync();
         var strike = NextStrike(Image(1), "culprit");
 
-        await TellAsync(ledger, strike);
-        var again = await TellAsync(ledger, strike);
+        await AddStrikeAsync(ledger, strike);
+        var again = await AddStrikeAsync(ledger, strike);
 
         Assert.Equal(PoisonVerdict.Suspect, again);
         Assert.Equal(1, Assert.Single(ledger.List()).Strikes);
@@ -81,14 +81,14 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     {
         var ledger = await CreateAsync();
         for (var pill = 1; pill <= 5; pill++) await StrikeAsync(ledger, Image(pill), "culprit");
-        Assert.Equal(PoisonVerdict.Clear, Judge(ledger, Image(99), "culprit"));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(ledger, Image(99), "culprit"));
 
         await StrikeAsync(ledger, Image(6), "culprit");
 
-        Assert.Equal(PoisonVerdict.Suspect, Judge(ledger, Image(99), "culprit"));
+        Assert.Equal(PoisonVerdict.Suspect, GetVerdict(ledger, Image(99), "culprit"));
         Assert.Equal(
             PoisonVerdict.Clear, ledger.GetVerdict(Image(99), Image(99), "culprit", new WorkKind("jpeg/avif")));
-        Assert.Equal(PoisonVerdict.Clear, Judge(ledger, Image(99)));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(ledger, Image(99)));
     }
 
     [Fact]
@@ -116,7 +116,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
 
         Assert.True(await ReleaseAsync(ledger, Image(1)));
 
-        Assert.Equal(PoisonVerdict.Clear, Judge(ledger, Image(1)));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(ledger, Image(1)));
         Assert.Empty(ledger.List());
         Assert.False(await ReleaseAsync(ledger, Image(1)));
         Assert.Equal(PoisonVerdict.Suspect, await StrikeAsync(ledger, Image(1)));
@@ -127,7 +127,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     {
         var ledger = await CreateAsync();
         var told = NextStrike(Image(1), "tenant");
-        await TellAsync(ledger, told);
+        await AddStrikeAsync(ledger, told);
         await StrikeAsync(ledger, Image(2));
         await StrikeAsync(ledger, Image(2));
         await StrikeAsync(ledger, Image(3));
@@ -138,9 +138,9 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
         await Deadline.Until(() => ledger.LagReason is null, "the ledger has caught up");
 
         Assert.Equal(list, ledger.List());
-        Assert.Equal(PoisonVerdict.Quarantined, Judge(ledger, Image(2)));
-        Assert.Equal(PoisonVerdict.Clear, Judge(ledger, Image(3)));
-        Assert.Equal(PoisonVerdict.Suspect, await TellAsync(ledger, told));
+        Assert.Equal(PoisonVerdict.Quarantined, GetVerdict(ledger, Image(2)));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(ledger, Image(3)));
+        Assert.Equal(PoisonVerdict.Suspect, await AddStrikeAsync(ledger, told));
     }
 
     [Fact]
@@ -148,7 +148,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     {
         var ledger = await CreateAsync();
         var loss = NextLoss(Image(1));
-        await TellAsync(ledger, loss);
+        await AddStrikeAsync(ledger, loss);
         Assert.Equal([loss.Id], ledger.GetLiftableStrikes(Image(1), loss.Request!.Value).Select(strike => strike.Id));
 
         Assert.Equal(PoisonVerdict.Clear, await AcquitAsync(ledger, loss));
@@ -166,7 +166,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
         var loss = NextLoss(Image(1));
 
         await AcquitAsync(ledger, loss);
-        var verdict = await TellAsync(ledger, loss);
+        var verdict = await AddStrikeAsync(ledger, loss);
 
         Assert.Equal(PoisonVerdict.Clear, verdict);
     }
@@ -176,15 +176,15 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     {
         var ledger = await CreateAsync();
         var loss = NextLoss(Image(1));
-        await TellAsync(ledger, loss);
+        await AddStrikeAsync(ledger, loss);
         await AcquitAsync(ledger, loss);
         await StrikeAsync(ledger, Image(2));
 
         ledger = await ReopenAsync(ledger);
         await Deadline.Until(() => ledger.LagReason is null, "the ledger has caught up");
 
-        Assert.Equal(PoisonVerdict.Clear, Judge(ledger, Image(1)));
-        Assert.Equal(PoisonVerdict.Clear, await TellAsync(ledger, loss));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(ledger, Image(1)));
+        Assert.Equal(PoisonVerdict.Clear, await AddStrikeAsync(ledger, loss));
         Assert.Equal(Image(2), Assert.Single(ledger.List()).Fingerprint);
     }
 
@@ -202,14 +202,14 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     protected static Fingerprint Image(int number) => Fingerprint.ForImage(Hash(number), "build");
 
     /// <summary>Returns the ledger's verdict for an image, using an arbitrary transform.</summary>
-    protected static PoisonVerdict Judge(IPoisonLedger ledger, Fingerprint image, string tenant = "bystander") =>
+    protected static PoisonVerdict GetVerdict(IPoisonLedger ledger, Fingerprint image, string tenant = "bystander") =>
         ledger.GetVerdict(image, Fingerprint.ForRequest(image.ContentHash, "build", "width=300"), tenant, Work);
 
     /// <summary>Records a new strike for a kernel crash.</summary>
     protected Task<PoisonVerdict> StrikeAsync(IPoisonLedger ledger, Fingerprint fingerprint, string? tenant = null)
     {
         var strike = NextStrike(fingerprint, "");
-        return TellAsync(ledger, strike with { Tenant = tenant ?? $"tenant-{strike.Id}" });
+        return AddStrikeAsync(ledger, strike with { Tenant = tenant ?? $"tenant-{strike.Id}" });
     }
 
     /// <summary>Releases a fingerprint as an operator would.</summary>
@@ -229,7 +229,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
         CancellationToken.None).Within();
 
     /// <summary>Records the given strike.</summary>
-    protected static Task<PoisonVerdict> TellAsync(IPoisonLedger ledger, Strike strike) =>
+    protected static Task<PoisonVerdict> AddStrikeAsync(IPoisonLedger ledger, Strike strike) =>
         ledger.AddStrikeAsync(strike, CancellationToken.None).Within();
 
     // Strikes are one second apart, so that their order does not depend on the clock resolution.

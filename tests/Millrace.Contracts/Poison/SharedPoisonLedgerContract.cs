@@ -15,10 +15,10 @@ public abstract class SharedPoisonLedgerContract : PoisonLedgerContract
         var other = await JoinAsync(one);
 
         await StrikeAsync(one, Image(1));
-        await Deadline.Until(() => Judge(other, Image(1)) == PoisonVerdict.Suspect, "the strike is replicated");
+        await Deadline.Until(() => GetVerdict(other, Image(1)) == PoisonVerdict.Suspect, "the strike is replicated");
 
         Assert.Equal(PoisonVerdict.Quarantined, await StrikeAsync(other, Image(1)));
-        await Deadline.Until(() => Judge(one, Image(1)) == PoisonVerdict.Quarantined, "the strike is replicated");
+        await Deadline.Until(() => GetVerdict(one, Image(1)) == PoisonVerdict.Quarantined, "the strike is replicated");
         Assert.Equal(one.List(), other.List());
     }
 
@@ -31,7 +31,7 @@ public abstract class SharedPoisonLedgerContract : PoisonLedgerContract
         var other = await JoinAsync(one);
         await Deadline.Until(() => other.LagReason is null, "the ledger has caught up");
 
-        Assert.Equal(PoisonVerdict.Suspect, Judge(other, Image(1)));
+        Assert.Equal(PoisonVerdict.Suspect, GetVerdict(other, Image(1)));
     }
 
     [Fact]
@@ -40,11 +40,11 @@ public abstract class SharedPoisonLedgerContract : PoisonLedgerContract
         var one = await CreateAsync();
         var other = await JoinAsync(one);
         await StrikeAsync(one, Image(1));
-        await Deadline.Until(() => Judge(other, Image(1)) == PoisonVerdict.Suspect, "the strike is replicated");
+        await Deadline.Until(() => GetVerdict(other, Image(1)) == PoisonVerdict.Suspect, "the strike is replicated");
 
         Assert.True(await ReleaseAsync(other, Image(1)));
 
-        await Deadline.Until(() => Judge(one, Image(1)) == PoisonVerdict.Clear, "the release is replicated");
+        await Deadline.Until(() => GetVerdict(one, Image(1)) == PoisonVerdict.Clear, "the release is replicated");
     }
 
     [Fact]
@@ -53,11 +53,11 @@ public abstract class SharedPoisonLedgerContract : PoisonLedgerContract
         var one = await CreateAsync();
         var other = await JoinAsync(one);
         var loss = NextLoss(Image(1));
-        await TellAsync(one, loss);
-        await Deadline.Until(() => Judge(other, Image(1)) == PoisonVerdict.Suspect, "the strike is replicated");
+        await AddStrikeAsync(one, loss);
+        await Deadline.Until(() => GetVerdict(other, Image(1)) == PoisonVerdict.Suspect, "the strike is replicated");
 
         await AcquitAsync(other, Assert.Single(other.GetLiftableStrikes(Image(1), loss.Request!.Value)));
 
-        await Deadline.Until(() => Judge(one, Image(1)) == PoisonVerdict.Clear, "the acquittal is replicated");
+        await Deadline.Until(() => GetVerdict(one, Image(1)) == PoisonVerdict.Clear, "the acquittal is replicated");
     }
 }

@@ -25,7 +25,7 @@ public sealed class Consumer : IAsyncDisposable
     /// <summary>Returns the next lease, waiting at most <see cref="Deadline.Limit"/>.</summary>
     public async Task<ILease> NextAsync()
     {
-        Ask();
+        RequestNext();
         Assert.True(await _move!.Within(), "The lease stream ended unexpectedly.");
         _move = null;
         return _stream.Current;
@@ -40,15 +40,15 @@ public sealed class Consumer : IAsyncDisposable
     }
 
     /// <summary>Requests the next lease without waiting for it.</summary>
-    public void Ask() => _move ??= _stream.MoveNextAsync().AsTask();
+    public void RequestNext() => _move ??= _stream.MoveNextAsync().AsTask();
 
     /// <summary>Accepts leases until the consumer is stopped, and passes each lease to the callback.</summary>
     public async Task HoldAllAsync(Action<ILease> taken)
     {
         while (true)
         {
-            Ask();
-            if (!await EndedOrMovedAsync()) return;
+            RequestNext();
+            if (!await TryAwaitNextAsync()) return;
             _move = null;
             taken(_stream.Current);
         }
@@ -61,12 +61,12 @@ public sealed class Consumer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        if (_move is not null) await EndedOrMovedAsync();
+        if (_move is not null) await TryAwaitNextAsync();
         await _stream.DisposeAsync();
         _stop.Dispose();
     }
 
-    private async Task<bool> EndedOrMovedAsync()
+    private async Task<bool> TryAwaitNextAsync()
     {
         try
         {

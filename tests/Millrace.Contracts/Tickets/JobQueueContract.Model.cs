@@ -41,19 +41,19 @@ public abstract partial class JobQueueContract
         public Task DoAsync(int operation) => (operation % 10) switch
         {
             < 3 when MayLease => LeaseAsync(),
-            < 6 when _held.Count > 0 => CompleteAsync(Taken(operation / 10)),
-            6 when _held.Count > 0 => ReleaseAsync(Taken(operation / 10)),
+            < 6 when _held.Count > 0 => CompleteAsync(RemoveHeld(operation / 10)),
+            6 when _held.Count > 0 => ReleaseAsync(RemoveHeld(operation / 10)),
             _ => EnqueueAsync(operation / 10),
         };
 
         /// <summary>Completes all remaining tickets. Every ticket must be delivered.</summary>
         public async Task DrainAsync()
         {
-            while (_held.Count > 0) await CompleteAsync(Taken(0));
+            while (_held.Count > 0) await CompleteAsync(RemoveHeld(0));
             while (_waiting.Count > 0)
             {
                 await LeaseAsync();
-                await CompleteAsync(Taken(0));
+                await CompleteAsync(RemoveHeld(0));
             }
         }
 
@@ -65,7 +65,7 @@ public abstract partial class JobQueueContract
 
         private async Task EnqueueAsync(int choice)
         {
-            var ticket = NumberedTicket.Of(
+            var ticket = NumberedTicket.Create(
                 nextNumber(), Lanes.Images[choice % Lanes.Images.Count], $"tenant-{choice / 3 % 3}");
             _waiting.Add(ticket.Number(), (ticket, 0));
             Assert.True(await TryEnqueueAsync(queue, ticket));
@@ -98,7 +98,7 @@ public abstract partial class JobQueueContract
             await lease.ReleaseAsync(TimeSpan.Zero);
         }
 
-        private ILease Taken(int choice)
+        private ILease RemoveHeld(int choice)
         {
             var lease = _held[choice % _held.Count];
             _held.Remove(lease);

@@ -4,7 +4,7 @@ using Millrace.Core.Tickets;
 namespace Millrace.Contracts.Tickets;
 
 /// <summary>
-/// Tests with concurrent producers and consumers. <see cref="HandOutRecord"/> defines the required order.
+/// Tests with concurrent producers and consumers. <see cref="DeliveryHistory"/> defines the required order.
 /// </summary>
 public abstract partial class JobQueueContract
 {
@@ -13,11 +13,11 @@ public abstract partial class JobQueueContract
     {
         var queue = await CreateAsync();
         await using var consumer = new Consumer(queue, credit: 4);
-        await EnqueueAsync(queue, Enumerable.Range(1, 3).Select(number => NumberedTicket.Of(number, Lane.Bulk)));
+        await EnqueueAsync(queue, Enumerable.Range(1, 3).Select(number => NumberedTicket.Create(number, Lane.Bulk)));
         await consumer.NextAsync(3);
 
         consumer.Credit.Tickets = 3;
-        await EnqueueAsync(queue, [NumberedTicket.Of(4, Lane.Bulk), NumberedTicket.Of(5, Lane.Interactive)]);
+        await EnqueueAsync(queue, [NumberedTicket.Create(4, Lane.Bulk), NumberedTicket.Create(5, Lane.Interactive)]);
 
         Assert.Equal(5, (await consumer.NextAsync()).Ticket.Number());
     }
@@ -31,7 +31,7 @@ public abstract partial class JobQueueContract
     public async Task Lease_WithConcurrentProducersAndConsumers_DeliversEachOnceInOrder()
     {
         var queue = await CreateAsync();
-        var record = new HandOutRecord();
+        var record = new DeliveryHistory();
         var left = new Countdown(Enqueuers * Each);
         var consumers = Enumerable.Range(0, Consumers)
             .Select(_ => new Consumer(queue, ConsumerCredit)).ToList();
@@ -47,28 +47,28 @@ public abstract partial class JobQueueContract
     }
 
     // Each tenant has two producers, and each producer cycles through the lanes.
-    private static async Task EnqueueManyAsync(IJobQueue queue, int enqueuer, HandOutRecord record)
+    private static async Task EnqueueManyAsync(IJobQueue queue, int enqueuer, DeliveryHistory record)
     {
         await Task.Yield();
         for (var i = 0; i < Each; i++)
         {
             var lane = Lanes.Images[i % Lanes.Images.Count];
             var number = (enqueuer * Each) + i + 1;
-            await record.EnqueueAsync(queue, NumberedTicket.Of(number, lane, $"tenant-{enqueuer / 2}"));
+            await record.EnqueueAsync(queue, NumberedTicket.Create(number, lane, $"tenant-{enqueuer / 2}"));
         }
     }
 
     // Completes each lease on arrival. Credit for the next lease is available from the start of that call.
-    private async Task ConsumeAsync(Consumer consumer, int stream, HandOutRecord record, Countdown left)
+    private async Task ConsumeAsync(Consumer consumer, int stream, DeliveryHistory record, Countdown left)
     {
         var shared = Rooms(CreditBound(ConsumerCredit));
         var rooms = Lanes.All.ToDictionary(
-            lane => lane, lane => SentAhead(lane, ConsumerCredit) is { } ahead ? Rooms(ahead) : shared);
+            lane => lane, lane => GetPrefetchLimit(lane, ConsumerCredit) is { } ahead ? Rooms(ahead) : shared);
         await consumer.HoldAllAsync(lease =>
         {
             var own = rooms[lease.Ticket.Lane];
             own.TryDequeue(out var room);
-            record.HandedOut(lease, stream, room);
+            record.RecordDelivery(lease, stream, room);
             left.Down();
             own.Enqueue(record.Tick());
             _ = lease.CompleteAsync().AsTask();

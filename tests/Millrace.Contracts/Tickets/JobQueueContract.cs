@@ -10,11 +10,11 @@ namespace Millrace.Contracts.Tickets;
 public abstract partial class JobQueueContract : IAsyncLifetime
 {
     /// <summary>A lane capacity that no test reaches, for tests that are not about the limit.</summary>
-    protected const int Plenty = 20_000;
+    protected const int DefaultCapacity = 20_000;
 
     /// <summary>Creates a queue with one cell on a new, empty store.</summary>
     /// <param name="ticketsMax">The maximum number of waiting tickets per lane.</param>
-    protected abstract ValueTask<IJobQueue> CreateAsync(int ticketsMax = Plenty);
+    protected abstract ValueTask<IJobQueue> CreateAsync(int ticketsMax = DefaultCapacity);
 
     /// <summary>
     /// Closes a queue as a graceful shutdown does, and opens a new queue with the same settings and store.
@@ -31,10 +31,10 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     /// Returns how many tickets of a lane a stream can prefetch, or null if all lanes share the credit. A prefetched
     /// ticket of a slow lane can wait a long time while interactive tickets overtake it.
     /// </summary>
-    protected virtual int? SentAhead(Lane lane, int credit) => null;
+    protected virtual int? GetPrefetchLimit(Lane lane, int credit) => null;
 
     /// <summary>The number of tickets beyond its limit that a lane may accept before it rejects tickets.</summary>
-    protected virtual int RoomBeyondLimit => 0;
+    protected virtual int LimitOvershoot => 0;
 
     /// <inheritdoc/>
     public virtual ValueTask InitializeAsync() => ValueTask.CompletedTask;
@@ -51,7 +51,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     {
         var queue = await CreateAsync();
         await using var consumer = new Consumer(queue, credit: 5, [lane]);
-        await EnqueueAsync(queue, Enumerable.Range(1, 3).Select(number => NumberedTicket.Of(number, lane)));
+        await EnqueueAsync(queue, Enumerable.Range(1, 3).Select(number => NumberedTicket.Create(number, lane)));
 
         var leases = new List<ILease>();
         for (var i = 0; i < 3; i++)
@@ -62,7 +62,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
 
         Assert.Equal([1, 2, 3], leases.Select(lease => lease.Ticket.Number()));
         Assert.All(leases, lease => Assert.Equal(1, lease.Deliveries));
-        Assert.Equal(NumberedTicket.Of(1, lane), leases[0].Ticket);
+        Assert.Equal(NumberedTicket.Create(1, lane), leases[0].Ticket);
         await AssertNextIsAsync(queue, consumer, 4, lane);
     }
 
@@ -73,7 +73,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     {
         var queue = await CreateAsync();
         await using var consumer = new Consumer(queue, credit: 1);
-        consumer.Ask();
+        consumer.RequestNext();
 
         await AssertNextIsAsync(queue, consumer, 1, lane);
     }
@@ -99,7 +99,8 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         foreach (var lane in Lanes.Images)
         {
             var first = 1000 * (1 + (int)lane);
-            await EnqueueAsync(queue, Enumerable.Range(first, 100).Select(number => NumberedTicket.Of(number, lane)));
+            await EnqueueAsync(
+                queue, Enumerable.Range(first, 100).Select(number => NumberedTicket.Create(number, lane)));
         }
         await using var consumer = new Consumer(queue, credit: 4);
 
@@ -123,8 +124,8 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         var queue = await CreateAsync();
         await using var sender = new Consumer(queue, credit: 2, [Lane.Webhook]);
         await using var worker = new Consumer(queue, credit: 2);
-        await EnqueueAsync(queue, [NumberedTicket.Of(1, Lane.Webhook), NumberedTicket.Of(2, Lane.Bulk)]);
-        await EnqueueAsync(queue, [NumberedTicket.Of(3, Lane.Webhook), NumberedTicket.Of(4)]);
+        await EnqueueAsync(queue, [NumberedTicket.Create(1, Lane.Webhook), NumberedTicket.Create(2, Lane.Bulk)]);
+        await EnqueueAsync(queue, [NumberedTicket.Create(3, Lane.Webhook), NumberedTicket.Create(4)]);
 
         var webhooks = await sender.NextAsync(2);
         var images = await worker.NextAsync(2);
@@ -139,7 +140,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     {
         var queue = await CreateAsync();
         await using var consumer = new Consumer(queue, credit: 2, [Lane.Bulk]);
-        await EnqueueAsync(queue, Enumerable.Range(1, 2).Select(number => NumberedTicket.Of(number, Lane.Bulk)));
+        await EnqueueAsync(queue, Enumerable.Range(1, 2).Select(number => NumberedTicket.Create(number, Lane.Bulk)));
 
         var held = await consumer.NextAsync(2);
 
@@ -160,9 +161,9 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     {
         var queue = await CreateAsync();
         await using var consumer = new Consumer(queue, credit: 1);
-        await EnqueueAsync(queue, Enumerable.Range(1, 3).Select(number => NumberedTicket.Of(number)));
+        await EnqueueAsync(queue, Enumerable.Range(1, 3).Select(number => NumberedTicket.Create(number)));
         var first = await consumer.NextAsync();
-        consumer.Ask();
+        consumer.RequestNext();
 
         consumer.Credit.Tickets = 3;
         var more = await consumer.NextAsync(2);
@@ -175,7 +176,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     {
         var queue = await CreateAsync();
         await using var consumer = new Consumer(queue, credit: 4);
-        await EnqueueAsync(queue, Enumerable.Range(1, 4).Select(number => NumberedTicket.Of(number)));
+        await EnqueueAsync(queue, Enumerable.Range(1, 4).Select(number => NumberedTicket.Create(number)));
         var held = await consumer.NextAsync(4);
 
         consumer.Credit.Tickets = 1;
@@ -191,7 +192,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     {
         var queue = await CreateAsync();
         await using var consumer = new Consumer(queue, credit: 1);
-        await EnqueueAsync(queue, Enumerable.Range(1, 2).Select(number => NumberedTicket.Of(number, lane)));
+        await EnqueueAsync(queue, Enumerable.Range(1, 2).Select(number => NumberedTicket.Create(number, lane)));
 
         await (await consumer.NextAsync()).ReleaseAsync(TimeSpan.Zero);
         var again = await consumer.NextAsync();
@@ -210,7 +211,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         var delay = TimeSpan.FromMilliseconds(300);
         var queue = await CreateAsync();
         await using var consumer = new Consumer(queue, credit: 1);
-        await EnqueueAsync(queue, [NumberedTicket.Of(1, lane)]);
+        await EnqueueAsync(queue, [NumberedTicket.Create(1, lane)]);
         var lease = await consumer.NextAsync();
         var start = TimeProvider.System.GetTimestamp();
 
@@ -228,7 +229,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     {
         var queue = await CreateAsync();
         await using var other = new Consumer(queue, credit: 10);
-        await EnqueueAsync(queue, Enumerable.Range(1, 4).Select(number => NumberedTicket.Of(number)));
+        await EnqueueAsync(queue, Enumerable.Range(1, 4).Select(number => NumberedTicket.Create(number)));
         ILease held;
         await using (var consumer = new Consumer(queue, credit: 1))
         {
@@ -251,13 +252,13 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         var queue = await CreateAsync(limit);
 
         var stored = 0;
-        while (await TryEnqueueAsync(queue, NumberedTicket.Of(stored + 1, lane))) stored++;
+        while (await TryEnqueueAsync(queue, NumberedTicket.Create(stored + 1, lane))) stored++;
 
-        Assert.InRange(stored, limit, limit + RoomBeyondLimit);
+        Assert.InRange(stored, limit, limit + LimitOvershoot);
         await using var consumer = new Consumer(queue, credit: 1);
         var leases = await DrainAsync(consumer, stored);
         Assert.Equal(Enumerable.Range(1, stored), leases);
-        Assert.True(await TryEnqueueAsync(queue, NumberedTicket.Of(1000, lane)));
+        Assert.True(await TryEnqueueAsync(queue, NumberedTicket.Create(1000, lane)));
     }
 
     [Fact]
@@ -265,11 +266,11 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     {
         var queue = await CreateAsync(ticketsMax: 10);
         var number = 1;
-        while (await TryEnqueueAsync(queue, NumberedTicket.Of(number))) number++;
+        while (await TryEnqueueAsync(queue, NumberedTicket.Create(number))) number++;
 
-        Assert.True(await TryEnqueueAsync(queue, NumberedTicket.Of(1001, Lane.Heavy)));
-        Assert.True(await TryEnqueueAsync(queue, NumberedTicket.Of(1002, Lane.Bulk)));
-        Assert.True(await TryEnqueueAsync(queue, NumberedTicket.Of(1003, Lane.Webhook)));
+        Assert.True(await TryEnqueueAsync(queue, NumberedTicket.Create(1001, Lane.Heavy)));
+        Assert.True(await TryEnqueueAsync(queue, NumberedTicket.Create(1002, Lane.Bulk)));
+        Assert.True(await TryEnqueueAsync(queue, NumberedTicket.Create(1003, Lane.Webhook)));
     }
 
     [Fact]
@@ -279,14 +280,14 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         using var given = new CancellationTokenSource();
         await using (await StallAsync(queue))
         {
-            var waiting = queue.EnqueueAsync(NumberedTicket.Of(1, Lane.Bulk), given.Token);
+            var waiting = queue.EnqueueAsync(NumberedTicket.Create(1, Lane.Bulk), given.Token);
             await given.CancelAsync();
 
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(
                 Deadline.Limit, TimeProvider.System, CancellationToken.None));
         }
         await using var consumer = new Consumer(queue, credit: 5);
-        await EnqueueAsync(queue, [NumberedTicket.Of(2, Lane.Bulk)]);
+        await EnqueueAsync(queue, [NumberedTicket.Create(2, Lane.Bulk)]);
 
         // The canceled ticket may or may not have been stored. The second ticket must have been.
         var lease = await consumer.NextAsync();
@@ -298,7 +299,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     public async Task Reopen_WithDurableTickets_RedeliversUncompletedInOrder()
     {
         var queue = await CreateAsync();
-        await EnqueueAsync(queue, Enumerable.Range(1, 6).Select(number => NumberedTicket.Of(number, Lane.Bulk)));
+        await EnqueueAsync(queue, Enumerable.Range(1, 6).Select(number => NumberedTicket.Create(number, Lane.Bulk)));
         ILease held;
         await using (var consumer = new Consumer(queue, credit: 1))
         {
@@ -313,15 +314,15 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         Assert.False(await held.CompleteAsync());
         Assert.Equal([2, 3, 4, 5, 6], leases.Select(lease => lease.Ticket.Number()));
         Assert.Equal([2, 1, 1, 1, 1], leases.Select(lease => lease.Deliveries));
-        Assert.Equal(NumberedTicket.Of(2, Lane.Bulk), leases[0].Ticket);
+        Assert.Equal(NumberedTicket.Create(2, Lane.Bulk), leases[0].Ticket);
     }
 
     [Fact]
     public async Task Health_WithWaitingTickets_ReportsDepthAndAgePerLane()
     {
         var queue = await CreateAsync();
-        await EnqueueAsync(queue, Enumerable.Range(1, 3).Select(number => NumberedTicket.Of(number, Lane.Bulk)));
-        await EnqueueAsync(queue, [NumberedTicket.Of(4, Lane.Webhook)]);
+        await EnqueueAsync(queue, Enumerable.Range(1, 3).Select(number => NumberedTicket.Create(number, Lane.Bulk)));
+        await EnqueueAsync(queue, [NumberedTicket.Create(4, Lane.Webhook)]);
 
         await Deadline.Until(
             () => Depth(queue, Lane.Bulk) == 3 && Depth(queue, Lane.Webhook) == 1, "the lane depths are reported");
@@ -329,7 +330,8 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         await consumer.NextAsync();
 
         await Deadline.Until(() => Depth(queue, Lane.Bulk) == 2, "the depth decreases");
-        await Deadline.Until(() => Of(queue, Lane.Bulk).OldestAge > TimeSpan.Zero, "the oldest age is reported");
+        await Deadline.Until(
+            () => GetLaneHealth(queue, Lane.Bulk).OldestAge > TimeSpan.Zero, "the oldest age is reported");
         var cell = Assert.Single(queue.Health);
         Assert.Equal((0, true, ""), (cell.Cell, cell.IsHealthy, cell.Reason));
         Assert.Equal(Lanes.All, cell.Lanes.Select(lane => lane.Lane).Order());
@@ -359,7 +361,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
 
     private static async Task AssertNextIsAsync(IJobQueue queue, Consumer consumer, int number, Lane lane)
     {
-        await EnqueueAsync(queue, [NumberedTicket.Of(number, lane)]);
+        await EnqueueAsync(queue, [NumberedTicket.Create(number, lane)]);
         var lease = await consumer.NextAsync();
 
         Assert.Equal((number, 1), (lease.Ticket.Number(), lease.Deliveries));
@@ -372,7 +374,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         var count = bound + 5;
         var (held, got) = (new ConcurrentBag<ILease>(), new ConcurrentBag<ILease>());
         var holding = consumer.HoldAllAsync(held.Add);
-        await EnqueueAsync(queue, Enumerable.Range(firstNumber, count).Select(number => NumberedTicket.Of(number)));
+        await EnqueueAsync(queue, Enumerable.Range(firstNumber, count).Select(number => NumberedTicket.Create(number)));
         await using var other = new Consumer(queue, credit: count + 1);
         var getting = other.HoldAllAsync(got.Add);
         await Deadline.Until(() => held.Count + got.Count >= count, "all tickets are leased");
@@ -384,7 +386,8 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         await Task.WhenAll(holding, getting);
     }
 
-    private static LaneHealth Of(IJobQueue queue, Lane lane) => queue.Health[0].Lanes.Single(one => one.Lane == lane);
+    private static LaneHealth GetLaneHealth(IJobQueue queue, Lane lane) =>
+        queue.Health[0].Lanes.Single(one => one.Lane == lane);
 
-    private static long Depth(IJobQueue queue, Lane lane) => Of(queue, lane).Depth;
+    private static long Depth(IJobQueue queue, Lane lane) => GetLaneHealth(queue, lane).Depth;
 }

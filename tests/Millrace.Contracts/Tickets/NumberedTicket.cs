@@ -9,7 +9,7 @@ public static class NumberedTicket
     private static readonly JsonElement Newer = JsonDocument.Parse("""{"of":"tomorrow"}""").RootElement;
 
     /// <summary>Creates a ticket that has the number in both its ID and its source size.</summary>
-    public static Ticket Of(int number, Lane lane = Lane.Interactive, string tenant = "tenant-a") => new()
+    public static Ticket Create(int number, Lane lane = Lane.Interactive, string tenant = "tenant-a") => new()
     {
         Id = new Guid(number, 0, 0, new byte[8]),
         Tenant = tenant,
@@ -27,7 +27,7 @@ public static class NumberedTicket
 
     /// <summary>Creates a ticket with an unknown field, as a newer build would write.</summary>
     public static Ticket WithNewerField(int number, Lane lane) =>
-        Of(number, lane) with { Newer = new Dictionary<string, JsonElement> { ["colour"] = Newer } };
+        Create(number, lane) with { Newer = new Dictionary<string, JsonElement> { ["colour"] = Newer } };
 
     /// <summary>Returns the number of a ticket.</summary>
     public static int Number(this Ticket ticket) => (int)ticket.SourceBytes;

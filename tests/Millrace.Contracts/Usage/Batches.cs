@@ -6,7 +6,7 @@ namespace Millrace.Contracts.Usage;
 /// <summary>Creates usage batches, sums and job records for tests.</summary>
 public static class Batches
 {
-    public static UsageBatch Of(
+    public static UsageBatch Create(
         string recorder, long epoch, IReadOnlyList<UsageSum> sums, IReadOnlyList<UsageRecord>? jobs = null) => new()
         {
             Recorder = recorder,
@@ -51,7 +51,7 @@ public static class Batches
     };
 
     /// <summary>Returns the usage sum that a job record contributes.</summary>
-    public static UsageSum SumOf(UsageRecord job) => new()
+    public static UsageSum ToSum(UsageRecord job) => new()
     {
         Tenant = job.Tenant,
         Minute = UsagePeriods.Floor(job.At, TimeSpan.FromMinutes(1)),

@@ -18,7 +18,7 @@ public sealed class History
     {
         var jobs = Enumerable.Range(1, JobsMax).Select(i => Job(random, i)).ToList();
         Batches = [.. Enumerable.Range(0, batches).Select(number => Batch(random, number, jobs))];
-        var told = Batches.SelectMany(batch => batch.Jobs).DistinctBy(job => job.Id).Select(Usage.Batches.SumOf);
+        var told = Batches.SelectMany(batch => batch.Jobs).DistinctBy(job => job.Id).Select(Usage.Batches.ToSum);
         foreach (var sum in Batches.SelectMany(batch => batch.Sums).Concat(told)) Add(sum);
     }
 
@@ -32,7 +32,7 @@ public sealed class History
 
     public long Answers => _sums.Values.Sum(sum => sum.Answers);
 
-    public static History Make(int seed, int batches) => new(new Random(seed), batches);
+    public static History Create(int seed, int batches) => new(new Random(seed), batches);
 
     public IReadOnlyList<UsageSum> Sums(string tenant) =>
         [.. _sums.Where(sum => sum.Key.Tenant == tenant).Select(sum => sum.Value)];
@@ -63,7 +63,7 @@ public sealed class History
             sums[(sum.Tenant, sum.Minute, sum.Lane, sum.Class)] = sum;
         }
         var recorder = number % Recorders;
-        return Usage.Batches.Of(
+        return Usage.Batches.Create(
             $"edge-{recorder}", 1_764_000_000_000 + (number % 2), [.. sums.Values],
             [.. Enumerable.Range(0, random.Next(4)).Select(_ => jobs[random.Next(jobs.Count)])]) with
         {

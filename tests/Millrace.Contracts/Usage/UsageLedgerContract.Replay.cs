@@ -11,7 +11,7 @@ public abstract partial class UsageLedgerContract
     public async Task Read_AfterShuffledConcurrentReplays_ReturnsExactTotals(int seed)
     {
         var ledger = await CreateAsync();
-        var history = History.Make(seed, batches: 30);
+        var history = History.Create(seed, batches: 30);
         var random = new Random(seed);
         var deliveries = Enumerable.Repeat(history.Batches, 3).SelectMany(batch => batch).ToArray();
         random.Shuffle(deliveries);
@@ -27,7 +27,7 @@ public abstract partial class UsageLedgerContract
     public async Task Read_DuringPuts_NeverOvercounts()
     {
         var ledger = await CreateAsync();
-        var history = History.Make(seed: 4, batches: 30);
+        var history = History.Create(seed: 4, batches: 30);
         var tenant = history.Tenants[0];
         var all = history.Sums(tenant).Sum(sum => sum.Answers);
         var putting = PutAllTwiceAsync(ledger, history);

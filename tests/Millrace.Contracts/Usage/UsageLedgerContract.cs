@@ -23,8 +23,8 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     public async Task Read_WithSeveralRecorders_SumsByMinuteLaneAndClass()
     {
         var ledger = await CreateAsync();
-        await ledger.PutAsync(Batches.Of("edge-1", 1, [Batches.Sum("a", Noon, 3), Batches.Sum("a", Minute(1), 5)]));
-        await ledger.PutAsync(Batches.Of(
+        await ledger.PutAsync(Batches.Create("edge-1", 1, [Batches.Sum("a", Noon, 3), Batches.Sum("a", Minute(1), 5)]));
+        await ledger.PutAsync(Batches.Create(
             "edge-2", 1, [Batches.Sum("a", Noon, 4), Batches.Sum("a", Noon, 1, Lane.Heavy, UsageClass.Avif)]));
 
         var sums = await ledger.ReadAsync("a", Noon, Minute(2));
@@ -42,7 +42,8 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     {
         var ledger = await CreateAsync();
         string[] tenants = ["a", "a-b", "ab", "b"];
-        await ledger.PutAsync(Batches.Of("edge", 1, [.. tenants.Select((name, i) => Batches.Sum(name, Noon, i + 1))]));
+        await ledger.PutAsync(
+            Batches.Create("edge", 1, [.. tenants.Select((name, i) => Batches.Sum(name, Noon, i + 1))]));
 
         foreach (var (i, name) in tenants.Index())
         {
@@ -58,7 +59,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
         var midnight = Noon.AddHours(12);
         DateTimeOffset[] minutes =
             [Noon, Minute(1), midnight.AddMinutes(-1), midnight, midnight.AddMinutes(1), midnight.AddDays(1)];
-        await ledger.PutAsync(Batches.Of("edge", 1, [.. minutes.Select(minute => Batches.Sum("a", minute, 1))]));
+        await ledger.PutAsync(Batches.Create("edge", 1, [.. minutes.Select(minute => Batches.Sum("a", minute, 1))]));
 
         async Task<IEnumerable<DateTimeOffset>> MinutesAsync(DateTimeOffset from, DateTimeOffset until) =>
             (await ledger.ReadAsync("a", from, until)).Select(sum => sum.Minute);
@@ -85,14 +86,14 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     public async Task Read_WhenPartlyEnumerated_DoesNotLoadWholeDay()
     {
         var ledger = await CreateAsync();
-        await ledger.PutAsync(Batches.Of("edge-1", 1, [.. Enumerable.Range(0, 20).Select(
+        await ledger.PutAsync(Batches.Create("edge-1", 1, [.. Enumerable.Range(0, 20).Select(
             minute => Batches.Sum("a", Minute(minute), 1))]));
         await using var reader = ledger.Ledger.ReadAsync("a", Noon, Noon.AddHours(12), CancellationToken.None)
             .GetAsyncEnumerator(TestContext.Current.CancellationToken);
         Assert.True(await reader.MoveNextAsync());
 
         // The reader can see this batch only if it has not already loaded that part of the day.
-        await ledger.PutAsync(Batches.Of("edge-2", 1, [Batches.Sum("a", Noon.AddHours(11), 5)]));
+        await ledger.PutAsync(Batches.Create("edge-2", 1, [Batches.Sum("a", Noon.AddHours(11), 5)]));
 
         var last = reader.Current;
         while (await reader.MoveNextAsync()) last = reader.Current;
@@ -103,7 +104,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     public async Task Put_SameBatchThreeTimes_CountsOnce()
     {
         var ledger = await CreateAsync();
-        var batch = Batches.Of("edge", 1, [Batches.Sum("a", Noon, 3)], [Batches.Job("a", Noon, 7)]);
+        var batch = Batches.Create("edge", 1, [Batches.Sum("a", Noon, 3)], [Batches.Job("a", Noon, 7)]);
 
         for (var i = 0; i < 3; i++) await ledger.PutAsync(batch);
 
@@ -116,8 +117,8 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
         var ledger = await CreateAsync();
         var job = Batches.Job("a", Noon.AddSeconds(30.5), 7, results: 3);
 
-        await ledger.PutAsync(Batches.Of("worker-1", 1, [], [job, Batches.Job("a", Noon, 8)]));
-        await ledger.PutAsync(Batches.Of("worker-2", 9, [], [job, job]));
+        await ledger.PutAsync(Batches.Create("worker-1", 1, [], [job, Batches.Job("a", Noon, 8)]));
+        await ledger.PutAsync(Batches.Create("worker-2", 9, [], [job, job]));
 
         var sum = Assert.Single(await ledger.ReadAsync("a", Noon, Minute(1)));
         Assert.Equal((2L, 4L, Lane.Bulk), (sum.Answers, sum.Billable, sum.Lane));
@@ -134,8 +135,8 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
             Counts = new ResultCounts(3, 1, 0),
         };
 
-        await ledger.PutAsync(Batches.Of("worker-1", 1, [], [job]));
-        await ledger.PutAsync(Batches.Of("worker-2", 1, [], [job]));
+        await ledger.PutAsync(Batches.Create("worker-1", 1, [], [job]));
+        await ledger.PutAsync(Batches.Create("worker-2", 1, [], [job]));
 
         var sums = await ledger.ReadAsync("a", Noon, Minute(1));
         Assert.Equal(
@@ -149,7 +150,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     public async Task Put_WithDuplicateSumKeys_Throws()
     {
         var ledger = await CreateAsync();
-        var batch = Batches.Of("edge", 1, [Batches.Sum("a", Noon, 3), Batches.Sum("a", Noon, 4)]);
+        var batch = Batches.Create("edge", 1, [Batches.Sum("a", Noon, 3), Batches.Sum("a", Noon, 4)]);
 
         await Assert.ThrowsAsync<ArgumentException>(() => ledger.PutAsync(batch));
 
@@ -161,7 +162,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     {
         var ledger = await CreateAsync();
 
-        await ledger.PutAsync(Batches.Of("edge", 1, []));
+        await ledger.PutAsync(Batches.Create("edge", 1, []));
 
         Assert.Empty(await ledger.RowsAsync(null, Noon, Minute(1)));
     }
@@ -174,14 +175,14 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
         await cancelled.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => ledger.Ledger.PutAsync(Batches.Of("edge", 1, [Batches.Sum("a", Noon, 1)]), cancelled.Token));
+            () => ledger.Ledger.PutAsync(Batches.Create("edge", 1, [Batches.Sum("a", Noon, 1)]), cancelled.Token));
     }
 
     [Fact]
     public async Task ReadRows_ForAllTenants_ReturnsEachRowOnce()
     {
         var ledger = await CreateAsync();
-        var history = History.Make(seed: 5, batches: 20);
+        var history = History.Create(seed: 5, batches: 20);
         foreach (var batch in history.Batches) await ledger.PutAsync(batch);
 
         var rows = await ledger.RowsAsync(null, history.From, history.Until);
@@ -201,7 +202,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
     public async Task ReadRows_AfterReplay_ReturnsSameRows()
     {
         var ledger = await CreateAsync();
-        var history = History.Make(seed: 6, batches: 5);
+        var history = History.Create(seed: 6, batches: 5);
         foreach (var batch in history.Batches) await ledger.PutAsync(batch);
         var before = await ledger.RowsAsync(null, history.From, history.Until);
 

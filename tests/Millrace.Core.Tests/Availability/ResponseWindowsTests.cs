@@ -6,7 +6,7 @@ namespace Millrace.Core.Tests.Availability;
 /// <summary>Compares the windows with a simple list of all responses, for random response histories.</summary>
 public sealed class ResponseWindowsTests
 {
-    private static readonly DateTimeOffset Begun = new(2026, 11, 30, 14, 47, 12, 345, TimeSpan.Zero);
+    private static readonly DateTimeOffset StartTime = new(2026, 11, 30, 14, 47, 12, 345, TimeSpan.Zero);
 
     private static readonly Gen<(TimeSpan After, ResponseKind Kind)[]> Histories = Gen.Select(
         Gen.Frequency(
@@ -19,13 +19,13 @@ public sealed class ResponseWindowsTests
     public void Read_WithAnyHistory_MatchesReferenceCounts() => Histories.Sample(history =>
     {
         var (windows, all, now) =
-            (new ResponseWindows(Begun), new List<(DateTimeOffset At, ResponseKind Kind)>(), Begun);
+            (new ResponseWindows(StartTime), new List<(DateTimeOffset At, ResponseKind Kind)>(), StartTime);
         foreach (var (after, kind) in history)
         {
             now += after;
             windows.Add(now, kind);
             all.Add((now, kind));
-            foreach (var (_, length) in ResponseWindows.All) Check(windows, all, length, now);
+            foreach (var (_, length) in ResponseWindows.All) AssertWindow(windows, all, length, now);
         }
     });
 
@@ -33,11 +33,11 @@ public sealed class ResponseWindowsTests
     public void Read_AfterRestarts_KeepsHourlyCounts() => Gen.Select(Histories, Gen.Int[1, 20])
         .Sample((history, life) =>
         {
-            var (whole, lives, now) = (new ResponseWindows(Begun), new ResponseWindows(Begun), Begun);
+            var (whole, lives, now) = (new ResponseWindows(StartTime), new ResponseWindows(StartTime), StartTime);
             foreach (var (index, (after, kind)) in history.Index())
             {
                 now += after;
-                if (index % life == 0) lives = Restarted(lives, now);
+                if (index % life == 0) lives = Restart(lives, now);
                 whole.Add(now, kind);
                 lives.Add(now, kind);
             }
@@ -47,11 +47,11 @@ public sealed class ResponseWindowsTests
     [Fact]
     public void Read_BeforeWindowIsFull_ReturnsStartTime()
     {
-        var windows = new ResponseWindows(Begun);
+        var windows = new ResponseWindows(StartTime);
 
-        var (since, counts) = windows.Read(TimeSpan.FromHours(1), Begun.AddMinutes(10));
+        var (since, counts) = windows.Read(TimeSpan.FromHours(1), StartTime.AddMinutes(10));
 
-        Assert.Equal((Begun, default), (since, counts));
+        Assert.Equal((StartTime, default), (since, counts));
         Assert.Null(counts.Availability);
         Assert.Null(counts.GetRemainingBudget(0.999));
     }
@@ -59,23 +59,24 @@ public sealed class ResponseWindowsTests
     [Fact]
     public void Restore_WhenHistoryStartsInFuture_IsRejected()
     {
-        var windows = new ResponseWindows(Begun);
+        var windows = new ResponseWindows(StartTime);
 
-        var believed = windows.Restore(new(Begun.AddHours(1), [(Begun.AddHours(1), new(1, 1, 1, 1))]));
+        var believed = windows.Restore(new(StartTime.AddHours(1), [(StartTime.AddHours(1), new(1, 1, 1, 1))]));
 
         Assert.False(believed);
-        Assert.Equal((Begun, default), windows.Read(TimeSpan.FromDays(30), Begun.AddHours(2)));
+        Assert.Equal((StartTime, default), windows.Read(TimeSpan.FromDays(30), StartTime.AddHours(2)));
     }
 
     [Fact]
     public void Restore_WithFutureHours_DropsThem()
     {
-        var windows = new ResponseWindows(Begun);
+        var windows = new ResponseWindows(StartTime);
 
         windows.Restore(new(
-            Begun.AddHours(-5), [(Begun.AddHours(-4), new(3, 0, 0, 0)), (Begun.AddHours(4), new(5, 0, 0, 0))]));
+            StartTime.AddHours(-5),
+            [(StartTime.AddHours(-4), new(3, 0, 0, 0)), (StartTime.AddHours(4), new(5, 0, 0, 0))]));
 
-        Assert.Equal(3, windows.Read(TimeSpan.FromDays(30), Begun.AddHours(5)).Counts.Good);
+        Assert.Equal(3, windows.Read(TimeSpan.FromDays(30), StartTime.AddHours(5)).Counts.Good);
     }
 
     [Fact]
@@ -87,7 +88,7 @@ public sealed class ResponseWindowsTests
     }
 
     // A window covers the current partial minute or hour, plus the window's length in whole minutes or hours.
-    private static void Check(
+    private static void AssertWindow(
         ResponseWindows windows, List<(DateTimeOffset At, ResponseKind Kind)> all, TimeSpan window, DateTimeOffset now)
     {
         var step = window <= TimeSpan.FromHours(1) ? TimeSpan.FromMinutes(1) : TimeSpan.FromHours(1);
@@ -98,10 +99,10 @@ public sealed class ResponseWindowsTests
         var (since, counts) = windows.Read(window, now);
 
         Assert.Equal(expected, counts);
-        Assert.Equal(begin > Begun ? begin : Begun, since);
+        Assert.Equal(begin > StartTime ? begin : StartTime, since);
     }
 
-    private static ResponseWindows Restarted(ResponseWindows windows, DateTimeOffset now)
+    private static ResponseWindows Restart(ResponseWindows windows, DateTimeOffset now)
     {
         var history = ResponseHistorySerializer.Read(ResponseHistorySerializer.Write(windows.GetHistory(now)));
         var next = new ResponseWindows(now);

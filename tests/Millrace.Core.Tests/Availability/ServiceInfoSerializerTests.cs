@@ -11,7 +11,7 @@ public sealed class ServiceInfoSerializerTests
     [Fact]
     public void Serialize_AfterStartup_ReportsStartTimeWithoutAvailability()
     {
-        var windows = Windows(new ResponseCounters(_time), ServiceDefinition.Edge);
+        var windows = ReadWindows(new ResponseCounters(_time), ServiceDefinition.Edge);
 
         Assert.Equal(["5m", "1h", "30d"], windows.Select(window => window.GetProperty("window").GetString()));
         Assert.All(windows, window =>
@@ -37,12 +37,12 @@ public sealed class ServiceInfoSerializerTests
         answers.GetCounter(ServiceDefinition.Edge).Count(ResponseKind.Good);
         answers.GetCounter(ServiceDefinition.Edge).Count(ResponseKind.Shed);
 
-        var windows = Windows(answers, ServiceDefinition.Edge);
+        var windows = ReadWindows(answers, ServiceDefinition.Edge);
 
-        Assert.Equal((true, 1.0, 1.0), Figures(windows[0]));
-        Assert.Equal((false, 0.9995, 0.5), Figures(windows[1]));
+        Assert.Equal((true, 1.0, 1.0), ReadValues(windows[0]));
+        Assert.Equal((false, 0.9995, 0.5), ReadValues(windows[1]));
         Assert.Equal(1, windows[1].GetProperty("shed").GetInt64());
-        Assert.Equal((false, 0.9995, 0.5), Figures(windows[2]));
+        Assert.Equal((false, 0.9995, 0.5), ReadValues(windows[2]));
     }
 
     [Fact]
@@ -53,9 +53,9 @@ public sealed class ServiceInfoSerializerTests
         windows.Restore(new(_time.GetUtcNow(), [(_time.GetUtcNow(), new(99_999_999, 1, 0, 0))]));
         answers.GetCounter(ServiceDefinition.Edge).Restore(windows.GetHistory(_time.GetUtcNow()));
 
-        var month = Windows(answers, ServiceDefinition.Edge)[2];
+        var month = ReadWindows(answers, ServiceDefinition.Edge)[2];
 
-        Assert.Equal((false, 0.999999, 0.99999), Figures(month));
+        Assert.Equal((false, 0.999999, 0.99999), ReadValues(month));
     }
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class ServiceInfoSerializerTests
         var answers = new ResponseCounters(_time);
         answers.GetCounter(ServiceDefinition.Worker).Count(ResponseKind.Good);
 
-        var windows = Windows(answers, ServiceDefinition.Worker);
+        var windows = ReadWindows(answers, ServiceDefinition.Worker);
 
         Assert.All(windows, window => Assert.False(window.TryGetProperty("budgetLeft", out _)));
         Assert.All(windows, window => Assert.Equal(1.0, window.GetProperty("availability").GetDouble()));
@@ -73,28 +73,29 @@ public sealed class ServiceInfoSerializerTests
     [Fact]
     public void Serialize_AfterClockIsSetBack_KeepsCounting()
     {
-        var time = new TurnedBackTime();
+        var time = new SettableClock();
         var answers = new ResponseCounters(time);
         answers.GetCounter(ServiceDefinition.Edge).Count(ResponseKind.Good);
         time.Wall = time.Wall.AddDays(-3);
         answers.GetCounter(ServiceDefinition.Edge).Count(ResponseKind.Good);
 
         Assert.All(
-            Windows(answers, ServiceDefinition.Edge), window => Assert.Equal(2, window.GetProperty("good").GetInt64()));
+            ReadWindows(answers, ServiceDefinition.Edge),
+            window => Assert.Equal(2, window.GetProperty("good").GetInt64()));
     }
 
-    private sealed class TurnedBackTime : TimeProvider
+    private sealed class SettableClock : TimeProvider
     {
         public DateTimeOffset Wall { get; set; } = new(2026, 11, 30, 14, 47, 30, TimeSpan.Zero);
 
         public override DateTimeOffset GetUtcNow() => Wall;
     }
 
-    private static (bool Whole, double Availability, double BudgetLeft) Figures(JsonElement window) => (
+    private static (bool Whole, double Availability, double BudgetLeft) ReadValues(JsonElement window) => (
         window.GetProperty("whole").GetBoolean(), window.GetProperty("availability").GetDouble(),
         window.GetProperty("budgetLeft").GetDouble());
 
-    private static List<JsonElement> Windows(ResponseCounters answers, ServiceDefinition service) =>
+    private static List<JsonElement> ReadWindows(ResponseCounters answers, ServiceDefinition service) =>
         [.. JsonDocument.Parse(ServiceInfoSerializer.Serialize(service, answers)).RootElement
             .GetProperty("availability").GetProperty("windows").EnumerateArray()];
 }

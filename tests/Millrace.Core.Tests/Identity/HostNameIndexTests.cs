@@ -12,7 +12,7 @@ public sealed class HostNameIndexTests
     {
         IdentityEntry[] history =
         [
-            new PlanEntry { Revision = 1, Plan = "free", Limits = IdentityGen.Some },
+            new PlanEntry { Revision = 1, Plan = "free", Limits = IdentityGen.SampleLimits },
             Tenant(2, "anna", Host), Tenant(3, "anna"), Tenant(4, "bob", Host), Tenant(5, "bob"),
             Tenant(6, "anna", Host, "two.example.org"),
         ];
@@ -39,7 +39,7 @@ public sealed class HostNameIndexTests
         var table = new IdentityTable();
         table.Apply(
             [
-                new PlanEntry { Revision = 1, Plan = "free", Limits = IdentityGen.Some },
+                new PlanEntry { Revision = 1, Plan = "free", Limits = IdentityGen.SampleLimits },
                 Tenant(2, "anna", Host) with { State = state, IsRemoved = isRemoved },
             ],
             2);

@@ -12,7 +12,7 @@ internal static class IdentityGen
     private static readonly Gen<string> Letters = Gen.Char["abcxyz0129-"].Array[1, 8].Select(text => new string(text));
 
     /// <summary>Arbitrary valid limits.</summary>
-    public static TenantLimits Some { get; } = new()
+    public static TenantLimits SampleLimits { get; } = new()
     {
         RequestsPerSecond = 10,
         Burst = 5,

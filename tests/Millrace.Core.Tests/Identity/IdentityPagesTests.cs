@@ -12,7 +12,7 @@ public sealed class IdentityPagesTests
     [Fact]
     public void Split_WithManyEntries_ReportsCompleteRevisionOfEachPart()
     {
-        var page = PageOf([.. Enumerable.Range(1, 2_500).Select(revision => Tenant(revision, extras: null))]);
+        var page = CreatePage([.. Enumerable.Range(1, 2_500).Select(revision => Tenant(revision, extras: null))]);
 
         var pieces = IdentityPages.Split(page).ToList();
 
@@ -25,7 +25,7 @@ public sealed class IdentityPagesTests
     [Fact]
     public void Split_WhenRevisionSpansTwoParts_FirstPartReachesPreviousRevision()
     {
-        var page = PageOf([.. Enumerable.Repeat(Tenant(5, extras: null), 1_200)]);
+        var page = CreatePage([.. Enumerable.Repeat(Tenant(5, extras: null), 1_200)]);
 
         var pieces = IdentityPages.Split(page).ToList();
 
@@ -37,7 +37,7 @@ public sealed class IdentityPagesTests
     {
         var presets = Enumerable.Range(0, 100).ToDictionary(index => "p" + index, _ => new string('\u0001', 10_000));
         var extras = new TenantExtras { Presets = presets };
-        var page = PageOf([.. Enumerable.Range(1, 5).Select(revision => Tenant(revision, extras))]);
+        var page = CreatePage([.. Enumerable.Range(1, 5).Select(revision => Tenant(revision, extras))]);
 
         var pieces = IdentityPages.Split(page).ToList();
 
@@ -49,7 +49,7 @@ public sealed class IdentityPagesTests
     private static TenantEntry Tenant(long revision, TenantExtras? extras) =>
         new() { Revision = revision, Tenant = "t", State = TenantState.Active, Plan = "p", Extras = extras };
 
-    private static IdentityPage PageOf(IReadOnlyList<IdentityEntry> entries) => new()
+    private static IdentityPage CreatePage(IReadOnlyList<IdentityEntry> entries) => new()
     {
         Entries = entries,
         Reaches = entries[^1].Revision,

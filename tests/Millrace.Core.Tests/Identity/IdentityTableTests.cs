@@ -28,7 +28,7 @@ public sealed class IdentityTableTests
             other.Apply([], history.Length);
 
             Assert.Equal(inOrder.Digest, other.Digest);
-            Assert.Equal(Text(inOrder), Text(other));
+            Assert.Equal(SerializeEntries(inOrder), SerializeEntries(other));
             Assert.Equal(inOrder.TombstoneCount, other.TombstoneCount);
         }, iter: 300);
 
@@ -39,7 +39,7 @@ public sealed class IdentityTableTests
 
         table.Apply(history, history.Length);
 
-        var left = Left(history);
+        var left = GetRemainingEntries(history);
         var sum = left.Aggregate(0UL, (sum, entry) => sum + IdentityDigest.ComputeHash(entry));
         Assert.Equal(new IdentityDigest(history.Length, left.Count, sum), table.Digest);
         Assert.Equal(left.Count, table.Count);
@@ -118,9 +118,9 @@ public sealed class IdentityTableTests
     {
         var table = Table();
 
-        table.Apply([Plan(4) with { Limits = IdentityGen.Some with { Burst = 9 } }], 4);
+        table.Apply([Plan(4) with { Limits = IdentityGen.SampleLimits with { Burst = 9 } }], 4);
         Assert.Equal(9, table.Find(Hash(1), Now).Caller.Limits!.Burst);
-        table.Apply([Tenant(5) with { Limits = IdentityGen.Some with { Burst = 70 } }], 5);
+        table.Apply([Tenant(5) with { Limits = IdentityGen.SampleLimits with { Burst = 70 } }], 5);
         Assert.Equal(70, table.Find(Hash(1), Now).Caller.Limits!.Burst);
     }
 
@@ -196,7 +196,7 @@ public sealed class IdentityTableTests
     private static KeyHash Hash(byte first) => new([first, .. new byte[KeyHash.Length - 1]]);
 
     private static PlanEntry Plan(long revision) =>
-        new() { Revision = revision, Plan = "p", Limits = IdentityGen.Some };
+        new() { Revision = revision, Plan = "p", Limits = IdentityGen.SampleLimits };
 
     private static TenantEntry Tenant(long revision) =>
         new() { Revision = revision, Tenant = "t-1", Plan = "p", State = TenantState.Active };
@@ -210,11 +210,11 @@ public sealed class IdentityTableTests
         Scopes = KeyScopes.Convert,
     };
 
-    private static string[] Text(IdentityTable table) =>
+    private static string[] SerializeEntries(IdentityTable table) =>
         [.. table.GetEntries().Select(
             entry => System.Text.Encoding.UTF8.GetString(IdentitySerializer.Write([entry]))).Order()];
 
-    private static List<IdentityEntry> Left(IEnumerable<IdentityEntry> history) =>
+    private static List<IdentityEntry> GetRemainingEntries(IEnumerable<IdentityEntry> history) =>
         [.. history.GroupBy(entry => entry switch
         {
             PlanEntry plan => "plan/" + plan.Plan,

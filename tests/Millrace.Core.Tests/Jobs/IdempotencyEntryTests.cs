@@ -5,7 +5,7 @@ namespace Millrace.Core.Tests.Jobs;
 
 public sealed class IdempotencyEntryTests
 {
-    private static readonly DateTimeOffset Began = DateTimeOffset.UnixEpoch;
+    private static readonly DateTimeOffset StartTime = DateTimeOffset.UnixEpoch;
     private static readonly string Payload = new('a', 64);
 
     [Theory]
@@ -19,9 +19,9 @@ public sealed class IdempotencyEntryTests
     public void Evaluate_WithSamePayload_UsesStageAndAge(
         IdempotencyStage stage, int seconds, IdempotencyVerdict verdict)
     {
-        var entry = new IdempotencyEntry(default, Payload, Began, stage);
+        var entry = new IdempotencyEntry(default, Payload, StartTime, stage);
 
-        Assert.Equal(verdict, entry.Evaluate(Payload, Began.AddSeconds(seconds)));
+        Assert.Equal(verdict, entry.Evaluate(Payload, StartTime.AddSeconds(seconds)));
     }
 
     [Fact]

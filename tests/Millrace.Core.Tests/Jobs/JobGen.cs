@@ -18,10 +18,10 @@ internal static class JobGen
 
     private static readonly Gen<string> Text = Gen.String[Gen.Char.AlphaNumeric, 0, 40];
 
-    private static readonly Gen<int> Side = Gen.Int[1, 65_535];
+    private static readonly Gen<int> Dimension = Gen.Int[1, 65_535];
 
     private static readonly Gen<ImageHeader> Header = Gen.Select(
-        Gen.Enum<ImageFormat>(), Side, Side, Side, Gen.Bool, Side,
+        Gen.Enum<ImageFormat>(), Dimension, Dimension, Dimension, Gen.Bool, Dimension,
         (format, width, height, frames, progressive, scans) =>
             new ImageHeader(format, width, height, frames, progressive, scans));
 
@@ -45,7 +45,7 @@ internal static class JobGen
         });
 
     private static readonly Gen<JobResult> Result = Gen.Select(
-        Gen.Guid, Gen.Long[0, 1L << 40], Hash, TransformGen.Written, Side, Side, Side, Gen.Bool,
+        Gen.Guid, Gen.Long[0, 1L << 40], Hash, TransformGen.OutputFormats, Dimension, Dimension, Dimension, Gen.Bool,
         (id, bytes, hash, format, width, height, frames, isDamaged) => new JobResult(
             JobKeys.Result("t", id, id, 3), bytes, hash, format, width, height, frames)
         { IsDamaged = isDamaged });

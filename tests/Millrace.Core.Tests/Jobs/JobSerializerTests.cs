@@ -51,7 +51,7 @@ public sealed class JobSerializerTests
     [Fact]
     public void ReadRecord_WithUnknownField_IgnoresField()
     {
-        var text = Changed(JobSerializer.Write(JobGen.Records.Single()), form => form["colour"] = "of tomorrow");
+        var text = ModifyJson(JobSerializer.Write(JobGen.Records.Single()), form => form["colour"] = "of tomorrow");
 
         Assert.NotNull(JobSerializer.ReadRecord(text).Value);
     }
@@ -73,7 +73,7 @@ public sealed class JobSerializerTests
     [InlineData("acceptedAt", "\"yesterday\"", "The JSON is invalid")]
     public void ReadRecord_WithInvalidField_ReportsField(string field, string? value, string reason)
     {
-        var text = Changed(
+        var text = ModifyJson(
             JobSerializer.Write(JobGen.Records.Single()),
             form => form[field] = value is null ? null : JsonNode.Parse(value));
 
@@ -92,7 +92,7 @@ public sealed class JobSerializerTests
     public void ReadOutcome_WithInvalidField_ReportsField(string field, string? value, string reason)
     {
         var outcome = JobGen.Outcomes.Where(outcome => !outcome.IsCancelled).Single();
-        var text = Changed(
+        var text = ModifyJson(
             JobSerializer.Write(outcome), form => form[field] = value is null ? null : JsonNode.Parse(value));
 
         var reading = JobSerializer.ReadOutcome(text);
@@ -115,7 +115,7 @@ public sealed class JobSerializerTests
         Assert.Equal((ConversionFailure)999, read.Transforms[0].Failure!.Failure);
     }
 
-    private static byte[] Changed(byte[] text, Action<JsonNode> change)
+    private static byte[] ModifyJson(byte[] text, Action<JsonNode> change)
     {
         var form = JsonNode.Parse(text)!;
         change(form);

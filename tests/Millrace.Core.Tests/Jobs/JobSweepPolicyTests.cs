@@ -6,14 +6,14 @@ namespace Millrace.Core.Tests.Jobs;
 public sealed class JobSweepPolicyTests
 {
     private static readonly SweepRules Rules = new(TimeSpan.FromHours(24), TimeSpan.FromDays(7));
-    private static readonly DateTimeOffset Made = DateTimeOffset.UnixEpoch.AddYears(60);
-    private static readonly Guid Id = Guid.CreateVersion7(Made);
+    private static readonly DateTimeOffset CreatedAt = DateTimeOffset.UnixEpoch.AddYears(60);
+    private static readonly Guid Id = Guid.CreateVersion7(CreatedAt);
 
     private static readonly JobRecord Record = JobGen.Records.Single() with
     {
         Id = Id,
-        AcceptedAt = Made,
-        ExpiresAt = Made.AddHours(30),
+        AcceptedAt = CreatedAt,
+        ExpiresAt = CreatedAt.AddHours(30),
     };
 
     [Fact]
@@ -74,9 +74,9 @@ public sealed class JobSweepPolicyTests
         {
             var record = isRead ? Record : null;
 
-            var quiet = JobSweepPolicy.GetNextCheckTime(Id, parts.ToHashSet(), record, Rules) ?? Made;
+            var quiet = JobSweepPolicy.GetNextCheckTime(Id, parts.ToHashSet(), record, Rules) ?? CreatedAt;
 
-            if (Made.AddHours(hours) < quiet) Assert.Equal(SweepStep.Keep, Decide(hours, Record, parts));
+            if (CreatedAt.AddHours(hours) < quiet) Assert.Equal(SweepStep.Keep, Decide(hours, Record, parts));
         });
 
     [Theory]
@@ -84,8 +84,8 @@ public sealed class JobSweepPolicyTests
     [InlineData(30, JobPart.Record, JobPart.Outcome, JobPart.Result)]
     [InlineData(30 + (7 * 24), JobPart.Record, JobPart.Outcome, JobPart.Claim)]
     public void GetNextCheckTime_WithRecord_ReturnsTimeOfNextStep(int hours, params JobPart[] parts) =>
-        Assert.Equal(Made.AddHours(hours), JobSweepPolicy.GetNextCheckTime(Id, parts.ToHashSet(), Record, Rules));
+        Assert.Equal(CreatedAt.AddHours(hours), JobSweepPolicy.GetNextCheckTime(Id, parts.ToHashSet(), Record, Rules));
 
     private static SweepStep Decide(int hours, JobRecord? record, params JobPart[] parts) =>
-        JobSweepPolicy.Decide(Id, parts.ToHashSet(), record, Made.AddHours(hours), Rules);
+        JobSweepPolicy.Decide(Id, parts.ToHashSet(), record, CreatedAt.AddHours(hours), Rules);
 }

@@ -7,13 +7,13 @@ namespace Millrace.Core.Tests.Outbound;
 
 public sealed class AddressKindsTests
 {
-    private static readonly uint[] Firsts = [0, 10, 100, 127, 168, 169, 172, 192, 198, 203, 224, 240, 255];
-    private static readonly Gen<IPAddress> Four = Gen.UInt.Select(Of);
+    private static readonly uint[] FirstOctets = [0, 10, 100, 127, 168, 169, 172, 192, 198, 203, 224, 240, 255];
+    private static readonly Gen<IPAddress> AnyIpv4 = Gen.UInt.Select(ToAddress);
 
     // Generates addresses in the special-purpose blocks, which uniformly random addresses would rarely hit.
     private static readonly Gen<IPAddress> Special = Gen.Select(
-        Gen.Int[0, Firsts.Length - 1], Gen.UInt,
-        (first, rest) => Of((Firsts[first] << 24) | (rest & 0xFFFFFF)));
+        Gen.Int[0, FirstOctets.Length - 1], Gen.UInt,
+        (first, rest) => ToAddress((FirstOctets[first] << 24) | (rest & 0xFFFFFF)));
 
     [Theory]
     [InlineData("8.8.8.8", AddressKind.Public)]
@@ -79,11 +79,11 @@ public sealed class AddressKindsTests
 
     [Fact]
     public void Classify_WithAnyIpv4_MatchesReferenceRanges() =>
-        Gen.OneOf(Four, Special).Sample(
+        Gen.OneOf(AnyIpv4, Special).Sample(
             address => IsPublic(address) == (AddressKinds.Classify(address) == AddressKind.Public));
 
     [Fact]
-    public void Classify_WithIpv4EmbeddedInIpv6_IsNeverPublic() => Gen.OneOf(Four, Special).Sample(address =>
+    public void Classify_WithIpv4EmbeddedInIpv6_IsNeverPublic() => Gen.OneOf(AnyIpv4, Special).Sample(address =>
     {
         var four = address.GetAddressBytes();
         byte[][] forms =
@@ -123,7 +123,7 @@ public sealed class AddressKindsTests
         };
     }
 
-    private static IPAddress Of(uint number)
+    private static IPAddress ToAddress(uint number)
     {
         var bytes = new byte[4];
         BinaryPrimitives.WriteUInt32BigEndian(bytes, number);

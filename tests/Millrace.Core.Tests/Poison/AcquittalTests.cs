@@ -15,11 +15,11 @@ public sealed class AcquittalTests
     public void Acquittal_AfterWorkerLoss_ClearsImage()
     {
         var state = Fold([Loss(1, image: 1, request: 1, Minute)]);
-        Assert.Equal(PoisonVerdict.Suspect, Judge(state, 1, Minute * 2));
+        Assert.Equal(PoisonVerdict.Suspect, GetVerdict(state, 1, Minute * 2));
 
         state = Succeed(state, image: 1, request: 1, Minute * 2);
 
-        Assert.Equal(PoisonVerdict.Clear, Judge(state, 1, Minute * 3));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(state, 1, Minute * 3));
         Assert.Empty(state.List(Start + Minute * 3));
         Assert.Empty(state.GetLiftableStrikes(Image(1), Request(1, 1)!.Value, Start + Minute * 3));
     }
@@ -31,7 +31,7 @@ public sealed class AcquittalTests
 
         state = Succeed(state, image: 1, request: 2, Minute * 2);
 
-        Assert.Equal(PoisonVerdict.Suspect, Judge(state, 1, Minute * 3));
+        Assert.Equal(PoisonVerdict.Suspect, GetVerdict(state, 1, Minute * 3));
     }
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class AcquittalTests
         var state = new PoisonState(Rules with { AcquittalsMax = acquittalsMax });
         var lost = 0;
 
-        for (var turn = 0; turn < 50 && Judge(state, 1, Minute * turn) != PoisonVerdict.Quarantined; turn++)
+        for (var turn = 0; turn < 50 && GetVerdict(state, 1, Minute * turn) != PoisonVerdict.Quarantined; turn++)
         {
             state = turn % 2 == 0
                 ? state.Apply(Loss(lost++, image: 1, request: 1, Minute * turn))
@@ -169,6 +169,6 @@ public sealed class AcquittalTests
     private static PoisonState Fold(IEnumerable<PoisonEvent> log) =>
         log.Aggregate(new PoisonState(Rules), (state, happened) => state.Apply(happened));
 
-    private static PoisonVerdict Judge(PoisonState state, int image, TimeSpan after) =>
+    private static PoisonVerdict GetVerdict(PoisonState state, int image, TimeSpan after) =>
         state.GetVerdict(Image(image), Image(image), Tenant(99), Thumbnails, Start + after);
 }

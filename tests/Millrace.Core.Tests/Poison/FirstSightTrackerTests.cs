@@ -6,25 +6,25 @@ namespace Millrace.Core.Tests.Poison;
 
 public sealed class FirstSightTrackerTests
 {
-    private static readonly string Pill = Hash(1);
+    private static readonly string PoisonImage = Hash(1);
 
     [Fact]
     public void Enter_WithUnseenImage_AdmitsFirstAndQueuesDuplicates()
     {
         var gate = new FirstSightTracker(100, 10);
 
-        Assert.Equal(FirstSightDecision.First, gate.Enter(Pill, Id(1)));
-        Assert.Equal(FirstSightDecision.Wait, gate.Enter(Pill, Id(2)));
+        Assert.Equal(FirstSightDecision.First, gate.Enter(PoisonImage, Id(1)));
+        Assert.Equal(FirstSightDecision.Wait, gate.Enter(PoisonImage, Id(2)));
         Assert.Equal(FirstSightDecision.First, gate.Enter(Hash(2), Id(3)));
     }
 
     [Fact]
     public void RecordOutcome_WhenHarmless_AdmitsWaitingAndLaterRequests()
     {
-        var gate = Waiting(3);
+        var gate = CreateWithRequests(3);
 
-        Assert.Equal([Id(2), Id(3)], gate.RecordOutcome(Pill, FirstSightOutcome.Harmless));
-        Assert.Equal(FirstSightDecision.Free, gate.Enter(Pill, Id(9)));
+        Assert.Equal([Id(2), Id(3)], gate.RecordOutcome(PoisonImage, FirstSightOutcome.Harmless));
+        Assert.Equal(FirstSightDecision.Free, gate.Enter(PoisonImage, Id(9)));
         Assert.Equal(0, gate.Waiting);
     }
 
@@ -33,43 +33,43 @@ public sealed class FirstSightTrackerTests
     [InlineData(FirstSightOutcome.Unknown)]
     public void RecordOutcome_WhenCrashedOrUnknown_AdmitsOneWaitingRequest(FirstSightOutcome end)
     {
-        var gate = Waiting(3);
+        var gate = CreateWithRequests(3);
 
-        Assert.Equal([Id(2)], gate.RecordOutcome(Pill, end));
-        Assert.Equal([Id(3)], gate.RecordOutcome(Pill, end));
-        Assert.Empty(gate.RecordOutcome(Pill, end));
-        Assert.Equal(FirstSightDecision.First, gate.Enter(Pill, Id(9)));
+        Assert.Equal([Id(2)], gate.RecordOutcome(PoisonImage, end));
+        Assert.Equal([Id(3)], gate.RecordOutcome(PoisonImage, end));
+        Assert.Empty(gate.RecordOutcome(PoisonImage, end));
+        Assert.Equal(FirstSightDecision.First, gate.Enter(PoisonImage, Id(9)));
     }
 
     [Fact]
     public void Enter_WhenTooManyAreWaiting_ReturnsFull()
     {
         var gate = new FirstSightTracker(100, 1);
-        gate.Enter(Pill, Id(1));
-        gate.Enter(Pill, Id(2));
+        gate.Enter(PoisonImage, Id(1));
+        gate.Enter(PoisonImage, Id(2));
 
-        Assert.Equal(FirstSightDecision.Full, gate.Enter(Pill, Id(3)));
+        Assert.Equal(FirstSightDecision.Full, gate.Enter(PoisonImage, Id(3)));
     }
 
     [Fact]
     public void Leave_WhileWaiting_RemovesRequest()
     {
-        var gate = Waiting(3);
+        var gate = CreateWithRequests(3);
 
-        Assert.True(gate.Leave(Pill, Id(2)));
-        Assert.False(gate.Leave(Pill, Id(2)));
-        Assert.Equal([Id(3)], gate.RecordOutcome(Pill, FirstSightOutcome.Death));
+        Assert.True(gate.Leave(PoisonImage, Id(2)));
+        Assert.False(gate.Leave(PoisonImage, Id(2)));
+        Assert.Equal([Id(3)], gate.RecordOutcome(PoisonImage, FirstSightOutcome.Death));
     }
 
     [Fact]
     public void RecordCrash_ForHarmlessImage_TreatsImageAsUnseen()
     {
-        var gate = Waiting(1);
-        gate.RecordOutcome(Pill, FirstSightOutcome.Harmless);
+        var gate = CreateWithRequests(1);
+        gate.RecordOutcome(PoisonImage, FirstSightOutcome.Harmless);
 
-        gate.RecordCrash(Pill);
+        gate.RecordCrash(PoisonImage);
 
-        Assert.Equal(FirstSightDecision.First, gate.Enter(Pill, Id(9)));
+        Assert.Equal(FirstSightDecision.First, gate.Enter(PoisonImage, Id(9)));
     }
 
     [Fact]
@@ -115,10 +115,10 @@ public sealed class FirstSightTrackerTests
             }
         });
 
-    private static FirstSightTracker Waiting(int requests)
+    private static FirstSightTracker CreateWithRequests(int requests)
     {
         var gate = new FirstSightTracker(100, 10);
-        for (var i = 1; i <= requests; i++) gate.Enter(Pill, Id(i));
+        for (var i = 1; i <= requests; i++) gate.Enter(PoisonImage, Id(i));
         return gate;
     }
 

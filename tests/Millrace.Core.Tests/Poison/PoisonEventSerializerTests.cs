@@ -15,7 +15,7 @@ public sealed class PoisonEventSerializerTests
     [Fact]
     public void Read_WithUnknownField_IgnoresField()
     {
-        var text = Changed(form => form["colour"] = new JsonObject { ["of"] = "tomorrow" });
+        var text = ModifyJson(form => form["colour"] = new JsonObject { ["of"] = "tomorrow" });
 
         Assert.Equal(Strike, PoisonEventSerializer.Read(text).Event);
     }
@@ -23,7 +23,7 @@ public sealed class PoisonEventSerializerTests
     [Fact]
     public void Read_WithUnknownCause_TreatsCauseAsSignal()
     {
-        var read = PoisonEventSerializer.Read(Changed(form => form["cause"] = 77)).Event;
+        var read = PoisonEventSerializer.Read(ModifyJson(form => form["cause"] = 77)).Event;
 
         Assert.Equal(CrashCause.Signal, Assert.IsType<PoisonEvent.Struck>(read).Strike.Cause);
     }
@@ -43,7 +43,7 @@ public sealed class PoisonEventSerializerTests
     public void Read_WithInvalidField_ReportsField(string field, string? value, string reason)
     {
         var reading = PoisonEventSerializer.Read(
-            Changed(form => form[field] = value is null ? null : JsonNode.Parse(value)));
+            ModifyJson(form => form[field] = value is null ? null : JsonNode.Parse(value)));
 
         Assert.Null(reading.Event);
         Assert.Contains(reason, reading.Reason, StringComparison.Ordinal);
@@ -57,7 +57,7 @@ public sealed class PoisonEventSerializerTests
     {
         var acquittal = PoisonGen.Acquit(200, 1, 2, 1, TimeSpan.FromMinutes(5));
         var reading = PoisonEventSerializer.Read(
-            Changed(acquittal, form => form[field] = value is null ? null : JsonNode.Parse(value)));
+            ModifyJson(acquittal, form => form[field] = value is null ? null : JsonNode.Parse(value)));
 
         Assert.Null(reading.Event);
         Assert.Contains(reason, reading.Reason, StringComparison.Ordinal);
@@ -66,7 +66,7 @@ public sealed class PoisonEventSerializerTests
     [Fact]
     public void Read_WhenStrikeHasInvalidRequest_KeepsStrikeWithoutRequest()
     {
-        var text = Changed(
+        var text = ModifyJson(
             PoisonGen.Loss(1, 2, 1, TimeSpan.FromMinutes(4)), form => form["request"] = JsonNode.Parse("\"abc\""));
 
         var strike = Assert.IsType<PoisonEvent.Struck>(PoisonEventSerializer.Read(text).Event).Strike;
@@ -105,8 +105,8 @@ public sealed class PoisonEventSerializerTests
             + "'atMs':1795478640000,'by':'worker-1','tenant':'tenant-3','cause':0";
 
         AssertWritten(before + "}", Strike);
-        AssertWritten(before + ",'work':'jpeg/avif'}", PoisonGen.By(Strike, PoisonGen.Avifs));
-        AssertWritten(before + ",'work':''}", PoisonGen.By(Strike, WorkKind.None));
+        AssertWritten(before + ",'work':'jpeg/avif'}", PoisonGen.WithWorkKind(Strike, PoisonGen.Avifs));
+        AssertWritten(before + ",'work':''}", PoisonGen.WithWorkKind(Strike, WorkKind.None));
     }
 
     [Theory]
@@ -114,7 +114,7 @@ public sealed class PoisonEventSerializerTests
     [InlineData("a kind that is far too long to be one of ours")]
     public void Read_WithMissingOrInvalidWorkKind_OmitsWorkKind(string? work)
     {
-        var read = PoisonEventSerializer.Read(Changed(form => form["work"] = work)).Event;
+        var read = PoisonEventSerializer.Read(ModifyJson(form => form["work"] = work)).Event;
 
         Assert.Equal(Strike, read);
     }
@@ -138,9 +138,9 @@ public sealed class PoisonEventSerializerTests
     private static void AssertWritten(string expected, PoisonEvent happened) =>
         Assert.Equal(expected.Replace('\'', '"'), Encoding.UTF8.GetString(PoisonEventSerializer.Write(happened)));
 
-    private static byte[] Changed(Action<JsonNode> change) => Changed(Strike, change);
+    private static byte[] ModifyJson(Action<JsonNode> change) => ModifyJson(Strike, change);
 
-    private static byte[] Changed(PoisonEvent happened, Action<JsonNode> change)
+    private static byte[] ModifyJson(PoisonEvent happened, Action<JsonNode> change)
     {
         var form = JsonNode.Parse(PoisonEventSerializer.Write(happened))!;
         change(form);

@@ -19,14 +19,14 @@ internal static class PoisonGen
     public static Gen<DateTimeOffset> Times { get; } = Gen.Frequency(
         (3, Gen.Int[0, 3_600_000]), (1, Gen.Int[0, 3 * 86_400_000])).Select(ms => Start.AddMilliseconds(ms));
 
-    private static readonly WorkKind?[] Works = [null, WorkKind.None, Thumbnails, Avifs];
+    private static readonly WorkKind?[] WorkKinds = [null, WorkKind.None, Thumbnails, Avifs];
 
     private static Gen<PoisonEvent> Strikes { get; } =
         Gen.Select(Gen.Int[0, 40], Gen.Int[0, 4], Gen.Int[0, 2], Gen.Enum<CrashCause>(), Gen.Int[0, 2], Times, Struck)
-            .Select(Gen.Int[0, 3], (strike, work) => By(strike, Works[work]));
+            .Select(Gen.Int[0, 3], (strike, work) => WithWorkKind(strike, WorkKinds[work]));
 
     private static Gen<PoisonEvent> Losses { get; } =
-        Gen.Select(Gen.Int[0, 40], Gen.Int[0, 4], Gen.Int[0, 2], Gen.Int[1, 2], Times, Lost);
+        Gen.Select(Gen.Int[0, 40], Gen.Int[0, 4], Gen.Int[0, 2], Gen.Int[1, 2], Times, CreateLoss);
 
     private static Gen<PoisonEvent> Acquittals { get; } =
         Gen.Select(Gen.Int[200, 300], Gen.Int[0, 40], Gen.Int[0, 4], Gen.Int[1, 2], Times, Acquitted);
@@ -55,11 +55,11 @@ internal static class PoisonGen
         Struck(id, image, tenant, CrashCause.Signal, 0, Start + after);
 
     /// <summary>Returns a copy of the strike with the given work kind.</summary>
-    public static PoisonEvent By(PoisonEvent strike, WorkKind? work) =>
+    public static PoisonEvent WithWorkKind(PoisonEvent strike, WorkKind? work) =>
         new PoisonEvent.Struck(((PoisonEvent.Struck)strike).Strike with { Work = work });
 
     public static PoisonEvent Loss(int id, int image, int request, TimeSpan after) =>
-        Lost(id, image, tenant: id, request, Start + after);
+        CreateLoss(id, image, tenant: id, request, Start + after);
 
     public static PoisonEvent Acquit(int id, int strike, int image, int request, TimeSpan after) =>
         Acquitted(id, strike, image, request, Start + after);
@@ -71,7 +71,7 @@ internal static class PoisonGen
         new PoisonEvent.Struck(
             new(Id(id), Image(image), Tenant(tenant), cause, "worker-1", at, Request(image, request)));
 
-    private static PoisonEvent Lost(int id, int image, int tenant, int request, DateTimeOffset at) =>
+    private static PoisonEvent CreateLoss(int id, int image, int tenant, int request, DateTimeOffset at) =>
         Struck(id, image, tenant, CrashCause.Worker, request, at);
 
     private static PoisonEvent Acquitted(int id, int strike, int image, int request, DateTimeOffset at) =>

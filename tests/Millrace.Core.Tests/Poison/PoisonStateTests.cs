@@ -19,8 +19,8 @@ public sealed class PoisonStateTests
     {
         var state = Fold(Enumerable.Range(0, strikes).Select(id => Strike(id, image: 1, tenant: id, Minute * id)));
 
-        Assert.Equal(verdict, Judge(state, image: 1, tenant: 9, Minute * 5));
-        Assert.Equal(PoisonVerdict.Clear, Judge(state, image: 2, tenant: 9, Minute * 5));
+        Assert.Equal(verdict, GetVerdict(state, image: 1, tenant: 9, Minute * 5));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(state, image: 2, tenant: 9, Minute * 5));
     }
 
     [Fact]
@@ -38,9 +38,9 @@ public sealed class PoisonStateTests
     {
         var state = Fold([Strike(1, 1, 1, TimeSpan.Zero), Strike(2, 1, 1, Minute)]);
 
-        Assert.Equal(PoisonVerdict.Quarantined, Judge(state, 1, 9, Day - Minute));
-        Assert.Equal(PoisonVerdict.Suspect, Judge(state, 1, 9, Day));
-        Assert.Equal(PoisonVerdict.Clear, Judge(state, 1, 9, Day + Minute));
+        Assert.Equal(PoisonVerdict.Quarantined, GetVerdict(state, 1, 9, Day - Minute));
+        Assert.Equal(PoisonVerdict.Suspect, GetVerdict(state, 1, 9, Day));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(state, 1, 9, Day + Minute));
     }
 
     [Fact]
@@ -48,32 +48,33 @@ public sealed class PoisonStateTests
     {
         var deaths = Enumerable.Range(0, 6).Select(id => Strike(id, image: id, tenant: 1, Minute * id)).ToList();
 
-        Assert.Equal(PoisonVerdict.Clear, Judge(Fold(deaths.Take(5)), 99, tenant: 1, Minute * 5));
-        Assert.Equal(PoisonVerdict.Suspect, Judge(Fold(deaths), 99, tenant: 1, Minute * 14));
-        Assert.Equal(PoisonVerdict.Clear, Judge(Fold(deaths), 99, tenant: 1, Minute * 15));
-        Assert.Equal(PoisonVerdict.Clear, Judge(Fold(deaths), 99, tenant: 2, Minute * 5));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(Fold(deaths.Take(5)), 99, tenant: 1, Minute * 5));
+        Assert.Equal(PoisonVerdict.Suspect, GetVerdict(Fold(deaths), 99, tenant: 1, Minute * 14));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(Fold(deaths), 99, tenant: 1, Minute * 15));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(Fold(deaths), 99, tenant: 2, Minute * 5));
     }
 
     [Fact]
     public void GetVerdict_WhenOneWorkKindExceedsBudget_SuspectsOnlyThatKind()
     {
         var deaths = Enumerable.Range(0, 6)
-            .Select(id => By(Strike(id, image: id, tenant: 1, Minute), id == 5 ? Thumbnails : Avifs)).ToList();
-        var more = By(Strike(6, image: 6, tenant: 1, Minute), Avifs);
+            .Select(
+                id => WithWorkKind(Strike(id, image: id, tenant: 1, Minute), id == 5 ? Thumbnails : Avifs)).ToList();
+        var more = WithWorkKind(Strike(6, image: 6, tenant: 1, Minute), Avifs);
 
-        Assert.Equal(PoisonVerdict.Clear, Judge(Fold(deaths), 99, tenant: 1, Minute, Avifs));
-        Assert.Equal(PoisonVerdict.Suspect, Judge(Fold([.. deaths, more]), 99, tenant: 1, Minute, Avifs));
-        Assert.Equal(PoisonVerdict.Clear, Judge(Fold([.. deaths, more]), 99, tenant: 1, Minute, Thumbnails));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(Fold(deaths), 99, tenant: 1, Minute, Avifs));
+        Assert.Equal(PoisonVerdict.Suspect, GetVerdict(Fold([.. deaths, more]), 99, tenant: 1, Minute, Avifs));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(Fold([.. deaths, more]), 99, tenant: 1, Minute, Thumbnails));
     }
 
     [Fact]
     public void GetVerdict_AfterCrashesWithoutWorkKind_DoesNotChargeTenant()
     {
         var deaths = Enumerable.Range(0, 20)
-            .Select(id => By(Strike(id, image: id, tenant: 1, Minute), WorkKind.None)).ToList();
+            .Select(id => WithWorkKind(Strike(id, image: id, tenant: 1, Minute), WorkKind.None)).ToList();
 
-        Assert.Equal(PoisonVerdict.Clear, Judge(Fold(deaths), 99, tenant: 1, Minute));
-        Assert.Equal(PoisonVerdict.Suspect, Judge(Fold(deaths), 7, tenant: 1, Minute));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(Fold(deaths), 99, tenant: 1, Minute));
+        Assert.Equal(PoisonVerdict.Suspect, GetVerdict(Fold(deaths), 7, tenant: 1, Minute));
     }
 
     [Fact]
@@ -82,7 +83,7 @@ public sealed class PoisonStateTests
         var burst = Enumerable.Range(0, 6).Select(id => Strike(id, image: id, tenant: 1, TimeSpan.Zero));
         var slow = Enumerable.Range(1, 20).Select(n => Strike(100 + n, image: 100 + n, tenant: 1, Minute * 9 * n));
 
-        Assert.Equal(PoisonVerdict.Suspect, Judge(Fold([.. burst, .. slow]), 9999, tenant: 1, Minute * 185));
+        Assert.Equal(PoisonVerdict.Suspect, GetVerdict(Fold([.. burst, .. slow]), 9999, tenant: 1, Minute * 185));
     }
 
     [Fact]
@@ -90,7 +91,7 @@ public sealed class PoisonStateTests
     {
         var deaths = Enumerable.Range(0, 50).Select(id => Strike(id, image: id, tenant: 1, Minute * 3 * id));
 
-        Assert.Equal(PoisonVerdict.Clear, Judge(Fold(deaths), 99, tenant: 1, Minute * 150));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(Fold(deaths), 99, tenant: 1, Minute * 150));
     }
 
     [Fact]
@@ -108,8 +109,8 @@ public sealed class PoisonStateTests
         var deaths = Enumerable.Range(0, 6).Select(id => Strike(id, image: 1, tenant: 1, Minute));
         var state = Fold([.. deaths, Release(100, image: 1, Minute * 2)]);
 
-        Assert.Equal(PoisonVerdict.Clear, Judge(state, 1, tenant: 2, Minute * 3));
-        Assert.Equal(PoisonVerdict.Suspect, Judge(state, 1, tenant: 1, Minute * 3));
+        Assert.Equal(PoisonVerdict.Clear, GetVerdict(state, 1, tenant: 2, Minute * 3));
+        Assert.Equal(PoisonVerdict.Suspect, GetVerdict(state, 1, tenant: 1, Minute * 3));
         Assert.Empty(state.List(Start + Minute * 3));
     }
 
@@ -119,7 +120,7 @@ public sealed class PoisonStateTests
         var state = Fold(
             [Strike(1, 1, 1, Minute), Strike(2, 1, 1, Minute), Release(100, 1, Minute), Strike(3, 1, 1, Minute)]);
 
-        Assert.Equal(PoisonVerdict.Suspect, Judge(state, 1, 9, Minute * 2));
+        Assert.Equal(PoisonVerdict.Suspect, GetVerdict(state, 1, 9, Minute * 2));
     }
 
     [Fact]
@@ -133,7 +134,7 @@ public sealed class PoisonStateTests
         Assert.Equal([0, 0, 1, 1, 1], Enumerable.Range(0, 5).Select(i => state.CountStrikes(Image(i), Start + Minute)));
         Assert.Equal(
             [PoisonVerdict.Clear, PoisonVerdict.Suspect, PoisonVerdict.Suspect],
-            Enumerable.Range(2, 3).Select(i => Judge(state, image: 99, tenant: i, Minute)));
+            Enumerable.Range(2, 3).Select(i => GetVerdict(state, image: 99, tenant: i, Minute)));
         Assert.False(state.HasApplied(Id(0)));
         Assert.True(state.HasApplied(Id(1)));
     }
@@ -202,7 +203,7 @@ public sealed class PoisonStateTests
     public void Apply_WithoutExpiredEvents_ProducesSameState() => Gen.Select(Logs, Times).Sample((log, now) =>
     {
         // Clocks differ between machines, so an expired release is kept while it cancels unexpired strikes.
-        var told = Dated(log.DistinctBy(happened => happened.EventId)).ToArray();
+        var told = AlignAcquittalTimes(log.DistinctBy(happened => happened.EventId)).ToArray();
         var kept = told.Where((item, i) => item.Time > now - Rules.EventLifetime
             || (item is PoisonEvent.Released && told.Take(i).Any(before =>
                 before.Subject == item.Subject && before.Time > now - Rules.EventLifetime)));
@@ -213,7 +214,7 @@ public sealed class PoisonStateTests
     });
 
     // Moves each acquittal to no earlier than the strike it lifts, as the product does.
-    private static IEnumerable<PoisonEvent> Dated(IEnumerable<PoisonEvent> log)
+    private static IEnumerable<PoisonEvent> AlignAcquittalTimes(IEnumerable<PoisonEvent> log)
     {
         var times = log.OfType<PoisonEvent.Struck>().ToDictionary(struck => struck.EventId, struck => struck.Time);
         return log.Select(happened => happened is PoisonEvent.Acquitted word
@@ -237,7 +238,7 @@ public sealed class PoisonStateTests
     private static PoisonState Fold(IEnumerable<PoisonEvent> log) =>
         log.Aggregate(new PoisonState(Rules), (state, happened) => state.Apply(happened));
 
-    private static PoisonVerdict Judge(
+    private static PoisonVerdict GetVerdict(
         PoisonState state, int image, int tenant, TimeSpan after, WorkKind? work = null) =>
         state.GetVerdict(Image(image), Image(image), Tenant(tenant), work ?? Thumbnails, Start + after);
 }

@@ -11,7 +11,7 @@ public sealed class StoreRetryPolicyTests
     [Fact]
     public async Task RunAsync_AfterTransientFailures_ReturnsResultOfLastAttempt()
     {
-        var answer = await Retries().RunAsync(
+        var answer = await CreatePolicy().RunAsync(
             "ask", (number, _) => number < TriesMax ? throw new TimeoutException() : Task.FromResult(number),
             int.MaxValue, TestContext.Current.CancellationToken);
 
@@ -23,7 +23,7 @@ public sealed class StoreRetryPolicyTests
     [InlineData(1, 1)]
     public async Task RunAsync_WhenAllAttemptsFail_ThrowsClassifiedException(int triesMax, int tries)
     {
-        var failure = await Assert.ThrowsAsync<IOException>(() => Retries().RunAsync<int>(
+        var failure = await Assert.ThrowsAsync<IOException>(() => CreatePolicy().RunAsync<int>(
             "ask", (_, _) => throw new TimeoutException(), triesMax, TestContext.Current.CancellationToken));
 
         Assert.Equal(("Operation 'ask' failed.", tries - 1), (failure.Message, _retried));
@@ -32,7 +32,7 @@ public sealed class StoreRetryPolicyTests
     [Fact]
     public async Task RunAsync_WithPermanentFailure_DoesNotRetry()
     {
-        await Assert.ThrowsAsync<IOException>(() => Retries().RunAsync<int>(
+        await Assert.ThrowsAsync<IOException>(() => CreatePolicy().RunAsync<int>(
             "ask", _ => throw new UnauthorizedAccessException(), TestContext.Current.CancellationToken));
 
         Assert.Equal(0, _retried);
@@ -41,7 +41,7 @@ public sealed class StoreRetryPolicyTests
     [Fact]
     public async Task RunAsync_WithUnexpectedException_RethrowsUnchanged()
     {
-        await Assert.ThrowsAsync<InvalidOperationException>(() => Retries().RunAsync<int>(
+        await Assert.ThrowsAsync<InvalidOperationException>(() => CreatePolicy().RunAsync<int>(
             "ask", _ => throw new InvalidOperationException(), TestContext.Current.CancellationToken));
 
         Assert.Equal(0, _retried);
@@ -52,19 +52,19 @@ public sealed class StoreRetryPolicyTests
     {
         var left = 2 * TriesMax;
 
-        await Retries().RunAsync(
+        await CreatePolicy().RunAsync(
             "store", _ => Task.FromResult(--left == 0 ? AttemptProgress.Done : AttemptProgress.Some),
             TestContext.Current.CancellationToken);
 
         Assert.Equal(0, left);
-        await Assert.ThrowsAsync<IOException>(() => Retries().RunAsync(
+        await Assert.ThrowsAsync<IOException>(() => CreatePolicy().RunAsync(
             "store", _ => Task.FromResult(AttemptProgress.None), TestContext.Current.CancellationToken));
     }
 
     [Fact]
     public async Task RunAsync_WhenIdleTimeoutElapses_CancelsEachAttempt()
     {
-        await Assert.ThrowsAsync<IOException>(() => Retries(TimeSpan.FromMilliseconds(1)).RunAsync<int>(
+        await Assert.ThrowsAsync<IOException>(() => CreatePolicy(TimeSpan.FromMilliseconds(1)).RunAsync<int>(
             "ask",
             async silence =>
             {
@@ -81,7 +81,7 @@ public sealed class StoreRetryPolicyTests
     {
         using var caller = new CancellationTokenSource();
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Retries().RunAsync<int>(
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => CreatePolicy().RunAsync<int>(
             "ask",
             silence =>
             {
@@ -94,11 +94,11 @@ public sealed class StoreRetryPolicyTests
         Assert.Equal(0, _retried);
     }
 
-    private StoreRetryPolicy Retries(TimeSpan? silence = null) => new(
-        new RetrySettings(silence ?? TimeSpan.FromMinutes(1), TimeSpan.FromTicks(1), TriesMax), Judge,
+    private StoreRetryPolicy CreatePolicy(TimeSpan? silence = null) => new(
+        new RetrySettings(silence ?? TimeSpan.FromMinutes(1), TimeSpan.FromTicks(1), TriesMax), Classify,
         () => _retried++, TimeProvider.System, new Jitter(new Random(1)));
 
-    private static AttemptFailure? Judge(string what, Exception exception) => exception is InvalidOperationException
+    private static AttemptFailure? Classify(string what, Exception exception) => exception is InvalidOperationException
         ? null
         : new AttemptFailure(
             new IOException($"Operation '{what}' failed."), exception is not UnauthorizedAccessException);

@@ -33,7 +33,7 @@ public sealed class TicketSerializerTests
     [Fact]
     public void Read_WithUnknownField_PreservesField()
     {
-        var text = Changed(form => form["colour"] = new JsonObject { ["of"] = "tomorrow" });
+        var text = ModifyJson(form => form["colour"] = new JsonObject { ["of"] = "tomorrow" });
 
         var again = TicketSerializer.Write(TicketSerializer.Read(text).Ticket!);
 
@@ -56,7 +56,7 @@ public sealed class TicketSerializerTests
     [InlineData("remainingMs", "-5", "deadline is out of range")]
     public void Read_WithInvalidField_ReportsField(string field, string? value, string reason)
     {
-        var text = Changed(form => form[field] = value is null ? null : JsonNode.Parse(value));
+        var text = ModifyJson(form => form[field] = value is null ? null : JsonNode.Parse(value));
 
         var reading = TicketSerializer.Read(text);
 
@@ -71,12 +71,12 @@ public sealed class TicketSerializerTests
     [Fact]
     public void Read_WhenTooLong_IsRejected()
     {
-        var text = Changed(form => form["x"] = new string('x', TicketSerializer.BytesMax));
+        var text = ModifyJson(form => form["x"] = new string('x', TicketSerializer.BytesMax));
 
         Assert.Contains("the limit is", TicketSerializer.Read(text).Reason, StringComparison.Ordinal);
     }
 
-    private static byte[] Changed(Action<JsonNode> change)
+    private static byte[] ModifyJson(Action<JsonNode> change)
     {
         var form = JsonNode.Parse(TicketSerializer.Write(TicketGen.Tickets.Single()))!;
         change(form);

@@ -19,7 +19,7 @@ public sealed class JobUsageTests
         var job = Job(new(ImageFormat.Jpeg, 400, 300), "width=10&format=webp", "width=20&format=avif");
 
         var usage = JobUsage.CreateRecord(
-            job, Ended(Made("t0", ImageFormat.Webp, 100), Made("t1", ImageFormat.Avif, 50)));
+            job, CreateOutcome(Succeeded("t0", ImageFormat.Webp, 100), Succeeded("t1", ImageFormat.Avif, 50)));
 
         Assert.True(usage.IsBillable);
         Assert.Equal((2, 150L, 1_000L, 120_000L), (usage.Results, usage.BytesOut, usage.BytesIn, usage.Pixels));
@@ -35,9 +35,10 @@ public sealed class JobUsageTests
             new(ImageFormat.Jpeg, 400, 300), "width=10&format=avif", "width=10&format=jpeg", "width=20&format=jpeg",
             "width=30&format=jpeg");
 
-        var usage = JobUsage.CreateRecord(job, Ended(
-            Made("t0", ImageFormat.Avif, 50), Made("t1", ImageFormat.Jpeg, 9), Made("t2", ImageFormat.Jpeg, 9),
-            Made("t3", ImageFormat.Jpeg, 9)));
+        var usage = JobUsage.CreateRecord(job, CreateOutcome(
+            Succeeded("t0", ImageFormat.Avif, 50), Succeeded("t1", ImageFormat.Jpeg, 9),
+            Succeeded("t2", ImageFormat.Jpeg, 9),
+            Succeeded("t3", ImageFormat.Jpeg, 9)));
 
         Assert.Equal(new ResultCounts(3, 1, 0), usage.Counts);
         Assert.Equal(
@@ -51,7 +52,7 @@ public sealed class JobUsageTests
         var job = Job(new(ImageFormat.Jpeg, 400, 300), "width=10&format=avif", "width=20&format=avif");
 
         var usage = JobUsage.CreateRecord(
-            job, Ended(Made("t0", ImageFormat.Avif, 50), Made("t1", ImageFormat.Avif, 9)));
+            job, CreateOutcome(Succeeded("t0", ImageFormat.Avif, 50), Succeeded("t1", ImageFormat.Avif, 9)));
 
         Assert.Null(usage.Counts);
         Assert.Equal((UsageClass.Avif, 2L), Assert.Single(usage.ToSums().Select(sum => (sum.Class, sum.Billable))));
@@ -75,7 +76,7 @@ public sealed class JobUsageTests
     {
         var job = Job(new(ImageFormat.Jpeg, 400, 300), "width=10&format=webp", "width=20&format=avif");
 
-        var usage = JobUsage.CreateRecord(job, Ended(Made("t0", ImageFormat.Webp, 100), Failed("t1")));
+        var usage = JobUsage.CreateRecord(job, CreateOutcome(Succeeded("t0", ImageFormat.Webp, 100), Failed("t1")));
 
         Assert.Equal((1, UsageClass.Standard, 200), (usage.Results, usage.Class, usage.Status));
     }
@@ -85,7 +86,8 @@ public sealed class JobUsageTests
     {
         var job = Job(new(ImageFormat.Gif, 10, 10, Frames: 7), "width=5&format=gif", "width=5&format=jpeg");
 
-        var usage = JobUsage.CreateRecord(job, Ended(Made("t0", ImageFormat.Gif, 9), Made("t1", ImageFormat.Jpeg, 9)));
+        var usage = JobUsage.CreateRecord(
+            job, CreateOutcome(Succeeded("t0", ImageFormat.Gif, 9), Succeeded("t1", ImageFormat.Jpeg, 9)));
 
         Assert.Equal((UsageClass.Animation, 700L), (usage.Class, usage.Pixels));
         Assert.Equal(new ResultCounts(1, 0, 1), usage.Counts);
@@ -94,7 +96,7 @@ public sealed class JobUsageTests
     [Fact]
     public void CreateRecord_WhenJobFailed_IsNotBillable()
     {
-        var usage = JobUsage.CreateRecord(Job(new(ImageFormat.Jpeg, 4, 3), "width=2"), Ended(Failed("t0")));
+        var usage = JobUsage.CreateRecord(Job(new(ImageFormat.Jpeg, 4, 3), "width=2"), CreateOutcome(Failed("t0")));
 
         Assert.Equal((false, 0, 422, null), (usage.IsBillable, usage.Results, usage.Status, usage.Result));
     }
@@ -113,7 +115,7 @@ public sealed class JobUsageTests
     public void CreateRecord_IsDeterministicAndTruncatesToMilliseconds()
     {
         var job = Job(new(ImageFormat.Jpeg, 4, 3), "width=2");
-        var outcome = Ended(Made("t0", ImageFormat.Jpeg, 9)) with { FinishedAt = Noon.AddTicks(12_345) };
+        var outcome = CreateOutcome(Succeeded("t0", ImageFormat.Jpeg, 9)) with { FinishedAt = Noon.AddTicks(12_345) };
 
         Assert.Equal(JobUsage.CreateRecord(job, outcome), JobUsage.CreateRecord(job, outcome));
         Assert.Equal(Noon.AddMilliseconds(1), JobUsage.CreateRecord(job, outcome).At);
@@ -129,7 +131,7 @@ public sealed class JobUsageTests
         Transforms = [.. transforms.Select((text, number) => new JobTransform($"t{number}", text))],
     };
 
-    private static JobOutcome Ended(params TransformOutcome[] transforms) => new()
+    private static JobOutcome CreateOutcome(params TransformOutcome[] transforms) => new()
     {
         Id = Id,
         Tenant = "t",
@@ -138,7 +140,7 @@ public sealed class JobUsageTests
         Transforms = transforms,
     };
 
-    private static TransformOutcome Made(string name, ImageFormat format, long bytes) =>
+    private static TransformOutcome Succeeded(string name, ImageFormat format, long bytes) =>
         new(name, new JobResult(ObjectKey.Parse("r"), bytes, Hash, format, 1, 1, 1), null);
 
     private static TransformOutcome Failed(string name) =>

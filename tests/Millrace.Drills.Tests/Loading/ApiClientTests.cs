@@ -20,7 +20,7 @@ public sealed class ApiClientTests : IDisposable
     [Fact]
     public async Task Send_WhenConnectTimesOut_TriesNextEdge()
     {
-        var (deaf, sound) = (await DeafAsync(), Sound());
+        var (deaf, sound) = (await ListenWithFullBacklogAsync(), ListenAndRespond());
 
         Assert.Equal(200, (await SendAsync([deaf, sound])).Status);
         Assert.Equal(200, (await SendAsync([sound, deaf])).Status);
@@ -29,7 +29,7 @@ public sealed class ApiClientTests : IDisposable
     [Fact]
     public async Task Send_WhenEveryConnectTimesOut_ReportsNotSent()
     {
-        var reply = await SendAsync([await DeafAsync()]);
+        var reply = await SendAsync([await ListenWithFullBacklogAsync()]);
 
         Assert.Equal((0, Reply.NotSent), (reply.Status, reply.Code));
     }
@@ -37,7 +37,8 @@ public sealed class ApiClientTests : IDisposable
     [Fact]
     public async Task Send_WhenResponseTimesOut_DoesNotFailOver()
     {
-        var reply = await SendAsync([Silent(), Silent()], TimeSpan.FromMilliseconds(300));
+        var reply = await SendAsync(
+            [ListenWithoutResponding(), ListenWithoutResponding()], TimeSpan.FromMilliseconds(300));
 
         Assert.Equal((0, "timeout"), (reply.Status, reply.Code));
     }
@@ -50,7 +51,7 @@ public sealed class ApiClientTests : IDisposable
     }
 
     // Fills the accept backlog so that the operating system drops further connection attempts.
-    private async Task<Uri> DeafAsync()
+    private async Task<Uri> ListenWithFullBacklogAsync()
     {
         var listener = Listen(backlog: 0);
         for (var waiting = 0; waiting < 2; waiting++)
@@ -67,19 +68,19 @@ public sealed class ApiClientTests : IDisposable
                 // The backlog is full.
             }
         }
-        return AddressOf(listener);
+        return GetAddress(listener);
     }
 
-    private Uri Silent() => AddressOf(Listen(backlog: 8));
+    private Uri ListenWithoutResponding() => GetAddress(Listen(backlog: 8));
 
-    private Uri Sound()
+    private Uri ListenAndRespond()
     {
         var listener = Listen(backlog: 8);
-        _ = AnswerAsync(listener);
-        return AddressOf(listener);
+        _ = RespondAsync(listener);
+        return GetAddress(listener);
     }
 
-    private static async Task AnswerAsync(TcpListener listener)
+    private static async Task RespondAsync(TcpListener listener)
     {
         var request = new byte[4096];
         while (true)
@@ -105,5 +106,5 @@ public sealed class ApiClientTests : IDisposable
         return listener;
     }
 
-    private static Uri AddressOf(TcpListener listener) => new($"http://{listener.LocalEndpoint}");
+    private static Uri GetAddress(TcpListener listener) => new($"http://{listener.LocalEndpoint}");
 }

@@ -4,14 +4,14 @@ namespace Millrace.Drills.Tests.Loading;
 
 public sealed class PumpTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
     [Fact]
     public async Task Run_WhenRateIncreases_AppliesNewRateImmediately()
     {
         const double onceAnHour = 1.0 / 3600;
         var rate = onceAnHour;
-        using var stop = new CancellationTokenSource(Patience, TimeProvider.System);
+        using var stop = new CancellationTokenSource(TestTimeout, TimeProvider.System);
         var begun = 0;
         var running = new Pump(100, TimeProvider.System).RunAsync(
             () => Volatile.Read(ref rate),
@@ -23,7 +23,7 @@ public sealed class PumpTests
             stop.Token);
 
         Volatile.Write(ref rate, 1000);
-        await running.WaitAsync(Patience, TestContext.Current.CancellationToken);
+        await running.WaitAsync(TestTimeout, TestContext.Current.CancellationToken);
 
         Assert.Equal(5, begun);
     }

@@ -32,5 +32,5 @@ public sealed class ReplyTests
     [InlineData(429, "rate-limited", false)]
     [InlineData(200, "", false)]
     public void ShouldFailOver_IsTrueWhenUnavailableButNotWhenOverloaded(int status, string code, bool moves) =>
-        Assert.Equal(moves, new Reply(status, code, "", []).IsElsewhere);
+        Assert.Equal(moves, new Reply(status, code, "", []).ShouldFailOver);
 }

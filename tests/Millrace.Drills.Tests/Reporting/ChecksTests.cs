@@ -19,7 +19,7 @@ public sealed class ChecksTests : IDisposable
         done
         """;
 
-    private readonly ScriptFolder _folder = new("drills/run");
+    private readonly ScriptSandbox _folder = new("drills/run");
 
     public ChecksTests()
     {

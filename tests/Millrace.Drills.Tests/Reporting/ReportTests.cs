@@ -20,9 +20,9 @@ public sealed class ReportTests
     [Fact]
     public void Markdown_WhenADrillPassed_HasOneRowWithItsGuaranteeAndResult()
     {
-        var drill = AllDrills.Named("leader-kill")!;
+        var drill = AllDrills.Find("leader-kill")!;
 
-        var table = Report.Markdown([drill], [Verdict(RulingState.Holds)]);
+        var table = Report.Markdown([drill], [Verdict(CheckState.Holds)]);
 
         var row = Assert.Single(table.TrimEnd().Split('\n').Skip(2));
         Assert.Equal($"| `leader-kill` | {drill.Promise} | Passed | 0 of 3 | 1.5 s |", row);
@@ -31,9 +31,9 @@ public sealed class ReportTests
     [Fact]
     public void Markdown_WhenADrillFailed_ShowsTheFailure()
     {
-        var drill = AllDrills.Named("leader-kill")!;
+        var drill = AllDrills.Find("leader-kill")!;
 
-        var table = Report.Markdown([drill], [Verdict(RulingState.Broken) with { LongestGapSeconds = null }]);
+        var table = Report.Markdown([drill], [Verdict(CheckState.Broken) with { LongestGapSeconds = null }]);
 
         Assert.Contains("| **Failed** | 0 of 3 | - |", table, StringComparison.Ordinal);
     }
@@ -62,7 +62,7 @@ public sealed class ReportTests
     [Fact]
     public void Draw_ShowsEachConversionAndTheFault()
     {
-        var svg = Picture.Draw("leader-kill <1>", new Facts(Doctored.Sound()));
+        var svg = DrillChart.Draw("leader-kill <1>", new HistoryIndex(TestHistory.Valid()));
 
         Assert.Equal(3, svg.Split("<circle").Length - 1);
         Assert.Contains(">kill</text>", svg, StringComparison.Ordinal);
@@ -72,14 +72,14 @@ public sealed class ReportTests
     [Fact]
     public void Of_GroupsRequestsIntoBeforeDuringAndAfterTheFault()
     {
-        var phases = Phase.Of(new Facts(Doctored.Sound()), Operation.Convert);
+        var phases = Phase.From(new HistoryIndex(TestHistory.Valid()), Operation.Convert);
 
         Assert.Equal([("before", 1), ("during", 0), ("after", 2)], phases.Select(phase => (phase.Name, phase.Begun)));
     }
 
-    private static DrillVerdict Verdict(RulingState state) => new(
+    private static DrillVerdict Verdict(CheckState state) => new(
         "leader-kill", "", 1, DateTimeOffset.UnixEpoch, state, [],
-        Phase.Of(new Facts(Doctored.Sound()), Operation.Convert))
+        Phase.From(new HistoryIndex(TestHistory.Valid()), Operation.Convert))
     {
         LongestGapSeconds = 1.5,
     };

@@ -17,10 +17,10 @@ public sealed class RunTableTests : IDisposable
     public void Runs_WhenAFailureIsFollowedByAnInconclusiveRun_ReturnsTheFailure()
     {
         Table().Append(Run(seed: 1, minute: 1));
-        Table().Append(Run(seed: 2, minute: 2) with { State = RulingState.Broken });
-        Table().Append(Run(seed: 3, minute: 3) with { State = RulingState.Unknown });
+        Table().Append(Run(seed: 2, minute: 2) with { State = CheckState.Broken });
+        Table().Append(Run(seed: 3, minute: 3) with { State = CheckState.Unknown });
 
-        Assert.Equal(RulingState.Broken, Assert.Single(Table().Runs).State);
+        Assert.Equal(CheckState.Broken, Assert.Single(Table().Runs).State);
     }
 
     [Fact]
@@ -66,8 +66,8 @@ public sealed class RunTableTests : IDisposable
     private RunTable Table() => new(Path.Combine(_folder, "saved.jsonl"), Path.Combine(_folder, "local.jsonl"));
 
     private static DrillVerdict Run(int seed, int minute) => new(
-        "leader-kill", "a guarantee", seed, DateTimeOffset.UnixEpoch.AddMinutes(minute), RulingState.Holds,
-        [new Ruling("J1", RulingState.Holds, "all", [])], [new Phase("before", 3, 1, 1.5, 2.5, 3.5)])
+        "leader-kill", "a guarantee", seed, DateTimeOffset.UnixEpoch.AddMinutes(minute), CheckState.Holds,
+        [new CheckResult("J1", CheckState.Holds, "all", [])], [new Phase("before", 3, 1, 1.5, 2.5, 3.5)])
     {
         FaultEvents = 4,
         LongestGapSeconds = 1.5,

@@ -6,7 +6,7 @@ namespace Millrace.Drills.Tests.Reporting;
 [SupportedOSPlatform("linux")]
 public sealed class TestScriptsTests : IDisposable
 {
-    private readonly ScriptFolder _folder = new("dev", "tests/run");
+    private readonly ScriptSandbox _folder = new("dev", "tests/run");
 
     public TestScriptsTests()
     {

@@ -8,11 +8,11 @@ public sealed class AdmissionGateTests
     [Fact]
     public async Task Request_WhenEdgeIsFull_IsRejectedBeforeBodyIsRead()
     {
-        var held = new HeldConverter();
+        var held = new BlockingConverter();
         await using var server = await EdgeServer.StartAsync(
             held.ConvertAsync, settings: ("Edge:Admission:RequestsMax", "1"));
         var first = server.ConvertAsync();
-        await held.CameAsync();
+        await held.WaitForCallAsync();
         using var client = await RawClient.ConnectAsync(server);
 
         await client.SendAsync("POST /v1/images:convert HTTP/1.1\r\nHost: x\r\nContent-Length: 9999999\r\n\r\n");
@@ -30,13 +30,13 @@ public sealed class AdmissionGateTests
     [Fact]
     public async Task Request_WhenByteLimitIsReached_IsRejected()
     {
-        var held = new HeldConverter();
+        var held = new BlockingConverter();
         await using var server = await EdgeServer.StartAsync(
             held.ConvertAsync, settings: ("Edge:Admission:BytesMax", "1048576"));
-        var first = server.ConvertAsync(content: Pictures.Body(Pictures.Png(bytes: 1_000_000)));
-        await held.CameAsync();
+        var first = server.ConvertAsync(content: FakeImages.Body(FakeImages.Png(bytes: 1_000_000)));
+        await held.WaitForCallAsync();
 
-        var second = await server.ConvertAsync(content: Pictures.Body(Pictures.Png(bytes: 100_000)));
+        var second = await server.ConvertAsync(content: FakeImages.Body(FakeImages.Png(bytes: 100_000)));
         held.Release();
 
         await second.ProblemAsync(503, "bytes-full");
@@ -48,7 +48,7 @@ public sealed class AdmissionGateTests
     {
         await using var server = await EdgeServer.StartAsync(settings: ("Edge:Admission:BytesMax", "1048576"));
 
-        var response = await server.ConvertAsync(content: Pictures.Chunked(Pictures.Png(bytes: 3_000_000)));
+        var response = await server.ConvertAsync(content: FakeImages.Chunked(FakeImages.Png(bytes: 3_000_000)));
         var next = await server.ConvertAsync();
 
         await response.ProblemAsync(503, "bytes-full");
@@ -59,7 +59,7 @@ public sealed class AdmissionGateTests
     public async Task Request_WhenExpectedWaitExceedsDeadline_IsRejected()
     {
         var slow = new ConversionTiming(TimeSpan.Zero, TimeSpan.FromMinutes(1), 1);
-        var held = new HeldConverter();
+        var held = new BlockingConverter();
         var first = true;
         await using var server = await EdgeServer.StartAsync(
             async (request, cancellationToken) =>
@@ -71,7 +71,7 @@ public sealed class AdmissionGateTests
         await server.ConvertAsync();
         await server.Measured.UntilGaugeAsync("millrace.edge.in_flight", 0);
         var second = server.ConvertAsync();
-        await held.CameAsync();
+        await held.WaitForCallAsync();
 
         var third = await server.ConvertAsync();
         held.Release();
@@ -86,12 +86,12 @@ public sealed class AdmissionGateTests
         await using var server = await EdgeServer.StartAsync(
             Converters.Failing(ConversionFailure.Damaged), settings: ("Edge:Admission:RequestsMax", "1"));
 
-        for (var i = 0; i < 5; i++) await EndlessAsync(server, i);
+        for (var i = 0; i < 5; i++) await SendFailingRequestAsync(server, i);
         await server.Measured.UntilGaugeAsync("millrace.edge.in_flight", 0);
         await server.Measured.UntilGaugeAsync("millrace.edge.bytes_held", 0);
     }
 
-    private static async Task EndlessAsync(EdgeServer server, int way)
+    private static async Task SendFailingRequestAsync(EdgeServer server, int way)
     {
         using var client = await RawClient.ConnectAsync(server);
         var length = way % 2 == 0 ? "Content-Length: 3" : "Content-Length: 999999";

@@ -10,7 +10,7 @@ public sealed class JobLimitsTests
     [Fact]
     public async Task Submit_WhenOpenJobLimitIsReached_IsRejected()
     {
-        await using var server = await StartAsync(PlannedCallers.Ample with { JobsOpen = 2 });
+        await using var server = await StartAsync(FakeCallerSource.Ample with { JobsOpen = 2 });
         await server.SubmitAsync();
         await server.SubmitAsync();
 
@@ -26,7 +26,7 @@ public sealed class JobLimitsTests
     [Fact]
     public async Task Submit_AfterOpenJobFinishes_IsAccepted()
     {
-        await using var server = await StartAsync(PlannedCallers.Ample with { JobsOpen = 2 });
+        await using var server = await StartAsync(FakeCallerSource.Ample with { JobsOpen = 2 });
         await server.SubmitAsync();
         await server.SubmitAsync();
         await server.EndAsync(await server.Queue.TakeAsync());
@@ -39,7 +39,7 @@ public sealed class JobLimitsTests
     [Fact]
     public async Task Submit_WithSameIdempotencyKey_CountsOnce()
     {
-        await using var server = await StartAsync(PlannedCallers.Ample with { JobsOpen = 2 });
+        await using var server = await StartAsync(FakeCallerSource.Ample with { JobsOpen = 2 });
         await server.SubmitAsync(headers: ("Idempotency-Key", "\"one\""));
         await server.SubmitAsync(headers: ("Idempotency-Key", "\"one\""));
 
@@ -51,10 +51,10 @@ public sealed class JobLimitsTests
     [Fact]
     public async Task SubmitAndUpload_WhenPlanLacksBulkLane_AreRejected()
     {
-        await using var server = await StartAsync(PlannedCallers.Ample with { Lanes = [Lane.Interactive] });
+        await using var server = await StartAsync(FakeCallerSource.Ample with { Lanes = [Lane.Interactive] });
 
         var job = await server.SubmitAsync();
-        var upload = await server.SendAsync(HttpMethod.Post, "/v1/uploads", Pictures.Body());
+        var upload = await server.SendAsync(HttpMethod.Post, "/v1/uploads", FakeImages.Body());
 
         await job.ProblemAsync(403, "lane-not-allowed");
         await upload.ProblemAsync(403, "lane-not-allowed");
@@ -64,11 +64,11 @@ public sealed class JobLimitsTests
     [Fact]
     public async Task Upload_WhenLargerThanPlanLimit_ReportsLimit()
     {
-        await using var server = await StartAsync(PlannedCallers.Ample with { BytesMax = 1_000 });
+        await using var server = await StartAsync(FakeCallerSource.Ample with { BytesMax = 1_000 });
 
         var upload = await server.SendAsync(
-            HttpMethod.Post, "/v1/uploads", Pictures.Body(Pictures.Png(bytes: 1_001)));
-        var job = await server.SubmitAsync(content: Pictures.Body(Pictures.Png(bytes: 1_001)));
+            HttpMethod.Post, "/v1/uploads", FakeImages.Body(FakeImages.Png(bytes: 1_001)));
+        var job = await server.SubmitAsync(content: FakeImages.Body(FakeImages.Png(bytes: 1_001)));
 
         foreach (var refused in new[] { upload, job })
         {
@@ -80,7 +80,7 @@ public sealed class JobLimitsTests
     [Fact]
     public async Task Submit_WhenPlanHasShorterRetention_UsesPlanRetention()
     {
-        await using var server = await StartAsync(PlannedCallers.Ample with { Retention = TimeSpan.FromHours(2) });
+        await using var server = await StartAsync(FakeCallerSource.Ample with { Retention = TimeSpan.FromHours(2) });
 
         var kept = await server.SubmitAsync();
         var longer = await server.SubmitAsync("?width=20&format=webp&keepSeconds=7201");
@@ -96,7 +96,7 @@ public sealed class JobLimitsTests
     public async Task List_WhenRateLimitIsExceeded_IsRejected()
     {
         await using var server = await StartAsync(
-            PlannedCallers.Ample with { RequestsPerSecond = 0.001, Burst = 1 });
+            FakeCallerSource.Ample with { RequestsPerSecond = 0.001, Burst = 1 });
 
         var first = await server.GetAsync(JobServer.Path);
         var second = await server.GetAsync(JobServer.Path);
@@ -107,5 +107,5 @@ public sealed class JobLimitsTests
     }
 
     private static Task<JobServer> StartAsync(TenantLimits limits) => JobServer.StartAsync(
-        new JobServerParts { Services = new PlannedCallers(_ => limits).AddTo });
+        new JobServerParts { Services = new FakeCallerSource(_ => limits).AddTo });
 }

@@ -7,15 +7,15 @@ public sealed class SheddingTests
     [Fact]
     public async Task Request_WithinQuotaOnFullEdge_ShedsNewestRequestOfBusiestTenant()
     {
-        var held = new HeldConverter();
+        var held = new BlockingConverter();
         await using var server = await StartAsync(held, ("Edge:Admission:RequestsMax", "2"));
         var first = ConvertAsync(server, "hog");
-        await held.CameAsync();
+        await held.WaitForCallAsync();
         var second = ConvertAsync(server, "hog");
-        await held.CameAsync();
+        await held.WaitForCallAsync();
 
         var small = ConvertAsync(server, "small");
-        await held.CameAsync();
+        await held.WaitForCallAsync();
         var shed = await second;
         var more = await ConvertAsync(server, "hog");
         held.Release();
@@ -33,10 +33,10 @@ public sealed class SheddingTests
     [Fact]
     public async Task Request_WhileBodyIsBeingRead_CanBeShed()
     {
-        var held = new HeldConverter();
+        var held = new BlockingConverter();
         await using var server = await StartAsync(held, ("Edge:Admission:RequestsMax", "2"));
         var first = ConvertAsync(server, "hog");
-        await held.CameAsync();
+        await held.WaitForCallAsync();
         using var client = await RawClient.ConnectAsync(server);
         await client.SendAsync(
             "POST /v1/images:convert HTTP/1.1\r\nHost: x\r\nMillrace-Tenant: hog\r\nContent-Length: 999\r\n\r\nabc");
@@ -55,15 +55,15 @@ public sealed class SheddingTests
     [Fact]
     public async Task Request_WhenAnotherTenantUsesByteLimit_IsAdmitted()
     {
-        var held = new HeldConverter();
+        var held = new BlockingConverter();
         await using var server = await StartAsync(held, ("Edge:Admission:BytesMax", "1048576"));
         var first = ConvertAsync(server, "hog", 500_000);
-        await held.CameAsync();
+        await held.WaitForCallAsync();
         var second = ConvertAsync(server, "hog", 500_000);
-        await held.CameAsync();
+        await held.WaitForCallAsync();
 
         var small = ConvertAsync(server, "small", 200_000);
-        await held.CameAsync();
+        await held.WaitForCallAsync();
         held.Release();
 
         await (await second).ProblemAsync(503, "shed");
@@ -74,13 +74,13 @@ public sealed class SheddingTests
     [Fact]
     public async Task Request_WithoutApiKeys_IsStillSubjectToQuota()
     {
-        var held = new HeldConverter();
+        var held = new BlockingConverter();
         await using var server = await EdgeServer.StartAsync(
             held.ConvertAsync, settings: ("Edge:Admission:RequestsMax", "2"));
         var first = ConvertAsync(server, "hog");
-        await held.CameAsync();
+        await held.WaitForCallAsync();
         var second = ConvertAsync(server, "hog");
-        await held.CameAsync();
+        await held.WaitForCallAsync();
 
         var small = ConvertAsync(server, "small");
         await (await second).ProblemAsync(503, "shed");
@@ -90,9 +90,9 @@ public sealed class SheddingTests
         Assert.Equal(HttpStatusCode.OK, (await first).StatusCode);
     }
 
-    private static Task<EdgeServer> StartAsync(HeldConverter held, params (string Key, string Value)[] settings) =>
-        PlannedCallers.ServeAsync(PlannedCallers.Ample, held.ConvertAsync, settings: settings);
+    private static Task<EdgeServer> StartAsync(BlockingConverter held, params (string Key, string Value)[] settings) =>
+        FakeCallerSource.ServeAsync(FakeCallerSource.Ample, held.ConvertAsync, settings: settings);
 
     private static Task<HttpResponseMessage> ConvertAsync(EdgeServer server, string tenant, int bytes = 1_000) =>
-        server.ConvertAsync("", Pictures.Body(Pictures.Png(bytes: bytes)), ("Millrace-Tenant", tenant));
+        server.ConvertAsync("", FakeImages.Body(FakeImages.Png(bytes: bytes)), ("Millrace-Tenant", tenant));
 }

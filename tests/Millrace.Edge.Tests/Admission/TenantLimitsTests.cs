@@ -11,8 +11,8 @@ public sealed class TenantLimitsTests
     [Fact]
     public async Task Request_WhenTenantHasLimits_ReturnsRateLimitHeaders()
     {
-        await using var server = await PlannedCallers.ServeAsync(
-            PlannedCallers.Ample with { RequestsPerSecond = 2, Burst = 5 }, time: _time);
+        await using var server = await FakeCallerSource.ServeAsync(
+            FakeCallerSource.Ample with { RequestsPerSecond = 2, Burst = 5 }, time: _time);
 
         var response = await server.ConvertAsync();
 
@@ -23,8 +23,8 @@ public sealed class TenantLimitsTests
     [Fact]
     public async Task Request_WhenRateIsBelowOnePerSecond_ReportsWindowInWholeSeconds()
     {
-        await using var server = await PlannedCallers.ServeAsync(
-            PlannedCallers.Ample with { RequestsPerSecond = 0.4, Burst = 1 }, time: _time);
+        await using var server = await FakeCallerSource.ServeAsync(
+            FakeCallerSource.Ample with { RequestsPerSecond = 0.4, Burst = 1 }, time: _time);
 
         var response = await server.ConvertAsync();
 
@@ -46,8 +46,8 @@ public sealed class TenantLimitsTests
     [Fact]
     public async Task Request_WhenRateLimitIsExceeded_IsRejectedUntilBucketRefills()
     {
-        await using var server = await PlannedCallers.ServeAsync(
-            PlannedCallers.Ample with { RequestsPerSecond = 0.5, Burst = 2 }, time: _time);
+        await using var server = await FakeCallerSource.ServeAsync(
+            FakeCallerSource.Ample with { RequestsPerSecond = 0.5, Burst = 2 }, time: _time);
         await server.ConvertAsync();
         await server.ConvertAsync();
 
@@ -68,8 +68,8 @@ public sealed class TenantLimitsTests
     [Fact]
     public async Task Request_WhenRateLimitIsExceeded_IsRejectedBeforeBodyIsRead()
     {
-        await using var server = await PlannedCallers.ServeAsync(
-            PlannedCallers.Ample with { RequestsPerSecond = 0.1, Burst = 1 }, time: _time);
+        await using var server = await FakeCallerSource.ServeAsync(
+            FakeCallerSource.Ample with { RequestsPerSecond = 0.1, Burst = 1 }, time: _time);
         await server.ConvertAsync();
         using var client = await RawClient.ConnectAsync(server);
 
@@ -84,11 +84,12 @@ public sealed class TenantLimitsTests
     [Fact]
     public async Task Request_WithTwoLiveEdges_GetsHalfOfEachLimitButAtLeastOne()
     {
-        var held = new HeldConverter();
-        await using var server = await PlannedCallers.ServeAsync(
-            PlannedCallers.Ample with { RequestsPerSecond = 1, Burst = 6, InFlight = 1 }, held.ConvertAsync, _time, 2);
+        var held = new BlockingConverter();
+        await using var server = await FakeCallerSource.ServeAsync(
+            FakeCallerSource.Ample with { RequestsPerSecond = 1, Burst = 6, InFlight = 1 }, held.ConvertAsync, _time,
+            2);
         var first = server.ConvertAsync();
-        await held.CameAsync();
+        await held.WaitForCallAsync();
 
         var second = await server.ConvertAsync();
         held.Release();
@@ -103,13 +104,13 @@ public sealed class TenantLimitsTests
     [Fact]
     public async Task Request_WhenLaneIsFull_IsRejectedOnlyInThatLane()
     {
-        var held = new HeldConverter();
-        await using var server = await PlannedCallers.ServeAsync(
-            PlannedCallers.Ample with { InFlight = 1 }, held.ConvertAsync);
+        var held = new BlockingConverter();
+        await using var server = await FakeCallerSource.ServeAsync(
+            FakeCallerSource.Ample with { InFlight = 1 }, held.ConvertAsync);
         var quick = server.ConvertAsync("?format=webp");
-        await held.CameAsync();
+        await held.WaitForCallAsync();
         var slow = server.ConvertAsync("?format=avif");
-        await held.CameAsync();
+        await held.WaitForCallAsync();
 
         var more = await server.ConvertAsync("?format=webp");
         var moreSlow = await server.ConvertAsync("?format=avif");
@@ -127,8 +128,8 @@ public sealed class TenantLimitsTests
     [Fact]
     public async Task Request_WhenPlanLacksLane_IsRejected()
     {
-        await using var server = await PlannedCallers.ServeAsync(
-            PlannedCallers.Ample with { Lanes = [Lane.Interactive] });
+        await using var server = await FakeCallerSource.ServeAsync(
+            FakeCallerSource.Ample with { Lanes = [Lane.Interactive] });
 
         var slow = await server.ConvertAsync("?format=avif");
         var quick = await server.ConvertAsync("?format=webp");
@@ -141,7 +142,8 @@ public sealed class TenantLimitsTests
     [Fact]
     public async Task Request_WhenPlanHasOnlyHeavyLane_IsCheckedAfterProbe()
     {
-        await using var server = await PlannedCallers.ServeAsync(PlannedCallers.Ample with { Lanes = [Lane.Heavy] });
+        await using var server = await FakeCallerSource.ServeAsync(
+            FakeCallerSource.Ample with { Lanes = [Lane.Heavy] });
 
         var quick = await server.ConvertAsync("?format=webp");
         var slow = await server.ConvertAsync("?format=avif");
@@ -153,10 +155,10 @@ public sealed class TenantLimitsTests
     [Fact]
     public async Task Request_WhenBytesExceedPlanLimit_ReportsLimit()
     {
-        await using var server = await PlannedCallers.ServeAsync(PlannedCallers.Ample with { BytesMax = 1_000 });
+        await using var server = await FakeCallerSource.ServeAsync(FakeCallerSource.Ample with { BytesMax = 1_000 });
 
-        var told = await server.ConvertAsync(content: Pictures.Body(Pictures.Png(bytes: 1_001)));
-        var untold = await server.ConvertAsync(content: Pictures.Chunked(Pictures.Png(bytes: 1_001)));
+        var told = await server.ConvertAsync(content: FakeImages.Body(FakeImages.Png(bytes: 1_001)));
+        var untold = await server.ConvertAsync(content: FakeImages.Chunked(FakeImages.Png(bytes: 1_001)));
 
         foreach (var refused in new[] { told, untold })
         {
@@ -168,7 +170,7 @@ public sealed class TenantLimitsTests
     [Fact]
     public async Task Request_WhenPixelsExceedPlanLimit_ReportsLimit()
     {
-        await using var server = await PlannedCallers.ServeAsync(PlannedCallers.Ample with { PixelsMax = 1_199 });
+        await using var server = await FakeCallerSource.ServeAsync(FakeCallerSource.Ample with { PixelsMax = 1_199 });
 
         var refused = await server.ConvertAsync();
 
@@ -181,9 +183,10 @@ public sealed class TenantLimitsTests
     public async Task Request_WhenServiceLimitIsExceeded_IsRejectedRegardlessOfPlan()
     {
         await using var server = await EdgeServer.StartAsync(
-            new PlannedCallers(_ => PlannedCallers.Ample).AddTo, limits: new() { BytesMax = 1_000, PixelsMax = 1_199 });
+            new FakeCallerSource(_ => FakeCallerSource.Ample).AddTo,
+            limits: new() { BytesMax = 1_000, PixelsMax = 1_199 });
 
-        var large = await server.ConvertAsync(content: Pictures.Body(Pictures.Png(bytes: 1_001)));
+        var large = await server.ConvertAsync(content: FakeImages.Body(FakeImages.Png(bytes: 1_001)));
         var wide = await server.ConvertAsync();
 
         Assert.False((await large.ProblemAsync(413, "too-many-bytes")).TryGetProperty("allowed", out _));

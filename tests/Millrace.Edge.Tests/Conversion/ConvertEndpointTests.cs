@@ -133,7 +133,7 @@ public sealed partial class ConvertEndpointTests
             return Task.FromResult(Converters.Success(request));
         });
 
-        var response = await server.ConvertAsync(content: Pictures.Body(Pictures.Png(60_000, 60_000)));
+        var response = await server.ConvertAsync(content: FakeImages.Body(FakeImages.Png(60_000, 60_000)));
 
         await response.ProblemAsync(422, "too-many-pixels");
         Assert.False(called);
@@ -145,7 +145,7 @@ public sealed partial class ConvertEndpointTests
         await using var server = await EdgeServer.StartAsync();
 
         var response = await server.ConvertAsync(
-            content: Pictures.Body("not an image at all"u8.ToArray(), "image/png"));
+            content: FakeImages.Body("not an image at all"u8.ToArray(), "image/png"));
 
         await response.ProblemAsync(415, "unsupported-format");
     }
@@ -159,13 +159,13 @@ public sealed partial class ConvertEndpointTests
 
         await server.ConvertAsync();
 
-        await released.Task.WaitAsync(EdgeServer.Patience, TestContext.Current.CancellationToken);
+        await released.Task.WaitAsync(EdgeServer.WaitTimeout, TestContext.Current.CancellationToken);
     }
 
     [Fact]
     public async Task Post_WhenConversionTimesOut_Returns503()
     {
-        var held = new HeldConverter();
+        var held = new BlockingConverter();
         await using var server = await EdgeServer.StartAsync(
             held.ConvertAsync, settings: ("Edge:Convert:RequestTimeout", "00:00:00.200"));
 
@@ -190,11 +190,11 @@ public sealed partial class ConvertEndpointTests
         using var hangUp = new CancellationTokenSource();
 
         var sending = server.ConvertAsync("", null, hangUp.Token);
-        await came.Task.WaitAsync(EdgeServer.Patience, TestContext.Current.CancellationToken);
+        await came.Task.WaitAsync(EdgeServer.WaitTimeout, TestContext.Current.CancellationToken);
         await hangUp.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => sending);
-        await cancelled.Task.WaitAsync(EdgeServer.Patience, TestContext.Current.CancellationToken);
+        await cancelled.Task.WaitAsync(EdgeServer.WaitTimeout, TestContext.Current.CancellationToken);
         await server.Measured.UntilAsync("millrace.edge.requests", "outcome=hung_up");
         Assert.DoesNotContain(server.Log.All, line => line.Level >= Microsoft.Extensions.Logging.LogLevel.Warning);
     }

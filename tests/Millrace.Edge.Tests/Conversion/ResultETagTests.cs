@@ -13,7 +13,7 @@ public sealed class ResultETagTests
         var tag = (await server.ConvertAsync("?width=20&format=webp")).Headers.ETag;
         var reordered = (await server.ConvertAsync("?format=webp&width=20&fit=inside")).Headers.ETag;
         var uploaded = (await server.ConvertAsync(
-            "?width=20&format=webp", Pictures.Form(("file", Pictures.Png())))).Headers.ETag;
+            "?width=20&format=webp", FakeImages.Form(("file", FakeImages.Png())))).Headers.ETag;
 
         Assert.Equal(tag, reordered);
         Assert.Equal(tag, uploaded);
@@ -29,7 +29,7 @@ public sealed class ResultETagTests
         [
             (await server.ConvertAsync("?width=20")).Headers.ETag?.Tag,
             (await server.ConvertAsync("?width=21")).Headers.ETag?.Tag,
-            (await server.ConvertAsync("?width=20", Pictures.Body(Pictures.Png(41)))).Headers.ETag?.Tag,
+            (await server.ConvertAsync("?width=20", FakeImages.Body(FakeImages.Png(41)))).Headers.ETag?.Tag,
             (await other.ConvertAsync("?width=20")).Headers.ETag?.Tag,
         ];
 

@@ -8,16 +8,16 @@ public sealed class CacheEntryTests : IDisposable
 {
     private const string Photo = "/unsafe/w:20/plain/local:///photo.png";
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-pictures-").FullName;
-    private int _made;
+    private int _conversions;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
     public async Task Get_WhenCached_UsesNeitherSourceNorKernel()
     {
-        await using var server = await StartAsync(Holding);
-        var tag = await KeepAsync(server);
-        var (made, opened) = (_made, server.Originals.Opened);
+        await using var server = await StartAsync(LongSourceTtl);
+        var tag = await WarmCacheAsync(server);
+        var (made, opened) = (_conversions, server.Originals.Opened);
 
         using var kept = await server.GetAsync(Photo);
         using var unchanged = await server.GetAsync(Photo, ("If-None-Match", tag));
@@ -28,7 +28,7 @@ public sealed class CacheEntryTests : IDisposable
         Assert.Equal(MemoryOriginals.ModifiedAt, kept.Content.Headers.LastModified);
         Assert.Equal(HttpStatusCode.NotModified, unchanged.StatusCode);
         Assert.All(many, answer => Assert.Equal(HttpStatusCode.OK, answer.StatusCode));
-        Assert.Equal((made, opened), (_made, server.Originals.Opened));
+        Assert.Equal((made, opened), (_conversions, server.Originals.Opened));
         await server.Edge.Measured.UntilAsync("millrace.edge.requests", "outcome=kept");
         var record = server.Edge.Usage.Records[^1];
         Assert.Equal((200, UsageClass.Hit, false, 0), (record.Status, record.Class, record.IsBillable, record.Results));
@@ -36,7 +36,7 @@ public sealed class CacheEntryTests : IDisposable
         Assert.Equal(made, server.Edge.Usage.Records.Count(each => each.IsBillable));
 
         using var anew = await server.GetAsync("/unsafe/bc:1/w:20/plain/local:///photo.png");
-        Assert.Equal((made + 1, opened + 1), (_made, server.Originals.Opened));
+        Assert.Equal((made + 1, opened + 1), (_conversions, server.Originals.Opened));
     }
 
     // Simulates source images in a bucket, where each version check is a slow request.
@@ -44,7 +44,7 @@ public sealed class CacheEntryTests : IDisposable
     public async Task Get_ConcurrentRevalidations_QueryStoreOnce()
     {
         await using var server = await StartAsync();
-        await KeepAsync(server);
+        await WarmCacheAsync(server);
         using var read = await server.GetAsync(Photo);
         var hold = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         (server.Originals.Held, var opened) = (hold.Task, server.Originals.Opened);
@@ -61,33 +61,34 @@ public sealed class CacheEntryTests : IDisposable
     public async Task Get_WhenSourceChanged_ConvertsAgain()
     {
         await using var server = await StartAsync();
-        var tag = await KeepAsync(server);
-        var made = _made;
+        var tag = await WarmCacheAsync(server);
+        var made = _conversions;
 
-        server.Originals["/photo.png"] = Pictures.Png(41);
+        server.Originals["/photo.png"] = FakeImages.Png(41);
         using var changed = await server.GetAsync(Photo);
-        server.Originals["/photo.png"] = Pictures.Png();
+        server.Originals["/photo.png"] = FakeImages.Png();
         using var back = await server.GetAsync(Photo);
 
         Assert.NotEqual(tag, changed.Headers.ETag!.ToString());
         Assert.Equal(tag, back.Headers.ETag!.ToString());
-        Assert.InRange(_made, made + 1, made + 2);
+        Assert.InRange(_conversions, made + 1, made + 2);
     }
 
     [Fact]
     public async Task Get_AfterRestart_IsServedFromDiskOnlyIfSourceIsStillAllowed()
     {
         string tag;
-        await using (var before = await StartAsync(Holding)) tag = await KeepAsync(before);
+        await using (var before = await StartAsync(LongSourceTtl)) tag = await WarmCacheAsync(before);
 
-        await using (var after = await StartAsync(Holding))
+        await using (var after = await StartAsync(LongSourceTtl))
         {
-            var made = _made;
-            Assert.Equal(tag, await KeepAsync(after));
+            var made = _conversions;
+            Assert.Equal(tag, await WarmCacheAsync(after));
             // The cache directory is scanned concurrently with the first requests.
-            Assert.InRange(_made, made, made + 1);
+            Assert.InRange(_conversions, made, made + 1);
         }
-        await using var narrowed = await StartAsync(Holding, ("Pictures:Sources:Allowed:0", "https://example.com/"));
+        await using var narrowed = await StartAsync(
+            LongSourceTtl, ("Pictures:Sources:Allowed:0", "https://example.com/"));
         for (var i = 0; i < 5; i++)
         {
             using var refused = await narrowed.GetAsync(Photo);
@@ -108,32 +109,33 @@ public sealed class CacheEntryTests : IDisposable
             Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
         }
 
-        Assert.Equal(5, _made);
+        Assert.Equal(5, _conversions);
         var told = server.Edge.Log.All.Count(line => line.Text.StartsWith("3104 ", StringComparison.Ordinal));
         Assert.InRange(told, 0, 1);
     }
 
-    private static (string, string) Holding => ("Pictures:Cache:SourceTtl", "1.00:00:00");
+    private static (string, string) LongSourceTtl => ("Pictures:Cache:SourceTtl", "1.00:00:00");
 
-    private Task<PictureServer> StartAsync(params (string Key, string Value)[] settings) => PictureServer.StartAsync(
+    private Task<ImageUrlServer> StartAsync(params (string Key, string Value)[] settings) => ImageUrlServer.StartAsync(
         (request, _) =>
         {
-            Interlocked.Increment(ref _made);
+            Interlocked.Increment(ref _conversions);
             return Task.FromResult(Converters.Success(request));
         },
         [("Pictures:Cache:Folder", _folder), ("Pictures:Cache:FreeBytesMin", "0"),
             ("Pictures:Cache:ReadTimeout", "00:00:10"), .. settings]);
 
     // Repeats the request until it is served without a conversion, and returns the ETag.
-    private async Task<string> KeepAsync(PictureServer server)
+    private async Task<string> WarmCacheAsync(ImageUrlServer server)
     {
         for (var start = TimeProvider.System.GetTimestamp(); ;)
         {
-            var made = _made;
+            var made = _conversions;
             using var answer = await server.GetAsync(Photo);
             Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
-            if (_made == made) return answer.Headers.ETag!.ToString();
-            Assert.True(TimeProvider.System.GetElapsedTime(start) < EdgeServer.Patience, "The image was never cached.");
+            if (_conversions == made) return answer.Headers.ETag!.ToString();
+            Assert.True(
+                TimeProvider.System.GetElapsedTime(start) < EdgeServer.WaitTimeout, "The image was never cached.");
         }
     }
 }

@@ -11,7 +11,7 @@ public sealed class ImageCacheTests : IDisposable
 
     private string[] Files => Directory.GetFiles(_folder, "*", SearchOption.AllDirectories);
 
-    private long BytesOfAll => Files.Sum(file => new FileInfo(file).Length);
+    private long TotalBytes => Files.Sum(file => new FileInfo(file).Length);
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
@@ -20,7 +20,7 @@ public sealed class ImageCacheTests : IDisposable
     {
         using (var before = Open())
         {
-            for (var number = 0; number < 10; number++) await before.KeepAsync(number);
+            for (var number = 0; number < 10; number++) await before.StoreAsync(number);
         }
         File.WriteAllText(Path.Combine(_folder, "00000000000000ff.new"), "partial");
         File.WriteAllText(Path.Combine(_folder, "notes.txt"), "unrelated");
@@ -38,7 +38,7 @@ public sealed class ImageCacheTests : IDisposable
     public async Task Find_CorruptFile_MissesAndDeletesFile(int place)
     {
         using var pictures = Open();
-        await pictures.KeepAsync(0);
+        await pictures.StoreAsync(0);
         var bytes = await File.ReadAllBytesAsync(Files.Single(), TestContext.Current.CancellationToken);
         bytes[place] ^= 4;
         await File.WriteAllBytesAsync(Files.Single(), bytes, TestContext.Current.CancellationToken);
@@ -46,7 +46,7 @@ public sealed class ImageCacheTests : IDisposable
         Assert.False(await pictures.HasAsync(0));
 
         await UntilAsync(() => Task.FromResult(Files.Length == 0));
-        await pictures.KeepAsync(0);
+        await pictures.StoreAsync(0);
     }
 
     [Fact]
@@ -57,23 +57,23 @@ public sealed class ImageCacheTests : IDisposable
 
         for (var number = 0; number < 150; number++)
         {
-            await pictures.KeepAsync(number);
+            await pictures.StoreAsync(number);
             Assert.True(await pictures.HasAsync(0), $"The most requested image was evicted after image {number}.");
-            Assert.InRange(BytesOfAll, 1, bytesMax);
+            Assert.InRange(TotalBytes, 1, bytesMax);
         }
 
-        Assert.InRange(BytesOfAll, bytesMax * 3 / 4, bytesMax);
+        Assert.InRange(TotalBytes, bytesMax * 3 / 4, bytesMax);
         Assert.False(await pictures.HasAsync(1));
-        Assert.Equal(BytesOfAll, await SizeAfterRestartAsync(pictures, bytesMax));
+        Assert.Equal(TotalBytes, await SizeAfterRestartAsync(pictures, bytesMax));
         Assert.InRange(await SizeAfterRestartAsync(pictures, bytesMax / 2), 1, bytesMax / 2);
     }
 
     [Fact]
     public async Task Offer_WhenDiskSpaceIsLow_EvictsImages()
     {
-        using (var before = Open()) await before.KeepAsync(0);
+        using (var before = Open()) await before.StoreAsync(0);
 
-        using (new SomePictures(SomePictures.In(_folder) with { FreeBytesMin = 1L << 50 }))
+        using (new NumberedImageCache(NumberedImageCache.CreateOptions(_folder) with { FreeBytesMin = 1L << 50 }))
         {
             await UntilAsync(() => Task.FromResult(Files.Length == 0));
         }
@@ -83,7 +83,7 @@ public sealed class ImageCacheTests : IDisposable
     public async Task Find_DuringReplacement_ReturnsOldOrNewEntry()
     {
         using var pictures = Open();
-        await pictures.KeepAsync(0);
+        await pictures.StoreAsync(0);
         var replacing = ReplaceAsync(pictures);
 
         while (!replacing.IsCompleted) Assert.True(await pictures.HasAsync(0));
@@ -111,25 +111,26 @@ public sealed class ImageCacheTests : IDisposable
         using (var pictures = Open())
         {
             for (var number = 0; number < 6; number++)
-                await pictures.KeepAsync(number, number % 2 == 0 ? ["even", "all"] : ["all"]);
+                await pictures.StoreAsync(number, number % 2 == 0 ? ["even", "all"] : ["all"]);
 
             Assert.Equal(0, await pictures.Cache.PurgeAsync("bert", null, null));
-            Assert.Equal(0, await pictures.Cache.PurgeAsync("bert", SomePictures.SourceOf(1), null));
-            Assert.Equal(1, await pictures.Cache.PurgeAsync(SomePictures.Tenant, SomePictures.SourceOf(1), null));
-            Assert.Equal(3, await pictures.Cache.PurgeAsync(SomePictures.Tenant, null, "even"));
+            Assert.Equal(0, await pictures.Cache.PurgeAsync("bert", NumberedImageCache.GetSource(1), null));
+            Assert.Equal(
+                1, await pictures.Cache.PurgeAsync(NumberedImageCache.Tenant, NumberedImageCache.GetSource(1), null));
+            Assert.Equal(3, await pictures.Cache.PurgeAsync(NumberedImageCache.Tenant, null, "even"));
             Assert.Equal(2, Files.Length);
         }
         using var after = Open();
-        Assert.Equal(2, await after.Cache.PurgeAsync(SomePictures.Tenant, null, null));
+        Assert.Equal(2, await after.Cache.PurgeAsync(NumberedImageCache.Tenant, null, null));
         Assert.Empty(Files);
     }
 
     [Fact]
     public async Task Find_WhenDiskHangs_TimesOutAsMiss()
     {
-        using var pictures = new SomePictures(
-            SomePictures.In(_folder) with { ReadTimeout = TimeSpan.FromMilliseconds(100) });
-        await pictures.KeepAsync(0);
+        using var pictures = new NumberedImageCache(
+            NumberedImageCache.CreateOptions(_folder) with { ReadTimeout = TimeSpan.FromMilliseconds(100) });
+        await pictures.StoreAsync(0);
         var file = Files.Single();
         File.Delete(file);
         // Opening a named pipe blocks until a writer opens it.
@@ -165,7 +166,7 @@ public sealed class ImageCacheTests : IDisposable
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    private static async Task ReplaceAsync(SomePictures pictures)
+    private static async Task ReplaceAsync(NumberedImageCache pictures)
     {
         for (var time = 0; time < 200; time++)
         {
@@ -179,20 +180,20 @@ public sealed class ImageCacheTests : IDisposable
         var start = TimeProvider.System.GetTimestamp();
         while (!await condition())
         {
-            Assert.True(TimeProvider.System.GetElapsedTime(start) < EdgeServer.Patience, "The wait timed out.");
+            Assert.True(TimeProvider.System.GetElapsedTime(start) < EdgeServer.WaitTimeout, "The wait timed out.");
             await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, Cancel);
         }
     }
 
-    private SomePictures Open(long bytesMax = 1L << 30) =>
-        new(SomePictures.In(_folder) with { BytesMax = bytesMax });
+    private NumberedImageCache Open(long bytesMax = 1L << 30) =>
+        new(NumberedImageCache.CreateOptions(_folder) with { BytesMax = bytesMax });
 
-    private async Task<long> SizeAfterRestartAsync(SomePictures before, long bytesMax)
+    private async Task<long> SizeAfterRestartAsync(NumberedImageCache before, long bytesMax)
     {
         before.Dispose();
         using var after = Open(bytesMax);
         // A purge completes only after the cache directory has been scanned.
         Assert.Equal(0, await after.Cache.PurgeAsync("nobody", null, null));
-        return BytesOfAll;
+        return TotalBytes;
     }
 }

@@ -15,7 +15,7 @@ public sealed class ImageUrlEndpointTests
     [Fact]
     public async Task Get_ReturnsCacheableImage()
     {
-        await using var server = await PictureServer.StartAsync();
+        await using var server = await ImageUrlServer.StartAsync();
 
         using var answer = await server.GetAsync(Photo);
 
@@ -37,7 +37,7 @@ public sealed class ImageUrlEndpointTests
     [Fact]
     public async Task Get_RecordsUsageLikePost()
     {
-        await using var server = await PictureServer.StartAsync();
+        await using var server = await ImageUrlServer.StartAsync();
 
         using var answer = await server.GetAsync("/t/anna" + Photo);
 
@@ -52,7 +52,7 @@ public sealed class ImageUrlEndpointTests
     public async Task Get_WhenClientCopyIsCurrent_Returns304()
     {
         var made = 0;
-        await using var server = await PictureServer.StartAsync((request, _) =>
+        await using var server = await ImageUrlServer.StartAsync((request, _) =>
         {
             Interlocked.Increment(ref made);
             return Task.FromResult(Converters.Success(request));
@@ -64,7 +64,7 @@ public sealed class ImageUrlEndpointTests
             Photo, ("If-Modified-Since", MemoryOriginals.ModifiedAt.ToString("R")));
         using var older = await server.GetAsync(
             Photo, ("If-Modified-Since", MemoryOriginals.ModifiedAt.AddDays(-1).ToString("R")));
-        server.Originals["/photo.png"] = Pictures.Png(41);
+        server.Originals["/photo.png"] = FakeImages.Png(41);
         using var changed = await server.GetAsync(Photo, ("If-None-Match", first.Headers.ETag!.ToString()));
 
         Assert.Equal(
@@ -80,7 +80,7 @@ public sealed class ImageUrlEndpointTests
     [Fact]
     public async Task Head_ReturnsGetHeadersWithoutBody()
     {
-        await using var server = await PictureServer.StartAsync();
+        await using var server = await ImageUrlServer.StartAsync();
         using var got = await server.GetAsync(Photo);
 
         using var answer = await server.SendAsync(HttpMethod.Head, Photo, Cancel);
@@ -94,7 +94,7 @@ public sealed class ImageUrlEndpointTests
     [Fact]
     public async Task Options_ListsAllowedMethods()
     {
-        await using var server = await PictureServer.StartAsync();
+        await using var server = await ImageUrlServer.StartAsync();
 
         using var answer = await server.SendAsync(HttpMethod.Options, Photo, Cancel);
 
@@ -113,10 +113,10 @@ public sealed class ImageUrlEndpointTests
     [InlineData("/unsafe/plain/local:///large.png", 422, "too-many-pixels")]
     public async Task Get_InvalidUrlOrSource_ReturnsUncacheableError(string path, int status, string code)
     {
-        await using var server = await PictureServer.StartAsync();
+        await using var server = await ImageUrlServer.StartAsync();
         server.Originals["/text.txt"] = new byte[100];
         server.Originals["/empty.png"] = [];
-        server.Originals["/large.png"] = Pictures.Png(60_000, 60_000);
+        server.Originals["/large.png"] = FakeImages.Png(60_000, 60_000);
 
         using var answer = await server.GetAsync(path);
 
@@ -134,7 +134,7 @@ public sealed class ImageUrlEndpointTests
     [InlineData("GET", "/docs/", 200)]
     public async Task Request_ToOtherEndpoint_IsNotTreatedAsImageUrl(string method, string path, int status)
     {
-        await using var server = await PictureServer.StartAsync();
+        await using var server = await ImageUrlServer.StartAsync();
 
         using var answer = await server.SendAsync(new HttpMethod(method), path, Cancel);
 
@@ -145,7 +145,7 @@ public sealed class ImageUrlEndpointTests
     public async Task Get_WithAutoFormat_VariesByAcceptHeader()
     {
         var rules = new ImageUrlRules { AutoFormats = [ImageFormat.Avif, ImageFormat.Webp] };
-        await using var server = await PictureServer.StartAsync(Converters.Echo, PictureServer.With(rules));
+        await using var server = await ImageUrlServer.StartAsync(Converters.Echo, ImageUrlServer.With(rules));
 
         using var modern = await server.GetAsync(Photo, ("Accept", "image/avif,image/webp,*/*"));
         using var plain = await server.GetAsync(Photo, ("Accept", "*/*"));
@@ -162,7 +162,7 @@ public sealed class ImageUrlEndpointTests
     [Fact]
     public async Task Get_WithClientHints_UsesHintedWidth()
     {
-        await using var server = await PictureServer.StartAsync(("Pictures:ClientHints", "true"));
+        await using var server = await ImageUrlServer.StartAsync(("Pictures:ClientHints", "true"));
 
         using var hinted = await server.GetAsync(
             "/unsafe/plain/local:///photo.png", ("Sec-CH-Width", "30"), ("Sec-CH-DPR", "2"));
@@ -177,7 +177,7 @@ public sealed class ImageUrlEndpointTests
     [Fact]
     public async Task Get_RawOrSkipped_ReturnsSourceUnchanged()
     {
-        await using var server = await PictureServer.StartAsync(Converters.Failing(ConversionFailure.Damaged));
+        await using var server = await ImageUrlServer.StartAsync(Converters.Failing(ConversionFailure.Damaged));
         server.Originals["/text.txt"] = "<svg/>"u8.ToArray();
 
         using var raw = await server.GetAsync("/unsafe/raw:1/plain/local:///text.txt");
@@ -186,14 +186,14 @@ public sealed class ImageUrlEndpointTests
 
         Assert.Equal("<svg/>", await raw.TextAsync());
         Assert.Equal("image/svg+xml", raw.Content.Headers.ContentType!.MediaType);
-        Assert.Equal(Pictures.Png(), await skipped.Content.ReadAsByteArrayAsync(Cancel));
+        Assert.Equal(FakeImages.Png(), await skipped.Content.ReadAsByteArrayAsync(Cancel));
         await other.ProblemAsync(422, "damaged");
     }
 
     [Fact]
     public async Task Get_WhenSourceIsMissing_ReturnsUncacheableFallback()
     {
-        await using var server = await PictureServer.StartAsync(("Pictures:Fallback", "local:///photo.png"));
+        await using var server = await ImageUrlServer.StartAsync(("Pictures:Fallback", "local:///photo.png"));
 
         using var answer = await server.GetAsync("/unsafe/w:5/plain/local:///none.png");
         using var wrong = await server.GetAsync("/unsafe/nothing:5/plain/local:///none.png");
@@ -208,7 +208,7 @@ public sealed class ImageUrlEndpointTests
     [InlineData("att:1", "@jpg", "attachment; filename=\"photo.jpg\"")]
     public async Task Get_WithFilenameOrAttachment_SetsContentDisposition(string option, string format, string told)
     {
-        await using var server = await PictureServer.StartAsync();
+        await using var server = await ImageUrlServer.StartAsync();
 
         using var answer = await server.GetAsync($"/unsafe/{option}/plain/local:///photo.png{format}");
 
@@ -218,7 +218,7 @@ public sealed class ImageUrlEndpointTests
     [Fact]
     public async Task Get_WhenProxyMergesSlashes_ReturnsSameImage()
     {
-        await using var server = await PictureServer.StartAsync();
+        await using var server = await ImageUrlServer.StartAsync();
         using var client = await RawClient.ConnectAsync(server.Edge);
 
         await client.SendAsync(
@@ -234,7 +234,7 @@ public sealed class ImageUrlEndpointTests
     public async Task Cors_ForAllowedOrigin_AllowsGetAndPost()
     {
         const string site = "https://shop.example";
-        await using var server = await PictureServer.StartAsync(("Pictures:AllowOrigins:0", site));
+        await using var server = await ImageUrlServer.StartAsync(("Pictures:AllowOrigins:0", site));
 
         using var got = await server.GetAsync(Photo, ("Origin", site));
         using var posted = await server.Edge.ConvertAsync("?width=5", null, ("Origin", site));
@@ -259,7 +259,7 @@ public sealed class ImageUrlEndpointTests
     {
         var settings = new[] { first, second }.Where(site => site.Length > 0)
             .Select((site, at) => ($"Pictures:AllowOrigins:{at}", site)).ToArray();
-        await using var server = await PictureServer.StartAsync(settings);
+        await using var server = await ImageUrlServer.StartAsync(settings);
 
         using var answer = await server.GetAsync(Photo);
 
@@ -270,7 +270,7 @@ public sealed class ImageUrlEndpointTests
     [Fact]
     public async Task Get_RawImageInUnsupportedFormat_UsesMediaTypeOfExtension()
     {
-        await using var server = await PictureServer.StartAsync();
+        await using var server = await ImageUrlServer.StartAsync();
         server.Originals["/logo.svg"] = "<svg/>"u8.ToArray();
 
         using var answer = await server.GetAsync("/unsafe/raw:1/plain/local:///logo.svg");

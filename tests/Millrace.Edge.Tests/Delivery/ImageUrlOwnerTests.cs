@@ -83,7 +83,7 @@ public sealed class ImageUrlOwnerTests
     {
         var originals = new MemoryOriginals();
         foreach (var name in new[] { "/anna/photo.png", "/anna-too/photo.png", "/anna/../anna-too/photo.png" })
-            originals[name] = Pictures.Png();
+            originals[name] = FakeImages.Png();
         var feed = new MemoryFeed();
         feed.Put(Accounts.Plan, Accounts.Tenant("anna") with
         {
@@ -105,7 +105,7 @@ public sealed class ImageUrlOwnerTests
         await using var other = await Origin.StartAsync(async context =>
         {
             await go.Task.WaitAsync(context.RequestAborted);
-            await context.Response.Body.WriteAsync(Pictures.Png());
+            await context.Response.Body.WriteAsync(FakeImages.Png());
         });
         await using var server = await StartAsync(
             listed, ("Pictures:Tenant", "easy"),
@@ -154,9 +154,10 @@ public sealed class ImageUrlOwnerTests
     }
 
     private static Task<Origin> OriginAsync() =>
-        Origin.StartAsync(context => context.Response.Body.WriteAsync(Pictures.Png()).AsTask());
+        Origin.StartAsync(context => context.Response.Body.WriteAsync(FakeImages.Png()).AsTask());
 
-    private static string Path(Origin origin, string before) => before + origin.Of("plain/http://127.0.0.1:{0}/a.png");
+    private static string Path(Origin origin, string before) =>
+        before + origin.WithPort("plain/http://127.0.0.1:{0}/a.png");
 
     private static string Signed(string options, Origin origin, UrlSigningPair pair)
     {

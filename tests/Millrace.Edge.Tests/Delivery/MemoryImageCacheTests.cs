@@ -15,7 +15,7 @@ public sealed class MemoryImageCacheTests : IDisposable
     public async Task Find_AfterFirstRead_DoesNotReadFileAgain()
     {
         using var pictures = Open();
-        await pictures.KeepAsync(0);
+        await pictures.StoreAsync(0);
         File.Delete(Files.Single());
 
         Assert.True(await pictures.HasAsync(0));
@@ -26,9 +26,9 @@ public sealed class MemoryImageCacheTests : IDisposable
     public async Task Find_AfterPurge_Misses()
     {
         using var pictures = Open();
-        await pictures.KeepAsync(0);
+        await pictures.StoreAsync(0);
 
-        await pictures.Cache.PurgeAsync(SomePictures.Tenant, SomePictures.SourceOf(0), null);
+        await pictures.Cache.PurgeAsync(NumberedImageCache.Tenant, NumberedImageCache.GetSource(0), null);
 
         Assert.False(await pictures.HasAsync(0));
     }
@@ -36,7 +36,7 @@ public sealed class MemoryImageCacheTests : IDisposable
     [Fact]
     public async Task Find_ImmediatelyAfterOffer_HitsUnlessPurged()
     {
-        using var pictures = new SomePictures(SomePictures.In(_folder));
+        using var pictures = new NumberedImageCache(NumberedImageCache.CreateOptions(_folder));
 
         for (var number = 0; number < 20; number++)
         {
@@ -45,7 +45,7 @@ public sealed class MemoryImageCacheTests : IDisposable
         }
 
         pictures.Offer(20);
-        var purging = pictures.Cache.PurgeAsync(SomePictures.Tenant, null, null);
+        var purging = pictures.Cache.PurgeAsync(NumberedImageCache.Tenant, null, null);
         Assert.False(await pictures.HasAsync(20));
         await purging;
         Assert.False(await pictures.HasAsync(0));
@@ -57,11 +57,11 @@ public sealed class MemoryImageCacheTests : IDisposable
     {
         var memory = new MemoryImageCache(1 << 20);
         var stored = Stored(0, stamp: 1);
-        using (var picture = SomePictures.Of(0)) memory.Store(stored, picture);
+        using (var picture = NumberedImageCache.CreateEntry(0)) memory.Store(stored, picture);
 
         using var found = memory.Find(stored);
 
-        Assert.Equal(SomePictures.BytesOf(0), found!.Image.Bytes.ToArray());
+        Assert.Equal(NumberedImageCache.GetBytes(0), found!.Image.Bytes.ToArray());
         Assert.Null(memory.Find(Stored(0, stamp: 2)));
         Assert.Null(memory.Find(Stored(1, stamp: 1)));
     }
@@ -78,14 +78,14 @@ public sealed class MemoryImageCacheTests : IDisposable
 
         for (var number = 0; number < all.Count; number++)
         {
-            using var picture = SomePictures.Of(number);
+            using var picture = NumberedImageCache.CreateEntry(number);
             memory.Store(all[number], picture);
             memory.Store(all[number], picture);
             Assert.InRange(memory.Bytes, 0, bytesMax);
         }
 
         var held = Enumerable.Range(0, all.Count).Where(number => IsHeld(memory, all[number])).ToList();
-        Assert.Equal(held.Sum(number => SomePictures.BytesOf(number).Length), memory.Bytes);
+        Assert.Equal(held.Sum(number => NumberedImageCache.GetBytes(number).Length), memory.Bytes);
         Assert.Equal(bytesMax >= 100_000, held.Count > 0);
     }
 
@@ -96,7 +96,8 @@ public sealed class MemoryImageCacheTests : IDisposable
     }
 
     private static CacheFileInfo Stored(int number, long stamp) =>
-        CacheFileInfo.Create(SomePictures.KeyOf(number), [], stamp, SomePictures.BytesOf(number).Length);
+        CacheFileInfo.Create(NumberedImageCache.GetKey(number), [], stamp, NumberedImageCache.GetBytes(number).Length);
 
-    private SomePictures Open() => new(SomePictures.In(_folder) with { MemoryBytesMax = 1 << 20 });
+    private NumberedImageCache Open() =>
+        new(NumberedImageCache.CreateOptions(_folder) with { MemoryBytesMax = 1 << 20 });
 }

@@ -11,7 +11,7 @@ internal sealed class MemoryOriginals : IOriginalStore
     private readonly ConcurrentDictionary<string, byte[]> _pictures = new();
     private int _opened;
 
-    public MemoryOriginals() => this["/photo.png"] = Pictures.Png();
+    public MemoryOriginals() => this["/photo.png"] = FakeImages.Png();
 
     public string Scheme => "local://";
 

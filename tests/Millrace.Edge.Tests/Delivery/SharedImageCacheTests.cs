@@ -51,7 +51,7 @@ public sealed class SharedImageCacheTests : IDisposable
         await two.Pictures.Cache.FlushAsync();
 
         foreach (var edge in new[] { one, two })
-            Assert.NotNull(await edge.Pictures.Cache.PurgeAsync(SomePictures.Tenant, null, "low"));
+            Assert.NotNull(await edge.Pictures.Cache.PurgeAsync(NumberedImageCache.Tenant, null, "low"));
 
         Assert.Equal(2, _store.Keys.Count);
         Assert.False(await one.Pictures.HasAsync(1));
@@ -59,7 +59,7 @@ public sealed class SharedImageCacheTests : IDisposable
         Assert.False(await two.Pictures.HasAsync(3));
         _time.Advance(TimeSpan.FromSeconds(11));
         Assert.True(await two.Pictures.HasAsync(3));
-        await one.Pictures.Cache.PurgeAsync(SomePictures.Tenant, SomePictures.SourceOf(3), null);
+        await one.Pictures.Cache.PurgeAsync(NumberedImageCache.Tenant, NumberedImageCache.GetSource(3), null);
         await one.Pictures.Cache.PurgeAsync("nobody", null, null);
         Assert.Single(_store.Keys);
     }
@@ -103,10 +103,11 @@ public sealed class SharedImageCacheTests : IDisposable
     {
         await using var one = await EdgeAsync("one");
         var header = new ImageHeader(ImageFormat.Png, 40, 30);
-        using var image = new ConvertedImage(SomePictures.BytesOf(1), ImageFormat.Webp, 20, 15, 1, header, null);
+        using var image = new ConvertedImage(NumberedImageCache.GetBytes(1), ImageFormat.Webp, 20, 15, 1, header, null);
         var picture = new CacheEntry(image, "\"1\"", 1_000, new KnownSource(SourceVersion.None, [1, 2], header));
 
-        one.Shared.Offer(SomePictures.KeyOf(1), picture, () => throw new InvalidOperationException("Injected fault."));
+        one.Shared.Offer(
+            NumberedImageCache.GetKey(1), picture, () => throw new InvalidOperationException("Injected fault."));
         one.Pictures.Offer(2);
 
         await UntilAsync(() => _store.Keys.Count == 1);
@@ -115,7 +116,7 @@ public sealed class SharedImageCacheTests : IDisposable
 
     private static async Task UntilAsync(Func<bool> holds)
     {
-        using var patience = new CancellationTokenSource(EdgeServer.Patience);
+        using var patience = new CancellationTokenSource(EdgeServer.WaitTimeout);
         while (!holds())
         {
             Assert.False(patience.IsCancellationRequested, "The wait timed out.");
@@ -125,16 +126,18 @@ public sealed class SharedImageCacheTests : IDisposable
 
     private async Task<Edge> EdgeAsync(string name)
     {
-        var options = SomePictures.In(Path.Combine(_folder, name)) with { SharedKeep = TimeSpan.FromDays(1) };
+        var options = NumberedImageCache.CreateOptions(
+            Path.Combine(_folder, name)) with
+        { SharedKeep = TimeSpan.FromDays(1) };
         var shared = new SharedImageCache(
             Options.Create(options), _time, NullLogger<SharedImageCache>.Instance, _store);
         await shared.StartAsync(Cancel);
-        return new Edge(new SomePictures(options, _time, shared: shared), shared);
+        return new Edge(new NumberedImageCache(options, _time, shared: shared), shared);
     }
 
-    private sealed class Edge(SomePictures pictures, SharedImageCache shared) : IAsyncDisposable
+    private sealed class Edge(NumberedImageCache pictures, SharedImageCache shared) : IAsyncDisposable
     {
-        public SomePictures Pictures => pictures;
+        public NumberedImageCache Pictures => pictures;
 
         public SharedImageCache Shared => shared;
 

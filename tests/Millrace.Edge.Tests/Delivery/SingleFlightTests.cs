@@ -15,9 +15,9 @@ public sealed class SingleFlightTests
     [Fact]
     public async Task Get_ThousandConcurrentRequests_ShareOneConversion()
     {
-        var held = new HeldConverter();
+        var held = new BlockingConverter();
         var made = 0;
-        await using var server = await PictureServer.StartAsync((request, cancelled) =>
+        await using var server = await ImageUrlServer.StartAsync((request, cancelled) =>
         {
             Interlocked.Increment(ref made);
             return held.ConvertAsync(request, cancelled);
@@ -43,11 +43,11 @@ public sealed class SingleFlightTests
     [Fact]
     public async Task Get_WhenFirstClientDisconnects_StillServesOthers()
     {
-        var held = new HeldConverter();
-        await using var server = await PictureServer.StartAsync(held.ConvertAsync);
+        var held = new BlockingConverter();
+        await using var server = await ImageUrlServer.StartAsync(held.ConvertAsync);
         using var hangUp = new CancellationTokenSource();
         var first = server.SendAsync(HttpMethod.Get, Photo, hangUp.Token);
-        await held.CameAsync();
+        await held.WaitForCallAsync();
         var second = server.GetAsync(Photo);
         await server.Edge.Measured.UntilGaugeAsync(Waiting, 2);
 
@@ -64,7 +64,7 @@ public sealed class SingleFlightTests
     public async Task Get_WhenAllClientsDisconnect_CancelsConversion()
     {
         var cancelled = new TaskCompletionSource();
-        await using var server = await PictureServer.StartAsync(async (_, token) =>
+        await using var server = await ImageUrlServer.StartAsync(async (_, token) =>
         {
             await using var told = token.Register(cancelled.SetResult);
             await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, token);
@@ -76,7 +76,7 @@ public sealed class SingleFlightTests
 
         await hangUp.CancelAsync();
 
-        await cancelled.Task.WaitAsync(EdgeServer.Patience, Cancel);
+        await cancelled.Task.WaitAsync(EdgeServer.WaitTimeout, Cancel);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => only);
         await server.Edge.Measured.UntilGaugeAsync("millrace.edge.in_flight", 0);
         await server.Edge.Measured.UntilGaugeAsync("millrace.pictures.works", 0);
@@ -86,7 +86,7 @@ public sealed class SingleFlightTests
     public async Task Get_AfterFailure_ConvertsAgain()
     {
         var tries = 0;
-        await using var server = await PictureServer.StartAsync((request, _) => Task.FromResult(
+        await using var server = await ImageUrlServer.StartAsync((request, _) => Task.FromResult(
             Interlocked.Increment(ref tries) == 1
                 ? ConversionOutcome.From(ConversionFailure.KernelCrashed, "The kernel crashed.")
                 : Converters.Success(request)));
@@ -101,15 +101,15 @@ public sealed class SingleFlightTests
     [Fact]
     public async Task Get_BeyondConcurrencyLimit_WaitsInsteadOfFailing()
     {
-        var held = new HeldConverter();
-        await using var server = await PictureServer.StartAsync(
+        var held = new BlockingConverter();
+        await using var server = await ImageUrlServer.StartAsync(
             held.ConvertAsync, ("Edge:Admission:RequestsMax", "4"));
         var requests = Enumerable.Range(1, 20)
             .Select(side => server.GetAsync($"/unsafe/w:{side}/plain/local:///photo.png")).ToList();
-        await held.CameAsync();
+        await held.WaitForCallAsync();
 
         var posted = server.Edge.ConvertAsync();
-        await held.CameAsync();
+        await held.WaitForCallAsync();
         held.Release();
         var answers = await Task.WhenAll(requests);
 
@@ -122,12 +122,12 @@ public sealed class SingleFlightTests
     [Fact]
     public async Task Get_WhenNoSlotFreesInTime_ReturnsRetryAfter()
     {
-        var held = new HeldConverter();
-        await using var server = await PictureServer.StartAsync(
+        var held = new BlockingConverter();
+        await using var server = await ImageUrlServer.StartAsync(
             (request, _) => held.ConvertAsync(request, Cancel), ("Edge:Admission:RequestsMax", "2"),
             ("Edge:Convert:RequestTimeout", "00:00:00.3"));
         var first = server.GetAsync(Photo);
-        await held.CameAsync();
+        await held.WaitForCallAsync();
 
         using var second = await server.GetAsync("/unsafe/w:21/plain/local:///photo.png");
         held.Release();

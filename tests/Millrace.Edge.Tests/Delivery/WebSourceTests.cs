@@ -24,9 +24,9 @@ public sealed class WebSourceTests
                 return;
             }
             sent++;
-            await context.Response.Body.WriteAsync(Pictures.Png());
+            await context.Response.Body.WriteAsync(FakeImages.Png());
         });
-        await using var server = await PictureServer.StartAsync(("Pictures:PassCacheControl", "true"));
+        await using var server = await ImageUrlServer.StartAsync(("Pictures:PassCacheControl", "true"));
 
         using var first = await GetAsync(server, origin);
         using var second = await GetAsync(server, origin, "w:5", ("If-None-Match", first.Headers.ETag!.ToString()));
@@ -46,9 +46,9 @@ public sealed class WebSourceTests
         await using var origin = await Origin.StartAsync(async context =>
         {
             context.Response.Headers.ETag = $"\"{width}\"";
-            await context.Response.Body.WriteAsync(Pictures.Png(width));
+            await context.Response.Body.WriteAsync(FakeImages.Png(width));
         });
-        await using var server = await PictureServer.StartAsync();
+        await using var server = await ImageUrlServer.StartAsync();
         using var first = await GetAsync(server, origin);
 
         width++;
@@ -70,7 +70,7 @@ public sealed class WebSourceTests
     public async Task Get_WhenSourceMisbehaves_ReturnsUncacheableError(string path, int status, string code)
     {
         await using var origin = await Origin.StartAsync(MisbehaveAsync);
-        await using var server = await PictureServer.StartAsync(
+        await using var server = await ImageUrlServer.StartAsync(
             Converters.Echo, services => services.AddSingleton(new ImageLimits { BytesMax = 500_000 }));
 
         using var answer = await GetAsync(server, origin, "w:5", path);
@@ -85,9 +85,9 @@ public sealed class WebSourceTests
         await using var origin = await Origin.StartAsync(context =>
         {
             context.Response.ContentType = "text/html";
-            return context.Response.Body.WriteAsync(Pictures.Png()).AsTask();
+            return context.Response.Body.WriteAsync(FakeImages.Png()).AsTask();
         });
-        await using var server = await PictureServer.StartAsync();
+        await using var server = await ImageUrlServer.StartAsync();
 
         using var answer = await GetAsync(server, origin);
 
@@ -103,7 +103,7 @@ public sealed class WebSourceTests
             isAsked |= context.Request.Path == "/last.png";
             return Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
         });
-        await using var server = await PictureServer.StartAsync(
+        await using var server = await ImageUrlServer.StartAsync(
             ("Pictures:Sources:Timeout", "00:00:00.2"), ("Pictures:Sources:Rest", "00:10:00"));
         for (var i = 0; i < 5; i++)
         {
@@ -126,11 +126,11 @@ public sealed class WebSourceTests
         await using var slow = await Origin.StartAsync(async context =>
         {
             await go.Task.WaitAsync(context.RequestAborted);
-            await context.Response.Body.WriteAsync(Pictures.Png());
+            await context.Response.Body.WriteAsync(FakeImages.Png());
         });
         await using var quick = await Origin.StartAsync(
-            context => context.Response.Body.WriteAsync(Pictures.Png()).AsTask());
-        await using var server = await PictureServer.StartAsync(
+            context => context.Response.Body.WriteAsync(FakeImages.Png()).AsTask());
+        await using var server = await ImageUrlServer.StartAsync(
             ("Pictures:Sources:PerHostMax", "2"), ("Edge:Admission:RequestsMax", "4"));
         var late = Enumerable.Range(1, 40).Select(side => GetAsync(server, slow, $"w:{side}")).ToList();
         await server.Edge.Measured.UntilGaugeAsync("millrace.pictures.works", 40);
@@ -153,9 +153,9 @@ public sealed class WebSourceTests
         await using var origin = await Origin.StartAsync(context =>
         {
             asked++;
-            return context.Response.Body.WriteAsync(Pictures.Png()).AsTask();
+            return context.Response.Body.WriteAsync(FakeImages.Png()).AsTask();
         });
-        await using var server = await PictureServer.StartAsync(
+        await using var server = await ImageUrlServer.StartAsync(
             ("Pictures:Sources:Allowed:0", "https://*.example.org/"), ("Pictures:Sources:Allowed:1", "local://"));
 
         using var refused = await GetAsync(server, origin);
@@ -173,16 +173,16 @@ public sealed class WebSourceTests
         {
             case "/endless":
                 while (!context.RequestAborted.IsCancellationRequested)
-                    await response.Body.WriteAsync(Pictures.Png(bytes: 60_000), context.RequestAborted);
+                    await response.Body.WriteAsync(FakeImages.Png(bytes: 60_000), context.RequestAborted);
                 break;
             case "/long":
                 response.ContentLength = 1L << 40;
-                await response.Body.WriteAsync(Pictures.Png(), context.RequestAborted);
+                await response.Body.WriteAsync(FakeImages.Png(), context.RequestAborted);
                 await response.Body.FlushAsync(context.RequestAborted);
                 break;
             case "/short":
                 response.ContentLength = 5_000;
-                await response.Body.WriteAsync(Pictures.Png(), context.RequestAborted);
+                await response.Body.WriteAsync(FakeImages.Png(), context.RequestAborted);
                 await response.Body.FlushAsync(context.RequestAborted);
                 context.Abort();
                 break;
@@ -206,10 +206,10 @@ public sealed class WebSourceTests
     }
 
     private static Task<HttpResponseMessage> GetAsync(
-        PictureServer server, Origin origin, string options = "w:5", params (string Name, string Value)[] headers) =>
+        ImageUrlServer server, Origin origin, string options = "w:5", params (string Name, string Value)[] headers) =>
         server.GetAsync($"/unsafe/{options}/plain/http://127.0.0.1:{origin.Port}/a.png", headers);
 
     private static Task<HttpResponseMessage> GetAsync(
-        PictureServer server, Origin origin, string options, string path) =>
+        ImageUrlServer server, Origin origin, string options, string path) =>
         server.GetAsync($"/unsafe/{options}/plain/http://127.0.0.1:{origin.Port}{path}");
 }

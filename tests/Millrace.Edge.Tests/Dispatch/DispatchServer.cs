@@ -27,7 +27,7 @@ internal sealed class DispatchServer : IAsyncDisposable
     {
         (App, Queue, Ledger, Log, _secretFile) = (app, queue, ledger, log, secretFile);
         Measured = new Measurements(app.Services);
-        Client = new HttpClient { BaseAddress = new Uri(app.Urls.Single()), Timeout = EdgeServer.Patience };
+        Client = new HttpClient { BaseAddress = new Uri(app.Urls.Single()), Timeout = EdgeServer.WaitTimeout };
         // Reads the internal address from the log, as an operator would.
         var told = log.All.Select(line => line.Text)
             .FirstOrDefault(text => text.StartsWith("3045", StringComparison.Ordinal));
@@ -91,7 +91,7 @@ internal sealed class DispatchServer : IAsyncDisposable
     {
         var request = new HttpRequestMessage(HttpMethod.Post, EdgeServer.ConvertPath + "?width=20&format=webp")
         {
-            Content = Pictures.Body(picture),
+            Content = FakeImages.Body(picture),
         };
         foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
         return Client.SendAsync(request, cancellationToken);

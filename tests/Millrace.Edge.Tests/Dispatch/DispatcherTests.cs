@@ -13,18 +13,18 @@ public sealed class DispatcherTests
     public async Task Post_WhenWorkerConverts_ReturnsWorkersImage()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var worker = await WireWorker.JoinAsync(edge, 1);
+        using var worker = await FakeWorker.JoinAsync(edge, 1);
 
         var posting = edge.ConvertAsync(headers: ("Millrace-Tenant", "acme"));
         var ticket = await edge.Queue.TakeAsync();
         var bytes = await worker.ClaimAsync(ticket);
-        await worker.StartedAsync(ticket);
+        await worker.NotifyStartedAsync(ticket);
         using var delivered = await worker.DeliverAsync(ticket);
         using var answer = await posting;
 
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
         Assert.Equal("an image", await answer.TextAsync());
-        Assert.Equal(Pictures.Png(), bytes);
+        Assert.Equal(FakeImages.Png(), bytes);
         Assert.Equal(HttpStatusCode.NoContent, delivered.StatusCode);
         Assert.Equal(("acme", Lane.Interactive, 1, 0), (ticket.Tenant, ticket.Lane, ticket.Attempt, ticket.Strikes));
         Assert.Equal(answer.Job(), ticket.Id.ToString());
@@ -37,12 +37,12 @@ public sealed class DispatcherTests
     public async Task Post_WhenWorkerCrashesBeforeStart_RetriesWithoutStrike()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var first = await WireWorker.JoinAsync(edge, 1);
-        using var second = await WireWorker.JoinAsync(edge, 2);
+        using var first = await FakeWorker.JoinAsync(edge, 1);
+        using var second = await FakeWorker.JoinAsync(edge, 2);
 
         var posting = edge.ConvertAsync();
         await first.ClaimAsync(await edge.Queue.TakeAsync());
-        first.Die();
+        first.Crash();
         var again = await edge.Queue.TakeAsync();
         await second.ClaimAsync(again);
         (await second.DeliverAsync(again)).Dispose();
@@ -56,13 +56,13 @@ public sealed class DispatcherTests
     public async Task Post_WhenWorkerReleasesClaimInSession_RetriesWithoutStrike()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var first = await WireWorker.JoinAsync(edge, 1);
-        using var second = await WireWorker.JoinAsync(edge, 2);
+        using var first = await FakeWorker.JoinAsync(edge, 1);
+        using var second = await FakeWorker.JoinAsync(edge, 2);
 
         var posting = edge.ConvertAsync();
         var ticket = await edge.Queue.TakeAsync();
         await first.ClaimAsync(ticket);
-        await first.SayAsync(SessionMessages.FormatLeft(ticket.Id));
+        await first.SendMessageAsync(SessionMessages.FormatLeft(ticket.Id));
         var again = await edge.Queue.TakeAsync();
         await second.ClaimAsync(again);
         (await second.DeliverAsync(again)).Dispose();
@@ -75,15 +75,15 @@ public sealed class DispatcherTests
     public async Task Post_WhenImageCrashesTwoWorkers_IsQuarantined()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var first = await WireWorker.JoinAsync(edge, 1);
-        using var second = await WireWorker.JoinAsync(edge, 2);
-        using var third = await WireWorker.JoinAsync(edge, 3);
+        using var first = await FakeWorker.JoinAsync(edge, 1);
+        using var second = await FakeWorker.JoinAsync(edge, 2);
+        using var third = await FakeWorker.JoinAsync(edge, 3);
 
         var posting = edge.ConvertAsync();
         var ticket = await edge.Queue.TakeAsync();
-        await first.DieOfAsync(ticket);
+        await first.CrashDuringAsync(ticket);
         var again = await edge.Queue.TakeAsync();
-        await second.DieOfAsync(again);
+        await second.CrashDuringAsync(again);
 
         await (await posting).ProblemAsync(422, "quarantined");
         await (await edge.ConvertAsync()).ProblemAsync(422, "quarantined");
@@ -98,11 +98,11 @@ public sealed class DispatcherTests
     public async Task Post_AfterAcquittal_HasNoStrikes()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var first = await WireWorker.JoinAsync(edge, 1);
-        using var second = await WireWorker.JoinAsync(edge, 2);
+        using var first = await FakeWorker.JoinAsync(edge, 1);
+        using var second = await FakeWorker.JoinAsync(edge, 2);
 
         var posting = edge.ConvertAsync();
-        await first.DieOfAsync(await edge.Queue.TakeAsync());
+        await first.CrashDuringAsync(await edge.Queue.TakeAsync());
         var again = await edge.Queue.TakeAsync();
         await second.ClaimAsync(again);
         // Records the acquittal that a worker writes after converting the image in a quarantine kernel.
@@ -126,8 +126,8 @@ public sealed class DispatcherTests
     public async Task Post_WhenWorkerIsLostWithTwoCopies_CountsOneStrike()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var first = await WireWorker.JoinAsync(edge, 1);
-        using var second = await WireWorker.JoinAsync(edge, 2);
+        using var first = await FakeWorker.JoinAsync(edge, 1);
+        using var second = await FakeWorker.JoinAsync(edge, 2);
         var harmless = edge.ConvertAsync();
         await AnswerAsync(second, await edge.Queue.TakeAsync());
         Assert.Equal(HttpStatusCode.OK, (await harmless).StatusCode);
@@ -136,16 +136,16 @@ public sealed class DispatcherTests
         foreach (var ticket in new[] { await edge.Queue.TakeAsync(), await edge.Queue.TakeAsync() })
         {
             await first.ClaimAsync(ticket);
-            await first.StartedAsync(ticket);
+            await first.NotifyStartedAsync(ticket);
         }
-        first.Die();
+        first.Crash();
         await AnswerAsync(second, await edge.Queue.TakeAsync());
         await AnswerAsync(second, await edge.Queue.TakeAsync());
 
         Assert.All(await Task.WhenAll(posting), answer => Assert.Equal(HttpStatusCode.OK, answer.StatusCode));
         Assert.Equal(1, Assert.Single(edge.Ledger.List()).Strikes);
 
-        static async Task AnswerAsync(WireWorker worker, Ticket ticket)
+        static async Task AnswerAsync(FakeWorker worker, Ticket ticket)
         {
             await worker.ClaimAsync(ticket);
             (await worker.DeliverAsync(ticket)).Dispose();
@@ -160,9 +160,9 @@ public sealed class DispatcherTests
         var posting = edge.ConvertAsync();
         for (var number = 1; number <= 3; number++)
         {
-            using var worker = await WireWorker.JoinAsync(edge, number);
+            using var worker = await FakeWorker.JoinAsync(edge, number);
             await worker.ClaimAsync(await edge.Queue.TakeAsync());
-            worker.Die();
+            worker.Crash();
         }
 
         await (await posting).ProblemAsync(503, "worker-lost");
@@ -173,11 +173,11 @@ public sealed class DispatcherTests
     {
         await using var edge = await DispatchServer.StartAsync();
         edge.Ledger.Broken = new IOException("The disk is full.");
-        using var first = await WireWorker.JoinAsync(edge, 1);
-        using var second = await WireWorker.JoinAsync(edge, 2);
+        using var first = await FakeWorker.JoinAsync(edge, 1);
+        using var second = await FakeWorker.JoinAsync(edge, 2);
 
         var posting = edge.ConvertAsync();
-        await first.DieOfAsync(await edge.Queue.TakeAsync());
+        await first.CrashDuringAsync(await edge.Queue.TakeAsync());
         var again = await edge.Queue.TakeAsync();
         await second.ClaimAsync(again);
         (await second.DeliverAsync(again)).Dispose();
@@ -192,8 +192,8 @@ public sealed class DispatcherTests
         await using var edge = await DispatchServer.StartAsync(settings:
             [("Edge:Dispatch:HedgeMin", "00:00:00.050"), ("Edge:Dispatch:HedgeShare", "0.5"),
                 ("Edge:Dispatch:HedgeMultiple", "1")]);
-        using var slow = await WireWorker.JoinAsync(edge, 1);
-        using var quick = await WireWorker.JoinAsync(edge, 2);
+        using var slow = await FakeWorker.JoinAsync(edge, 1);
+        using var quick = await FakeWorker.JoinAsync(edge, 2);
         for (var i = 0; i < 100; i++)
         {
             var quickly = edge.ConvertAsync();
@@ -233,7 +233,7 @@ public sealed class DispatcherTests
         using var answer = await edge.ConvertAsync();
 
         await answer.ProblemAsync(503, "queue-deadline");
-        using var worker = await WireWorker.JoinAsync(edge, 1);
+        using var worker = await FakeWorker.JoinAsync(edge, 1);
         using var late = await worker.FetchAsync(await edge.Queue.TakeAsync());
         Assert.Equal(HttpStatusCode.Gone, late.StatusCode);
     }
@@ -262,7 +262,7 @@ public sealed class DispatcherTests
     public async Task Post_WhenClientDisconnects_LaterFetchReturnsGone()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var worker = await WireWorker.JoinAsync(edge, 1);
+        using var worker = await FakeWorker.JoinAsync(edge, 1);
         using var hangUp = new CancellationTokenSource();
 
         var posting = edge.ConvertAsync(null, hangUp.Token);
@@ -279,7 +279,7 @@ public sealed class DispatcherTests
     public async Task Post_HundredIdenticalPoisonImages_DispatchesOnlyOne()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var worker = await WireWorker.JoinAsync(edge, 1);
+        using var worker = await FakeWorker.JoinAsync(edge, 1);
 
         var posting = Enumerable.Range(0, 100).Select(_ => edge.ConvertAsync()).ToArray();
         var ticket = await edge.Queue.TakeAsync();
@@ -300,7 +300,7 @@ public sealed class DispatcherTests
     public async Task Post_IdenticalHarmlessImages_AreDispatchedAfterFirstSucceeds()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var worker = await WireWorker.JoinAsync(edge, 1);
+        using var worker = await FakeWorker.JoinAsync(edge, 1);
 
         var posting = Enumerable.Range(0, 5).Select(_ => edge.ConvertAsync()).ToArray();
         var first = await edge.Queue.TakeAsync();
@@ -322,9 +322,9 @@ public sealed class DispatcherTests
     public async Task Post_WhenQuarantinedForOnlyOneBuild_IsDispatched()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var old = await WireWorker.JoinAsync(edge, 1, build: "kernel 1");
-        using var newer = await WireWorker.JoinAsync(edge, 2, build: "kernel 2");
-        var hash = System.Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(Pictures.Png()));
+        using var old = await FakeWorker.JoinAsync(edge, 1, build: "kernel 1");
+        using var newer = await FakeWorker.JoinAsync(edge, 2, build: "kernel 2");
+        var hash = System.Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(FakeImages.Png()));
         edge.Ledger.Quarantine(Fingerprint.ForImage(hash, "kernel 1"));
 
         var posting = edge.ConvertAsync();
@@ -359,7 +359,7 @@ public sealed class DispatcherTests
     {
         await using var edge = await DispatchServer.StartAsync(
             settings: ("Edge:Open:HonoursTenantHeader", "false"));
-        using var worker = await WireWorker.JoinAsync(edge, 1);
+        using var worker = await FakeWorker.JoinAsync(edge, 1);
 
         var posting = edge.ConvertAsync(headers: ("Millrace-Tenant", "acme"));
         var ticket = await edge.Queue.TakeAsync();
@@ -374,7 +374,7 @@ public sealed class DispatcherTests
     public async Task Stop_DuringConversion_FinishesThroughInternalListener()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var worker = await WireWorker.JoinAsync(edge, 1);
+        using var worker = await FakeWorker.JoinAsync(edge, 1);
         var posting = edge.ConvertAsync();
         var ticket = await edge.Queue.TakeAsync();
 
@@ -383,6 +383,6 @@ public sealed class DispatcherTests
         (await worker.DeliverAsync(ticket)).Dispose();
 
         Assert.Equal(HttpStatusCode.OK, (await posting).StatusCode);
-        await stopping.WaitAsync(EdgeServer.Patience, TestContext.Current.CancellationToken);
+        await stopping.WaitAsync(EdgeServer.WaitTimeout, TestContext.Current.CancellationToken);
     }
 }

@@ -29,7 +29,7 @@ public sealed class InProcessLinkTests
         Assert.Equal(Ticket.InProcessSource, ticket.Source);
         Assert.Equal(ClaimStatus.Granted, fetched.Status);
         Assert.Equal("here", await answer.TextAsync());
-        await released.Task.WaitAsync(EdgeServer.Patience, Cancelled);
+        await released.Task.WaitAsync(EdgeServer.WaitTimeout, Cancelled);
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class InProcessLinkTests
         var isTaken = await edge.Link.DeliverAsync(ticket, outcome, Cancelled);
 
         Assert.False(isTaken);
-        Assert.Equal(Pictures.Png(), bytes);
+        Assert.Equal(FakeImages.Png(), bytes);
         Assert.Equal(0, released);
         outcome.Image!.Dispose();
         Assert.Equal(1, released);

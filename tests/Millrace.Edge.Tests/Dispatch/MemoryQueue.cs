@@ -37,7 +37,7 @@ internal sealed class MemoryQueue : IJobQueue
     public async Task<Ticket> TakeAsync()
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        patience.CancelAfter(EdgeServer.Patience);
+        patience.CancelAfter(EdgeServer.WaitTimeout);
         return await _tickets.Reader.ReadAsync(patience.Token);
     }
 

@@ -18,18 +18,18 @@ public sealed class OpenConversionTests
     [Fact]
     public async Task OnTimer_AfterDeadline_DoesNotRearmImmediately()
     {
-        var time = new HandTime();
-        var all = NoneOpen(time, new MemoryQueue());
+        var time = new ManualTimeProvider();
+        var all = CreateDispatcher(time, new MemoryQueue());
         var gate = new FirstSightGate(Options.Create(all.Options));
         var permit = await gate.EnterAsync(new string('a', 64), Guid.Empty, TestContext.Current.CancellationToken);
         var conversion = new OpenConversion(Order(), permit!, all);
         var running = conversion.RunAsync(0, TestContext.Current.CancellationToken);
 
         time.Now = TimeSpan.FromSeconds(11).Ticks;
-        time.Ring();
+        time.Fire();
 
         Assert.NotNull((await running).Failure);
-        Assert.DoesNotContain(TimeSpan.Zero, time.Dues);
+        Assert.DoesNotContain(TimeSpan.Zero, time.DueTimes);
     }
 
     [Theory]
@@ -39,11 +39,11 @@ public sealed class OpenConversionTests
     public async Task OnTimer_WhenUnclaimed_HedgesOnlyIfOvertakenInSameCell(
         bool isClaimed, int cell, bool isRepeated)
     {
-        var time = new HandTime();
+        var time = new ManualTimeProvider();
         var queue = new CellQueue();
-        var all = NoneOpen(time, queue);
+        var all = CreateDispatcher(time, queue);
         var first = await RunAsync(all, 1);
-        var ring = time.Ring;
+        var ring = time.Fire;
         time.Now = TimeSpan.FromMilliseconds(100).Ticks;
         queue.Cell = cell;
         var later = await RunAsync(all, 2);
@@ -62,14 +62,14 @@ public sealed class OpenConversionTests
     [Fact]
     public async Task OnTimer_WhenOvertakenLater_HedgesAtNextCheck()
     {
-        var time = new HandTime();
+        var time = new ManualTimeProvider();
         var queue = new CellQueue();
-        var all = NoneOpen(time, queue);
+        var all = CreateDispatcher(time, queue);
         await RunAsync(all, 1);
-        var ring = time.Ring;
+        var ring = time.Fire;
         time.Now = all.Options.HedgeMin.Ticks;
         ring();
-        Assert.Equal(all.Options.HedgeMin, time.Dues[^1]);
+        Assert.Equal(all.Options.HedgeMin, time.DueTimes[^1]);
         var later = await RunAsync(all, 2);
         later.Fetch(Ann, isHedge: false);
 
@@ -84,14 +84,14 @@ public sealed class OpenConversionTests
     [Fact]
     public async Task OnTimer_WhenHedgeBudgetIsExhausted_StopsHedging()
     {
-        var time = new HandTime();
+        var time = new ManualTimeProvider();
         var queue = new CellQueue();
-        var all = NoneOpen(time, queue);
+        var all = CreateDispatcher(time, queue);
         var rings = new List<Action>();
         for (var number = 1; number <= 20; number++)
         {
             await RunAsync(all, number);
-            rings.Add(time.Ring);
+            rings.Add(time.Fire);
         }
         time.Now = 1;
         (await RunAsync(all, 21)).Fetch(Ann, isHedge: false);
@@ -106,7 +106,7 @@ public sealed class OpenConversionTests
     [Fact]
     public async Task Deliver_AnimationsAndStills_RatesWorkersByTotalPixels()
     {
-        var all = NoneOpen(new HandTime(), new CellQueue());
+        var all = CreateDispatcher(new ManualTimeProvider(), new CellQueue());
         all.Fleet.Join(new WorkerIdentity("ann", Ann, "build", 1), () => { });
         all.Fleet.Join(new WorkerIdentity("bob", Bob, "build", 1), () => { });
         var still = new ImageHeader(ImageFormat.Jpeg, 1000, 1000);
@@ -114,15 +114,15 @@ public sealed class OpenConversionTests
 
         for (var number = 1; number <= 100; number += 2)
         {
-            await MakeAsync(all, number, Ann, still);
-            await MakeAsync(all, number + 1, Bob, animation);
+            await CompleteConversionAsync(all, number, Ann, still);
+            await CompleteConversionAsync(all, number + 1, Bob, animation);
         }
 
         Assert.Equal(1, all.Fleet.GetReportedRatio(Ann)!.Value, tolerance: 0.001);
         Assert.Equal(1, all.Fleet.GetReportedRatio(Bob)!.Value, tolerance: 0.001);
     }
 
-    private static async Task MakeAsync(Dispatcher all, int number, Guid worker, ImageHeader header)
+    private static async Task CompleteConversionAsync(Dispatcher all, int number, Guid worker, ImageHeader header)
     {
         var conversion = await RunAsync(all, number, header);
         conversion.Fetch(worker, isHedge: false);
@@ -152,7 +152,7 @@ public sealed class OpenConversionTests
         Remaining = TimeSpan.FromSeconds(10),
     };
 
-    private static Dispatcher NoneOpen(TimeProvider time, IJobQueue queue)
+    private static Dispatcher CreateDispatcher(TimeProvider time, IJobQueue queue)
     {
         var services = new ServiceCollection();
         services.AddEdgeDispatch();
@@ -187,21 +187,21 @@ public sealed class OpenConversionTests
     }
 
     /// <summary>A time provider whose clock is set and whose timers are fired by the test.</summary>
-    private sealed class HandTime : TimeProvider
+    private sealed class ManualTimeProvider : TimeProvider
     {
         private TimerCallback? _ring;
         private object? _state;
 
         public long Now { get; set; }
 
-        public List<TimeSpan> Dues { get; } = [];
+        public List<TimeSpan> DueTimes { get; } = [];
 
         public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
         public override long GetTimestamp() => Now;
 
         /// <summary>An action that fires the most recently created timer.</summary>
-        public Action Ring
+        public Action Fire
         {
             get
             {
@@ -213,14 +213,14 @@ public sealed class OpenConversionTests
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
             (_ring, _state) = (callback, state);
-            return new HandTimer(this);
+            return new ManualTimer(this);
         }
 
-        private sealed class HandTimer(HandTime time) : ITimer
+        private sealed class ManualTimer(ManualTimeProvider time) : ITimer
         {
             public bool Change(TimeSpan dueTime, TimeSpan period)
             {
-                lock (time.Dues) time.Dues.Add(dueTime);
+                lock (time.DueTimes) time.DueTimes.Add(dueTime);
                 return true;
             }
 

@@ -19,7 +19,7 @@ public sealed class InternalTests
     public async Task Request_WithWrongSecret_Returns401AndLogsOnce()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var stranger = WireWorker.Make(edge, 1, secret: "not the secret of the cluster");
+        using var stranger = FakeWorker.Create(edge, 1, secret: "not the secret of the cluster");
 
         for (var i = 0; i < 3; i++)
         {
@@ -38,7 +38,7 @@ public sealed class InternalTests
     public async Task Request_WithEitherSecret_IsAuthorized(string secret)
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var worker = WireWorker.Make(edge, 1, secret: secret);
+        using var worker = FakeWorker.Create(edge, 1, secret: secret);
 
         using var answer = await worker.Client.GetAsync("/internal/v1/status", Cancelled);
 
@@ -49,11 +49,11 @@ public sealed class InternalTests
     public async Task Listeners_ServeOnlyTheirOwnEndpoints()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var worker = await WireWorker.JoinAsync(edge, 1);
+        using var worker = await FakeWorker.JoinAsync(edge, 1);
 
         using var outside = await edge.Client.GetAsync("/internal/v1/status", Cancelled);
         using var inside = await worker.Client.GetAsync("/health/live", Cancelled);
-        using var convert = await worker.Client.PostAsync(EdgeServer.ConvertPath, Pictures.Body(), Cancelled);
+        using var convert = await worker.Client.PostAsync(EdgeServer.ConvertPath, FakeImages.Body(), Cancelled);
 
         Assert.Equal(HttpStatusCode.NotFound, outside.StatusCode);
         Assert.Equal(HttpStatusCode.NotFound, inside.StatusCode);
@@ -64,12 +64,12 @@ public sealed class InternalTests
     public async Task UnknownQuery_FromNewerWorker_IsIgnored()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var worker = await WireWorker.JoinAsync(edge, 1, query: "?later=1");
+        using var worker = await FakeWorker.JoinAsync(edge, 1, query: "?later=1");
         var posting = edge.ConvertAsync();
         var ticket = await edge.Queue.TakeAsync();
 
         await worker.ClaimAsync(ticket);
-        using var givenUp = await worker.GiveUpAsync(ticket);
+        using var givenUp = await worker.ReleaseClaimAsync(ticket);
         await worker.ClaimAsync(ticket);
         using var delivered = await worker.DeliverAsync(ticket);
         using var asked = await worker.Client.GetAsync("/internal/v1/status?later=1", Cancelled);
@@ -84,7 +84,7 @@ public sealed class InternalTests
     public async Task FetchAndResult_WithoutSession_Return412()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var worker = WireWorker.Make(edge, 1);
+        using var worker = FakeWorker.Create(edge, 1);
         using var hangUp = new CancellationTokenSource();
         var posting = edge.ConvertAsync(null, hangUp.Token);
         var ticket = await edge.Queue.TakeAsync();
@@ -102,14 +102,14 @@ public sealed class InternalTests
     public async Task Fetch_ByTwoWorkersWithSameName_IsGrantedToOne()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var first = await WireWorker.JoinAsync(edge, 1, "same");
-        using var second = await WireWorker.JoinAsync(edge, 2, "same");
+        using var first = await FakeWorker.JoinAsync(edge, 1, "same");
+        using var second = await FakeWorker.JoinAsync(edge, 2, "same");
         var posting = edge.ConvertAsync();
         var ticket = await edge.Queue.TakeAsync();
 
         await first.ClaimAsync(ticket);
         using var taken = await second.FetchAsync(ticket);
-        using var givenUp = await first.GiveUpAsync(ticket);
+        using var givenUp = await first.ReleaseClaimAsync(ticket);
         await second.ClaimAsync(ticket);
         (await second.DeliverAsync(ticket)).Dispose();
         using var answer = await posting;
@@ -130,12 +130,12 @@ public sealed class InternalTests
     public async Task Result_WhenInvalid_IsRejectedAndRetriedOnAnotherWorker(string kind)
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var broken = await WireWorker.JoinAsync(edge, 1);
-        using var sound = await WireWorker.JoinAsync(edge, 2);
+        using var broken = await FakeWorker.JoinAsync(edge, 1);
+        using var sound = await FakeWorker.JoinAsync(edge, 2);
         var body = kind switch
         {
-            "short image" => WireWorker.Reply("an image"u8.ToArray())[..^1],
-            "long image" => [.. WireWorker.Reply("an image"u8.ToArray()), 0],
+            "short image" => FakeWorker.Reply("an image"u8.ToArray())[..^1],
+            "long image" => [.. FakeWorker.Reply("an image"u8.ToArray()), 0],
             _ => Encoding.ASCII.GetBytes(kind),
         };
 
@@ -156,10 +156,10 @@ public sealed class InternalTests
     public async Task Fetch_ByFailingWorker_IsDeferredWhileOthersAreAvailable()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var limping = await WireWorker.JoinAsync(edge, 1);
-        using var second = await WireWorker.JoinAsync(edge, 2);
-        using var third = await WireWorker.JoinAsync(edge, 3);
-        var pictures = Enumerable.Range(0, 10).Select(i => Pictures.Png(width: 50 + i)).ToArray();
+        using var limping = await FakeWorker.JoinAsync(edge, 1);
+        using var second = await FakeWorker.JoinAsync(edge, 2);
+        using var third = await FakeWorker.JoinAsync(edge, 3);
+        var pictures = Enumerable.Range(0, 10).Select(i => FakeImages.Png(width: 50 + i)).ToArray();
         var posting = pictures.Select(picture => edge.ConvertAsync(picture)).ToArray();
 
         var statuses = new List<HttpStatusCode>();
@@ -207,12 +207,12 @@ public sealed class InternalTests
     public async Task Session_WithoutHello_IsClosed()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var worker = WireWorker.Make(edge, 1);
+        using var worker = FakeWorker.Create(edge, 1);
         await worker.ConnectAsync();
 
-        await worker.SayAsync("good day");
+        await worker.SendMessageAsync("good day");
 
-        await Assert.ThrowsAsync<WebSocketException>(worker.HearAsync);
+        await Assert.ThrowsAsync<WebSocketException>(worker.ReceiveMessageAsync);
         await edge.Measured.UntilGaugeAsync("millrace.dispatch.workers", 0);
     }
 
@@ -220,14 +220,14 @@ public sealed class InternalTests
     public async Task Session_FromSameInstance_ReplacesOldSessionAndKeepsClaims()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var before = await WireWorker.JoinAsync(edge, 1);
+        using var before = await FakeWorker.JoinAsync(edge, 1);
         var posting = edge.ConvertAsync();
         var ticket = await edge.Queue.TakeAsync();
         await before.ClaimAsync(ticket);
-        await before.StartedAsync(ticket);
+        await before.NotifyStartedAsync(ticket);
 
-        using var after = await WireWorker.JoinAsync(edge, 1);
-        await Assert.ThrowsAsync<WebSocketException>(before.HearAsync);
+        using var after = await FakeWorker.JoinAsync(edge, 1);
+        await Assert.ThrowsAsync<WebSocketException>(before.ReceiveMessageAsync);
         (await after.DeliverAsync(ticket)).Dispose();
 
         Assert.Equal(HttpStatusCode.OK, (await posting).StatusCode);
@@ -240,12 +240,12 @@ public sealed class InternalTests
     public async Task Session_WhenClosedGracefully_RecordsNoStrike()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var leaving = await WireWorker.JoinAsync(edge, 1);
-        using var staying = await WireWorker.JoinAsync(edge, 2);
+        using var leaving = await FakeWorker.JoinAsync(edge, 1);
+        using var staying = await FakeWorker.JoinAsync(edge, 2);
         var posting = edge.ConvertAsync();
         var ticket = await edge.Queue.TakeAsync();
         await leaving.ClaimAsync(ticket);
-        await leaving.StartedAsync(ticket);
+        await leaving.NotifyStartedAsync(ticket);
 
         await leaving.Socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, Cancelled);
         var again = await edge.Queue.TakeAsync();
@@ -262,8 +262,8 @@ public sealed class InternalTests
         var queue = new MemoryQueue();
         await using var one = await DispatchServer.StartAsync(queue, settings: ("Edge:Dispatch:Name", "same"));
         await using var other = await DispatchServer.StartAsync(queue, settings: ("Edge:Dispatch:Name", "same"));
-        using var toOne = await WireWorker.JoinAsync(one, 1);
-        using var toOther = await WireWorker.JoinAsync(other, 1);
+        using var toOne = await FakeWorker.JoinAsync(one, 1);
+        using var toOther = await FakeWorker.JoinAsync(other, 1);
 
         var postings = new[] { one.ConvertAsync(), other.ConvertAsync() };
         for (var i = 0; i < 2; i++)
@@ -283,7 +283,7 @@ public sealed class InternalTests
     public async Task Operator_ListsAndReleasesPoisonImages()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var anybody = WireWorker.Make(edge, 1);
+        using var anybody = FakeWorker.Create(edge, 1);
         var hash = System.Convert.ToHexStringLower(SHA256.HashData([1]));
         var fingerprint = Fingerprint.ForImage(hash, DispatchServer.Build);
         edge.Ledger.Quarantine(fingerprint);
@@ -311,7 +311,7 @@ public sealed class InternalTests
     public async Task Operator_PurgesCachedImages()
     {
         await using var edge = await DispatchServer.StartAsync();
-        using var anybody = WireWorker.Make(edge, 1);
+        using var anybody = FakeWorker.Create(edge, 1);
         const string address = "/internal/v1/pictures?tag=summer&tenant=";
 
         using var anonymous = await anybody.Client.DeleteAsync(address + "anna", Cancelled);
@@ -329,7 +329,7 @@ public sealed class InternalTests
     public async Task Status_ReportsWorkersCellsAndOpenConversions()
     {
         await using var edge = await DispatchServer.StartAsync(settings: ("Edge:Dispatch:Name", "edge one"));
-        using var worker = await WireWorker.JoinAsync(edge, 1, "w1");
+        using var worker = await FakeWorker.JoinAsync(edge, 1, "w1");
 
         var text = await worker.Client.GetStringAsync("/internal/v1/status", Cancelled);
         var status = JsonDocument.Parse(text).RootElement;

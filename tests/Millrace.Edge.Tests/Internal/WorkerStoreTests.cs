@@ -17,15 +17,15 @@ public sealed class WorkerStoreTests
     [Fact]
     public async Task Session_WhenWorkerUsesAnotherStore_IsLoggedAndReported()
     {
-        var mine = await MineAsync();
+        var mine = await CreateEdgeIdentityAsync();
         await using var edge = await DispatchServer.StartAsync(
             services => services.AddSingleton(mine).AddWorkerStores());
 
-        using var same = await WireWorker.JoinAsync(edge, 1, "one", store: mine.Text);
+        using var same = await FakeWorker.JoinAsync(edge, 1, "one", store: mine.Text);
         await UntilAsync(edge, "same");
-        using var older = await WireWorker.JoinAsync(edge, 2, "two");
+        using var older = await FakeWorker.JoinAsync(edge, 2, "two");
         await UntilAsync(edge, "unverified");
-        using var other = await WireWorker.JoinAsync(edge, 3, "three", store: StoreIdentity.None);
+        using var other = await FakeWorker.JoinAsync(edge, 3, "three", store: StoreIdentity.None);
         await UntilAsync(edge, "differs");
 
         Assert.Contains(edge.Log.All, line => line.Text.StartsWith("3047 Worker two", StringComparison.Ordinal));
@@ -36,7 +36,7 @@ public sealed class WorkerStoreTests
     [Fact]
     public async Task Submit_WhenNoWorkerUsesEdgesStore_IsRejectedAndNotStored()
     {
-        var mine = await MineAsync();
+        var mine = await CreateEdgeIdentityAsync();
         await using var server = await JobServer.StartAsync(
             new JobServerParts { Services = services => services.AddSingleton(mine).AddWorkerStores() });
         var worker = new WorkerIdentity("w", new Guid(1, 0, 0, new byte[8]), "kernel 1", 1);
@@ -50,7 +50,7 @@ public sealed class WorkerStoreTests
         Assert.Equal(System.Net.HttpStatusCode.Accepted, (await server.SubmitAsync()).StatusCode);
     }
 
-    private static async Task<StoreIdentity> MineAsync()
+    private static async Task<StoreIdentity> CreateEdgeIdentityAsync()
     {
         var identity = StoreIdentity.CreateUnread();
         await identity.ReadAsync(new MemoryObjectStore(), new Guid(5, 0, 0, new byte[8]), Cancel);
@@ -62,7 +62,7 @@ public sealed class WorkerStoreTests
     {
         var start = TimeProvider.System.GetTimestamp();
         var state = await StateAsync(edge);
-        while (state != expected && TimeProvider.System.GetElapsedTime(start) < EdgeServer.Patience)
+        while (state != expected && TimeProvider.System.GetElapsedTime(start) < EdgeServer.WaitTimeout)
             state = await StateAsync(edge);
         Assert.Equal(expected, state);
     }

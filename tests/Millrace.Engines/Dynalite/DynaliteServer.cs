@@ -20,7 +20,7 @@ public sealed class DynaliteServer : IAsyncDisposable
     private const int LogTailCharacters = 2_000;
     private const string Package = "tests/Millrace.Engines/Dynalite";
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Knock = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly EngineThread _thread = new();
     private readonly string _folder;
@@ -66,14 +66,14 @@ public sealed class DynaliteServer : IAsyncDisposable
     public async Task StartAsync()
     {
         _process?.Dispose();
-        _process = await _thread.StartAsync(Program(), Log);
+        _process = await _thread.StartAsync(CreateStartInfo(), Log);
         var began = TimeProvider.System.GetTimestamp();
-        while (!await TakesAsync())
+        while (!await IsListeningAsync())
         {
             if (_process.HasExited) throw new InvalidOperationException($"dynalite exited at startup. {LogTail()}");
             if (TimeProvider.System.GetElapsedTime(began) > StartLimit)
                 throw new TimeoutException($"dynalite did not start in time. {LogTail()}");
-            await Task.Delay(Knock, TimeProvider.System);
+            await Task.Delay(PollInterval, TimeProvider.System);
         }
     }
 
@@ -98,7 +98,7 @@ public sealed class DynaliteServer : IAsyncDisposable
         _thread.Dispose();
     }
 
-    private ProcessStartInfo Program()
+    private ProcessStartInfo CreateStartInfo()
     {
         var script = Path.Combine(Root(), Package, "node_modules", "dynalite", "cli.js");
         if (!File.Exists(script))
@@ -130,7 +130,7 @@ public sealed class DynaliteServer : IAsyncDisposable
         return folder.FullName;
     }
 
-    private async Task<bool> TakesAsync()
+    private async Task<bool> IsListeningAsync()
     {
         using var socket = new TcpClient();
         try

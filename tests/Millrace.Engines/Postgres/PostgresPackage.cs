@@ -14,7 +14,7 @@ internal static class PostgresPackage
     public static string Program(string name)
     {
         var versions = Directory.Exists(Library) ? Directory.EnumerateDirectories(Library) : [];
-        var found = versions.OrderByDescending(Number)
+        var found = versions.OrderByDescending(ParseVersion)
             .Select(version => Path.Combine(version, "bin", name)).FirstOrDefault(File.Exists);
         return found ?? throw new FileNotFoundException($"PostgreSQL is not installed. {Install}postgresql", name);
     }
@@ -25,6 +25,6 @@ internal static class PostgresPackage
         ? PoolerProgram
         : throw new FileNotFoundException($"PgBouncer is not installed. {Install}pgbouncer", PoolerProgram);
 
-    private static int Number(string folder) => int.TryParse(
+    private static int ParseVersion(string folder) => int.TryParse(
         Path.GetFileName(folder), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
 }

@@ -13,7 +13,7 @@ internal sealed record PostgresPlan(string Folder, EngineHost Host, int Port, st
     // PostgreSQL does not run as root. The package creates this account.
     private const string Account = "postgres";
 
-    private static readonly string[] EndsWithThread = ["--pdeathsig", "KILL"];
+    private static readonly string[] ParentDeathOptions = ["--pdeathsig", "KILL"];
 
     public string Store => Path.Combine(Folder, "store");
 
@@ -48,14 +48,14 @@ internal sealed record PostgresPlan(string Folder, EngineHost Host, int Port, st
         "-D", Store, "-h", Host.Address, "-p", Port.ToString(CultureInfo.InvariantCulture), "-k", Store,
         "-c", "max_connections=400", "-c", "log_min_messages=warning", "-c", "shared_buffers=64MB",
         "-c", "recovery_init_sync_method=syncfs",
-    ], EndsWithThread);
+    ], ParentDeathOptions);
 
     /// <summary>
     /// Returns the command that runs PgBouncer in the foreground, under the same account as the server.
     /// </summary>
     /// <param name="settings">The path of the PgBouncer configuration file.</param>
     public ProcessStartInfo Pooler(string settings) => AsAccount(
-        PostgresPackage.Pooler(), ["--quiet", settings], EndsWithThread);
+        PostgresPackage.Pooler(), ["--quiet", settings], ParentDeathOptions);
 
     private ProcessStartInfo AsAccount(string program, IEnumerable<string> arguments, IEnumerable<string> options)
     {

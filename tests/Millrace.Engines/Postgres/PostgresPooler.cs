@@ -11,7 +11,7 @@ namespace Millrace.Engines.Postgres;
 public sealed class PostgresPooler : IAsyncDisposable
 {
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan Knock = TimeSpan.FromMilliseconds(25);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);
 
     private readonly EngineThread _thread = new();
     private readonly PostgresPlan _plan;
@@ -56,23 +56,23 @@ public sealed class PostgresPooler : IAsyncDisposable
 
     private async Task StartAsync(CancellationToken cancellationToken)
     {
-        var (settings, users, log) = (InFolder("pooler.ini"), InFolder("pooler.users"), InFolder("pooler.log"));
+        var (settings, users, log) = (GetPath("pooler.ini"), GetPath("pooler.users"), GetPath("pooler.log"));
         await File.WriteAllTextAsync(users, $"\"{PostgresPlan.User}\" \"{_plan.Password}\"\n", cancellationToken);
         await File.WriteAllTextAsync(settings, Settings(users), cancellationToken);
         _process = await _thread.StartAsync(_plan.Pooler(settings), log);
         var start = TimeProvider.System.GetTimestamp();
-        while (!await PostgresGreeting.AnswersAsync(_plan.Host.Address, _port, cancellationToken))
+        while (!await PostgresProbe.IsReadyAsync(_plan.Host.Address, _port, cancellationToken))
         {
             if (_process.HasExited || TimeProvider.System.GetElapsedTime(start) > StartLimit)
             {
                 throw new TimeoutException(
                     $"PgBouncer did not start. {await File.ReadAllTextAsync(log, cancellationToken)}");
             }
-            await Task.Delay(Knock, TimeProvider.System, cancellationToken);
+            await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
         }
     }
 
-    private string InFolder(string name) => Path.Combine(_plan.Folder, name);
+    private string GetPath(string name) => Path.Combine(_plan.Folder, name);
 
     // Each test has its own database. Without a short idle timeout, the connections would pile up for minutes.
     private string Settings(string users) => string.Create(

@@ -11,7 +11,7 @@ namespace Millrace.Engines.Postgres;
 public sealed class PostgresServer : IAsyncDisposable
 {
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(120);
-    private static readonly TimeSpan Knock = TimeSpan.FromMilliseconds(25);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);
     private const int StartsMax = 100;
     private const int LogTailCharacters = 2_000;
 
@@ -68,19 +68,19 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <summary>
     /// Starts PgBouncer in transaction pooling mode in front of the server, which takes half a second.
     /// </summary>
-    public Task<PostgresPooler> PoolAsync(CancellationToken cancellationToken) =>
+    public Task<PostgresPooler> StartPoolerAsync(CancellationToken cancellationToken) =>
         PostgresPooler.StartAsync(_plan, cancellationToken);
 
     /// <summary>Backs up a database with <c>pg_dump</c> while the server is running.</summary>
     /// <param name="path">The backup file, in pg_dump's custom format.</param>
     /// <param name="cancellationToken">Cancels the wait. The file is then unusable.</param>
     /// <exception cref="InvalidOperationException">The program failed. The message has its output.</exception>
-    public Task SaveAsync(string database, string path, CancellationToken cancellationToken) => RunAsync(
+    public Task BackUpAsync(string database, string path, CancellationToken cancellationToken) => RunAsync(
         Client("pg_dump", "--format", "custom", "--file", path, "--dbname", database), cancellationToken);
 
-    /// <summary>Restores a backup made by <see cref="SaveAsync"/>, replacing the current data.</summary>
-    /// <inheritdoc cref="SaveAsync"/>
-    public Task PlayBackAsync(string database, string path, CancellationToken cancellationToken) => RunAsync(
+    /// <summary>Restores a backup made by <see cref="BackUpAsync"/>, replacing the current data.</summary>
+    /// <inheritdoc cref="BackUpAsync"/>
+    public Task RestoreAsync(string database, string path, CancellationToken cancellationToken) => RunAsync(
         Client(
             "pg_restore", "--clean", "--if-exists", "--single-transaction", "--dbname", database, path),
         cancellationToken);
@@ -99,7 +99,7 @@ public sealed class PostgresServer : IAsyncDisposable
             {
                 if (start == StartsMax)
                     throw new InvalidOperationException($"PostgreSQL exited at startup. {LogTail()}");
-                await Task.Delay(Knock, TimeProvider.System, linked.Token);
+                await Task.Delay(PollInterval, TimeProvider.System, linked.Token);
             }
         }
         catch (OperationCanceledException exception)
@@ -116,14 +116,14 @@ public sealed class PostgresServer : IAsyncDisposable
     {
         // Stop the server first, so that it cannot start more child processes.
         Signals.Send(_process!, Signals.Stop);
-        var parts = Signals.ChildrenOf(_process!);
+        var parts = Signals.GetChildIds(_process!);
         Signals.Send(_process!, Signals.Kill);
         await _process!.WaitForExitAsync();
         foreach (var part in parts) Signals.KillOrphan(part);
     }
 
     /// <summary>Restarts the server if it is not running.</summary>
-    public async Task MendAsync(CancellationToken cancellationToken)
+    public async Task RecoverAsync(CancellationToken cancellationToken)
     {
         if (_process is null or { HasExited: true }) await StartAsync(cancellationToken);
     }
@@ -171,10 +171,10 @@ public sealed class PostgresServer : IAsyncDisposable
     {
         _process?.Dispose();
         _process = await _thread.StartAsync(_plan.Server(), _plan.Log);
-        while (!await PostgresGreeting.AnswersAsync(_plan.Host.Address, _plan.Port, cancellationToken))
+        while (!await PostgresProbe.IsReadyAsync(_plan.Host.Address, _plan.Port, cancellationToken))
         {
             if (_process.HasExited) return false;
-            await Task.Delay(Knock, TimeProvider.System, cancellationToken);
+            await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
         }
         return true;
     }

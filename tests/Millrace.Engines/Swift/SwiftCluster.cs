@@ -31,7 +31,7 @@ public sealed class SwiftCluster : IAsyncDisposable
     {
         (_host, _nodeHosts) = (host, nodeHosts);
         var nodes = nodeHosts.Count;
-        (_folder, _port) = (folder, FreePort.TakeRow(
+        (_folder, _port) = (folder, FreePort.TakeRange(
             new Random(RandomNumberGenerator.GetInt32(int.MaxValue)), (nodes + 1) * PortsEach));
         Directory.CreateDirectory(Path.Combine(folder, "log"));
         _cache = Server("memcached", Cache(), host, [_port + 1]);
@@ -83,11 +83,11 @@ public sealed class SwiftCluster : IAsyncDisposable
     /// nodes for a few seconds, and the next injected fault would leave two nodes unavailable.
     /// </summary>
     /// <exception cref="TimeoutException">Recovery took over a minute. The message has the end of the log.</exception>
-    public async Task MendAsync()
+    public async Task RecoverAsync()
     {
         using var limit = new CancellationTokenSource(StartLimit);
-        foreach (var node in Nodes) await node.MendAsync(limit.Token);
-        await Proxy.EndAsync();
+        foreach (var node in Nodes) await node.RecoverAsync(limit.Token);
+        await Proxy.KillIfRunningAsync();
         await Proxy.StartAsync(limit.Token);
     }
 
@@ -96,7 +96,7 @@ public sealed class SwiftCluster : IAsyncDisposable
     {
         foreach (var server in Nodes.Append(Proxy).Append(_cache))
         {
-            await server.EndAsync();
+            await server.KillIfRunningAsync();
         }
         _thread.Dispose();
     }

@@ -7,7 +7,7 @@ namespace Millrace.Engines.Swift;
 internal static class SwiftPackage
 {
     /// <summary>The oldest version that supports create-only puts.</summary>
-    public static readonly Version Oldest = new(2, 38);
+    public static readonly Version MinimumVersion = new(2, 38);
 
     private const string Memcached = "memcached";
     private const string Library = "usr/lib/python3/dist-packages";
@@ -19,7 +19,8 @@ internal static class SwiftPackage
     {
         string[] roots = [Cache("/var/cache"), Cache(UserCache()), "/"];
         var found = roots.Select(root => Path.Combine(root, Library)).FirstOrDefault(IsNewEnough);
-        return found ?? throw new FileNotFoundException($"OpenStack Swift {Oldest} or later is missing. {Install}");
+        return found
+            ?? throw new FileNotFoundException($"OpenStack Swift {MinimumVersion} or later is missing. {Install}");
     }
 
     /// <summary>Returns the path of memcached, which the Swift proxy requires.</summary>
@@ -36,7 +37,7 @@ internal static class SwiftPackage
         : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
 
     private static bool IsNewEnough(string library) => Directory.Exists(library)
-        && Directory.EnumerateDirectories(library, "swift-*.*-info").Any(info => Version(info) >= Oldest);
+        && Directory.EnumerateDirectories(library, "swift-*.*-info").Any(info => Version(info) >= MinimumVersion);
 
     // Parses a directory name such as swift-2.38.2.egg-info.
     private static Version? Version(string info)

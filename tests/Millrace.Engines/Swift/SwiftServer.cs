@@ -6,7 +6,7 @@ namespace Millrace.Engines.Swift;
 /// <summary>One process of a Swift test cluster, with methods for fault injection.</summary>
 public sealed class SwiftServer
 {
-    private static readonly TimeSpan Knock = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private const int LogTailCharacters = 2_000;
 
     private readonly ProcessStartInfo _start;
@@ -37,11 +37,11 @@ public sealed class SwiftServer
         {
             foreach (var port in _ports)
             {
-                while (!await TakesAsync(port, cancellationToken))
+                while (!await IsListeningAsync(port, cancellationToken))
                 {
                     if (_process.HasExited)
                         throw new InvalidOperationException($"The Swift server exited at startup. {LogTail()}");
-                    await Task.Delay(Knock, TimeProvider.System, cancellationToken);
+                    await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
                 }
             }
         }
@@ -65,19 +65,19 @@ public sealed class SwiftServer
     public void Resume() => Signals.Send(_process!, Signals.Continue);
 
     /// <summary>Resumes the server if it is paused, or restarts it if it has exited.</summary>
-    internal async Task MendAsync(CancellationToken cancellationToken)
+    internal async Task RecoverAsync(CancellationToken cancellationToken)
     {
         if (_process is { HasExited: false }) Resume();
         else await StartAsync(cancellationToken);
     }
 
     /// <summary>Kills the server if it is running.</summary>
-    internal async Task EndAsync()
+    internal async Task KillIfRunningAsync()
     {
         if (_process is { HasExited: false }) await KillAsync();
     }
 
-    private async Task<bool> TakesAsync(int port, CancellationToken cancellationToken)
+    private async Task<bool> IsListeningAsync(int port, CancellationToken cancellationToken)
     {
         using var socket = new TcpClient();
         try

@@ -7,12 +7,12 @@ namespace Millrace.Identity.Tests.Copies;
 
 public sealed class IdentitySnapshotFileTests : IDisposable
 {
-    private static readonly DateTimeOffset Heard = DateTimeOffset.FromUnixTimeMilliseconds(1_790_000_000_123);
+    private static readonly DateTimeOffset LastContact = DateTimeOffset.FromUnixTimeMilliseconds(1_790_000_000_123);
 
-    private readonly TemporaryFolder _folder = new();
-    private readonly IdentitySnapshotFile _copy;
+    private readonly IdentityTestDirectory _folder = new();
+    private readonly IdentitySnapshotFile _file;
 
-    public IdentitySnapshotFileTests() => _copy = new IdentitySnapshotFile(_folder.Path);
+    public IdentitySnapshotFileTests() => _file = new IdentitySnapshotFile(_folder.Path);
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -20,7 +20,7 @@ public sealed class IdentitySnapshotFileTests : IDisposable
 
     [Fact]
     public void Read_WhenFileIsMissing_ReturnsEmptyResult() =>
-        Assert.Equal(new SnapshotFileResult(null, default, ""), _copy.Read());
+        Assert.Equal(new SnapshotFileResult(null, default, ""), _file.Read());
 
     [Theory]
     [InlineData(0)]
@@ -28,36 +28,36 @@ public sealed class IdentitySnapshotFileTests : IDisposable
     [InlineData(2_500)]
     public async Task Read_AfterWrite_ReturnsSameTable(int keys)
     {
-        var table = TableOf(keys);
+        var table = CreateTable(keys);
 
-        await _copy.WriteAsync(table, Heard, Cancel);
-        var reading = _copy.Read();
+        await _file.WriteAsync(table, LastContact, Cancel);
+        var reading = _file.Read();
 
         Assert.Equal("", reading.Reason);
         Assert.Equal(table.Digest, reading.Table!.Digest);
-        Assert.Equal(Heard, reading.HeardAt);
+        Assert.Equal(LastContact, reading.HeardAt);
     }
 
     [Fact]
     public async Task Read_AfterLastContactIsUpdated_ReturnsNewTime()
     {
-        await _copy.WriteAsync(TableOf(3), Heard, Cancel);
+        await _file.WriteAsync(CreateTable(3), LastContact, Cancel);
 
-        await _copy.WriteLastContactAsync(Heard.AddMinutes(5), Cancel);
+        await _file.WriteLastContactAsync(LastContact.AddMinutes(5), Cancel);
 
-        Assert.Equal(Heard.AddMinutes(5), _copy.Read().HeardAt);
+        Assert.Equal(LastContact.AddMinutes(5), _file.Read().HeardAt);
     }
 
     [Fact]
     public async Task Read_WhenTruncatedAnywhere_IsRejected()
     {
-        await _copy.WriteAsync(TableOf(40), Heard, Cancel);
+        await _file.WriteAsync(CreateTable(40), LastContact, Cancel);
 
         // Truncates in place, because rewriting the file thousands of times is slow.
-        for (var length = new FileInfo(_folder.CopyPath).Length - 1; length >= 0; length--)
+        for (var length = new FileInfo(_folder.SnapshotFilePath).Length - 1; length >= 0; length--)
         {
             Change(file => RandomAccess.SetLength(file, length));
-            var reading = _copy.Read();
+            var reading = _file.Read();
             Assert.Null(reading.Table);
             Assert.NotEmpty(reading.Reason);
         }
@@ -66,29 +66,32 @@ public sealed class IdentitySnapshotFileTests : IDisposable
     [Fact]
     public async Task Read_WhenAnyByteIsCorrupted_IsRejected()
     {
-        await _copy.WriteAsync(TableOf(5), Heard, Cancel);
-        var whole = await File.ReadAllBytesAsync(_folder.CopyPath, Cancel);
+        await _file.WriteAsync(CreateTable(5), LastContact, Cancel);
+        var whole = await File.ReadAllBytesAsync(_folder.SnapshotFilePath, Cancel);
 
         for (var at = 0; at < whole.Length; at++)
         {
             var flipped = (byte)(whole[at] ^ (1 << (at % 8)));
             Change(file => RandomAccess.Write(file, [flipped], at));
-            Assert.Null(_copy.Read().Table);
+            Assert.Null(_file.Read().Table);
             Change(file => RandomAccess.Write(file, [whole[at]], at));
         }
-        Assert.NotNull(_copy.Read().Table);
+        Assert.NotNull(_file.Read().Table);
     }
 
     [Fact]
     public async Task Write_OverExistingFile_ReplacesItWithOwnerOnlyPermissions()
     {
-        await _copy.WriteAsync(TableOf(5), Heard, Cancel);
-        await _copy.WriteAsync(TableOf(6), Heard, Cancel);
+        await _file.WriteAsync(CreateTable(5), LastContact, Cancel);
+        await _file.WriteAsync(CreateTable(6), LastContact, Cancel);
 
-        Assert.Equal(8, _copy.Read().Table!.Count);
+        Assert.Equal(8, _file.Read().Table!.Count);
         Assert.Equal(2, Directory.GetFiles(_folder.Path).Length);
         if (!OperatingSystem.IsWindows())
-            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_folder.CopyPath));
+        {
+            Assert.Equal(
+                UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_folder.SnapshotFilePath));
+        }
     }
 
     [Fact]
@@ -98,21 +101,21 @@ public sealed class IdentitySnapshotFileTests : IDisposable
         var table = new IdentityTable();
         table.Apply([Accounts.Plan, Accounts.Tenant("t") with { Revision = 2, Extras = extras }], 2);
 
-        await _copy.WriteAsync(table, Heard, Cancel);
+        await _file.WriteAsync(table, LastContact, Cancel);
 
-        var tenant = _copy.Read().Table!.GetEntries().OfType<TenantEntry>().Single();
+        var tenant = _file.Read().Table!.GetEntries().OfType<TenantEntry>().Single();
         Assert.Equal("00ff", tenant.Extras!.SigningPairs.Single().Key);
         Assert.Equal("img.example.org", tenant.Extras.Hosts.Single());
     }
 
     private void Change(Action<SafeFileHandle> change)
     {
-        using var file = File.OpenHandle(_folder.CopyPath, FileMode.Open, FileAccess.Write);
+        using var file = File.OpenHandle(_folder.SnapshotFilePath, FileMode.Open, FileAccess.Write);
         change(file);
     }
 
     // Creates a table with one plan, one tenant and the given number of keys.
-    private static IdentityTable TableOf(int keys)
+    private static IdentityTable CreateTable(int keys)
     {
         var table = new IdentityTable();
         table.Apply([Accounts.Plan, Accounts.Tenant("t") with { Revision = 2 }], 2);

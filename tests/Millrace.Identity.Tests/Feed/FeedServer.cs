@@ -43,7 +43,7 @@ internal sealed class FeedServer : IAsyncDisposable
     }
 
     /// <summary>Creates a feed client that tries the given addresses in order.</summary>
-    public static HttpIdentityFeed Client(TemporaryFolder folder, params string[] addresses)
+    public static HttpIdentityFeed Client(IdentityTestDirectory folder, params string[] addresses)
     {
         var file = Path.Combine(folder.Path, "secret");
         File.WriteAllText(file, Secret + "\n");
@@ -64,10 +64,10 @@ internal sealed class FeedServer : IAsyncDisposable
         var reader = IdentityProtocol.ParseReader(query[IdentityProtocol.Reader], query[IdentityProtocol.Role]);
         if (context.Request.Headers.Authorization != "Bearer " + Secret) context.Response.StatusCode = 401;
         else if (reader is null) context.Response.StatusCode = 400;
-        else await AnswerAsync(context, reader, context.Request.Path.Value!, context.RequestAborted);
+        else await RespondAsync(context, reader, context.Request.Path.Value!, context.RequestAborted);
     }
 
-    private async Task AnswerAsync(
+    private async Task RespondAsync(
         HttpContext context, IdentityReader reader, string path, CancellationToken cancellationToken)
     {
         if (path == IdentityProtocol.SnapshotPath)

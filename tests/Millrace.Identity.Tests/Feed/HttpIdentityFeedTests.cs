@@ -11,7 +11,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
 {
     private static readonly IdentityReader Edge = new("edge-1", IdentityRole.Edge);
 
-    private readonly TemporaryFolder _folder = new();
+    private readonly IdentityTestDirectory _folder = new();
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -20,7 +20,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     [Fact]
     public async Task Snapshot_WithSeveralPages_IsComplete()
     {
-        await using var server = await FeedServer.StartAsync(Filled(25));
+        await using var server = await FeedServer.StartAsync(CreateFeed(25));
         server.Feed.PageEntries = 10;
         using var feed = FeedServer.Client(_folder, server.Address);
 
@@ -33,7 +33,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     [Fact]
     public async Task ChangesKeysAndDigest_MatchServer()
     {
-        await using var server = await FeedServer.StartAsync(Filled(3));
+        await using var server = await FeedServer.StartAsync(CreateFeed(3));
         using var feed = FeedServer.Client(_folder, server.Address);
 
         var page = await feed.GetChangesAsync(Edge, 2, TimeSpan.Zero, Cancel);
@@ -50,7 +50,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     [Fact]
     public async Task Changes_WhenNothingChanged_WaitsForNextChange()
     {
-        await using var server = await FeedServer.StartAsync(Filled(1));
+        await using var server = await FeedServer.StartAsync(CreateFeed(1));
         using var feed = FeedServer.Client(_folder, server.Address);
 
         var waiting = feed.GetChangesAsync(Edge, 3, TimeSpan.FromSeconds(25), Cancel).AsTask();
@@ -64,7 +64,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     [Fact]
     public async Task Snapshot_WhenTruncatedAnywhere_Throws()
     {
-        await using var server = await FeedServer.StartAsync(Filled(30));
+        await using var server = await FeedServer.StartAsync(CreateFeed(30));
         server.Feed.PageEntries = 10;
         using var feed = FeedServer.Client(_folder, server.Address);
         var whole = (await PagesAsync(feed)).Sum(page => IdentitySerializer.Write(page).Length + 1);
@@ -79,7 +79,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     [Fact]
     public async Task Request_WhenFirstAddressIsDown_UsesNext()
     {
-        await using var server = await FeedServer.StartAsync(Filled(1));
+        await using var server = await FeedServer.StartAsync(CreateFeed(1));
         using var feed = FeedServer.Client(_folder, DeadAddress(), server.Address);
 
         Assert.Equal(3, (await feed.FindKeyAsync(Edge, Accounts.Hash(0), Cancel)).Count);
@@ -91,7 +91,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     {
         await using var silent = await FeedServer.StartAsync();
         silent.IsSilent = true;
-        await using var server = await FeedServer.StartAsync(Filled(1));
+        await using var server = await FeedServer.StartAsync(CreateFeed(1));
         using var feed = FeedServer.Client(_folder, silent.Address, server.Address);
 
         await feed.GetDigestAsync(Edge, Cancel);
@@ -111,7 +111,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     [Fact]
     public async Task Request_WithWrongSecret_Reports401WithoutSecret()
     {
-        await using var server = await FeedServer.StartAsync(Filled(1));
+        await using var server = await FeedServer.StartAsync(CreateFeed(1));
         using var feed = FeedServer.Client(_folder, server.Address);
         var file = Path.Combine(_folder.Path, "other");
         await File.WriteAllTextAsync(file, "another-secret-of-sorts", Cancel);
@@ -132,7 +132,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
     [Fact]
     public async Task Request_WhenCallerCancels_IsCanceled()
     {
-        await using var server = await FeedServer.StartAsync(Filled(1));
+        await using var server = await FeedServer.StartAsync(CreateFeed(1));
         server.IsSilent = true;
         using var feed = FeedServer.Client(_folder, server.Address);
         using var gone = new CancellationTokenSource();
@@ -150,7 +150,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
         return pages;
     }
 
-    private static MemoryFeed Filled(int keys)
+    private static MemoryFeed CreateFeed(int keys)
     {
         var feed = new MemoryFeed();
         feed.Put(Accounts.Plan, Accounts.Tenant("t"));

@@ -10,7 +10,7 @@ public sealed class EdgeDeregistrationTests
         var feed = new MemoryFeed();
         feed.Put(Accounts.Plan);
         var follower = await Follower.StartAsync(feed);
-        await Wait.UntilAsync(() => follower.Known.Table is not null && feed.ChangeCalls > 1, "replication is running");
+        await Wait.UntilAsync(() => follower.Cache.Table is not null && feed.ChangeCalls > 1, "replication is running");
         Assert.Empty(feed.Left);
 
         await follower.DisposeAsync();

@@ -5,7 +5,7 @@ namespace Millrace.Identity.Tests.Following;
 
 public sealed class IdentityFollowerTests : IDisposable
 {
-    private readonly TemporaryFolder _folder = new();
+    private readonly IdentityTestDirectory _folder = new();
     private readonly MemoryFeed _feed = new();
 
     public IdentityFollowerTests() =>
@@ -28,7 +28,7 @@ public sealed class IdentityFollowerTests : IDisposable
         _feed.Put(Accounts.Tenant("t"), Accounts.Key(1, "t") with { IsRemoved = true });
         await follower.UntilAsync(1, KeyStatus.Void);
 
-        Assert.Equal(KeyStatus.Live, follower.Standing(2));
+        Assert.Equal(KeyStatus.Live, follower.GetStatus(2));
         Assert.Equal(1, _feed.Snapshots);
     }
 
@@ -38,16 +38,16 @@ public sealed class IdentityFollowerTests : IDisposable
         _feed.IsDown = true;
         await using var follower = await Follower.StartAsync(_feed);
         await Wait.UntilAsync(() => _feed.ChangeCalls == 0, "no changes have been requested");
-        Assert.Equal(IdentityFreshness.Unknown, follower.Known.Freshness);
+        Assert.Equal(IdentityFreshness.Unknown, follower.Cache.Freshness);
 
         _feed.IsDown = false;
 
         await follower.UntilAsync(1, KeyStatus.Live);
-        Assert.Equal(IdentityFreshness.Fresh, follower.Known.Freshness);
+        Assert.Equal(IdentityFreshness.Fresh, follower.Cache.Freshness);
     }
 
     [Fact]
-    public async Task Follow_WhenTheFeedHasABug_ServesWhatItKnowsAndGoesOnOnceItHasNone()
+    public async Task Follow_WhenFeedThrowsUnexpectedly_ServesCachedDataAndRecovers()
     {
         await using var follower = await Follower.StartAsync(_feed);
         await follower.UntilAsync(1, KeyStatus.Live);
@@ -55,10 +55,10 @@ public sealed class IdentityFollowerTests : IDisposable
         _feed.Put(Accounts.Key(2, "t"));
         var calls = _feed.ChangeCalls;
 
-        await Wait.UntilAsync(() => follower.IsEnding || _feed.ChangeCalls > calls + 2, "the follower retries");
+        await Wait.UntilAsync(() => follower.IsStopping || _feed.ChangeCalls > calls + 2, "the follower retries");
 
-        Assert.False(follower.IsEnding);
-        Assert.Equal(KeyStatus.Live, follower.Standing(1));
+        Assert.False(follower.IsStopping);
+        Assert.Equal(KeyStatus.Live, follower.GetStatus(1));
         _feed.Bug = null;
         await follower.UntilAsync(2, KeyStatus.Live);
     }
@@ -74,7 +74,7 @@ public sealed class IdentityFollowerTests : IDisposable
 
         await using var follower = await Follower.StartAsync(_feed, null, Folder);
 
-        Assert.Equal(KeyStatus.Live, follower.Standing(1));
+        Assert.Equal(KeyStatus.Live, follower.GetStatus(1));
         Assert.Equal(1, _feed.Snapshots);
         _feed.Put(Accounts.Key(2, "t"));
         _feed.IsDown = false;
@@ -89,9 +89,9 @@ public sealed class IdentityFollowerTests : IDisposable
         {
             await first.UntilAsync(1, KeyStatus.Live);
         }
-        var bytes = await File.ReadAllBytesAsync(_folder.CopyPath, TestContext.Current.CancellationToken);
+        var bytes = await File.ReadAllBytesAsync(_folder.SnapshotFilePath, TestContext.Current.CancellationToken);
         bytes[bytes.Length / 2] ^= 1;
-        await File.WriteAllBytesAsync(_folder.CopyPath, bytes, TestContext.Current.CancellationToken);
+        await File.WriteAllBytesAsync(_folder.SnapshotFilePath, bytes, TestContext.Current.CancellationToken);
 
         await using (var second = await Follower.StartAsync(_feed, null, Folder))
         {
@@ -101,7 +101,7 @@ public sealed class IdentityFollowerTests : IDisposable
         Assert.Equal(2, _feed.Snapshots);
         _feed.IsDown = true;
         await using var third = await Follower.StartAsync(_feed, null, Folder);
-        Assert.Equal(KeyStatus.Live, third.Standing(1));
+        Assert.Equal(KeyStatus.Live, third.GetStatus(1));
     }
 
     [Fact]
@@ -114,7 +114,7 @@ public sealed class IdentityFollowerTests : IDisposable
 
         _feed.ForgottenBelow = long.MaxValue;
         await Wait.UntilAsync(() => _feed.Snapshots > before, "a snapshot is requested");
-        Assert.Equal(KeyStatus.Live, follower.Standing(1));
+        Assert.Equal(KeyStatus.Live, follower.GetStatus(1));
 
         (_feed.BreaksAfter, _feed.ForgottenBelow) = (null, 0);
         _feed.Put(Accounts.Key(2, "t"));
@@ -130,8 +130,8 @@ public sealed class IdentityFollowerTests : IDisposable
         _feed.Put(Enumerable.Range(2, 100_000).Select(key => Accounts.Key(key, "t")));
 
         await follower.UntilAsync(100_001, KeyStatus.Live);
-        await Wait.UntilAsync(() => follower.Known.Table!.AppliedRevision == _feed.Revision, "all pages are applied");
-        Assert.Equal(100_003, follower.Known.Table!.Count);
+        await Wait.UntilAsync(() => follower.Cache.Table!.AppliedRevision == _feed.Revision, "all pages are applied");
+        Assert.Equal(100_003, follower.Cache.Table!.Count);
         Assert.Equal(1, _feed.Snapshots);
     }
 
@@ -154,10 +154,10 @@ public sealed class IdentityFollowerTests : IDisposable
         await using var follower = await Follower.StartAsync(_feed);
         await follower.UntilAsync(1, KeyStatus.Live);
 
-        _feed.Lose();
+        _feed.LoseAllData();
         _feed.Put(Accounts.Plan, Accounts.Key(9, "t"));
 
-        await Wait.UntilAsync(() => follower.Standing(1) == KeyStatus.Absent, "the old table is replaced");
+        await Wait.UntilAsync(() => follower.GetStatus(1) == KeyStatus.Absent, "the old table is replaced");
     }
 
     [Theory]
@@ -170,13 +170,13 @@ public sealed class IdentityFollowerTests : IDisposable
         await follower.UntilAsync(101, KeyStatus.Live);
         var before = _feed.Snapshots;
 
-        _feed.Lose();
+        _feed.LoseAllData();
         _feed.Put(Accounts.Plan, Accounts.Tenant("t"), Accounts.Key(1000, "t"));
         await Wait.UntilAsync(
-            () => _feed.Snapshots > before + 1 || follower.Known.Table!.Count < 10, "the snapshot is read");
+            () => _feed.Snapshots > before + 1 || follower.Cache.Table!.Count < 10, "the snapshot is read");
 
-        Assert.Equal(believes ? KeyStatus.Absent : KeyStatus.Live, follower.Standing(101));
-        Assert.Equal(believes ? KeyStatus.Live : KeyStatus.Absent, follower.Standing(1000));
+        Assert.Equal(believes ? KeyStatus.Absent : KeyStatus.Live, follower.GetStatus(101));
+        Assert.Equal(believes ? KeyStatus.Live : KeyStatus.Absent, follower.GetStatus(1000));
     }
 
     [Fact]
@@ -187,11 +187,11 @@ public sealed class IdentityFollowerTests : IDisposable
         await follower.UntilAsync(101, KeyStatus.Live);
         var before = _feed.Snapshots;
 
-        _feed.Lose();
-        await Wait.UntilAsync(() => follower.Known.Age > TimeSpan.FromSeconds(4), "the data is four seconds old");
+        _feed.LoseAllData();
+        await Wait.UntilAsync(() => follower.Cache.Age > TimeSpan.FromSeconds(4), "the data is four seconds old");
 
         Assert.InRange(_feed.Snapshots - before, 1, 8);
-        Assert.Equal(KeyStatus.Live, follower.Standing(101));
+        Assert.Equal(KeyStatus.Live, follower.GetStatus(101));
     }
 
     [Fact]
@@ -208,7 +208,7 @@ public sealed class IdentityFollowerTests : IDisposable
         _feed.Put(Accounts.Key(2, "t"));
 
         await follower.UntilAsync(2, KeyStatus.Live);
-        Assert.Equal(KeyStatus.Absent, follower.Standing(5));
+        Assert.Equal(KeyStatus.Absent, follower.GetStatus(5));
     }
 
     [Fact]
@@ -218,7 +218,7 @@ public sealed class IdentityFollowerTests : IDisposable
         await using var follower = await Follower.StartAsync(_feed);
         await follower.UntilAsync(101, KeyStatus.Live);
         var before = _feed.Snapshots;
-        _feed.Lose();
+        _feed.LoseAllData();
         await Wait.UntilAsync(() => _feed.Snapshots > before + 1, "the snapshot is read");
 
         _feed.Put(Accounts.Plan, Accounts.Tenant("t"));
@@ -236,8 +236,8 @@ public sealed class IdentityFollowerTests : IDisposable
         _feed.Put(Enumerable.Range(10, 20).Select(key => Accounts.Key(key, "t") with { IsRemoved = true }));
 
         await Wait.UntilAsync(() => _feed.Snapshots >= 2, "a second snapshot is read");
-        await Wait.UntilAsync(() => follower.Known.Table!.TombstoneCount == 0, "no tombstones remain");
-        Assert.Equal(KeyStatus.Live, follower.Standing(1));
+        await Wait.UntilAsync(() => follower.Cache.Table!.TombstoneCount == 0, "no tombstones remain");
+        Assert.Equal(KeyStatus.Live, follower.GetStatus(1));
     }
 
     [Fact]
@@ -249,7 +249,7 @@ public sealed class IdentityFollowerTests : IDisposable
         _feed.IsDown = true;
         var calls = _feed.ChangeCalls;
         await Wait.UntilAsync(() => _feed.ChangeCalls > calls + 3, "the follower retries");
-        Assert.Equal(KeyStatus.Live, follower.Standing(1));
+        Assert.Equal(KeyStatus.Live, follower.GetStatus(1));
 
         _feed.IsDown = false;
         _feed.Put(Accounts.Key(2, "t"));
@@ -269,7 +269,7 @@ public sealed class IdentityFollowerTests : IDisposable
 
         await using var follower = await Follower.StartAsync(_feed, back, Folder);
 
-        Assert.InRange(follower.Known.Age!.Value, TimeSpan.Zero, Wait.Limit);
+        Assert.InRange(follower.Cache.Age!.Value, TimeSpan.Zero, Wait.Limit);
     }
 
     [Fact]
@@ -285,10 +285,10 @@ public sealed class IdentityFollowerTests : IDisposable
 
         await using var follower = await Follower.StartAsync(
             _feed, later, Folder, ("Identity:MaxStaleness", "01:00:00"));
-        Assert.Equal(IdentityFreshness.TooOld, follower.Known.Freshness);
+        Assert.Equal(IdentityFreshness.TooOld, follower.Cache.Freshness);
 
         _feed.IsDown = false;
-        await Wait.UntilAsync(() => follower.Known.Freshness == IdentityFreshness.Fresh, "the data is fresh");
+        await Wait.UntilAsync(() => follower.Cache.Freshness == IdentityFreshness.Fresh, "the data is fresh");
     }
 
     [Fact]
@@ -299,8 +299,8 @@ public sealed class IdentityFollowerTests : IDisposable
         await follower.UntilAsync(1, KeyStatus.Live);
 
         time.Shift(TimeSpan.FromDays(3));
-        Assert.InRange(follower.Known.Age!.Value, TimeSpan.Zero, Wait.Limit);
+        Assert.InRange(follower.Cache.Age!.Value, TimeSpan.Zero, Wait.Limit);
         time.Shift(-TimeSpan.FromDays(6));
-        Assert.InRange(follower.Known.Age!.Value, TimeSpan.Zero, Wait.Limit);
+        Assert.InRange(follower.Cache.Age!.Value, TimeSpan.Zero, Wait.Limit);
     }
 }

@@ -18,12 +18,12 @@ public sealed class KeyLookupTests
     public async Task LookUp_KeyNotYetReplicated_FindsKey()
     {
         await using var follower = await FollowerAsync();
-        _feed.TellsChanges = false;
+        _feed.DeliversChanges = false;
         _feed.Put(Accounts.Key(2, "t"));
 
-        await follower.Inquiry.LookUpAsync(Accounts.Hash(2), Cancel);
+        await follower.Lookup.LookUpAsync(Accounts.Hash(2), Cancel);
 
-        Assert.Equal(KeyStatus.Live, follower.Standing(2));
+        Assert.Equal(KeyStatus.Live, follower.GetStatus(2));
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class KeyLookupTests
         _feed.FindGate = gate.Task;
 
         var asking = Enumerable.Range(0, 50)
-            .Select(_ => follower.Inquiry.LookUpAsync(Accounts.Hash(2), Cancel)).ToArray();
+            .Select(_ => follower.Lookup.LookUpAsync(Accounts.Hash(2), Cancel)).ToArray();
         gate.SetResult();
         await Task.WhenAll(asking);
 
@@ -46,8 +46,8 @@ public sealed class KeyLookupTests
     {
         await using var follower = await FollowerAsync(("Identity:UnknownKeep", "00:05:00"));
 
-        await follower.Inquiry.LookUpAsync(Accounts.Hash(2), Cancel);
-        await follower.Inquiry.LookUpAsync(Accounts.Hash(2), Cancel);
+        await follower.Lookup.LookUpAsync(Accounts.Hash(2), Cancel);
+        await follower.Lookup.LookUpAsync(Accounts.Hash(2), Cancel);
 
         Assert.Equal(1, _feed.Finds);
     }
@@ -58,7 +58,7 @@ public sealed class KeyLookupTests
         await using var follower = await FollowerAsync(("Identity:AskTimeout", "00:00:00.020"));
         _feed.FindGate = new TaskCompletionSource().Task;
 
-        await follower.Inquiry.LookUpAsync(Accounts.Hash(2), Cancel).WaitAsync(Wait.Limit, Cancel);
+        await follower.Lookup.LookUpAsync(Accounts.Hash(2), Cancel).WaitAsync(Wait.Limit, Cancel);
 
         Assert.Equal(1, _feed.Finds);
     }
@@ -69,9 +69,9 @@ public sealed class KeyLookupTests
         await using var follower = await FollowerAsync();
         _feed.IsDown = true;
 
-        await follower.Inquiry.LookUpAsync(Accounts.Hash(2), Cancel);
+        await follower.Lookup.LookUpAsync(Accounts.Hash(2), Cancel);
 
-        Assert.Equal(KeyStatus.Absent, follower.Standing(2));
+        Assert.Equal(KeyStatus.Absent, follower.GetStatus(2));
     }
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class KeyLookupTests
         await using var follower = await FollowerAsync(
             ("Identity:AsksPerSecond", "0.1"), ("Identity:AsksAtOnce", "5"));
 
-        for (var key = 100; key < 200; key++) await follower.Inquiry.LookUpAsync(Accounts.Hash(key), Cancel);
+        for (var key = 100; key < 200; key++) await follower.Lookup.LookUpAsync(Accounts.Hash(key), Cancel);
 
         Assert.InRange(_feed.Finds, 5, 7);
     }

@@ -48,13 +48,13 @@ public sealed class SourceCheckTests
     [Fact]
     public void Check_WhenHeaderIsDamaged_IsDamaged()
     {
-        Assert.Equal(ConversionFailure.Damaged, SourceCheck.Check(HandMade.Png(0, 0), 1, Limits).Failure);
+        Assert.Equal(ConversionFailure.Damaged, SourceCheck.Check(TestHeaders.Png(0, 0), 1, Limits).Failure);
     }
 
     [Fact]
     public void Check_WhenTooManyPixels_ReportsSizeAndLimit()
     {
-        var verdict = SourceCheck.Check(HandMade.Jpeg(20_000, 20_000), 1, Limits);
+        var verdict = SourceCheck.Check(TestHeaders.Jpeg(20_000, 20_000), 1, Limits);
 
         Assert.Equal(ConversionFailure.TooManyPixels, verdict.Failure);
         Assert.Equal(20_000, verdict.Header?.Width);
@@ -70,13 +70,13 @@ public sealed class SourceCheckTests
     [InlineData(int.MaxValue, int.MaxValue, ConversionFailure.TooManyPixels)]
     public void Check_AtPixelLimit_RejectsOnlyLargerImages(int width, int height, ConversionFailure? failure)
     {
-        Assert.Equal(failure, SourceCheck.Check(HandMade.Png(width, height), 1, Limits).Failure);
+        Assert.Equal(failure, SourceCheck.Check(TestHeaders.Png(width, height), 1, Limits).Failure);
     }
 
     [Fact]
     public void Check_WhenAvifDeclares144Megapixels_RejectsFromHeader()
     {
-        var verdict = SourceCheck.Check(HandMade.Avif(HandMade.Sides(12_000, 12_000), 1), 1, Limits);
+        var verdict = SourceCheck.Check(TestHeaders.Avif(TestHeaders.SpatialExtents(12_000, 12_000), 1), 1, Limits);
 
         Assert.Equal(
             "The image has 144.0 million pixels (12000 × 12000); at most 50.0 million are allowed.", verdict.Reason);
@@ -89,7 +89,7 @@ public sealed class SourceCheckTests
     [InlineData(1, null)]
     public void Check_WithManyFrames_CountsOnlyUsedFrames(int used, ConversionFailure? failure)
     {
-        var file = HandMade.GifScreen(9, 9).Repeat(4000, HandMade.GifFrame(0, 0, 9, 9));
+        var file = TestHeaders.GifScreen(9, 9).Repeat(4000, TestHeaders.GifFrame(0, 0, 9, 9));
 
         var verdict = SourceCheck.Check(file, used, Limits);
 
@@ -100,7 +100,7 @@ public sealed class SourceCheckTests
     [Fact]
     public void Check_WhenTooManyFrames_ReportsCountAndLimit()
     {
-        var file = HandMade.GifScreen(9, 9).Repeat(4000, HandMade.GifFrame(0, 0, 9, 9));
+        var file = TestHeaders.GifScreen(9, 9).Repeat(4000, TestHeaders.GifFrame(0, 0, 9, 9));
 
         Assert.Equal("The image has 4,000 frames; at most 500 are allowed.",
             SourceCheck.Check(file, int.MaxValue, Limits).Reason);
@@ -109,7 +109,7 @@ public sealed class SourceCheckTests
     [Fact]
     public void Check_WhenTotalPixelsExceedLimit_ReportsTotalAndLimit()
     {
-        var file = HandMade.GifScreen(1000, 1000).Repeat(201, HandMade.GifFrame(0, 0, 9, 9));
+        var file = TestHeaders.GifScreen(1000, 1000).Repeat(201, TestHeaders.GifFrame(0, 0, 9, 9));
 
         var all = SourceCheck.Check(file, int.MaxValue, Limits);
         var fewer = SourceCheck.Check(file, 200, Limits);
@@ -126,7 +126,7 @@ public sealed class SourceCheckTests
     [InlineData(1_000_000, ConversionFailure.TooManyScans)]
     public void Check_WithManyScans_EnforcesLimit(int scans, ConversionFailure? failure)
     {
-        Assert.Equal(failure, SourceCheck.Check(HandMade.Jpeg(10, 10, 0xC2, scans), 1, Limits).Failure);
+        Assert.Equal(failure, SourceCheck.Check(TestHeaders.Jpeg(10, 10, 0xC2, scans), 1, Limits).Failure);
     }
 
     [Fact]

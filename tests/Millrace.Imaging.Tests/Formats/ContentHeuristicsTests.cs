@@ -32,7 +32,7 @@ public sealed class ContentHeuristicsTests
     [Fact]
     public void IsOpaquePhotograph_WhenHighlyCompressed_ReturnsFalse()
     {
-        var drawing = HandMade.Png(1000, 1000);
+        var drawing = TestHeaders.Png(1000, 1000);
 
         Assert.False(ContentHeuristics.IsOpaquePhotograph(drawing, HeaderProbe.Read(drawing).Header!));
     }

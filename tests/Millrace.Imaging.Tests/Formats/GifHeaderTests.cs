@@ -7,8 +7,8 @@ public sealed class GifHeaderTests
     [Fact]
     public void Read_WhenFramesFitScreen_ReportsScreenSize()
     {
-        var file = HandMade.GifScreen(300, 200).Raw(0x21, 0xF9, 4, 0, 0, 0, 0, 0)
-            .Raw(HandMade.GifFrame(0, 0, 300, 200)).Raw(HandMade.GifFrame(9, 9, 10, 10, 0x40)).Raw(0x3B);
+        var file = TestHeaders.GifScreen(300, 200).Raw(0x21, 0xF9, 4, 0, 0, 0, 0, 0)
+            .Raw(TestHeaders.GifFrame(0, 0, 300, 200)).Raw(TestHeaders.GifFrame(9, 9, 10, 10, 0x40)).Raw(0x3B);
 
         Assert.Equal(new(ImageFormat.Gif, 300, 200, 2), HeaderProbe.Read(file).Header);
     }
@@ -16,8 +16,8 @@ public sealed class GifHeaderTests
     [Fact]
     public void Read_WhenFrameExceedsScreen_ReportsBoundingSize()
     {
-        var file = HandMade.GifScreen(10, 10)
-            .Raw(HandMade.GifFrame(0, 0, 10, 10)).Raw(HandMade.GifFrame(65_535, 5, 65_535, 20)).Raw(0x3B);
+        var file = TestHeaders.GifScreen(10, 10)
+            .Raw(TestHeaders.GifFrame(0, 0, 10, 10)).Raw(TestHeaders.GifFrame(65_535, 5, 65_535, 20)).Raw(0x3B);
 
         Assert.Equal(new(ImageFormat.Gif, 131_070, 25, 2), HeaderProbe.Read(file).Header);
     }
@@ -27,7 +27,7 @@ public sealed class GifHeaderTests
     [InlineData(HeaderProbe.FramesCap + 3, HeaderProbe.FramesCap)]
     public void Read_WithManyFrames_CountsUpToCap(int frames, int told)
     {
-        var file = HandMade.GifScreen(1, 1).Repeat(frames, HandMade.GifFrame(0, 0, 1, 1)).Raw(0x3B);
+        var file = TestHeaders.GifScreen(1, 1).Repeat(frames, TestHeaders.GifFrame(0, 0, 1, 1)).Raw(0x3B);
 
         Assert.Equal(told, HeaderProbe.Read(file).Header?.Frames);
     }
@@ -35,8 +35,8 @@ public sealed class GifHeaderTests
     [Fact]
     public void Read_WithPalettesAndInterlacing_SkipsPalettesAndReportsInterlacing()
     {
-        var file = new Draft(littleEndian: true).Text("GIF87a").U16(7).U16(5).Raw(0x87, 0, 0).Raw(new byte[768])
-            .Raw(HandMade.GifFrame(0, 0, 7, 5, 0xC2)).Raw(HandMade.GifFrame(0, 0, 7, 5)).Raw(0x3B);
+        var file = new ByteBuilder(littleEndian: true).Text("GIF87a").U16(7).U16(5).Raw(0x87, 0, 0).Raw(new byte[768])
+            .Raw(TestHeaders.GifFrame(0, 0, 7, 5, 0xC2)).Raw(TestHeaders.GifFrame(0, 0, 7, 5)).Raw(0x3B);
 
         Assert.Equal(new(ImageFormat.Gif, 7, 5, 2, true), HeaderProbe.Read(file).Header);
     }
@@ -44,8 +44,8 @@ public sealed class GifHeaderTests
     [Fact]
     public void Read_WithFramesAfterTrailer_IgnoresThem()
     {
-        var file = HandMade.GifScreen(7, 5).Raw(HandMade.GifFrame(0, 0, 7, 5)).Raw(0x3B)
-            .Raw(HandMade.GifFrame(0, 0, 7, 5));
+        var file = TestHeaders.GifScreen(7, 5).Raw(TestHeaders.GifFrame(0, 0, 7, 5)).Raw(0x3B)
+            .Raw(TestHeaders.GifFrame(0, 0, 7, 5));
 
         Assert.Equal(1, HeaderProbe.Read(file).Header?.Frames);
     }
@@ -53,7 +53,7 @@ public sealed class GifHeaderTests
     [Fact]
     public void Read_WhenScreenAndFrameAreZero_IsDamaged()
     {
-        var file = HandMade.GifScreen(0, 0).Raw(HandMade.GifFrame(0, 0, 0, 4)).Raw(0x3B);
+        var file = TestHeaders.GifScreen(0, 0).Raw(TestHeaders.GifFrame(0, 0, 0, 4)).Raw(0x3B);
 
         Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(file).Failure);
     }
@@ -61,7 +61,7 @@ public sealed class GifHeaderTests
     [Fact]
     public void Read_WithoutFrames_IsDamaged()
     {
-        var outcome = HeaderProbe.Read(HandMade.GifScreen(9, 9).Raw(0x3B));
+        var outcome = HeaderProbe.Read(TestHeaders.GifScreen(9, 9).Raw(0x3B));
 
         Assert.Equal(new(null, ProbeFailure.Damaged, "The GIF file contains no frames."), outcome);
     }

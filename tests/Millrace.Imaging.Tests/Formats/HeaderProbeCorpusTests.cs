@@ -55,11 +55,11 @@ public sealed class HeaderProbeCorpusTests
     [MemberData(nameof(Names))]
     public void Read_WhenTruncatedInFirst4096Bytes_ReturnsHeaderOrFailure(string name)
     {
-        var head = Corpus.Head(name, 4096);
+        var head = Corpus.ReadPrefix(name, 4096);
 
         var outcomes = Enumerable.Range(0, head.Length).Select(n => HeaderProbe.Read(head.AsSpan(0, n))).ToList();
 
-        Assert.All(outcomes, outcome => Probing.AssertSound(outcome));
+        Assert.All(outcomes, outcome => ProbeAssert.Valid(outcome));
         Assert.All(outcomes, cut => Assert.True(cut.Header is null || IsPartOf(cut.Header, Expected[name])));
         Assert.Equal(ProbeFailure.Empty, outcomes[0].Failure);
     }

@@ -13,16 +13,18 @@ public sealed class HeaderProbeFuzzTests
 
     private static readonly byte[][] Seeds =
     [
-        .. Corpus.Names.Select(name => Corpus.Head(name, HeadSize)),
+        .. Corpus.Names.Select(name => Corpus.ReadPrefix(name, HeadSize)),
         .. Corpus.FuzzSeeds("probe"),
-        HandMade.Jpeg(10, 10, 0xC2, 20),
-        HandMade.Png(10, 10),
-        HandMade.Webp(HandMade.WebpCanvas(20, 10, 2), HandMade.Chunk("ANMF", new byte[30])),
-        HandMade.Webp(HandMade.WebpLossless(20, 10)),
-        HandMade.GifScreen(20, 10).Raw(HandMade.GifFrame(0, 0, 20, 10, 0xC0)).Raw(HandMade.GifFrame(1, 1, 2, 2)),
-        HandMade.Tiff(true, 5, 20, 10, true),
-        HandMade.Tiff(false, 5, 20, 10, false),
-        HandMade.Avif(new Draft().Raw(HandMade.Sides(20, 10)).Raw(HandMade.Sides(9, 9)), 1, 2),
+        TestHeaders.Jpeg(10, 10, 0xC2, 20),
+        TestHeaders.Png(10, 10),
+        TestHeaders.Webp(TestHeaders.WebpCanvas(20, 10, 2), TestHeaders.Chunk("ANMF", new byte[30])),
+        TestHeaders.Webp(TestHeaders.WebpLossless(20, 10)),
+        TestHeaders.GifScreen(20, 10).Raw(TestHeaders.GifFrame(0, 0, 20, 10, 0xC0)).Raw(
+            TestHeaders.GifFrame(1, 1, 2, 2)),
+        TestHeaders.Tiff(true, 5, 20, 10, true),
+        TestHeaders.Tiff(false, 5, 20, 10, false),
+        TestHeaders.Avif(
+            new ByteBuilder().Raw(TestHeaders.SpatialExtents(20, 10)).Raw(TestHeaders.SpatialExtents(9, 9)), 1, 2),
     ];
 
     [Fact(Timeout = 10_000)]
@@ -34,7 +36,7 @@ public sealed class HeaderProbeFuzzTests
             TestContext.Current.CancellationToken);
 
         Assert.NotEmpty(outcomes);
-        Assert.All(outcomes, Probing.AssertSound);
+        Assert.All(outcomes, ProbeAssert.Valid);
     }
 
     [Fact(Timeout = 60_000)]
@@ -42,7 +44,7 @@ public sealed class HeaderProbeFuzzTests
     {
         var random = new Random(20_261_122);
 
-        var refused = await Task.Run(() => CountRefused(random), TestContext.Current.CancellationToken);
+        var refused = await Task.Run(() => CountRejected(random), TestContext.Current.CancellationToken);
 
         // Both accepted and rejected inputs must be common, or the mutations would not exercise the parsers.
         Assert.InRange(refused, Mutations / 10, Mutations * 9 / 10);
@@ -52,25 +54,25 @@ public sealed class HeaderProbeFuzzTests
     public void Read_WithArbitraryBytesAfterSignature_ReturnsValidOutcome() =>
         Gen.Select(Gen.Int[0, Seeds.Length - 1], Gen.Int[2, 40], Gen.Byte.Array[0, 300])
             .Sample(
-                (seed, kept, rest) => Probing.AssertSound(HeaderProbe.Read([.. Seeds[seed].Take(kept), .. rest])),
+                (seed, kept, rest) => ProbeAssert.Valid(HeaderProbe.Read([.. Seeds[seed].Take(kept), .. rest])),
                 iter: 100_000);
 
-    private static int CountRefused(Random random)
+    private static int CountRejected(Random random)
     {
         var refused = 0;
         for (var i = 0; i < Mutations; i++)
         {
             var bytes = Mutate(random, Seeds[random.Next(Seeds.Length)]);
             var outcome = HeaderProbe.Read(bytes);
-            Probing.AssertSound(outcome);
-            if (outcome.Header is { } header) ReadOn(bytes, header);
+            ProbeAssert.Valid(outcome);
+            if (outcome.Header is { } header) RunLaterSteps(bytes, header);
             if (outcome.Failure is not null) refused++;
         }
         return refused;
     }
 
     /// <summary>Runs the later parsing steps on an image that the probe accepted. No step may throw.</summary>
-    private static void ReadOn(byte[] bytes, ImageHeader header)
+    private static void RunLaterSteps(byte[] bytes, ImageHeader header)
     {
         HeaderProbe.ReadColor(bytes, header.Format);
         ContentHeuristics.IsOpaquePhotograph(bytes, header);

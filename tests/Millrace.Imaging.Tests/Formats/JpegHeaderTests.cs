@@ -13,7 +13,7 @@ public sealed class JpegHeaderTests
     [InlineData(0xCA, true)]
     public void Read_WithSupportedFrameType_ReportsWhetherProgressive(int frame, bool progressive)
     {
-        var outcome = HeaderProbe.Read(HandMade.Jpeg(20_000, 20_000, (byte)frame, scans: 3));
+        var outcome = HeaderProbe.Read(TestHeaders.Jpeg(20_000, 20_000, (byte)frame, scans: 3));
 
         var expected = new ImageHeader(ImageFormat.Jpeg, 20_000, 20_000, 1, progressive, 3);
         Assert.Equal(expected with { Lossless = frame == 0xC3 }, outcome.Header);
@@ -25,7 +25,7 @@ public sealed class JpegHeaderTests
     [InlineData(0xCF)]
     public void Read_WithUnsupportedFrameType_IsUnsupported(int frame)
     {
-        var outcome = HeaderProbe.Read(HandMade.Jpeg(10, 10, (byte)frame));
+        var outcome = HeaderProbe.Read(TestHeaders.Jpeg(10, 10, (byte)frame));
 
         Assert.Equal(ProbeFailure.UnsupportedFormat, outcome.Failure);
     }
@@ -33,7 +33,7 @@ public sealed class JpegHeaderTests
     [Fact]
     public void Read_WithManyScans_CountsUpToCap()
     {
-        var outcome = HeaderProbe.Read(HandMade.Jpeg(10, 10, 0xC2, HeaderProbe.ScansCap + 5));
+        var outcome = HeaderProbe.Read(TestHeaders.Jpeg(10, 10, 0xC2, HeaderProbe.ScansCap + 5));
 
         Assert.Equal(HeaderProbe.ScansCap, outcome.Header?.Scans);
     }
@@ -41,9 +41,9 @@ public sealed class JpegHeaderTests
     [Fact]
     public void Read_WithExifThumbnail_ReportsMainImage()
     {
-        byte[] thumbnail = HandMade.Jpeg(160, 120, 0xC2, scans: 9);
-        var exif = new Draft().Raw(0xFF, 0xE1).U16(2 + 6 + thumbnail.Length).Text("Exif\0\0").Raw(thumbnail);
-        var image = new Draft().Raw(0xFF, 0xD8).Raw(exif).Raw(((byte[])HandMade.Jpeg(4000, 3000)).AsSpan(2));
+        byte[] thumbnail = TestHeaders.Jpeg(160, 120, 0xC2, scans: 9);
+        var exif = new ByteBuilder().Raw(0xFF, 0xE1).U16(2 + 6 + thumbnail.Length).Text("Exif\0\0").Raw(thumbnail);
+        var image = new ByteBuilder().Raw(0xFF, 0xD8).Raw(exif).Raw(((byte[])TestHeaders.Jpeg(4000, 3000)).AsSpan(2));
 
         var outcome = HeaderProbe.Read(image);
 
@@ -53,7 +53,7 @@ public sealed class JpegHeaderTests
     [Fact]
     public void Read_WithSecondImageAfterEnd_CountsOnlyScansOfFirst()
     {
-        var outcome = HeaderProbe.Read(HandMade.Jpeg(40, 30, scans: 2).Raw(HandMade.Jpeg(400, 300, scans: 5)));
+        var outcome = HeaderProbe.Read(TestHeaders.Jpeg(40, 30, scans: 2).Raw(TestHeaders.Jpeg(400, 300, scans: 5)));
 
         Assert.Equal(new(ImageFormat.Jpeg, 40, 30, Scans: 2), outcome.Header);
     }
@@ -61,9 +61,9 @@ public sealed class JpegHeaderTests
     [Fact]
     public void Read_WithFillBytesAndRestartMarkers_SkipsThem()
     {
-        var image = new Draft().Raw(0xFF, 0xD8).Raw(0xFF, 0xFF).Raw(HandMade.JpegFrame(40, 30))
-            .Raw(HandMade.JpegScan).Raw(0xFF, 0xD0, 0x55, 0xFF, 0xD7, 0x55)
-            .Raw(0xFF, 0xFF).Raw(HandMade.JpegScan).Raw(0xFF, 0x01, 0xFF, 0xD9);
+        var image = new ByteBuilder().Raw(0xFF, 0xD8).Raw(0xFF, 0xFF).Raw(TestHeaders.JpegFrame(40, 30))
+            .Raw(TestHeaders.JpegScan).Raw(0xFF, 0xD0, 0x55, 0xFF, 0xD7, 0x55)
+            .Raw(0xFF, 0xFF).Raw(TestHeaders.JpegScan).Raw(0xFF, 0x01, 0xFF, 0xD9);
 
         var outcome = HeaderProbe.Read(image);
 
@@ -73,8 +73,8 @@ public sealed class JpegHeaderTests
     [Fact]
     public void Read_WithScanMarkersInsideSegment_IgnoresThem()
     {
-        var image = new Draft().Raw(0xFF, 0xD8).Raw(HandMade.JpegFrame(40, 30)).Raw(HandMade.JpegScan)
-            .Raw(0xFF, 0xFE).U16(2 + HandMade.JpegScan.Length).Raw(HandMade.JpegScan).Raw(0xFF, 0xD9);
+        var image = new ByteBuilder().Raw(0xFF, 0xD8).Raw(TestHeaders.JpegFrame(40, 30)).Raw(TestHeaders.JpegScan)
+            .Raw(0xFF, 0xFE).U16(2 + TestHeaders.JpegScan.Length).Raw(TestHeaders.JpegScan).Raw(0xFF, 0xD9);
 
         var outcome = HeaderProbe.Read(image);
 
@@ -86,7 +86,7 @@ public sealed class JpegHeaderTests
     [InlineData(10, 0)]
     public void Read_WithZeroDimension_IsDamaged(int width, int height)
     {
-        var outcome = HeaderProbe.Read(HandMade.Jpeg(width, height));
+        var outcome = HeaderProbe.Read(TestHeaders.Jpeg(width, height));
 
         Assert.Equal(ProbeFailure.Damaged, outcome.Failure);
         Assert.Equal($"The JPEG header declares invalid dimensions of {width} × {height} pixels.", outcome.Reason);
@@ -95,7 +95,7 @@ public sealed class JpegHeaderTests
     [Fact]
     public void Read_WithoutScan_IsDamaged()
     {
-        var outcome = HeaderProbe.Read(HandMade.Jpeg(10, 10, scans: 0));
+        var outcome = HeaderProbe.Read(TestHeaders.Jpeg(10, 10, scans: 0));
 
         Assert.Equal(new(null, ProbeFailure.Damaged, "The JPEG file ends before its first scan."), outcome);
     }
@@ -103,7 +103,7 @@ public sealed class JpegHeaderTests
     [Fact]
     public void Read_WithScanBeforeFrameHeader_IsDamaged()
     {
-        var image = new Draft().Raw(0xFF, 0xD8).Raw(HandMade.JpegScan).Raw(HandMade.JpegFrame(10, 10));
+        var image = new ByteBuilder().Raw(0xFF, 0xD8).Raw(TestHeaders.JpegScan).Raw(TestHeaders.JpegFrame(10, 10));
 
         var outcome = HeaderProbe.Read(image);
 
@@ -115,7 +115,7 @@ public sealed class JpegHeaderTests
     [InlineData(8)]
     public void Read_WhenTruncatedBeforeDimensions_ReportsTruncation(int length)
     {
-        byte[] image = HandMade.Jpeg(10, 10);
+        byte[] image = TestHeaders.Jpeg(10, 10);
 
         var outcome = HeaderProbe.Read(image.AsSpan(0, length));
 

@@ -10,7 +10,7 @@ public sealed class PngHeaderTests
     [InlineData(int.MaxValue, int.MaxValue, 0)]
     public void Read_WithCompleteHeader_ReportsDeclaredValues(int width, int height, byte interlace)
     {
-        var outcome = HeaderProbe.Read(HandMade.Png(width, height, interlace));
+        var outcome = HeaderProbe.Read(TestHeaders.Png(width, height, interlace));
 
         Assert.Equal(new(ImageFormat.Png, width, height, 1, interlace == 1), outcome.Header);
     }
@@ -18,7 +18,7 @@ public sealed class PngHeaderTests
     [Fact]
     public void Read_WhenAnimated_CountsFrames()
     {
-        var image = HandMade.Png(20, 10).U32(8).Text("acTL").U32(5000).U32(0).U32(0);
+        var image = TestHeaders.Png(20, 10).U32(8).Text("acTL").U32(5000).U32(0).U32(0);
 
         Assert.Equal(new(ImageFormat.Png, 20, 10, 5000), HeaderProbe.Read(image).Header);
     }
@@ -30,19 +30,19 @@ public sealed class PngHeaderTests
     [InlineData(1, 0xFFFFFFFF)]
     public void Read_WithInvalidDimension_IsDamaged(long width, long height)
     {
-        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(HandMade.Png(width, height)).Failure);
+        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(TestHeaders.Png(width, height)).Failure);
     }
 
     [Fact]
     public void Read_WhenInterlacingIsUnknown_IsDamaged()
     {
-        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(HandMade.Png(1, 1, 2)).Failure);
+        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(TestHeaders.Png(1, 1, 2)).Failure);
     }
 
     [Fact]
     public void Read_WhenFirstChunkIsNotIhdr_IsDamaged()
     {
-        var image = new Draft().Raw(0x89).Text("PNG\r\n\u001a\n").U32(4).Text("CgBI").Raw(new byte[32]);
+        var image = new ByteBuilder().Raw(0x89).Text("PNG\r\n\u001a\n").U32(4).Text("CgBI").Raw(new byte[32]);
 
         var outcome = HeaderProbe.Read(image);
 
@@ -52,7 +52,7 @@ public sealed class PngHeaderTests
     [Fact]
     public void Read_WithTruncatedHeader_ReportsTruncation()
     {
-        byte[] image = HandMade.Png(10, 10);
+        byte[] image = TestHeaders.Png(10, 10);
 
         var outcome = HeaderProbe.Read(image.AsSpan(0, 32));
 

@@ -11,7 +11,7 @@ public sealed class TiffHeaderTests
     [InlineData(false, false)]
     public void Read_WithShortOrLongFieldsInEitherByteOrder_ReportsDimensions(bool littleEndian, bool wide)
     {
-        var outcome = HeaderProbe.Read(HandMade.Tiff(littleEndian, 3, 4000, 300, wide));
+        var outcome = HeaderProbe.Read(TestHeaders.Tiff(littleEndian, 3, 4000, 300, wide));
 
         Assert.Equal(new(ImageFormat.Tiff, 4000, 300, 3), outcome.Header);
     }
@@ -23,8 +23,8 @@ public sealed class TiffHeaderTests
     [InlineData(1000)]
     public void Read_WhenPagesFormLoop_IsDamaged(int pages)
     {
-        var first = HeaderProbe.Read(HandMade.Tiff(true, pages, 9, 9, false, last: 8));
-        var itself = HeaderProbe.Read(HandMade.Tiff(true, pages, 9, 9, false, last: 8 + ((pages - 1) * 30)));
+        var first = HeaderProbe.Read(TestHeaders.Tiff(true, pages, 9, 9, false, last: 8));
+        var itself = HeaderProbe.Read(TestHeaders.Tiff(true, pages, 9, 9, false, last: 8 + ((pages - 1) * 30)));
 
         Assert.Equal(new(null, ProbeFailure.Damaged, "The page directories of the TIFF file form a loop."), first);
         Assert.Equal(first, itself);
@@ -33,7 +33,7 @@ public sealed class TiffHeaderTests
     [Fact]
     public void Read_WithManyPages_CountsUpToCap()
     {
-        var outcome = HeaderProbe.Read(HandMade.Tiff(true, HeaderProbe.FramesCap + 7, 9, 9, false));
+        var outcome = HeaderProbe.Read(TestHeaders.Tiff(true, HeaderProbe.FramesCap + 7, 9, 9, false));
 
         Assert.Equal(HeaderProbe.FramesCap, outcome.Header?.Frames);
     }
@@ -41,7 +41,7 @@ public sealed class TiffHeaderTests
     [Fact]
     public void Read_WhenNextPageIsPastEnd_CountsEarlierPages()
     {
-        var outcome = HeaderProbe.Read(HandMade.Tiff(false, 2, 9, 9, false, last: 0xFFFFFFF0));
+        var outcome = HeaderProbe.Read(TestHeaders.Tiff(false, 2, 9, 9, false, last: 0xFFFFFFF0));
 
         Assert.Equal(2, outcome.Header?.Frames);
     }
@@ -52,14 +52,14 @@ public sealed class TiffHeaderTests
     [InlineData(0xFFFFFFFF, 9)]
     public void Read_WithInvalidDimension_IsDamaged(long width, long height)
     {
-        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(HandMade.Tiff(true, 1, width, height, true)).Failure);
+        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(TestHeaders.Tiff(true, 1, width, height, true)).Failure);
     }
 
     [Fact]
     public void Read_WithMissingDimension_NamesDimension()
     {
-        var file = new Draft(littleEndian: true).Text("II").U16(42).U32(8).U16(1)
-            .Raw(HandMade.TiffEntry(true, 256, 20, false)).U32(0);
+        var file = new ByteBuilder(littleEndian: true).Text("II").U16(42).U32(8).U16(1)
+            .Raw(TestHeaders.TiffEntry(true, 256, 20, false)).U32(0);
 
         Assert.Equal("The first page of the TIFF file does not specify a height.", HeaderProbe.Read(file).Reason);
     }
@@ -67,7 +67,7 @@ public sealed class TiffHeaderTests
     [Fact]
     public void Read_WithTruncatedDirectory_ReportsTruncation()
     {
-        byte[] file = HandMade.Tiff(true, 1, 20, 20, false);
+        byte[] file = TestHeaders.Tiff(true, 1, 20, 20, false);
 
         var outcome = HeaderProbe.Read(file.AsSpan(0, file.Length - 6));
 

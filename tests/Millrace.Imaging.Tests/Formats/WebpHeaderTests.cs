@@ -9,7 +9,7 @@ public sealed class WebpHeaderTests
     [InlineData(16_383, 3)]
     public void Read_WhenLossy_ReportsDimensions(int width, int height)
     {
-        var outcome = HeaderProbe.Read(HandMade.Webp(HandMade.WebpLossy(width, height)));
+        var outcome = HeaderProbe.Read(TestHeaders.Webp(TestHeaders.WebpLossy(width, height)));
 
         Assert.Equal(new(ImageFormat.Webp, width, height), outcome.Header);
     }
@@ -20,7 +20,7 @@ public sealed class WebpHeaderTests
     [InlineData(5, 16_384)]
     public void Read_WhenLossless_ReportsDimensions(int width, int height)
     {
-        var outcome = HeaderProbe.Read(HandMade.Webp(HandMade.WebpLossless(width, height)));
+        var outcome = HeaderProbe.Read(TestHeaders.Webp(TestHeaders.WebpLossless(width, height)));
 
         Assert.Equal(new(ImageFormat.Webp, width, height), outcome.Header);
     }
@@ -28,7 +28,7 @@ public sealed class WebpHeaderTests
     [Fact]
     public void Read_WithLargestCanvas_ReportsDimensions()
     {
-        var outcome = HeaderProbe.Read(HandMade.Webp(HandMade.WebpCanvas(1 << 24, 1 << 24, 0)));
+        var outcome = HeaderProbe.Read(TestHeaders.Webp(TestHeaders.WebpCanvas(1 << 24, 1 << 24, 0)));
 
         Assert.Equal(new(ImageFormat.Webp, 1 << 24, 1 << 24), outcome.Header);
     }
@@ -38,8 +38,8 @@ public sealed class WebpHeaderTests
     [InlineData(HeaderProbe.FramesCap + 9, HeaderProbe.FramesCap)]
     public void Read_WhenAnimated_CountsFramesUpToTheCap(int frames, int told)
     {
-        var file = HandMade.Webp(HandMade.WebpCanvas(20, 10, 0x02), HandMade.Chunk("ANIM", new byte[6]));
-        file.Repeat(frames, HandMade.Chunk("ANMF", [1, 2, 3]));
+        var file = TestHeaders.Webp(TestHeaders.WebpCanvas(20, 10, 0x02), TestHeaders.Chunk("ANIM", new byte[6]));
+        file.Repeat(frames, TestHeaders.Chunk("ANMF", [1, 2, 3]));
 
         Assert.Equal(new(ImageFormat.Webp, 20, 10, told), HeaderProbe.Read(file).Header);
     }
@@ -47,7 +47,7 @@ public sealed class WebpHeaderTests
     [Fact]
     public void Read_WithoutAnimationFlag_IgnoresFrameChunks()
     {
-        var file = HandMade.Webp(HandMade.WebpCanvas(20, 10, 0x10)).Repeat(3, HandMade.Chunk("ANMF", [1, 2]));
+        var file = TestHeaders.Webp(TestHeaders.WebpCanvas(20, 10, 0x10)).Repeat(3, TestHeaders.Chunk("ANMF", [1, 2]));
 
         Assert.Equal(1, HeaderProbe.Read(file).Header?.Frames);
     }
@@ -60,7 +60,7 @@ public sealed class WebpHeaderTests
     [InlineData(0xFFFFFFFF)]
     public void Read_WhenChunkSizeOverflows_Terminates(uint size)
     {
-        var file = HandMade.Webp(HandMade.WebpCanvas(20, 10, 0x02)).Text("ANIM").U32(size).Raw(new byte[20]);
+        var file = TestHeaders.Webp(TestHeaders.WebpCanvas(20, 10, 0x02)).Text("ANIM").U32(size).Raw(new byte[20]);
 
         Assert.Equal(new(ImageFormat.Webp, 20, 10), HeaderProbe.Read(file).Header);
     }
@@ -68,13 +68,13 @@ public sealed class WebpHeaderTests
     [Fact]
     public void Read_WhenLossyDimensionIsZero_IsDamaged()
     {
-        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(HandMade.Webp(HandMade.WebpLossy(0, 9))).Failure);
+        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(TestHeaders.Webp(TestHeaders.WebpLossy(0, 9))).Failure);
     }
 
     [Fact]
     public void Read_WhenFirstFrameIsNotKeyFrame_IsDamaged()
     {
-        var outcome = HeaderProbe.Read(HandMade.Webp(HandMade.WebpLossy(9, 9, tag: 1)));
+        var outcome = HeaderProbe.Read(TestHeaders.Webp(TestHeaders.WebpLossy(9, 9, tag: 1)));
 
         Assert.Equal("The WebP data does not begin with a key frame.", outcome.Reason);
     }
@@ -86,7 +86,7 @@ public sealed class WebpHeaderTests
     [InlineData("")]
     public void Read_WithTruncatedHeader_ReportsTruncation(string kind)
     {
-        var outcome = HeaderProbe.Read(HandMade.Webp().Text(kind).Raw(1, 0, 0));
+        var outcome = HeaderProbe.Read(TestHeaders.Webp().Text(kind).Raw(1, 0, 0));
 
         Assert.Equal(new(null, ProbeFailure.Damaged, "The WebP header is truncated."), outcome);
     }
@@ -94,6 +94,6 @@ public sealed class WebpHeaderTests
     [Fact]
     public void Read_WhenFirstChunkIsNotImage_IsDamaged()
     {
-        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(HandMade.Webp(HandMade.Chunk("EXIF", [1]))).Failure);
+        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(TestHeaders.Webp(TestHeaders.Chunk("EXIF", [1]))).Failure);
     }
 }

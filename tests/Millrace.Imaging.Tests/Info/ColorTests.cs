@@ -11,7 +11,7 @@ public sealed class ColorTests
     [Fact]
     public void Palette_WithFewColors_ReturnsThoseColors()
     {
-        var pixels = Of((Red, 6), (Grey, 3), (Clear, 1));
+        var pixels = CreatePixels((Red, 6), (Grey, 3), (Clear, 1));
 
         Assert.Equal([Red, Grey, default], Palette.Compute(pixels, 8).Select(swatch => swatch.Color));
         Assert.Equal([6, 3, 1], Palette.Compute(pixels, 8).Select(swatch => swatch.Pixels));
@@ -35,17 +35,17 @@ public sealed class ColorTests
     [Fact]
     public void Average_WithTransparentPixels_IgnoresThemOnRequest()
     {
-        var pixels = Of((Red, 5), (Clear, 5));
+        var pixels = CreatePixels((Red, 5), (Clear, 5));
 
         Assert.Equal(Red, pixels.Average(isOpaqueOnly: true));
         Assert.Equal(Red with { A = 128 }, pixels.Average(isOpaqueOnly: false));
-        Assert.Null(Of((Clear, 2)).Average(isOpaqueOnly: true));
+        Assert.Null(CreatePixels((Clear, 2)).Average(isOpaqueOnly: true));
     }
 
     [Fact]
     public void DominantColors_DerivesMissingColorsOnlyOnRequest()
     {
-        var pixels = Of((Red, 5), (Grey, 5));
+        var pixels = CreatePixels((Red, 5), (Grey, 5));
 
         var found = DominantColors.Compute(pixels, areAllMade: false);
         var all = DominantColors.Compute(pixels, areAllMade: true);
@@ -54,10 +54,10 @@ public sealed class ColorTests
         Assert.Equal((Red, Grey), (found["vibrant"], found["muted"]));
         Assert.Equal(6, all.Count);
         Assert.True(all["dark_vibrant"].R > 2 * all["dark_vibrant"].G, "The derived dark color should be red.");
-        Assert.Empty(DominantColors.Compute(Of((Clear, 1)), areAllMade: true));
+        Assert.Empty(DominantColors.Compute(CreatePixels((Clear, 1)), areAllMade: true));
     }
 
-    private static PixelView Of(params (InfoColor Color, int Count)[] colors)
+    private static PixelView CreatePixels(params (InfoColor Color, int Count)[] colors)
     {
         var all = colors.SelectMany(each => Enumerable.Repeat(each.Color, each.Count)).ToList();
         byte[] bytes = [.. all.SelectMany(color => new[] { color.R, color.G, color.B, color.A })];

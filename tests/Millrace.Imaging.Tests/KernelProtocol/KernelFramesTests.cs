@@ -32,7 +32,7 @@ public sealed class KernelFramesTests
 
     [Fact]
     public void Reply_WhenValid_RoundTrips() => Images.Sample(header =>
-        Assert.Equal(header, KernelReplyHeader.Read(Written(header), BodyMax)));
+        Assert.Equal(header, KernelReplyHeader.Read(Serialize(header), BodyMax)));
 
     [Fact]
     public void Read_WithArbitraryBytes_NeverThrowsAndEnforcesLimits() => Gen.Byte.Array[KernelFrames.ReplyHeaderBytes]
@@ -74,7 +74,7 @@ public sealed class KernelFramesTests
     [Theory]
     [MemberData(nameof(InvalidReplies))]
     public void Reply_WhenInvalid_IsRejected(KernelReplyHeader header) =>
-        Assert.Null(KernelReplyHeader.Read(Written(header), BodyMax));
+        Assert.Null(KernelReplyHeader.Read(Serialize(header), BodyMax));
 
     [Fact]
     public void Read_WithWrongMagicNumber_IsRejected()
@@ -83,7 +83,7 @@ public sealed class KernelFramesTests
         Assert.Null(KernelRequestHeader.Read(new byte[KernelFrames.RequestHeaderBytes], BodyMax));
     }
 
-    private static byte[] Written(KernelReplyHeader header)
+    private static byte[] Serialize(KernelReplyHeader header)
     {
         var bytes = new byte[KernelFrames.ReplyHeaderBytes];
         header.Write(bytes);

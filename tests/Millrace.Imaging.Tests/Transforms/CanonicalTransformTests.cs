@@ -13,7 +13,7 @@ public sealed class CanonicalTransformTests
 
     [Fact]
     public void WithFormat_WithAnyFormat_ReturnsParsableTransform() =>
-        Gen.Select(TransformGen.Transforms, TransformGen.Written).Sample((transform, format) =>
+        Gen.Select(TransformGen.Transforms, TransformGen.OutputFormats).Sample((transform, format) =>
         {
             var resolved = CanonicalTransform.WithFormat(transform, format);
 

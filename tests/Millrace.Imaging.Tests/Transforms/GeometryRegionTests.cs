@@ -5,11 +5,11 @@ namespace Millrace.Imaging.Tests.Transforms;
 
 public sealed class GeometryRegionTests
 {
-    private static readonly Gen<int> Side = Gen.OneOf(Gen.Int[1, 40], Gen.Int[1, 4000]);
+    private static readonly Gen<int> Dimension = Gen.OneOf(Gen.Int[1, 40], Gen.Int[1, 4000]);
 
     [Fact]
     public void GetCropRegion_IsWithinImageOrNull() =>
-        Gen.Select(TransformGen.Transforms, Side, Side).Sample((t, width, height) =>
+        Gen.Select(TransformGen.Transforms, Dimension, Dimension).Sample((t, width, height) =>
         {
             if (Geometry.GetCropRegion(t, width, height) is { } region) AssertWithin(region, width, height);
         }, iter: 10_000);
@@ -85,7 +85,8 @@ public sealed class GeometryRegionTests
 
     [Fact]
     public void GetWatermarkRegion_IsAlwaysWithinOutput() =>
-        Gen.Select(TransformGen.Transforms.Where(t => t.Watermark is not null), Side, Side, Side, Side)
+        Gen.Select(
+            TransformGen.Transforms.Where(t => t.Watermark is not null), Dimension, Dimension, Dimension, Dimension)
             .Sample((t, width, height, markWidth, markHeight) =>
                 AssertWithin(
                     Geometry.GetWatermarkRegion(t.Watermark!, width, height, markWidth, markHeight), width, height),

@@ -6,11 +6,11 @@ namespace Millrace.Imaging.Tests.Transforms;
 public sealed class GeometryTests
 {
     /// <summary>Dimensions that are small enough not to saturate. Saturation has a separate test.</summary>
-    private static readonly Gen<int> Side = Gen.OneOf(Gen.Int[1, 40], Gen.Int[1, 4000], Gen.Int[1, 30_000]);
+    private static readonly Gen<int> Dimension = Gen.OneOf(Gen.Int[1, 40], Gen.Int[1, 4000], Gen.Int[1, 30_000]);
 
     private static readonly Gen<Transform> Boxes =
-        from width in Side.Nullable()
-        from height in Side.Nullable()
+        from width in Dimension.Nullable()
+        from height in Dimension.Nullable()
         from fit in Gen.OneOf(Fit.Inside, Fit.Cover, Fit.Contain, Fit.Fill)
         from enlarge in Gen.Bool
         from extend in Gen.Bool
@@ -31,7 +31,8 @@ public sealed class GeometryTests
         select kind == GravityKind.Smart ? Gravity.Smart : new Gravity(kind, x, y, focus);
 
     [Fact]
-    public void PlanScale_CropFitsImageAndCanvas() => Gen.Select(Boxes, Side, Side).Sample((t, width, height) =>
+    public void PlanScale_CropFitsImageAndCanvas() =>
+        Gen.Select(Boxes, Dimension, Dimension).Sample((t, width, height) =>
     {
         var plan = Geometry.PlanScale(t, width, height);
 
@@ -41,7 +42,7 @@ public sealed class GeometryTests
 
     [Fact]
     public void PlanScale_WithoutEnlarge_NeverUpscales() =>
-        Gen.Select(Boxes.Where(t => !t.Enlarge), Side, Side).Sample((t, width, height) =>
+        Gen.Select(Boxes.Where(t => !t.Enlarge), Dimension, Dimension).Sample((t, width, height) =>
         {
             var plan = Geometry.PlanScale(t, width, height);
 
@@ -51,7 +52,7 @@ public sealed class GeometryTests
 
     [Fact]
     public void PlanScale_UnlessFill_PreservesAspectRatioWithinHalfPixel() =>
-        Gen.Select(Boxes.Where(t => t.Fit != Fit.Fill), Side, Side).Sample((t, width, height) =>
+        Gen.Select(Boxes.Where(t => t.Fit != Fit.Fill), Dimension, Dimension).Sample((t, width, height) =>
         {
             var plan = Geometry.PlanScale(t, width, height);
 
@@ -62,7 +63,8 @@ public sealed class GeometryTests
 
     [Fact]
     public void PlanScale_WithInsideOrContain_FitsAndTouchesBox() =>
-        Gen.Select(Boxes.Where(t => t.Fit is Fit.Inside or Fit.Contain), Side, Side).Sample((t, width, height) =>
+        Gen.Select(Boxes.Where(t => t.Fit is Fit.Inside or Fit.Contain), Dimension, Dimension).Sample(
+            (t, width, height) =>
         {
             var plan = Geometry.PlanScale(t, width, height);
 
@@ -75,7 +77,7 @@ public sealed class GeometryTests
 
     [Fact]
     public void PlanScale_WithCover_CropsToBoxOrImageSize() =>
-        Gen.Select(Boxes.Where(t => t.Fit == Fit.Cover), Side, Side).Sample((t, width, height) =>
+        Gen.Select(Boxes.Where(t => t.Fit == Fit.Cover), Dimension, Dimension).Sample((t, width, height) =>
         {
             var plan = Geometry.PlanScale(t, width, height);
 
@@ -85,7 +87,7 @@ public sealed class GeometryTests
 
     [Fact]
     public void PlanScale_WithNeutralZoom_MatchesPlainPlan() =>
-        Gen.Select(Boxes, Side, Side).Sample((t, width, height) =>
+        Gen.Select(Boxes, Dimension, Dimension).Sample((t, width, height) =>
         {
             // A zoom of 1 has no effect but selects the factor-based calculation, which can round half a pixel either
             // way.
@@ -105,7 +107,8 @@ public sealed class GeometryTests
 
     [Fact]
     public void PlanScale_WithContainOrExtend_CanvasEqualsBox() =>
-        Gen.Select(Boxes.Where(t => t.Fit == Fit.Contain || t.Extend), Side, Side).Sample((t, width, height) =>
+        Gen.Select(Boxes.Where(t => t.Fit == Fit.Contain || t.Extend), Dimension, Dimension).Sample(
+            (t, width, height) =>
         {
             var plan = Geometry.PlanScale(t, width, height);
 
@@ -139,7 +142,8 @@ public sealed class GeometryTests
 
     [Fact]
     public void GetPosition_StaysWithinBounds() =>
-        Gen.Select(Gravities, Side, Side, Side, Side).Sample((gravity, outerWidth, outerHeight, width, height) =>
+        Gen.Select(Gravities, Dimension, Dimension, Dimension, Dimension).Sample(
+            (gravity, outerWidth, outerHeight, width, height) =>
         {
             var (x, y) = Geometry.GetPosition(gravity, outerWidth, outerHeight, width, height);
 
@@ -164,7 +168,7 @@ public sealed class GeometryTests
 
     [Fact]
     public void GetPosition_WithFocusOnCompassPoint_MatchesCompassGravity() =>
-        Gen.Select(Gen.OneOf(0, 5_000, 10_000), Side, Side).Sample((point, outer, inner) => Assert.Equal(
+        Gen.Select(Gen.OneOf(0, 5_000, 10_000), Dimension, Dimension).Sample((point, outer, inner) => Assert.Equal(
             Geometry.GetPosition(new Gravity(GravityKind.Point, point, point), outer, outer, inner, inner),
             Geometry.GetPosition(
                 new Gravity(GravityKind.Point, point, point, Focus: true), outer, outer, inner, inner)),

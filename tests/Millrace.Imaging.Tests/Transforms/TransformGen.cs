@@ -9,13 +9,13 @@ namespace Millrace.Imaging.Tests.Transforms;
 internal static class TransformGen
 {
     /// <summary>Generates an output format.</summary>
-    public static readonly Gen<ImageFormat> Written =
+    public static readonly Gen<ImageFormat> OutputFormats =
         Gen.Int[0, ImageFormats.OutputFormats.Count - 1].Select(place => ImageFormats.OutputFormats[place]);
 
     private static readonly Gen<string> Percent =
         Gen.Int[0, 10_000].Select(n => (n / 100m).ToString(CultureInfo.InvariantCulture) + "%25");
 
-    private static readonly Gen<string> Extent = Gen.Frequency((1, Whole(1, 3000)), (1, Percent));
+    private static readonly Gen<string> Extent = Gen.Frequency((1, Integer(1, 3000)), (1, Percent));
 
     private static readonly Gen<string> Point = Gen.OneOf(
         Gen.OneOf("center", "north", "north-east", "east", "south-east"),
@@ -31,13 +31,13 @@ internal static class TransformGen
 
     private static readonly Dictionary<string, Gen<string>> Values = new()
     {
-        ["width"] = Whole(1, 5000),
-        ["height"] = Whole(1, 5000),
+        ["width"] = Integer(1, 5000),
+        ["height"] = Integer(1, 5000),
         ["fit"] = Gen.OneOf(
             Gen.OneOf("inside", "cover", "contain", "fill", "scale-down"), Gen.OneOf("stretch", "cover-down", "auto")),
-        ["min-width"] = Whole(1, 5000),
-        ["min-height"] = Whole(1, 5000),
-        ["side-limit"] = Whole(1, 5000),
+        ["min-width"] = Integer(1, 5000),
+        ["min-height"] = Integer(1, 5000),
+        ["side-limit"] = Integer(1, 5000),
         ["zoom"] = Gen.OneOf("1", "0.5", "1.2345", "2,1", "1,1", "100,0.01"),
         ["density"] = Gen.OneOf("1", "0.01", "0.3333", "2", "8"),
         ["enlarge"] = Switch(),
@@ -59,11 +59,12 @@ internal static class TransformGen
         ["auto-orient"] = Switch(),
         ["rotate"] = Gen.OneOf("0", "90", "180", "270"),
         ["flip"] = Gen.OneOf("none", "horizontal", "vertical", "both"),
-        ["trim"] = Gen.OneOf(Whole(1, 255), Gen.OneOf("true", "false")),
+        ["trim"] = Gen.OneOf(Integer(1, 255), Gen.OneOf("true", "false")),
         ["trim-color"] = Gen.OneOf("transparent", "fff", "%230a0B12"),
         ["trim-equal"] = Gen.OneOf("none", "horizontal", "vertical", "both"),
         ["trim-animations"] = Switch(),
-        ["padding"] = Gen.OneOf(Whole(0, 20), Whole(0, 2).Array[2].Select(Joined), Whole(0, 2).Array[4].Select(Joined)),
+        ["padding"] = Gen.OneOf(
+            Integer(0, 20), Integer(0, 2).Array[2].Select(Joined), Integer(0, 2).Array[4].Select(Joined)),
         ["background"] = Gen.OneOf("transparent", "fff", "%230a0B", "123456", "#12345600", "12345678", "ABCDEFFF"),
         ["blur"] = Gen.OneOf("0", "0.3", "1.50", "100", "2.25"),
         ["sharpen"] = Gen.OneOf("0.0", "0.3", "10.00", "7.1"),
@@ -81,19 +82,19 @@ internal static class TransformGen
         ["gradient"] = Gen.OneOf("1,000,down,0,1", "0.5,f00000,left,0.25,0.75", "0.5,f00000,180,0,0.75"),
         ["watermark"] = Gen.OneOf(Gen.Const("upload"), Sha256, Gen.Const("text:%26 %C3%A4%0A%2B%25")),
         ["watermark-gravity"] = Gen.OneOf(Point, Offset),
-        ["watermark-opacity"] = Whole(1, 100),
-        ["watermark-scale"] = Whole(1, 100),
-        ["watermark-margin"] = Whole(0, 50),
+        ["watermark-opacity"] = Integer(1, 100),
+        ["watermark-scale"] = Integer(1, 100),
+        ["watermark-margin"] = Integer(0, 50),
         ["watermark-size"] = Gen.OneOf("own", "25%25,25%25", "0,100", "1000%25,0%25"),
         ["watermark-tiles"] = Gen.OneOf("0,0", "20,0%25", "12.5%25,65535"),
-        ["watermark-rotate"] = Whole(0, 359),
+        ["watermark-rotate"] = Integer(0, 359),
         ["watermark-shadow"] = Gen.OneOf("0", "0.3", "2.50"),
         ["format"] = Gen.OneOf("jpeg", "jpg", "png", "webp", "avif", "gif", "tiff", "tif", "auto"),
         ["or-format"] = Gen.OneOf("jpeg", "webp,png", "png,jpg,avif,webp"),
-        ["quality"] = Whole(1, 100),
+        ["quality"] = Integer(1, 100),
         ["auto-quality"] = Gen.OneOf("dssim,0.02", "dssim,0.0200,70,80,0.005", "dssim,0.5,,,0.001", "size,10000,,80"),
-        ["max-bytes"] = Whole(1, 99_999),
-        ["dpi"] = Whole(1, 600),
+        ["max-bytes"] = Integer(1, 99_999),
+        ["dpi"] = Integer(1, 600),
         ["progressive"] = Switch(),
         ["lossless"] = Switch(),
         ["near-lossless"] = Switch(),
@@ -102,41 +103,41 @@ internal static class TransformGen
         ["trellis"] = Switch(),
         ["deringing"] = Switch(),
         ["optimize-scans"] = Switch(),
-        ["quant-table"] = Whole(0, 8),
+        ["quant-table"] = Integer(0, 8),
         ["colors"] = Gen.OneOf("2", "4", "16", "256"),
-        ["effort"] = Whole(0, 9),
+        ["effort"] = Integer(0, 9),
         ["metadata"] = Gen.OneOf("strip", "copyright", "keep"),
         ["color"] = Gen.OneOf("srgb", "keep"),
         ["animation"] = Gen.OneOf("keep", "first"),
         ["palette"] = Gen.OneOf("auto", "true", "false"),
         ["on-damage"] = Gen.OneOf("refuse", "keep"),
-        ["frames"] = Whole(1, 4),
+        ["frames"] = Integer(1, 4),
     };
 
     /// <summary>The parameters that this class can generate. A test checks that the list is complete.</summary>
     public static IEnumerable<string> Names => Values.Keys;
 
     /// <summary>Groups of related parameters, which increase the fraction of valid queries.</summary>
-    private static readonly Gen<string[]> Company = Gen.OneOf<string[]>(
+    private static readonly Gen<string[]> RelatedParameters = Gen.OneOf<string[]>(
         [], ["width"], ["width", "height"], ["width", "height", "fit", "gravity"], ["crop", "gravity"],
         ["trim", "trim-color"],
         ["watermark", "watermark-gravity"], ["format"]);
 
     /// <summary>A query with up to ten distinct parameters, each of which has a valid value.</summary>
     public static Gen<string> Query { get; } =
-        from company in Company
+        from company in RelatedParameters
         from picks in Gen.OneOf([.. Values.Keys]).Array[0, 6]
-        from parts in Together(company.Union(picks).Select(name => Values[name].Select(value => $"{name}={value}")))
+        from parts in Combine(company.Union(picks).Select(name => Values[name].Select(value => $"{name}={value}")))
         select string.Join('&', parts);
 
     /// <summary>Valid transforms, as returned by the parser.</summary>
     public static Gen<Transform> Transforms { get; } =
         Query.Select(query => TransformParser.Parse(query).Transform).Where(t => t is not null).Select(t => t!);
 
-    private static Gen<string[]> Together(IEnumerable<Gen<string>> gens) => gens.Aggregate(
+    private static Gen<string[]> Combine(IEnumerable<Gen<string>> gens) => gens.Aggregate(
         Gen.Const(Array.Empty<string>()), (all, next) => Gen.Select(all, next, (a, b) => (string[])[.. a, b]));
 
-    private static Gen<string> Whole(int min, int max) =>
+    private static Gen<string> Integer(int min, int max) =>
         Gen.Int[min, max].Select(n => n.ToString(CultureInfo.InvariantCulture));
 
     private static Gen<string> Switch() => Gen.OneOf("true", "false", "1", "0");

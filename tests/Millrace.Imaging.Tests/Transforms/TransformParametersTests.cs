@@ -5,7 +5,7 @@ namespace Millrace.Imaging.Tests.Transforms;
 public sealed class TransformParametersTests
 {
     /// <summary>Parameters that some other parameters require in order to have an effect.</summary>
-    private const string Company = "width=10&height=10&watermark=upload&watermark-gravity=south-east&fit=cover"
+    private const string Prerequisites = "width=10&height=10&watermark=upload&watermark-gravity=south-east&fit=cover"
         + "&crop=5,5&extend=true&trim=10";
 
     [Fact]
@@ -32,7 +32,7 @@ public sealed class TransformParametersTests
     [Fact]
     public void Example_WithPrerequisites_IsAccepted() => Assert.All(TransformParameters.All, p =>
     {
-        var company = Company.Split('&').Where(part => !part.StartsWith(p.Name + "=", StringComparison.Ordinal));
+        var company = Prerequisites.Split('&').Where(part => !part.StartsWith(p.Name + "=", StringComparison.Ordinal));
 
         var query = string.Join('&', [.. company, $"{p.Name}={Uri.EscapeDataString(p.Example)}"]);
         var parsing = TransformParser.Parse(query);

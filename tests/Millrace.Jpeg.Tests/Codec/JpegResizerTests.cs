@@ -57,8 +57,8 @@ public sealed class JpegResizerTests
         var scan = Small.AsSpan().IndexOf<byte>([0xFF, 0xDA]);
 
         Assert.NotNull(JpegResizer.Open(Small));
-        Assert.NotNull(JpegResizer.Open(Versioned(1)));
-        Assert.Null(JpegResizer.Open(Versioned(2)));
+        Assert.NotNull(JpegResizer.Open(WithJfifVersion(1)));
+        Assert.Null(JpegResizer.Open(WithJfifVersion(2)));
         Assert.Null(JpegResizer.Open(With((frame + 16, 2), (scan + 9, 2))));
         Assert.Null(JpegResizer.Open(With((frame + 7, 0xFF), (frame + 8, 0xFF))));
     }
@@ -96,7 +96,7 @@ public sealed class JpegResizerTests
         {
             for (var x = 0; x < width; x++)
             {
-                var (storedX, storedY) = Stored(orientation, x, y);
+                var (storedX, storedY) = GetStoredPosition(orientation, x, y);
                 AssertAlike(upright.AsSpan(((storedY * 64) + storedX) * 3, 3), turned.AsSpan(((y * width) + x) * 3, 3));
             }
         }
@@ -134,7 +134,7 @@ public sealed class JpegResizerTests
             var one = all.AsSpan(i, 3);
             var other = halved.AsSpan(i, 3);
             if (one.ContainsAny<byte>(0, 255) || other.ContainsAny<byte>(0, 255)) continue;
-            Assert.InRange(Light(one) - Light(other), -2, 2);
+            Assert.InRange(Luma(one) - Luma(other), -2, 2);
             compared++;
         }
         Assert.True(compared > 0, "No pixels were compared, because all were clipped.");
@@ -169,7 +169,7 @@ public sealed class JpegResizerTests
     private static double Mean(byte[] pixels, int color) =>
         pixels.Where((_, i) => i % 3 == color).Average(sample => (double)sample);
 
-    private static double Light(ReadOnlySpan<byte> pixel) =>
+    private static double Luma(ReadOnlySpan<byte> pixel) =>
         (0.299 * pixel[0]) + (0.587 * pixel[1]) + (0.114 * pixel[2]);
 
     // Allows a small difference, because summing in a different order changes the rounding.
@@ -179,7 +179,7 @@ public sealed class JpegResizerTests
     }
 
     // Maps an output pixel to its position in the stored 64 × 36 image, for the given EXIF orientation.
-    private static (int X, int Y) Stored(int orientation, int x, int y) => orientation switch
+    private static (int X, int Y) GetStoredPosition(int orientation, int x, int y) => orientation switch
     {
         2 => (63 - x, y),
         3 => (63 - x, 35 - y),
@@ -197,7 +197,7 @@ public sealed class JpegResizerTests
         return picture.ToPixels(new ScalePlan(width, height, width, height, width, height), (0, 0))!;
     }
 
-    private static byte[] Versioned(byte version) =>
+    private static byte[] WithJfifVersion(byte version) =>
         [0xFF, 0xD8, 0xFF, 0xE0, 0, 16, .. "JFIF\0"u8, version, 1, 0, 0, 1, 0, 1, 0, 0, .. Small.AsSpan(2)];
 
     private static byte[] With(params (int At, byte Value)[] changes)

@@ -55,19 +55,19 @@ public sealed class PlaneScalerTests
     {
         var across = new Axis(800, 400, 2, false);
 
-        var low = PlaneScaler.GetBufferSize(ScalingOf(across, across, 4));
-        var high = PlaneScaler.GetBufferSize(ScalingOf(across, new Axis(16_000, 8_000, 2, false), 4));
+        var low = PlaneScaler.GetBufferSize(CreateScaling(across, across, 4));
+        var high = PlaneScaler.GetBufferSize(CreateScaling(across, new Axis(16_000, 8_000, 2, false), 4));
 
         Assert.Equal(low, high);
     }
 
-    private static Scaling ScalingOf(Axis across, Axis down, int side) => new(
+    private static Scaling CreateScaling(Axis across, Axis down, int side) => new(
         side, new McuLayout(across.Padded(side) / (across.Blocks * side), across.Blocks * side, down.Blocks * side),
         across.Taps(side), down.Taps(side));
 
     private static Plane Scale(float[][] source, Axis across, Axis down, int side, bool isTransposed)
     {
-        var scaling = ScalingOf(across, down, side);
+        var scaling = CreateScaling(across, down, side);
         var (_, width, height) = scaling.Layout;
         using var scaler = new PlaneScaler(scaling);
         for (var y = 0; y < source.Length; y++)

@@ -16,7 +16,7 @@ public sealed class AnimationTests(Kernels kernels)
     private static readonly byte[] Gif = Encoded(MagickFormat.Gif);
     private static readonly byte[] Webp = Encoded(MagickFormat.WebP);
 
-    public static MatrixTheoryData<string, string, string> Ways() => new(
+    public static MatrixTheoryData<string, string, string> FormatsAndTransforms() => new(
         ["gif", "webp"], ["gif", "webp&lossless=true"],
         [
             "", "width=20", "width=20&height=20&fit=fill", "crop=20,0,20,30", "rotate=90", "rotate=180&flip=horizontal",
@@ -26,7 +26,7 @@ public sealed class AnimationTests(Kernels kernels)
         ]);
 
     [Theory]
-    [MemberData(nameof(Ways))]
+    [MemberData(nameof(FormatsAndTransforms))]
     public async Task Convert_PreservesFramesDelaysAndLoopCount(string from, string to, string transform)
     {
         var result = await kernels.ConvertAsync(from == "gif" ? Gif : Webp, $"{transform}&format={to}");
@@ -40,7 +40,7 @@ public sealed class AnimationTests(Kernels kernels)
         for (var i = 0; i < frames.Count; i++)
         {
             Assert.Equal(((uint)result.Width, (uint)result.Height), (frames[i].Width, frames[i].Height));
-            ColorAssert.Near(Colors[i], Raster.Of(frames[i])[result.Width * 5 / 8, result.Height * 5 / 8], 40);
+            ColorAssert.Near(Colors[i], Raster.From(frames[i])[result.Width * 5 / 8, result.Height * 5 / 8], 40);
         }
     }
 
@@ -137,7 +137,7 @@ public sealed class AnimationTests(Kernels kernels)
             var result = await kernels.ConvertAsync(source, "width=20&format=" + format);
 
             Assert.Equal((1, 20, 15), (result.Frames, result.Width, result.Height));
-            ColorAssert.Near(Colors[0], Raster.Of(result.Bytes)[12, 10], 40);
+            ColorAssert.Near(Colors[0], Raster.From(result.Bytes)[12, 10], 40);
         }
     }
 

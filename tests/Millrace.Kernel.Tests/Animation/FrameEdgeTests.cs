@@ -32,7 +32,7 @@ public sealed class FrameEdgeTests(Kernels kernels)
     [InlineData("")]
     public async Task Screen_OutsideFirstFrame_IsTransparent(string transform)
     {
-        var found = Raster.Frames((await kernels.ConvertAsync(Islands(), transform)).Bytes)[0];
+        var found = Raster.Frames((await kernels.ConvertAsync(CreatePartiallyCoveredGif(), transform)).Bytes)[0];
 
         Assert.Equal(0, found[found.Width - 2, found.Height - 2].Alpha);
         ColorAssert.Near(ColorAssert.Red, found[found.Width / 8, found.Height / 8], 8);
@@ -48,7 +48,7 @@ public sealed class FrameEdgeTests(Kernels kernels)
     }
 
     // A 40 × 40 logical screen with a 10 × 10 frame in one corner and no transparent color.
-    private static byte[] Islands()
+    private static byte[] CreatePartiallyCoveredGif()
     {
         using var image = Raster.Paint(10, 10, (_, _) => ColorAssert.Red).ToMagick();
         image.HasAlpha = false;

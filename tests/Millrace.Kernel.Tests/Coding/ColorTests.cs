@@ -38,7 +38,7 @@ public sealed class ColorTests(Kernels kernels)
         using var decoded = new MagickImage(result.Bytes);
         Assert.Null(decoded.GetColorProfile());
         Assert.Equal(8u, decoded.DetermineBitDepth());
-        var error = Raster.Of(result.Bytes).Error(Raster.Of(expected));
+        var error = Raster.From(result.Bytes).Error(Raster.From(expected));
         Assert.True(error < 4, $"Error {error}");
     }
 
@@ -60,12 +60,12 @@ public sealed class ColorTests(Kernels kernels)
             using var decoded = new MagickImage(result.Bytes);
             Assert.Equal(ColorProfiles.AdobeRGB1998.ToByteArray(), decoded.GetColorProfile()?.ToByteArray());
             decoded.RemoveProfile("icc");
-            var error = Raster.Of(decoded).Error(Raster.Of(numbers));
+            var error = Raster.From(decoded).Error(Raster.From(numbers));
             Assert.True(error < 4, $"{kind}: error {error}");
         }
     }
 
-    public static MatrixTheoryData<string, string> Drawn() => new(
+    public static MatrixTheoryData<string, string> SourcesAndOptions() => new(
         ["rgb-jpeg", "deep-png", "deep-alpha-png", "cmyk-jpeg", "gray-png"],
         ["padding=8&background=ff8000&format=jpeg", "padding=8&background=ff8000&format=png",
             "grayscale=true&format=png", "grayscale=true&format=jpeg", "blur=1&format=webp&lossless=true",
@@ -73,7 +73,7 @@ public sealed class ColorTests(Kernels kernels)
             "format=tiff", "format=avif", "format=gif", "format=jpeg", "format=heic", "format=jxl"]);
 
     [Theory]
-    [MemberData(nameof(Drawn))]
+    [MemberData(nameof(SourcesAndOptions))]
     public async Task Keep_WithOtherOptions_ProducesImageThatMatchesProfile(string kind, string transform)
     {
         var result = await kernels.ConvertAsync(Encoded(kind), "color=keep&" + transform);
@@ -81,7 +81,7 @@ public sealed class ColorTests(Kernels kernels)
         using var decoded = new MagickImage(result.Bytes);
         if (decoded.GetColorProfile() is { } profile)
             Assert.Equal(decoded.ChannelCount < 3 ? "GRAY" : "RGB ", Space(profile));
-        var found = Raster.Of(decoded);
+        var found = Raster.From(decoded);
         if (transform.Contains("ff8000", StringComparison.Ordinal)) ColorAssert.Near(new(255, 128, 0), found[2, 2], 12);
         Assert.InRange(found.Mean(), 40, 200);
     }
@@ -108,8 +108,8 @@ public sealed class ColorTests(Kernels kernels)
     {
         var shallow = await kernels.RasterAsync(PngFile.With(Blocks), transform + "&format=png");
 
-        var deep = await kernels.RasterAsync(PngFile.Deep(Blocks), transform + "&format=png");
-        var clear = await kernels.RasterAsync(PngFile.DeepAlpha(Blocks), transform + "&format=png");
+        var deep = await kernels.RasterAsync(PngFile.Rgb16(Blocks), transform + "&format=png");
+        var clear = await kernels.RasterAsync(PngFile.Rgba16(Blocks), transform + "&format=png");
 
         Assert.True(deep.Error(shallow) < 1, $"16-bit error: {deep.Error(shallow)}");
         Assert.True(clear.Error(shallow) < 1, $"16-bit error with alpha: {clear.Error(shallow)}");
@@ -118,7 +118,7 @@ public sealed class ColorTests(Kernels kernels)
     [Fact]
     public async Task InvalidProfile_SucceedsOrReportsDamage()
     {
-        var garbage = PngFile.Deep(Blocks, new byte[200]);
+        var garbage = PngFile.Rgb16(Blocks, new byte[200]);
 
         var outcome = await kernels.TryAsync(garbage, "width=32&format=png");
 
@@ -133,11 +133,11 @@ public sealed class ColorTests(Kernels kernels)
         {
             "rgb-jpeg" => Tagged(MagickFormat.Jpeg, ColorProfiles.AdobeRGB1998),
             "rgb-png" => Tagged(MagickFormat.Png24, ColorProfiles.AdobeRGB1998),
-            "deep-png" => PngFile.Deep(Blocks, adobe),
-            "deep-alpha-png" => PngFile.DeepAlpha(Blocks, adobe),
-            "gray-png" => PngFile.Gray(Blocks, HandProfile.LinearGray()),
-            "cmyk-tiff" => Printed(MagickFormat.Tiff),
-            _ => Printed(MagickFormat.Jpeg),
+            "deep-png" => PngFile.Rgb16(Blocks, adobe),
+            "deep-alpha-png" => PngFile.Rgba16(Blocks, adobe),
+            "gray-png" => PngFile.Gray(Blocks, TestIccProfiles.LinearGray()),
+            "cmyk-tiff" => EncodeAsCmyk(MagickFormat.Tiff),
+            _ => EncodeAsCmyk(MagickFormat.Jpeg),
         };
     }
 
@@ -150,7 +150,7 @@ public sealed class ColorTests(Kernels kernels)
         return image.ToByteArray(format);
     }
 
-    private static byte[] Printed(MagickFormat format)
+    private static byte[] EncodeAsCmyk(MagickFormat format)
     {
         using var image = Blocks.ToMagick();
         image.HasAlpha = false;

@@ -32,7 +32,7 @@ public sealed class EncodingDetailTests(Kernels kernels)
         var found = await kernels.ConvertAsync(Photo, $"{Small}&format={format}&{detail}");
 
         Assert.NotEqual(plain.Bytes, found.Bytes);
-        Assert.InRange(Raster.Of(found.Bytes).Error(Raster.Of(plain.Bytes)), 0, 16);
+        Assert.InRange(Raster.From(found.Bytes).Error(Raster.From(plain.Bytes)), 0, 16);
     }
 
     [Fact]
@@ -64,12 +64,12 @@ public sealed class EncodingDetailTests(Kernels kernels)
     {
         var noise = Raster.Noise(32, 32);
 
-        var found = await kernels.ConvertAsync(PngFile.Deep(noise), transform);
-        var alpha = await kernels.ConvertAsync(PngFile.DeepAlpha(noise), transform);
+        var found = await kernels.ConvertAsync(PngFile.Rgb16(noise), transform);
+        var alpha = await kernels.ConvertAsync(PngFile.Rgba16(noise), transform);
 
         Assert.Equal((bits, bits), (await DepthAsync(found), await DepthAsync(alpha)));
         if (transform.StartsWith("format=png&depth=keep", StringComparison.Ordinal) && bits == 16 && found.Width == 32)
-            Assert.InRange(Raster.Of(found.Bytes).Error(noise), 0, 1);
+            Assert.InRange(Raster.From(found.Bytes).Error(noise), 0, 1);
     }
 
     private async Task<int> DepthAsync(Result result)
@@ -137,7 +137,7 @@ public sealed class EncodingDetailTests(Kernels kernels)
         Assert.Equal(ImageFormat.Jpeg, await FormatAsync(Photo, $"{Small}&format=jpeg&or-format=png"));
         Assert.Equal(ImageFormat.Webp, await FormatAsync(Photo, $"{Small}&format=jpeg&or-format=png,webp"));
         var found = await kernels.ConvertAsync(clear, "format=jpeg&or-format=png");
-        Assert.Equal((ImageFormat.Png, 0), (found.Format, Raster.Of(found.Bytes)[5, 5].Alpha));
+        Assert.Equal((ImageFormat.Png, 0), (found.Format, Raster.From(found.Bytes)[5, 5].Alpha));
     }
 
     private async Task<ImageFormat> FormatAsync(byte[] source, string transform) =>

@@ -47,7 +47,7 @@ public sealed class EncodingTests(Kernels kernels)
         var high = await kernels.ConvertAsync(Photo, $"width=200&quality=90&format={format}");
 
         Assert.True(high.Bytes.Length > 2 * low.Bytes.Length, $"{low.Bytes.Length} and {high.Bytes.Length} bytes");
-        Assert.True(Raster.Of(high.Bytes).Error(exact) < Raster.Of(low.Bytes).Error(exact));
+        Assert.True(Raster.From(high.Bytes).Error(exact) < Raster.From(low.Bytes).Error(exact));
     }
 
     [Theory]
@@ -62,7 +62,7 @@ public sealed class EncodingTests(Kernels kernels)
         var slow = await kernels.ConvertAsync(Photo, $"width=200&effort=7&format={format}{quality}");
 
         Assert.True(slow.Bytes.Length < fast.Bytes.Length, $"{fast.Bytes.Length} and {slow.Bytes.Length} bytes");
-        Assert.True(Raster.Of(slow.Bytes).Error(Raster.Of(fast.Bytes)) < 4);
+        Assert.True(Raster.From(slow.Bytes).Error(Raster.From(fast.Bytes)) < 4);
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class EncodingTests(Kernels kernels)
         Assert.False(HeaderProbe.Read(plain.Bytes).Header!.Progressive);
         Assert.Contains("\xFF\xC2", System.Text.Encoding.Latin1.GetString(progressive.Bytes), StringComparison.Ordinal);
         Assert.True(HeaderProbe.Read(progressive.Bytes).Header!.Scans > 1);
-        Assert.True(Raster.Of(progressive.Bytes).Error(Raster.Of(plain.Bytes)) < 1);
+        Assert.True(Raster.From(progressive.Bytes).Error(Raster.From(plain.Bytes)) < 1);
     }
 
     [Theory]
@@ -96,7 +96,7 @@ public sealed class EncodingTests(Kernels kernels)
 
         Assert.False(HeaderProbe.Read(plain.Bytes).Header!.Progressive);
         Assert.True(HeaderProbe.Read(interlaced.Bytes).Header!.Progressive);
-        Assert.Equal(0, Raster.Of(interlaced.Bytes).Error(Raster.Of(plain.Bytes)));
+        Assert.Equal(0, Raster.From(interlaced.Bytes).Error(Raster.From(plain.Bytes)));
     }
 
     [Theory]
@@ -142,7 +142,7 @@ public sealed class EncodingTests(Kernels kernels)
         {
             var result = await kernels.ConvertAsync(tiff, "width=15&format=" + format);
             Assert.Equal((1, 15, 10), (result.Frames, result.Width, result.Height));
-            ColorAssert.Near(ColorAssert.Red, Raster.Of(result.Bytes)[7, 5], 6);
+            ColorAssert.Near(ColorAssert.Red, Raster.From(result.Bytes)[7, 5], 6);
         }
     }
 
@@ -162,6 +162,6 @@ public sealed class EncodingTests(Kernels kernels)
         var found = await kernels.RasterAsync(source, "width=150&format=png");
 
         expected.Resize(new MagickGeometry((uint)found.Width, (uint)found.Height) { IgnoreAspectRatio = true });
-        Assert.True(found.Error(Raster.Of(expected)) < 4, $"Error {found.Error(Raster.Of(expected))}");
+        Assert.True(found.Error(Raster.From(expected)) < 4, $"Error {found.Error(Raster.From(expected))}");
     }
 }

@@ -18,7 +18,7 @@ public sealed class GifTests(Kernels kernels)
 
         var found = await kernels.RasterAsync(open, "format=png");
 
-        Assert.Equal(0, found.Error(Raster.Of(Whole)));
+        Assert.Equal(0, found.Error(Raster.From(Whole)));
     }
 
     [Fact]

@@ -27,7 +27,7 @@ public sealed class JpegTests(Kernels kernels)
     [InlineData("trailer")]
     public async Task HarmlessIrregularity_IsTolerated(string kind)
     {
-        var source = Odd(kind);
+        var source = CreateIrregular(kind);
         foreach (var transform in new[] { "format=png", "width=16&format=png", "crop=64,48&format=png" })
         {
             var expected = await kernels.RasterAsync(kind.EndsWith("progressive", StringComparison.Ordinal)
@@ -67,14 +67,14 @@ public sealed class JpegTests(Kernels kernels)
         using var image = kept.Image;
         using var other = whole.Image;
         Assert.Equal((true, false), (image?.IsDamaged, other?.IsDamaged));
-        var found = Raster.Of(image!.Bytes.ToArray());
-        Assert.Equal(0, found.Crop(0, 0, 64, 8).Error(Raster.Of(other!.Bytes.ToArray()).Crop(0, 0, 64, 8)));
+        var found = Raster.From(image!.Bytes.ToArray());
+        Assert.Equal(0, found.Crop(0, 0, 64, 8).Error(Raster.From(other!.Bytes.ToArray()).Crop(0, 0, 64, 8)));
     }
 
     [Fact]
     public async Task LosslessJpeg_IsDecodedAndScaled()
     {
-        var source = LosslessJpeg.Of(Slope);
+        var source = LosslessJpeg.Create(Slope);
 
         Assert.Equal(0, (await kernels.RasterAsync(source, "format=png")).Error(Slope));
         var small = await kernels.RasterAsync(source, "width=8&format=png");
@@ -95,7 +95,7 @@ public sealed class JpegTests(Kernels kernels)
         Func<int, int, double>[] all = [
             (x, y) => ((x / 5 % 2 * 120) + (y * 2) + 20) * 16, (x, _) => (60 + (x * 2)) * 16, (_, y) => (200 - y) * 16];
 
-        var source = DeepJpeg.Of(52, 43, all[..planes], isProgressive, restart);
+        var source = TwelveBitJpeg.Create(52, 43, all[..planes], isProgressive, restart);
 
         var found = await kernels.RasterAsync(source, "format=png");
         Assert.Equal((52, 43), (found.Width, found.Height));
@@ -129,7 +129,7 @@ public sealed class JpegTests(Kernels kernels)
         static byte Byte(double value) => (byte)Math.Clamp(Math.Round(value), 0, 255);
     }
 
-    private static byte[] Odd(string kind)
+    private static byte[] CreateIrregular(string kind)
     {
         var source = Plain.ToArray();
         var scan = source.AsSpan().IndexOf<byte>([0xFF, 0xDA]);
@@ -137,12 +137,14 @@ public sealed class JpegTests(Kernels kernels)
         {
             case "no-end": return source[..^2];
             case "no-end-progressive": return Progressive[..^2];
-            case "stray": return Stray(source, scan);
+            case "stray": return InsertStrayBytes(source, scan);
             // The stray bytes go between the tables and the header of the last scan, or after the data of the previous
             // scan.
-            case "stray-progressive": return Stray(Progressive, Progressive.AsSpan().LastIndexOf<byte>([0xFF, 0xDA]));
+            case "stray-progressive":
+                return InsertStrayBytes(
+                Progressive, Progressive.AsSpan().LastIndexOf<byte>([0xFF, 0xDA]));
             case "stray-pixels-progressive":
-                return Stray(Progressive, Progressive.AsSpan().LastIndexOf<byte>([0xFF, 0xC4]));
+                return InsertStrayBytes(Progressive, Progressive.AsSpan().LastIndexOf<byte>([0xFF, 0xC4]));
             case "trailer": return [.. source, .. "SEFT"u8];
             case "samsung":
                 source[scan + 12] = 0;
@@ -157,7 +159,7 @@ public sealed class JpegTests(Kernels kernels)
         }
     }
 
-    private static byte[] Stray(byte[] source, int at) => [.. source[..at], 0, 7, 0, .. source[at..]];
+    private static byte[] InsertStrayBytes(byte[] source, int at) => [.. source[..at], 0, 7, 0, .. source[at..]];
 
     private static byte[] Encoded(Interlace interlace)
     {

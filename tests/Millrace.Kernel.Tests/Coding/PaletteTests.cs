@@ -25,7 +25,7 @@ public sealed class PaletteTests(Kernels kernels)
 
         Assert.Equal((PaletteKind, 2), (small.Bytes[25], large.Bytes[25]));
         Assert.True(small.Bytes.Length < large.Bytes.Length, $"{small.Bytes.Length}, {large.Bytes.Length} bytes");
-        Assert.True(Raster.Of(small.Bytes).Error(Raster.Of(large.Bytes)) < 0.5);
+        Assert.True(Raster.From(small.Bytes).Error(Raster.From(large.Bytes)) < 0.5);
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class PaletteTests(Kernels kernels)
         var result = await kernels.ConvertAsync(PngFile.With(Chart), "");
 
         Assert.Equal(PaletteKind, result.Bytes[25]);
-        Assert.Equal(0, Raster.Of(result.Bytes).Error(Chart));
+        Assert.Equal(0, Raster.From(result.Bytes).Error(Chart));
     }
 
     [Fact]

@@ -12,33 +12,33 @@ public sealed class ProfileTests(Kernels kernels)
 {
     private static readonly Color Leaf = new(60, 200, 80);
     private static readonly Color Brick = new(220, 70, 40);
-    private static readonly string[] Paths = ["", "width=20", "crop=40,40&width=10"];
+    private static readonly string[] Transforms = ["", "width=20", "crop=40,40&width=10"];
 
     [Fact]
     public async Task Profile_NamedSrgbWithOtherPrimaries_IsConverted()
     {
         foreach (var color in new[] { Leaf, Brick })
         {
-            var source = Tagged(color, HandProfile.P3NamedSrgb());
-            foreach (var path in Paths)
-                ColorAssert.Near(ScreenLight.FromDisplayP3(color), await MiddleAsync(source, path));
+            var source = Tagged(color, TestIccProfiles.P3NamedSrgb());
+            foreach (var path in Transforms)
+                ColorAssert.Near(SrgbMath.FromDisplayP3(color), await GetCenterPixelAsync(source, path));
         }
     }
 
     [Fact]
     public async Task Profile_NamedSrgbWithOtherCurve_IsConverted()
     {
-        var source = Tagged(new(128, 128, 128), HandProfile.LinearSrgb());
+        var source = Tagged(new(128, 128, 128), TestIccProfiles.LinearSrgb());
 
-        foreach (var path in Paths) ColorAssert.Near(new(188, 188, 188), await MiddleAsync(source, path));
+        foreach (var path in Transforms) ColorAssert.Near(new(188, 188, 188), await GetCenterPixelAsync(source, path));
     }
 
     [Fact]
     public async Task Profile_EquivalentToSrgb_LeavesPixelsUnchanged()
     {
-        var source = Tagged(Leaf, HandProfile.SrgbUnnamed());
+        var source = Tagged(Leaf, TestIccProfiles.SrgbUnnamed());
 
-        foreach (var path in Paths) ColorAssert.Near(Leaf, await MiddleAsync(source, path), 0);
+        foreach (var path in Transforms) ColorAssert.Near(Leaf, await GetCenterPixelAsync(source, path), 0);
     }
 
     [Fact]
@@ -46,9 +46,9 @@ public sealed class ProfileTests(Kernels kernels)
     {
         var grey = Plain(new(90, 90, 90));
 
-        foreach (var path in Paths)
+        foreach (var path in Transforms)
         {
-            var found = await MiddleAsync(PngFile.Gray(grey, HandProfile.P3NamedSrgb()), path);
+            var found = await GetCenterPixelAsync(PngFile.Gray(grey, TestIccProfiles.P3NamedSrgb()), path);
             ColorAssert.Near(new(90, 90, 90), found, 0);
         }
     }
@@ -64,9 +64,9 @@ public sealed class ProfileTests(Kernels kernels)
         var wide = PngFile.With(Plain(Brick), ("cICP", [9, 13, 0, 1]));
         var srgb = PngFile.With(Plain(Leaf), ("cICP", [1, 13, 0, 1]));
 
-        ColorAssert.Near(ScreenLight.FromDisplayP3(Leaf), await MiddleAsync(p3, path));
-        ColorAssert.Near(ScreenLight.FromWide(Brick), await MiddleAsync(wide, path));
-        ColorAssert.Near(Leaf, await MiddleAsync(srgb, path), 0);
+        ColorAssert.Near(SrgbMath.FromDisplayP3(Leaf), await GetCenterPixelAsync(p3, path));
+        ColorAssert.Near(SrgbMath.FromWide(Brick), await GetCenterPixelAsync(wide, path));
+        ColorAssert.Near(Leaf, await GetCenterPixelAsync(srgb, path), 0);
     }
 
     [Theory]
@@ -74,11 +74,12 @@ public sealed class ProfileTests(Kernels kernels)
     [InlineData("heic")]
     public async Task CodePoints_InAvifOrHeic_AreApplied(string format)
     {
-        var p3 = await CodedAsync(Leaf, format, 12, 13);
+        var p3 = await EncodeWithCodePointsAsync(Leaf, format, 12, 13);
 
-        foreach (var path in Paths)
-            ColorAssert.Near(ScreenLight.FromDisplayP3(Leaf), await MiddleAsync(p3, path), 3);
-        var bright = await MiddleAsync(await CodedAsync(new(148, 148, 148), format, 9, 16), "width=20");
+        foreach (var path in Transforms)
+            ColorAssert.Near(SrgbMath.FromDisplayP3(Leaf), await GetCenterPixelAsync(p3, path), 3);
+        var bright = await GetCenterPixelAsync(
+            await EncodeWithCodePointsAsync(new(148, 148, 148), format, 9, 16), "width=20");
         Assert.InRange(bright.Green, 215, 240);
     }
 
@@ -91,12 +92,12 @@ public sealed class ProfileTests(Kernels kernels)
         byte[] plain = [.. "P6\n40 40\n255\n"u8, .. Enumerable.Repeat((byte)148, 40 * 40 * 3)];
         var source = Encoders.Jxl(plain, "-d", distance, "-x", "color_space=RGB_D65_202_Rel_PeQ");
 
-        var found = await MiddleAsync(source, "width=20");
+        var found = await GetCenterPixelAsync(source, "width=20");
 
         Assert.InRange(found.Green, 215, 240);
     }
 
-    private async Task<byte[]> CodedAsync(Color color, string format, byte primaries, byte transfer)
+    private async Task<byte[]> EncodeWithCodePointsAsync(Color color, string format, byte primaries, byte transfer)
     {
         var coded = (await kernels.ConvertAsync(Plain(color).Png(), $"format={format}&lossless=true")).Bytes;
         // In a HEIC file, this box holds an ICC profile, which is long enough to overwrite.
@@ -117,7 +118,7 @@ public sealed class ProfileTests(Kernels kernels)
     {
         var source = PngFile.With(Plain(new(number, number, number)), ("cICP", [9, curve, 0, 1]));
 
-        var found = await MiddleAsync(source, "width=20");
+        var found = await GetCenterPixelAsync(source, "width=20");
 
         Assert.InRange(found.Green, low, high);
         ColorAssert.Near(new(found.Green, found.Green, found.Green), found);
@@ -129,9 +130,10 @@ public sealed class ProfileTests(Kernels kernels)
         byte[] linear = [0, 1, 0x86, 0xA0];
         var grey = Plain(new(128, 128, 128));
 
-        ColorAssert.Near(new(188, 188, 188), await MiddleAsync(PngFile.With(grey, ("gAMA", linear)), "width=20"));
+        ColorAssert.Near(
+            new(188, 188, 188), await GetCenterPixelAsync(PngFile.With(grey, ("gAMA", linear)), "width=20"));
         var told = PngFile.With(grey, ("sRGB", [0]), ("gAMA", linear));
-        ColorAssert.Near(new(128, 128, 128), await MiddleAsync(told, "width=20"), 0);
+        ColorAssert.Near(new(128, 128, 128), await GetCenterPixelAsync(told, "width=20"), 0);
     }
 
     [Theory]
@@ -144,15 +146,15 @@ public sealed class ProfileTests(Kernels kernels)
             using var image = new MagickImage(new MagickColor(inks), 40, 40);
             image.ColorSpace = ColorSpace.CMYK;
             var source = image.ToByteArray(format);
-            foreach (var path in Paths)
+            foreach (var path in Transforms)
             {
-                var found = await MiddleAsync(source, path);
+                var found = await GetCenterPixelAsync(source, path);
                 Assert.True(Math.Max(found.Red, Math.Max(found.Green, found.Blue)) <= brightest, $"{inks}: {found}");
             }
         }
     }
 
-    private async Task<Color> MiddleAsync(byte[] source, string path)
+    private async Task<Color> GetCenterPixelAsync(byte[] source, string path)
     {
         var found = await kernels.RasterAsync(source, path + "&format=png");
         return found[found.Width / 2, found.Height / 2];

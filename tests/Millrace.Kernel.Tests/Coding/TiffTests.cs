@@ -12,20 +12,20 @@ public sealed class TiffTests(Kernels kernels)
     private const int YCbCr = 6;
     private const int CieLab = 8;
     private const int IccLab = 9;
-    private static readonly string[] Paths = ["", "width=20", "crop=40,40&width=10"];
+    private static readonly string[] Transforms = ["", "width=20", "crop=40,40&width=10"];
     private static readonly byte[] Brick = [200, 80, 40];
 
     // The same color in ITU-R BT.601 YCbCr: luma weights 0.299, 0.587 and 0.114, and chroma centered on 128.
-    private static readonly byte[] BrickApart = [111, 88, 191];
+    private static readonly byte[] BrickYCbCr = [111, 88, 191];
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task YCbCr_PlanarOrInterleaved_ConvertsToRgb(bool planar)
     {
-        var source = TiffFile.Plain(YCbCr, BrickApart, planar).With(530, 1, 1).ToArray();
+        var source = TiffFile.Plain(YCbCr, BrickYCbCr, planar).With(530, 1, 1).ToArray();
 
-        await AssertMiddleAsync(new(200, 80, 40), source);
+        await AssertCenterPixelAsync(new(200, 80, 40), source);
     }
 
     // L* 50, a* 20, b* -20 corresponds to (137, 109, 153) in sRGB.
@@ -33,14 +33,14 @@ public sealed class TiffTests(Kernels kernels)
     [InlineData(CieLab, 20, 236)]
     [InlineData(IccLab, 148, 108)]
     public async Task Lab_ConvertsToRgb(int photometric, byte a, byte b) =>
-        await AssertMiddleAsync(new(137, 109, 153), TiffFile.Plain(photometric, [128, a, b]).ToArray(), 3);
+        await AssertCenterPixelAsync(new(137, 109, 153), TiffFile.Plain(photometric, [128, a, b]).ToArray(), 3);
 
     [Fact]
     public async Task ThirtyTwoBitSamples_KeepBrightness()
     {
         byte[] pixels = [.. Enumerable.Repeat(BitConverter.GetBytes(0x6060_6060), 1600).SelectMany(pixel => pixel)];
 
-        await AssertMiddleAsync(new(96, 96, 96), new TiffFile(40, 40, 1, 32, 1, pixels).ToArray());
+        await AssertCenterPixelAsync(new(96, 96, 96), new TiffFile(40, 40, 1, 32, 1, pixels).ToArray());
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class TiffTests(Kernels kernels)
         byte[] pixels = [.. Enumerable.Repeat(BitConverter.GetBytes(0.5f), 1600).SelectMany(pixel => pixel)];
         var source = new TiffFile(40, 40, 1, 32, 1, pixels).With(339, 3).ToArray();
 
-        await AssertMiddleAsync(new(188, 188, 188), source);
+        await AssertCenterPixelAsync(new(188, 188, 188), source);
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class TiffTests(Kernels kernels)
     {
         var source = TiffFile.Plain(Rgb, Brick).With(306, "2020:01:01 00:00:00X"u8).With(42113, "-9999"u8).ToArray();
 
-        await AssertMiddleAsync(new(200, 80, 40), source);
+        await AssertCenterPixelAsync(new(200, 80, 40), source);
     }
 
     [Fact]
@@ -101,9 +101,9 @@ public sealed class TiffTests(Kernels kernels)
     private static TiffFile Page(int side, byte[] color) => new(
         side, side, 3, 8, Rgb, [.. Enumerable.Repeat(color, side * side).SelectMany(pixel => pixel)]);
 
-    private async Task AssertMiddleAsync(Color expected, byte[] source, int tolerance = 2)
+    private async Task AssertCenterPixelAsync(Color expected, byte[] source, int tolerance = 2)
     {
-        foreach (var path in Paths)
+        foreach (var path in Transforms)
         {
             var found = await kernels.RasterAsync(source, path + "&format=png");
             ColorAssert.Near(expected, found[found.Width / 2, found.Height / 2], tolerance);

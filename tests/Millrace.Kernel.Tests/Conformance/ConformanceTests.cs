@@ -26,7 +26,7 @@ public sealed class ConformanceTests(Kernels kernels)
         {
             foreach (var mode in modes)
             {
-                if (await FaultAsync(mode, Seed + round) is { } fault)
+                if (await FindMismatchAsync(mode, Seed + round) is { } fault)
                     wrong.Add($"{format}, {mode.Name}, seed {Seed + round}: {fault}");
             }
         }
@@ -37,15 +37,15 @@ public sealed class ConformanceTests(Kernels kernels)
         Assert.True(wrong.Count == 0, string.Join('\n', wrong));
     }
 
-    private async Task<string?> FaultAsync(Mode mode, int seed)
+    private async Task<string?> FindMismatchAsync(Mode mode, int seed)
     {
         var picture = Paint(new Random(seed));
         var source = mode.Encode(picture);
-        var expected = mode.Expected?.Invoke(picture, source) ?? mode.Look(source);
+        var expected = mode.Expected?.Invoke(picture, source) ?? mode.Decode(source);
         var outcome = await kernels.TryAsync(source, mode.Transform);
         using var image = outcome.Image;
         if (image is null) return $"{outcome.Failure}: {outcome.Reason}";
-        var found = mode.Look(image.Bytes.ToArray());
+        var found = mode.Decode(image.Bytes.ToArray());
         if ((found.Width, found.Height) != (expected.Width, expected.Height))
             return $"{found.Width} × {found.Height} instead of {expected.Width} × {expected.Height}";
         var error = found.Error(expected);

@@ -16,7 +16,7 @@ internal sealed record Mode(string Format, string Name, Func<Raster, byte[]> Enc
     public string Transform { get; init; } = "format=png";
 
     /// <summary>Decodes a file with ImageMagick. The default returns the first frame, auto-oriented.</summary>
-    public Func<byte[], Raster> Look { get; init; } = Upright;
+    public Func<byte[], Raster> Decode { get; init; } = DecodeUpright;
 
     /// <summary>
     /// Returns the expected pixels, given the original image and the encoded file. If null, the decoded source file is
@@ -27,12 +27,12 @@ internal sealed record Mode(string Format, string Name, Func<Raster, byte[]> Enc
     /// <summary>
     /// Expects the original pixels. Use this if ImageMagick decodes the variant incorrectly or not at all.
     /// </summary>
-    public Mode AsPainted() => this with { Expected = (picture, _) => picture };
+    public Mode ExpectOriginal() => this with { Expected = (picture, _) => picture };
 
-    private static Raster Upright(byte[] encoded)
+    private static Raster DecodeUpright(byte[] encoded)
     {
         using var image = new MagickImage(encoded);
         image.AutoOrient();
-        return Raster.Of(image);
+        return Raster.From(image);
     }
 }

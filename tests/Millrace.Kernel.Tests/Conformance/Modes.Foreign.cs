@@ -10,7 +10,7 @@ internal static partial class Modes
 {
     private static IEnumerable<Mode> Heic()
     {
-        yield return new Mode("heic", "lossless", picture => Encoders.Heic(picture.Png())).AsPainted();
+        yield return new Mode("heic", "lossless", picture => Encoders.Heic(picture.Png())).ExpectOriginal();
         foreach (var chroma in (string[])["420", "422", "444"])
         {
             yield return new Mode("heic", "chroma " + chroma, picture => Encoders.Heic(
@@ -21,7 +21,7 @@ internal static partial class Modes
         {
             yield return new Mode("heic", bits + " bits", picture => Encoders.Heic(
                 picture.Encode(MagickFormat.Png48), "-q", "95", "-b", bits))
-            { ErrorMax = Lossy }.AsPainted();
+            { ErrorMax = Lossy }.ExpectOriginal();
         }
         yield return new Mode("heic", "thumbnail", picture => Encoders.Heic(
             picture.Png(), "-q", "95", "-t", "16"))
@@ -29,7 +29,7 @@ internal static partial class Modes
         for (var quarters = 0; quarters < 4; quarters++)
         {
             var turned = quarters;
-            yield return new Mode("heic", $"turned by {90 * turned}", picture => HeicFile.Turned(
+            yield return new Mode("heic", $"turned by {90 * turned}", picture => HeicFile.Rotated(
                 Encoders.Heic(picture.Png(), "-q", "95", "--no-alpha"), turned))
             { ErrorMax = Lossy };
         }
@@ -44,15 +44,15 @@ internal static partial class Modes
 
     private static IEnumerable<Mode> Jxl()
     {
-        yield return new Mode("jxl", "lossless", picture => Encoders.Jxl(picture.Png())).AsPainted();
+        yield return new Mode("jxl", "lossless", picture => Encoders.Jxl(picture.Png())).ExpectOriginal();
         yield return new Mode("jxl", "lossy", picture => Encoders.Jxl(picture.Png(), "-d", "0.5")) { ErrorMax = Lossy }
-            .AsPainted();
+            .ExpectOriginal();
         yield return new Mode("jxl", "boxes", picture => Encoders.Jxl(picture.Png(), "-d", "0", "--container=1"))
-            .AsPainted();
+            .ExpectOriginal();
         yield return new Mode("jxl", "16 bits", picture => Encoders.Jxl(picture.Encode(MagickFormat.Png48)))
-            .AsPainted();
+            .ExpectOriginal();
         yield return new Mode("jxl", "progressive", picture => Encoders.Jxl(picture.Png(), "-d", "0.5", "-p"))
-        { ErrorMax = Lossy }.AsPainted();
+        { ErrorMax = Lossy }.ExpectOriginal();
     }
 
     private static IEnumerable<Mode> Bmp()
@@ -78,14 +78,14 @@ internal static partial class Modes
 
     private static IEnumerable<Mode> Ico()
     {
-        yield return Magick("ico", "one image", MagickFormat.Ico).AsPainted();
-        yield return new Mode("ico", "a PNG", picture => IconOf(picture.Png())).AsPainted();
+        yield return Magick("ico", "one image", MagickFormat.Ico).ExpectOriginal();
+        yield return new Mode("ico", "a PNG", picture => WrapInIcon(picture.Png())).ExpectOriginal();
         yield return new Mode("ico", "several sizes", picture =>
         {
             using var images = new MagickImageCollection { picture.ToMagick(), picture.ToMagick() };
             images[0].Resize(16, 16);
             return images.ToByteArray(MagickFormat.Ico);
-        }).AsPainted();
+        }).ExpectOriginal();
     }
 
     private static IEnumerable<Mode> Psd()
@@ -98,16 +98,17 @@ internal static partial class Modes
         yield return Magick("psd", "large", MagickFormat.Psb);
     }
 
-    private static IEnumerable<Mode> Drawn()
+    private static IEnumerable<Mode> Vector()
     {
-        yield return new Mode("svg", "rectangles", picture => Encoding.UTF8.GetBytes(Drawing(picture))).AsPainted();
+        yield return new Mode(
+            "svg", "rectangles", picture => Encoding.UTF8.GetBytes(Drawing(picture))).ExpectOriginal();
         yield return new Mode("svg", "UTF-16", picture =>
-            [0xFF, 0xFE, .. Encoding.Unicode.GetBytes(Drawing(picture))]).AsPainted();
+            [0xFF, 0xFE, .. Encoding.Unicode.GetBytes(Drawing(picture))]).ExpectOriginal();
         yield return Magick("pdf", "picture", MagickFormat.Pdf, image =>
         {
             image.Density = new Density(72);
             image.Settings.Compression = CompressionMethod.Zip;
-        }).AsPainted();
+        }).ExpectOriginal();
     }
 
     private static void Reduce(MagickImage image, uint colors)
@@ -118,7 +119,7 @@ internal static partial class Modes
     }
 
     // An icon directory with one entry, followed by the PNG file.
-    private static byte[] IconOf(byte[] png) =>
+    private static byte[] WrapInIcon(byte[] png) =>
     [
         0, 0, 1, 0, 1, 0, 0, 0, 0, 0, 1, 0, 32, 0, .. BitConverter.GetBytes(png.Length), 22, 0, 0, 0, .. png,
     ];

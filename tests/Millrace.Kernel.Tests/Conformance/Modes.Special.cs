@@ -7,10 +7,10 @@ namespace Millrace.Kernel.Tests.Conformance;
 /// <summary>Animations, multi-page files, color profiles and output formats.</summary>
 internal static partial class Modes
 {
-    private const string Moving = "format=webp&lossless=true";
+    private const string AnimatedOutput = "format=webp&lossless=true";
 
     // The tolerance for color space conversions, which the kernel and ImageMagick perform separately.
-    private const double Converted = 4;
+    private const double ProfileTolerance = 4;
 
     private static IEnumerable<Mode> Animated()
     {
@@ -19,8 +19,8 @@ internal static partial class Modes
         {
             yield return new Mode("gif", "disposal " + disposal, picture => Patched(picture, disposal))
             {
-                Transform = Moving,
-                Look = Stacked,
+                Transform = AnimatedOutput,
+                Decode = Stacked,
             };
         }
         yield return new Mode("webp", "animation", picture =>
@@ -33,11 +33,11 @@ internal static partial class Modes
             }
             return frames.ToByteArray(MagickFormat.WebP);
         })
-        { Transform = Moving, Look = Stacked };
+        { Transform = AnimatedOutput, Decode = Stacked };
         yield return new Mode("png", "animation", picture => PngFile.Animated([picture, Flopped(picture)]))
         {
-            Transform = Moving,
-            Look = Stacked,
+            Transform = AnimatedOutput,
+            Decode = Stacked,
             Expected = (picture, _) => Stack([picture, Flopped(picture)]),
         };
     }
@@ -57,7 +57,7 @@ internal static partial class Modes
                 }
                 return pages.ToByteArray(format);
             })
-            { Transform = "page=1&format=png", ErrorMax = format == MagickFormat.Gif ? Lossy : 1 }.AsPainted();
+            { Transform = "page=1&format=png", ErrorMax = format == MagickFormat.Gif ? Lossy : 1 }.ExpectOriginal();
         }
     }
 
@@ -73,7 +73,7 @@ internal static partial class Modes
         yield return InAdobeRgb("jxl", picture => Encoders.Jxl(Tagged(picture, MagickFormat.Png24)));
     }
 
-    private static IEnumerable<Mode> Written()
+    private static IEnumerable<Mode> Outputs()
     {
         foreach (var (format, options, errorMax) in ((string, string, double)[])[
             ("jpeg", "&quality=95", Lossy), ("png", "", 0), ("webp", "&lossless=true", 0),
@@ -84,13 +84,13 @@ internal static partial class Modes
             {
                 Transform = "format=" + format + options,
                 ErrorMax = errorMax,
-            }.AsPainted();
+            }.ExpectOriginal();
         }
     }
 
     private static Mode InAdobeRgb(string format, Func<Raster, byte[]> encode) => new(format, "Adobe RGB", encode)
     {
-        ErrorMax = Converted,
+        ErrorMax = ProfileTolerance,
         Expected = (picture, _) =>
         {
             using var image = new MagickImage(Tagged(picture, MagickFormat.Png24))
@@ -99,7 +99,7 @@ internal static partial class Modes
                 BlackPointCompensation = true,
             };
             Assert.True(image.TransformColorSpace(ColorProfiles.SRGB), "The source image has no color profile.");
-            return Raster.Of(image);
+            return Raster.From(image);
         },
     };
 

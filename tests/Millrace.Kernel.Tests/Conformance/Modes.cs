@@ -11,7 +11,7 @@ internal static partial class Modes
     public static IReadOnlyList<Mode> All { get; } =
     [
         .. Jpeg(), .. Png(), .. Gif(), .. Webp(), .. Avif(), .. Tiff(), .. Heic(), .. Jxl(), .. Bmp(), .. Ico(),
-        .. Psd(), .. Drawn(), .. Animated(), .. Pages(), .. Profiled(), .. Written(),
+        .. Psd(), .. Vector(), .. Animated(), .. Pages(), .. Profiled(), .. Outputs(),
     ];
 
     private static IEnumerable<Mode> Jpeg()

@@ -20,7 +20,7 @@ public sealed class HeicTests(Kernels kernels)
         });
 
     private static readonly byte[] Lossless = Encoders.Heic(Corners.Png());
-    private static readonly byte[] Coded = Encoders.Heic(Corners.Png(), "-q", "95", "--no-alpha");
+    private static readonly byte[] Lossy = Encoders.Heic(Corners.Png(), "-q", "95", "--no-alpha");
 
     [Fact]
     public async Task Lossless_KeepsEachPixel()
@@ -34,7 +34,7 @@ public sealed class HeicTests(Kernels kernels)
     [Fact]
     public async Task WithoutFormat_ConvertsToJpeg()
     {
-        var result = await kernels.ConvertAsync(Coded, "width=35");
+        var result = await kernels.ConvertAsync(Lossy, "width=35");
 
         Assert.Equal((ImageFormat.Jpeg, 35, 24), (result.Format, result.Width, result.Height));
     }
@@ -44,13 +44,13 @@ public sealed class HeicTests(Kernels kernels)
     [InlineData(2, "wbgr")]
     [InlineData(3, "brwg")]
     public async Task RotationProperty_IsApplied(int quarters, string corners) =>
-        await AssertCornersAsync(HeicFile.Turned(Coded, quarters), corners);
+        await AssertCornersAsync(HeicFile.Rotated(Lossy, quarters), corners);
 
     [Theory]
     [InlineData(0, "bwrg")]
     [InlineData(1, "grwb")]
     public async Task MirrorProperty_IsApplied(int axis, string corners) =>
-        await AssertCornersAsync(HeicFile.Mirrored(Coded, axis), corners);
+        await AssertCornersAsync(HeicFile.Mirrored(Lossy, axis), corners);
 
     [Fact]
     public async Task AlphaAndThumbnail_AreDistinguishedFromMainImage()
@@ -83,7 +83,7 @@ public sealed class HeicTests(Kernels kernels)
     [Fact]
     public async Task Truncated_IsDamaged()
     {
-        var outcome = await kernels.TryAsync(Coded[..(Coded.Length * 2 / 3)], "width=20");
+        var outcome = await kernels.TryAsync(Lossy[..(Lossy.Length * 2 / 3)], "width=20");
 
         Assert.Equal(ConversionFailure.Damaged, outcome.Failure);
     }
@@ -91,7 +91,7 @@ public sealed class HeicTests(Kernels kernels)
     [Fact]
     public async Task WrongDeclaredDimensions_AreReportedAsDamage()
     {
-        var outcome = await kernels.TryAsync(HeicFile.WithSides(Coded, 8, 8), "format=png");
+        var outcome = await kernels.TryAsync(HeicFile.WithDimensions(Lossy, 8, 8), "format=png");
 
         Assert.Equal(ConversionFailure.Damaged, outcome.Failure);
     }
@@ -99,7 +99,7 @@ public sealed class HeicTests(Kernels kernels)
     [Fact]
     public async Task DecompressionBomb_IsRejectedBeforeDecoding()
     {
-        var outcome = await kernels.TryAsync(HeicFile.WithSides(Coded, 60_000, 60_000), "width=20");
+        var outcome = await kernels.TryAsync(HeicFile.WithDimensions(Lossy, 60_000, 60_000), "width=20");
 
         Assert.Equal(ConversionFailure.TooManyPixels, outcome.Failure);
     }

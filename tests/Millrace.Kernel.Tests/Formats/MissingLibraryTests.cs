@@ -15,18 +15,18 @@ namespace Millrace.Kernel.Tests.Formats;
 [SupportedOSPlatform("linux")]
 public sealed class MissingLibraryTests : IAsyncLifetime
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("millrace-missing-");
+    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("millrace-missing-");
     private RunningPool _running = null!;
 
     public async ValueTask InitializeAsync()
     {
         foreach (var name in Enumerable.Range(7, 14).Select(version => $"libjxl.so.0.{version}").Append("libheif.so.1"))
-            File.WriteAllBytes(Path.Combine(_folder.FullName, name), []);
+            File.WriteAllBytes(Path.Combine(_directory.FullName, name), []);
         var program = KernelProgram.Find(TestFiles.ProductionKernel);
-        var script = Path.Combine(_folder.FullName, "kernel");
+        var script = Path.Combine(_directory.FullName, "kernel");
         File.WriteAllText(
             script,
-            $"#!/bin/sh\nLD_LIBRARY_PATH='{_folder.FullName}' exec '{program.Path}' "
+            $"#!/bin/sh\nLD_LIBRARY_PATH='{_directory.FullName}' exec '{program.Path}' "
             + $"{string.Join(' ', program.Arguments.Select(argument => $"'{argument}'"))} \"$@\"\n");
         File.SetUnixFileMode(script, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         _running = await RunningPool.StartAsync(new KernelPoolOptions
@@ -40,7 +40,7 @@ public sealed class MissingLibraryTests : IAsyncLifetime
     public async ValueTask DisposeAsync()
     {
         await _running.DisposeAsync();
-        _folder.Delete(recursive: true);
+        _directory.Delete(recursive: true);
     }
 
     [Fact]

@@ -43,7 +43,7 @@ public sealed class LargestTests(Kernels kernels)
     [InlineData(1080, 20_000, "format=png", 1080, 20_000)]
     public async Task PhoneImages_AreWithinLimits(int width, int height, string transform, int made, int high)
     {
-        var result = await kernels.ConvertAsync(FlatJpeg.Of(width, height), transform);
+        var result = await kernels.ConvertAsync(FlatJpeg.Create(width, height), transform);
 
         Assert.Equal((made, high), (result.Width, result.Height));
     }
@@ -52,7 +52,7 @@ public sealed class LargestTests(Kernels kernels)
     [Fact]
     public async Task PhoneImages_RoundTripThroughHeic()
     {
-        var there = await kernels.ConvertAsync(FlatJpeg.Of(8160, 6144), "format=heic");
+        var there = await kernels.ConvertAsync(FlatJpeg.Create(8160, 6144), "format=heic");
 
         var back = await kernels.ConvertAsync(there.Bytes, "width=300&format=jpeg");
 
@@ -62,7 +62,7 @@ public sealed class LargestTests(Kernels kernels)
     [Fact]
     public async Task Output_ExceedingFormatLimit_IsRejectedWithFormatName()
     {
-        var outcome = await kernels.TryAsync(FlatJpeg.Of(1080, 20_000), "format=webp");
+        var outcome = await kernels.TryAsync(FlatJpeg.Create(1080, 20_000), "format=webp");
 
         Assert.Equal(ConversionFailure.OutputTooLarge, outcome.Failure);
         Assert.Contains("The limit for WebP is 16383 pixels per side", outcome.Reason, StringComparison.Ordinal);

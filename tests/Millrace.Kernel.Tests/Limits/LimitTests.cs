@@ -37,7 +37,7 @@ public sealed class LimitTests(Kernels kernels, LimitedKernel limited) : IClassF
     public async Task Convert_WhenLimitIsExceeded_FailsAndKernelSurvives(
         string name, string transform, ConversionFailure expected)
     {
-        var answer = await _kernel.ConvertAsync(TestKernel.Request(Costs.Named(name), transform));
+        var answer = await _kernel.ConvertAsync(TestKernel.Request(ExpensiveImages.Named(name), transform));
 
         Assert.True(answer.Outcome is not null, answer.Death?.ToString());
         Assert.Equal(expected, answer.Outcome.Failure);
@@ -49,8 +49,8 @@ public sealed class LimitTests(Kernels kernels, LimitedKernel limited) : IClassF
     [Fact]
     public async Task Bytes_AboveLimit_AreRejectedByPool()
     {
-        var outcome = await kernels.TryAsync(Costs.Named("scans"), "width=100");
-        var mark = await kernels.TryAsync(Good, "watermark=upload", Costs.Named("scans"));
+        var outcome = await kernels.TryAsync(ExpensiveImages.Named("scans"), "width=100");
+        var mark = await kernels.TryAsync(Good, "watermark=upload", ExpensiveImages.Named("scans"));
 
         Assert.Equal((ConversionFailure.TooManyBytes, 0), (outcome.Failure, outcome.Timing.Attempts));
         Assert.Equal((ConversionFailure.TooManyBytes, 0), (mark.Failure, mark.Timing.Attempts));
@@ -61,7 +61,7 @@ public sealed class LimitTests(Kernels kernels, LimitedKernel limited) : IClassF
     {
         await using var kernel = await LimitedKernel.StartAsync(new ImageLimits { BytesMax = 128 << 20 });
 
-        var answer = await kernel.ConvertAsync(TestKernel.Request(Costs.Named("scans")));
+        var answer = await kernel.ConvertAsync(TestKernel.Request(ExpensiveImages.Named("scans")));
 
         Assert.Equal(ConversionFailure.TooManyScans, answer.Outcome?.Failure);
         await AssertServesAsync(kernel);
@@ -70,7 +70,7 @@ public sealed class LimitTests(Kernels kernels, LimitedKernel limited) : IClassF
     [Fact]
     public async Task Frames_WhenFewerAreRequested_AreAllowed()
     {
-        var answer = await _kernel.ConvertAsync(TestKernel.Request(Costs.Named("frames"), "frames=10"));
+        var answer = await _kernel.ConvertAsync(TestKernel.Request(ExpensiveImages.Named("frames"), "frames=10"));
 
         using var image = answer.Outcome?.Image;
         Assert.Equal(10, image?.Frames);
@@ -83,7 +83,7 @@ public sealed class LimitTests(Kernels kernels, LimitedKernel limited) : IClassF
     [MemberData(nameof(Bombs))]
     public async Task Bomb_InPngChunk_IsNotInflated(string kind, string transform)
     {
-        var answer = await _kernel.ConvertAsync(TestKernel.Request(Costs.Bomb(kind), transform));
+        var answer = await _kernel.ConvertAsync(TestKernel.Request(ExpensiveImages.Bomb(kind), transform));
 
         using var image = answer.Outcome?.Image;
         Assert.True(image is not null || answer.Outcome?.Failure == ConversionFailure.Damaged, answer.ToString());

@@ -132,7 +132,7 @@ public sealed class BackgroundTests(Kernels kernels)
     private static byte[] Encoded(string kind) => kind switch
     {
         "gray-alpha" => PngFile.GrayAlpha(HalfClear),
-        "deep-alpha" => PngFile.DeepAlpha(HalfClear),
+        "deep-alpha" => PngFile.Rgba16(HalfClear),
         "webp" => HalfClear.Encode(ImageMagick.MagickFormat.WebP, quality: 100),
         "palette" => HalfClear.Encode(ImageMagick.MagickFormat.Png8),
         _ => HalfClear.Png(),

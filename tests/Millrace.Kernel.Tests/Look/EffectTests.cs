@@ -15,7 +15,7 @@ public sealed class EffectTests(Kernels kernels)
     [MemberData(nameof(Kinds))]
     public async Task Blur_LowersContrastAndKeepsBrightness(string kind)
     {
-        var (plain, found) = await BothAsync(kind, "blur=2");
+        var (plain, found) = await ConvertWithAndWithoutAsync(kind, "blur=2");
 
         Assert.True(found.Deviation() < plain.Deviation() / 3, $"{found.Deviation()} of {plain.Deviation()}");
         Assert.InRange(found.Mean(), plain.Mean() - 2, plain.Mean() + 2);
@@ -47,7 +47,7 @@ public sealed class EffectTests(Kernels kernels)
     {
         var soft = await kernels.RasterAsync(Noise.Png(), "blur=1.5");
 
-        var (plain, found) = await BothAsync(kind, "sharpen=2", soft);
+        var (plain, found) = await ConvertWithAndWithoutAsync(kind, "sharpen=2", soft);
 
         Assert.True(found.Sharpness() > plain.Sharpness() * 1.05, $"{found.Sharpness()} of {plain.Sharpness()}");
         Assert.InRange(found.Mean(), plain.Mean() - 4, plain.Mean() + 4);
@@ -57,7 +57,7 @@ public sealed class EffectTests(Kernels kernels)
     [MemberData(nameof(Kinds))]
     public async Task Pixelate_ProducesUniformBlocks(string kind)
     {
-        var (plain, found) = await BothAsync(kind, "pixelate=10");
+        var (plain, found) = await ConvertWithAndWithoutAsync(kind, "pixelate=10");
 
         Assert.Equal((64, 48), (found.Width, found.Height));
         for (var i = 0; i < 64 * 48; i++)
@@ -82,7 +82,7 @@ public sealed class EffectTests(Kernels kernels)
     [MemberData(nameof(Kinds))]
     public async Task Grayscale_RemovesColor(string kind)
     {
-        var (plain, found) = await BothAsync(kind, "grayscale=true");
+        var (plain, found) = await ConvertWithAndWithoutAsync(kind, "grayscale=true");
 
         for (var i = 0; i < 64 * 48; i++)
         {
@@ -101,7 +101,7 @@ public sealed class EffectTests(Kernels kernels)
 
         var found = await kernels.RasterAsync(source, "grayscale=true&format=png");
 
-        Assert.True(found.Error(Raster.Of(expected)) < 4, $"Error {found.Error(Raster.Of(expected))}");
+        Assert.True(found.Error(Raster.From(expected)) < 4, $"Error {found.Error(Raster.From(expected))}");
     }
 
     [Fact]
@@ -112,7 +112,8 @@ public sealed class EffectTests(Kernels kernels)
         Assert.Equal((32, 24), (found.Width, found.Height));
     }
 
-    private async Task<(Raster Plain, Raster Found)> BothAsync(string kind, string transform, Raster? picture = null)
+    private async Task<(Raster Plain, Raster Found)> ConvertWithAndWithoutAsync(
+        string kind, string transform, Raster? picture = null)
     {
         var source = Encoded(kind, picture ?? Noise);
         var plain = await kernels.RasterAsync(source, "format=png");
@@ -123,8 +124,8 @@ public sealed class EffectTests(Kernels kernels)
     {
         "gray" => PngFile.Gray(picture),
         "gray-alpha" => PngFile.GrayAlpha(picture),
-        "deep" => PngFile.Deep(picture),
-        "deep-alpha" => PngFile.DeepAlpha(picture),
+        "deep" => PngFile.Rgb16(picture),
+        "deep-alpha" => PngFile.Rgba16(picture),
         "rgb-alpha" => picture.Png(),
         _ => PngFile.With(picture),
     };

@@ -13,7 +13,7 @@ public sealed class WatermarkTests(Kernels kernels)
     private static readonly byte[] Canvas = PngFile.With(Raster.Paint(100, 80, (_, _) => Grey));
     private static readonly byte[] Mark = Raster.Paint(20, 10, (_, _) => ColorAssert.Red).Png();
 
-    public static TheoryData<string, int, int, int, int> Places() => new()
+    public static TheoryData<string, int, int, int, int> Placements() => new()
     {
         { "", 40, 35, 20, 10 },
         { "watermark-gravity=north-west", 0, 0, 20, 10 },
@@ -29,7 +29,7 @@ public sealed class WatermarkTests(Kernels kernels)
     };
 
     [Theory]
-    [MemberData(nameof(Places))]
+    [MemberData(nameof(Placements))]
     public async Task Watermark_CoversOnlyExpectedRegion(string transform, int left, int top, int width, int height)
     {
         var found = await kernels.RasterAsync(Canvas, "watermark=upload&background=646464&" + transform, Mark);
@@ -205,7 +205,7 @@ public sealed class WatermarkTests(Kernels kernels)
     {
         "gray" => PngFile.Gray(picture),
         "gray-alpha" => PngFile.GrayAlpha(picture),
-        "deep" => PngFile.Deep(picture),
+        "deep" => PngFile.Rgb16(picture),
         "rgb" => PngFile.With(picture),
         "jpeg" => picture.Encode(MagickFormat.Jpeg),
         _ => picture.Png(),

@@ -223,6 +223,6 @@ public sealed class MetadataTests(Kernels kernels)
         var iptc = new IptcProfile();
         iptc.SetValue(IptcTag.City, Secret);
         image.SetProfile(iptc);
-        return Oriented.Turn(ExifThumbnail.AddTo(image.ToByteArray(MagickFormat.Jpeg)), 6);
+        return Oriented.SetOrientation(ExifThumbnail.AddTo(image.ToByteArray(MagickFormat.Jpeg)), 6);
     }
 }

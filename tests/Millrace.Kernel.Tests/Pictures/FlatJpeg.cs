@@ -8,7 +8,7 @@ internal static class FlatJpeg
 {
     private const int BlockSide = 8;
 
-    public static byte[] Of(int width, int height)
+    public static byte[] Create(int width, int height)
     {
         var blocks = (long)((width + BlockSide - 1) / BlockSide) * ((height + BlockSide - 1) / BlockSide);
         byte[] table = [1, .. new byte[15], 0];

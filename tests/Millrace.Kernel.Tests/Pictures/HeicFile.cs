@@ -6,13 +6,13 @@ namespace Millrace.Kernel.Tests.Pictures;
 internal static class HeicFile
 {
     /// <summary>Adds a rotation property. The angle is in 90-degree steps, counterclockwise.</summary>
-    public static byte[] Turned(byte[] heic, int quarters) => Replace(heic, "irot"u8, (byte)quarters);
+    public static byte[] Rotated(byte[] heic, int quarters) => Replace(heic, "irot"u8, (byte)quarters);
 
     /// <summary>Adds a mirror property. Axis 0 swaps top and bottom, and axis 1 swaps left and right.</summary>
     public static byte[] Mirrored(byte[] heic, int axis) => Replace(heic, "imir"u8, (byte)axis);
 
     /// <summary>Changes the declared dimensions without changing the encoded image.</summary>
-    public static byte[] WithSides(byte[] heic, int width, int height)
+    public static byte[] WithDimensions(byte[] heic, int width, int height)
     {
         var changed = heic.ToArray();
         for (var rest = changed.AsSpan(); rest.IndexOf("ispe"u8) is >= 0 and var at;)

@@ -6,7 +6,7 @@ internal static class LosslessJpeg
     private const int CodeBits = 5;
 
     /// <summary>Encodes the red, green and blue channels of a raster.</summary>
-    public static byte[] Of(Raster raster)
+    public static byte[] Create(Raster raster)
     {
         var (width, height) = (raster.Width, raster.Height);
         var file = new List<byte>

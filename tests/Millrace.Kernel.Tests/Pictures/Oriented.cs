@@ -17,11 +17,11 @@ internal static class Oriented
         exif.SetValue(ExifTag.Orientation, (ushort)1);
         image.SetProfile(exif);
         image.Quality = 98;
-        return Turn(image.ToByteArray(MagickFormat.Jpeg), orientation);
+        return SetOrientation(image.ToByteArray(MagickFormat.Jpeg), orientation);
     }
 
     /// <summary>Overwrites the existing orientation tag.</summary>
-    public static byte[] Turn(byte[] jpeg, int orientation)
+    public static byte[] SetOrientation(byte[] jpeg, int orientation)
     {
         var turned = jpeg.ToArray();
         var at = turned.AsSpan().IndexOf(Entry);

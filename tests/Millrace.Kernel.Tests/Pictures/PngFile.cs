@@ -39,12 +39,12 @@ internal sealed class PngFile
         .AddPixels(raster, [0, 3], 1).Finish();
 
     /// <summary>Writes 16-bit RGB. Each byte is repeated, which preserves the brightness.</summary>
-    public static byte[] Deep(Raster raster, byte[]? profile = null) =>
+    public static byte[] Rgb16(Raster raster, byte[]? profile = null) =>
         new PngFile(raster.Width, raster.Height, 16, RgbKind)
             .AddProfile(profile).AddPixels(raster, [0, 1, 2], 2).Finish();
 
     /// <summary>Writes 16-bit RGBA.</summary>
-    public static byte[] DeepAlpha(Raster raster, byte[]? profile = null) =>
+    public static byte[] Rgba16(Raster raster, byte[]? profile = null) =>
         new PngFile(raster.Width, raster.Height, 16, RgbAlphaKind)
             .AddProfile(profile).AddPixels(raster, [0, 1, 2, 3], 2).Finish();
 

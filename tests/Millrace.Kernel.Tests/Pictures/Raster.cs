@@ -22,13 +22,13 @@ internal sealed class Raster(int width, int height, byte[] rgba)
     }
 
     /// <summary>Decodes the first frame of an image.</summary>
-    public static Raster Of(byte[] encoded)
+    public static Raster From(byte[] encoded)
     {
         using var image = new MagickImage(encoded);
-        return Of(image);
+        return From(image);
     }
 
-    public static Raster Of(IMagickImage<byte> image)
+    public static Raster From(IMagickImage<byte> image)
     {
         using var copy = image.Clone();
         if (copy.ColorSpace is ColorSpace.Gray or ColorSpace.LinearGray) copy.ColorSpace = ColorSpace.sRGB;
@@ -41,7 +41,7 @@ internal sealed class Raster(int width, int height, byte[] rgba)
     {
         using var frames = new MagickImageCollection(encoded);
         frames.Coalesce();
-        return [.. frames.Select(Of)];
+        return [.. frames.Select(From)];
     }
 
     public static Raster Paint(int width, int height, Func<int, int, Color> color)

@@ -31,12 +31,12 @@ public sealed class JpegFastPathTests(Kernels kernels)
     [InlineData("width=420&height=300&fit=cover&gravity=north", "jpeg")]
     public async Task Photographs_MatchLibvipsQuality(string transform, string format)
     {
-        var gains = new Gains();
+        var gains = new SsimComparison();
         foreach (var photo in TestFiles.Photos.Where((_, i) => i % 3 == 0))
         {
             await AddAsync(gains, TestFiles.Photo(photo), $"{transform}&format={format}", photo);
         }
-        gains.AssertNone(LossMax);
+        gains.AssertLossWithin(LossMax);
     }
 
     /// <summary>
@@ -45,7 +45,7 @@ public sealed class JpegFastPathTests(Kernels kernels)
     [Fact]
     public async Task Photographs_ReducedThirteenTimes_MatchLibvipsQuality()
     {
-        var gains = new Gains();
+        var gains = new SsimComparison();
         foreach (var photo in TestFiles.Photos.Where((_, i) => i % 2 == 0))
         {
             var source = TestFiles.Photo(photo);
@@ -54,13 +54,13 @@ public sealed class JpegFastPathTests(Kernels kernels)
             var width = string.Create(CultureInfo.InvariantCulture, $"width={image.Width / 13.33:0}&format=jpeg");
             await AddAsync(gains, source, width, photo);
         }
-        gains.AssertNone(LossMax);
+        gains.AssertLossWithin(LossMax);
     }
 
     [Fact]
     public async Task Patterns_MatchLibvipsQuality()
     {
-        var gains = new Gains();
+        var gains = new SsimComparison();
         foreach (var pattern in new[] { "text", "lines", "rings", "edges" })
         {
             foreach (var sampling in new[] { "4:2:0", "4:4:4" })
@@ -72,7 +72,7 @@ public sealed class JpegFastPathTests(Kernels kernels)
                 }
             }
         }
-        gains.AssertNone(PatternLossMax, LossMax);
+        gains.AssertLossWithin(PatternLossMax, LossMax);
     }
 
     [Fact]
@@ -127,22 +127,23 @@ public sealed class JpegFastPathTests(Kernels kernels)
         var found = await kernels.ConvertAsync(source, transform);
         var expected = await kernels.ConvertAsync(source, transform + ThroughLibvips);
 
-        Assert.Equal(Steps(expected.Bytes), Steps(found.Bytes));
+        Assert.Equal(ReadQuantizationTables(expected.Bytes), ReadQuantizationTables(found.Bytes));
         using var image = new MagickImage(found.Bytes);
         Assert.Equal(sampling == "4:2:0" ? "2x2,1x1,1x1" : "1x1,1x1,1x1", image.GetAttribute("jpeg:sampling-factor"));
         Assert.InRange(found.Bytes.Length, expected.Bytes.Length * 0.9, expected.Bytes.Length * 1.1);
     }
 
-    private async Task AddAsync(Gains gains, byte[] source, string transform, string name)
+    private async Task AddAsync(SsimComparison gains, byte[] source, string transform, string name)
     {
         var found = await kernels.RasterAsync(source, transform);
         var other = await kernels.RasterAsync(source, transform + ThroughLibvips);
         Assert.NotEqual(other.Rgba, found.Rgba);
         using var upright = new MagickImage(source);
         upright.AutoOrient();
-        var ideal = Ideal(Raster.Of(upright), found.Width, found.Height);
+        var ideal = Ideal(Raster.From(upright), found.Width, found.Height);
 
-        gains.Add($"{name}, {transform}", Likeness.Ssim(ideal, found), Likeness.Ssim(ideal, other));
+        gains.Add(
+            $"{name}, {transform}", StructuralSimilarity.Ssim(ideal, found), StructuralSimilarity.Ssim(ideal, other));
     }
 
     // For fit=cover, the reference keeps the top of the image, which matches gravity=north.
@@ -150,7 +151,7 @@ public sealed class JpegFastPathTests(Kernels kernels)
     {
         var scale = Math.Max((double)width / source.Width, (double)height / source.Height);
         var (wide, high) = ((int)Math.Round(source.Width * scale), (int)Math.Round(source.Height * scale));
-        return LinearReduction.Of(source, wide, high).Crop((wide - width) / 2, 0, width, height);
+        return ReferenceScaler.Resize(source, wide, high).Crop((wide - width) / 2, 0, width, height);
     }
 
     private static Raster Draw(string pattern) => Raster.Paint(520, 390, (x, y) => pattern switch
@@ -177,14 +178,14 @@ public sealed class JpegFastPathTests(Kernels kernels)
     }
 
     /// <summary>Collects the SSIM of the fast path and of libvips for each image.</summary>
-    private sealed class Gains
+    private sealed class SsimComparison
     {
         private readonly List<(string What, double Ours, double Libvips)> _all = [];
 
         public void Add(string what, double ours, double libvips) => _all.Add((what, ours, libvips));
 
         /// <summary>Asserts that the SSIM loss is within the limits, both for each image and on average.</summary>
-        public void AssertNone(double lossMax, double averageMax = 0)
+        public void AssertLossWithin(double lossMax, double averageMax = 0)
         {
             var gains = _all.Select(one => one.Ours - one.Libvips).ToArray();
             var lines = _all.Select(one => $"{one.What}: {one.Ours:0.0000}, through libvips {one.Libvips:0.0000}");
@@ -194,7 +195,7 @@ public sealed class JpegFastPathTests(Kernels kernels)
     }
 
     // Returns the concatenated contents of all quantization table segments.
-    private static byte[] Steps(byte[] jpeg)
+    private static byte[] ReadQuantizationTables(byte[] jpeg)
     {
         var steps = new List<byte>();
         for (var at = 2; jpeg[at + 1] != 0xDA;)

@@ -52,7 +52,7 @@ public sealed class JpegResizerTests
         using var image = new MagickImage();
         image.Warning += (_, warning) => Assert.Fail(warning.Message);
         image.Read(source);
-        var expected = Raster.Of(image);
+        var expected = Raster.From(image);
         Assert.Equal((expected.Width, expected.Height), (width, height));
         for (var i = 0; i < width * height * 3; i++)
         {

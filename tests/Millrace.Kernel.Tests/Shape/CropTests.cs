@@ -7,8 +7,8 @@ namespace Millrace.Kernel.Tests.Shape;
 /// <summary>Tests the crop, gravity and trim parameters.</summary>
 public sealed class CropTests(Kernels kernels)
 {
-    private static readonly Raster Picture = Raster.Noise(60, 40);
-    private static readonly byte[] Png = Picture.Png();
+    private static readonly Raster Noise = Raster.Noise(60, 40);
+    private static readonly byte[] Png = Noise.Png();
 
     public static TheoryData<string, int, int, int, int> Regions() => new()
     {
@@ -36,7 +36,7 @@ public sealed class CropTests(Kernels kernels)
 
         var found = await kernels.RasterAsync(Png, transform);
 
-        Assert.Equal(0, found.Error(Picture.Crop(x, y, width, height)));
+        Assert.Equal(0, found.Error(Noise.Crop(x, y, width, height)));
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class CropTests(Kernels kernels)
         var upright = await kernels.RasterAsync(TestFiles.Photo("p07-seeding.jpg"), "crop=100,50,300,200&format=png");
         var turned = await kernels.RasterAsync(TestFiles.Photo("exif6-seeding.jpg"), "crop=100,50,300,200&format=png");
 
-        var shown = Raster.Of(TestFiles.Photo("p07-seeding.jpg"));
+        var shown = Raster.From(TestFiles.Photo("p07-seeding.jpg"));
         Assert.True(upright.Error(shown.Crop(100, 50, 300, 200)) < 2);
         Assert.Equal((300, 200), (turned.Width, turned.Height));
     }

@@ -7,8 +7,8 @@ namespace Millrace.Kernel.Tests.Shape;
 /// </summary>
 public sealed class FittedSizeTests(Kernels kernels)
 {
-    private static readonly Raster Picture = Raster.Noise(60, 40);
-    private static readonly byte[] Png = Picture.Png();
+    private static readonly Raster Noise = Raster.Noise(60, 40);
+    private static readonly byte[] Png = Noise.Png();
 
     [Theory]
     [InlineData("width=90&height=20&fit=cover-down", 60, 13)]
@@ -42,7 +42,7 @@ public sealed class FittedSizeTests(Kernels kernels)
     {
         var found = await kernels.RasterAsync(Png, transform);
 
-        Assert.Equal(0, found.Error(Picture.Crop(x, y, width, height)));
+        Assert.Equal(0, found.Error(Noise.Crop(x, y, width, height)));
     }
 
     [Theory]
@@ -54,7 +54,7 @@ public sealed class FittedSizeTests(Kernels kernels)
         var found = await kernels.RasterAsync(Png, transform + "&background=00ff00");
 
         Assert.Equal((width, height), (found.Width, found.Height));
-        Assert.Equal(0, found.Crop(x, y, 60, 40).Error(Picture));
+        Assert.Equal(0, found.Crop(x, y, 60, 40).Error(Noise));
         ColorAssert.Near(ColorAssert.Green, found[x > 0 ? x - 1 : x, y > 0 ? y - 1 : y], 0);
     }
 }

@@ -100,7 +100,7 @@ public sealed class SizeTests(Kernels kernels)
         var found = await kernels.RasterAsync(Halves, "padding=1,2,3,4&background=00ff00");
 
         var inner = found.Crop(4, 1, 40, 20);
-        Assert.Equal(0, inner.Error(Raster.Of(Halves)));
+        Assert.Equal(0, inner.Error(Raster.From(Halves)));
         (int X, int Y)[] border = [(10, 0), (44, 5), (10, 21), (3, 5), (45, 23)];
         Assert.All(border, at => ColorAssert.Near(ColorAssert.Green, found[at.X, at.Y], 0));
     }

@@ -37,7 +37,7 @@ public sealed class SharedDecodeTests
     public async Task SharedDecode_WithOtherSources_MatchesSeparateRequests(string made)
     {
         await using var kernel = await StartAsync();
-        var source = await AloneAsync(kernel, TestFiles.Photo("p16-fossa.jpg"), made);
+        var source = await ConvertSeparatelyAsync(kernel, TestFiles.Photo("p16-fossa.jpg"), made);
 
         await AssertSameAsync(source!);
     }
@@ -65,8 +65,8 @@ public sealed class SharedDecodeTests
             Assert.Equal(job.Length - 1, answer.Further!.Count);
             foreach (var (outcome, transform) in answer.Further.Prepend(answer.Outcome!).Zip(job))
             {
-                var shared = BytesOf(outcome);
-                var alone = await AloneAsync(kernel, source, transform);
+                var shared = GetBytes(outcome);
+                var alone = await ConvertSeparatelyAsync(kernel, source, transform);
                 Assert.True(alone is null == shared is null, $"{transform}: {outcome.Reason}");
                 Assert.True(alone.AsSpan().SequenceEqual(shared), $"{transform}: the results differ.");
             }
@@ -77,10 +77,10 @@ public sealed class SharedDecodeTests
         TestKernel.StartAsync(TestFiles.ProductionKernel, Cancel, faults: null);
 
     /// <summary>Converts with a separate request. Returns null if the conversion fails.</summary>
-    private static async Task<byte[]?> AloneAsync(KernelProcess kernel, byte[] source, string transform) =>
-        BytesOf((await kernel.ConvertAsync(TestKernel.Request(source, transform))).Outcome!);
+    private static async Task<byte[]?> ConvertSeparatelyAsync(KernelProcess kernel, byte[] source, string transform) =>
+        GetBytes((await kernel.ConvertAsync(TestKernel.Request(source, transform))).Outcome!);
 
-    private static byte[]? BytesOf(ConversionOutcome outcome)
+    private static byte[]? GetBytes(ConversionOutcome outcome)
     {
         using var image = outcome.Image;
         return image?.Bytes.ToArray();

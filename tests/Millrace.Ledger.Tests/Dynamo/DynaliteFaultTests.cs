@@ -10,7 +10,7 @@ public sealed class DynaliteFaultTests(SharedDynalite dynalite)
     public async Task Put_WhileTheStoreIsKilledRepeatedly_CountsOnce()
     {
         var server = await dynalite.ServerAsync();
-        var history = History.Make(seed: 11, batches: 60);
+        var history = History.Create(seed: 11, batches: 60);
         using var ledger = SharedDynalite.Open(
             await dynalite.OptionsAsync() with { TriesMax = 20, RetryDelay = TimeSpan.FromMilliseconds(50) });
         var both = new OpenLedger(ledger, ledger);
@@ -34,7 +34,7 @@ public sealed class DynaliteFaultTests(SharedDynalite dynalite)
     public async Task Put_WhileTheStoreIsPaused_CompletesAfterItResumes()
     {
         var server = await dynalite.ServerAsync();
-        var history = History.Make(seed: 12, batches: 4);
+        var history = History.Create(seed: 12, batches: 4);
         using var ledger = SharedDynalite.Open(await dynalite.OptionsAsync() with
         {
             TriesMax = 20,
@@ -69,7 +69,7 @@ public sealed class DynaliteFaultTests(SharedDynalite dynalite)
     public async Task Put_WhileTheStoreIsDown_FailsAndSucceedsAfterRestart()
     {
         var server = await dynalite.ServerAsync();
-        var history = History.Make(seed: 13, batches: 3);
+        var history = History.Create(seed: 13, batches: 3);
         using var ledger = SharedDynalite.Open(await dynalite.OptionsAsync() with { TriesMax = 3 });
         var both = new OpenLedger(ledger, ledger);
         await both.PutAsync(history.Batches[0]);

@@ -15,10 +15,10 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     [Fact]
     public async Task Put_WhenTheStoreThrottles_Retries()
     {
-        var history = History.Make(seed: 1, batches: 4);
+        var history = History.Create(seed: 1, batches: 4);
         await using var proxy = await OpenAsync(call => call.IsWrite && call.Try < TriesMax
             ? call.FailAsync(400, "ProvisionedThroughputExceededException")
-            : call.PassAsync());
+            : call.RelayAsync());
 
         await PutAndCheckAsync(proxy, history.Batches, history);
     }
@@ -26,10 +26,10 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     [Fact]
     public async Task Put_WhenItemsAreLeftUnprocessed_EventuallyStoresThem()
     {
-        var history = History.Make(seed: 2, batches: 4);
+        var history = History.Create(seed: 2, batches: 4);
         await using var proxy = await OpenAsync(call => call.Name == "BatchWriteItem"
-            ? call.PassPartAsync(place => place < 3)
-            : call.PassAsync());
+            ? call.RelayPartiallyAsync(place => place < 3)
+            : call.RelayAsync());
 
         await PutAndCheckAsync(proxy, history.Batches, history);
     }
@@ -39,7 +39,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     {
         const int takenEachTime = 3;
         // Every tenant is new on that day, so each usage row also needs a tenant index item.
-        var batch = Batches.Of(
+        var batch = Batches.Create(
             "edge", 1, [.. Enumerable.Range(0, 200).Select(i => Batches.Sum($"t{i}", DateTimeOffset.UnixEpoch, 2))]);
         using var puts = new SemaphoreSlim(0);
         var gone = new CancellationTokenSource();
@@ -48,10 +48,10 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
             if (call.Name == "BatchWriteItem" && !puts.Wait(0, CancellationToken.None))
             {
                 await gone.CancelAsync();
-                await call.StaySilentAsync();
+                await call.HangAsync();
                 return;
             }
-            await call.PassAsync();
+            await call.RelayAsync();
         });
         using var ledger = SharedDynalite.Open(await OptionsAsync(proxy) with { WritesAtOnce = 1 });
 
@@ -81,10 +81,10 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     [Fact]
     public async Task Put_WhenResponsesAreLostAfterTheWrite_CountsOnce()
     {
-        var history = History.Make(seed: 3, batches: 4);
+        var history = History.Create(seed: 3, batches: 4);
         await using var proxy = await OpenAsync(call => call.IsWrite && call.Try == 1
-            ? call.CutAfterAsync()
-            : call.PassAsync());
+            ? call.RelayAndAbortAsync()
+            : call.RelayAsync());
 
         await PutAndCheckAsync(proxy, history.Batches, history);
     }
@@ -95,7 +95,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     [InlineData(3)]
     public async Task Read_AfterMixedFaultsAndTripleDelivery_ReturnsCorrectTotals(int seed)
     {
-        var history = History.Make(seed, batches: 12);
+        var history = History.Create(seed, batches: 12);
         var chance = new Random(seed);
         int Draw()
         {
@@ -106,10 +106,10 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
         {
             (true, 0) => call.FailAsync(400, "ThrottlingException"),
             (true, 1) => call.FailAsync(500, "InternalServerError"),
-            (true, 2) => call.CutAfterAsync(),
-            (true, 3 or 4) when call.Name == "BatchWriteItem" => call.PassPartAsync(place => place % 2 == 0),
+            (true, 2) => call.RelayAndAbortAsync(),
+            (true, 3 or 4) when call.Name == "BatchWriteItem" => call.RelayPartiallyAsync(place => place % 2 == 0),
             (false, 5) => call.FailAsync(503, "ServiceUnavailable"),
-            _ => call.PassAsync(),
+            _ => call.RelayAsync(),
         });
         var deliveries = Enumerable.Repeat(history.Batches, 3).SelectMany(batch => batch).ToArray();
         new Random(seed).Shuffle(deliveries);
@@ -127,10 +127,10 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     public async Task Put_WhenTheStoreReturnsAnError_FailsAfterTheExpectedAttempts(int status, string code, int tries)
     {
         await using var proxy = await OpenAsync(call =>
-            call.IsWrite ? call.FailAsync(status, code) : call.PassAsync());
+            call.IsWrite ? call.FailAsync(status, code) : call.RelayAsync());
         using var ledger = SharedDynalite.Open(await OptionsAsync(proxy));
 
-        var failure = await Assert.ThrowsAsync<UsageLedgerException>(() => PutAsync(ledger, Small()));
+        var failure = await Assert.ThrowsAsync<UsageLedgerException>(() => PutAsync(ledger, CreateSmallBatch()));
 
         Assert.Contains(code, failure.Message, StringComparison.Ordinal);
         Assert.Equal(tries, proxy.Count("BatchWriteItem"));
@@ -140,10 +140,10 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     public async Task Put_WhenTheStoreProcessesNoItems_FailsAfterMaxAttempts()
     {
         await using var proxy = await OpenAsync(call =>
-            call.Name == "BatchWriteItem" ? call.PassPartAsync(_ => false) : call.PassAsync());
+            call.Name == "BatchWriteItem" ? call.RelayPartiallyAsync(_ => false) : call.RelayAsync());
         using var ledger = SharedDynalite.Open(await OptionsAsync(proxy));
 
-        await Assert.ThrowsAsync<UsageLedgerException>(() => PutAsync(ledger, Small()));
+        await Assert.ThrowsAsync<UsageLedgerException>(() => PutAsync(ledger, CreateSmallBatch()));
 
         Assert.Equal(TriesMax, proxy.Count("BatchWriteItem"));
     }
@@ -151,7 +151,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     [Fact]
     public async Task Calls_WhenTheStoreDoesNotRespond_TimeOut()
     {
-        await using var proxy = await OpenAsync(call => call.StaySilentAsync());
+        await using var proxy = await OpenAsync(call => call.HangAsync());
         using var ledger = SharedDynalite.Open(
             await OptionsAsync(proxy) with { TriesMax = 2, TryTimeout = TimeSpan.FromMilliseconds(100) });
         var both = new OpenLedger(ledger, ledger);
@@ -159,7 +159,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
 
         foreach (var call in new Func<Task>[]
         {
-            () => both.PutAsync(Small()), () => both.PutAsync(word), () => both.EpochsAsync(),
+            () => both.PutAsync(CreateSmallBatch()), () => both.PutAsync(word), () => both.EpochsAsync(),
             () => both.ReadAsync("a", DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddMinutes(1)),
         })
         {
@@ -171,8 +171,8 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     [Fact]
     public async Task Calls_UseOnlyIdempotentOperations()
     {
-        var history = History.Make(seed: 7, batches: 6);
-        await using var proxy = await OpenAsync(call => call.PassAsync());
+        var history = History.Create(seed: 7, batches: 6);
+        await using var proxy = await OpenAsync(call => call.RelayAsync());
 
         await PutAndCheckAsync(proxy, history.Batches, history);
 
@@ -186,8 +186,8 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
     [Fact]
     public async Task Query_UsesConsistentReadsForRowsButNotForEpochs()
     {
-        var history = History.Make(seed: 8, batches: 2);
-        await using var proxy = await OpenAsync(call => call.PassAsync());
+        var history = History.Create(seed: 8, batches: 2);
+        await using var proxy = await OpenAsync(call => call.RelayAsync());
 
         await PutAndCheckAsync(proxy, history.Batches, history);
 
@@ -198,7 +198,8 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
         }
     }
 
-    private static UsageBatch Small() => Batches.Of("edge", 1, [Batches.Sum("a", DateTimeOffset.UnixEpoch, 1)]);
+    private static UsageBatch CreateSmallBatch() =>
+        Batches.Create("edge", 1, [Batches.Sum("a", DateTimeOffset.UnixEpoch, 1)]);
 
     private static Task PutAsync(DynamoLedger ledger, UsageBatch batch) =>
         ledger.PutAsync(batch, CancellationToken.None).WaitAsync(Deadline.Limit);

@@ -87,7 +87,7 @@ internal sealed class DynamoProxy : IAsyncDisposable
         using var reader = new StreamReader(context.Request.Body);
         var body = JsonNode.Parse(await reader.ReadToEndAsync())!.AsObject();
         var name = context.Request.Headers["X-Amz-Target"].ToString()[Prefix.Length..];
-        var call = new ProxiedCall(this, context, name, body, Note(name, body));
+        var call = new ProxiedCall(this, context, name, body, RecordRequest(name, body));
         try
         {
             await _rule(call);
@@ -99,7 +99,7 @@ internal sealed class DynamoProxy : IAsyncDisposable
     }
 
     // Records a request and returns the number of times it has been received, including this time.
-    private int Note(string name, JsonObject body)
+    private int RecordRequest(string name, JsonObject body)
     {
         lock (_lock)
         {
@@ -118,26 +118,26 @@ internal sealed record ProxiedCall(DynamoProxy Proxy, HttpContext Context, strin
     public bool IsWrite => Name is "BatchWriteItem" or "PutItem";
 
     /// <summary>Forwards the request and returns the upstream response.</summary>
-    public async Task PassAsync()
+    public async Task RelayAsync()
     {
         var (status, body) = await Proxy.ForwardAsync(Context, Body);
-        await AnswerAsync(status, body);
+        await RespondAsync(status, body);
     }
 
     /// <summary>Forwards the request, then drops the connection without responding.</summary>
-    public async Task CutAfterAsync()
+    public async Task RelayAndAbortAsync()
     {
         await Proxy.ForwardAsync(Context, Body);
         Context.Abort();
     }
 
     /// <summary>Responds with a DynamoDB error.</summary>
-    public Task FailAsync(int status, string code) => AnswerAsync(
+    public Task FailAsync(int status, string code) => RespondAsync(
         status, $$"""{"__type":"com.amazonaws.dynamodb.v20120810#{{code}}","message":"injected failure"}""");
 
     /// <summary>Forwards some items of a batch and reports the others as unprocessed.</summary>
     /// <param name="takes">Returns whether the item at an index is forwarded.</param>
-    public async Task PassPartAsync(Func<int, bool> takes)
+    public async Task RelayPartiallyAsync(Func<int, bool> takes)
     {
         var (table, items) = Body["RequestItems"]!.AsObject().Single();
         var all = items!.AsArray().Select(item => item!.DeepClone()).ToList();
@@ -145,11 +145,11 @@ internal sealed record ProxiedCall(DynamoProxy Proxy, HttpContext Context, strin
         if (taken.Length > 0)
             await Proxy.ForwardAsync(Context, Request(table, taken));
         var left = Request(table, [.. all.Where((_, place) => !takes(place))])["RequestItems"]!.DeepClone();
-        await AnswerAsync(200, new JsonObject { ["UnprocessedItems"] = left }.ToJsonString());
+        await RespondAsync(200, new JsonObject { ["UnprocessedItems"] = left }.ToJsonString());
     }
 
     /// <summary>Sends no response until the client aborts the request.</summary>
-    public Task StaySilentAsync()
+    public Task HangAsync()
     {
         var ended = new TaskCompletionSource();
         Context.RequestAborted.Register(ended.SetResult);
@@ -162,7 +162,7 @@ internal sealed record ProxiedCall(DynamoProxy Proxy, HttpContext Context, strin
     };
 
     /// <summary>Responds without forwarding the request.</summary>
-    public Task AnswerAsync(int status, string body)
+    public Task RespondAsync(int status, string body)
     {
         Context.Response.StatusCode = status;
         Context.Response.ContentType = "application/x-amz-json-1.0";

@@ -27,7 +27,7 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
 
         Assert.Equal([null, null], checks);
         await new OpenLedger(second, second).PutAsync(
-            Batches.Of("edge", 1, [Batches.Sum("a", DateTimeOffset.UnixEpoch, 1)]));
+            Batches.Create("edge", 1, [Batches.Sum("a", DateTimeOffset.UnixEpoch, 1)]));
     }
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
         {
             // Dynalite does not support WarmThroughput.
             call.Body.Remove("WarmThroughput");
-            return call.PassAsync();
+            return call.RelayAsync();
         });
         using var ledger = SharedDynalite.Open(
             await dynalite.OptionsAsync() with { Endpoint = proxy.Endpoint, WarmWrites = 10_000 });
@@ -56,12 +56,12 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
     {
         await using var proxy = await DynamoProxy.OpenAsync(
             (await dynalite.ServerAsync()).Endpoint, call => call.Name == "DescribeTimeToLive"
-                ? call.AnswerAsync(200, Answer("TimeToLiveDescription", new()
+                ? call.RespondAsync(200, BuildResponse("TimeToLiveDescription", new()
                 {
                     ["TimeToLiveStatus"] = lifetime,
                     ["AttributeName"] = "x",
                 }))
-                : call.AnswerAsync(200, Answer("Table", new()
+                : call.RespondAsync(200, BuildResponse("Table", new()
                 {
                     ["WarmThroughput"] = new JsonObject { ["WriteUnitsPerSecond"] = writes },
                 })));
@@ -90,7 +90,7 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
 
         var misfit = await ledger.CheckAsync(CancellationToken.None);
         var failure = await Assert.ThrowsAsync<UsageLedgerException>(() => new OpenLedger(ledger, ledger).PutAsync(
-            Batches.Of("edge", 1, [Batches.Sum("a", DateTimeOffset.UnixEpoch, 1)])));
+            Batches.Create("edge", 1, [Batches.Sum("a", DateTimeOffset.UnixEpoch, 1)])));
 
         Assert.Equal(
             $"The table '{options.Table}' is not a usage ledger table: its keys are pk (HASH, S), at (RANGE, N) "
@@ -126,7 +126,7 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
         var isDown = true;
         await using var proxy = await DynamoProxy.OpenAsync(
             (await dynalite.ServerAsync()).Endpoint,
-            call => Volatile.Read(ref isDown) ? call.FailAsync(503, "ServiceUnavailable") : call.PassAsync());
+            call => Volatile.Read(ref isDown) ? call.FailAsync(503, "ServiceUnavailable") : call.RelayAsync());
         var options = await dynalite.OptionsAsync() with { Endpoint = proxy.Endpoint, TriesMax = 1 };
         using var ledger = SharedDynalite.Open(options);
         var health = new LedgerHealth();
@@ -172,7 +172,8 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
         Assert.DoesNotContain("secret", result.FailureMessage, StringComparison.Ordinal);
     }
 
-    private static string Answer(string name, JsonObject what) => new JsonObject { [name] = what }.ToJsonString();
+    private static string BuildResponse(string name, JsonObject what) =>
+        new JsonObject { [name] = what }.ToJsonString();
 
     private static DynamoStartupCheck Start(DynamoLedger ledger, LedgerHealth health, DynamoLedgerOptions options) =>
         new(ledger, health, Options.Create(options), TimeProvider.System, NullLogger<DynamoStartupCheck>.Instance);

@@ -37,7 +37,7 @@ public sealed class SharedDynalite : IAsyncDisposable
     };
 
     public static DynamoLedger Open(DynamoLedgerOptions options) =>
-        new(Options.Create(options), Parts.Metrics(), TimeProvider.System, seed: 1, Credentials);
+        new(Options.Create(options), LedgerDependencies.Metrics(), TimeProvider.System, seed: 1, Credentials);
 
     /// <summary>Creates a DynamoDB client for direct access to the server.</summary>
     public async Task<AmazonDynamoDBClient> ClientAsync() => new(

@@ -16,7 +16,7 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
     private static readonly DateTimeOffset Noon = new(2026, 2, 28, 12, 0, 0, TimeSpan.Zero);
     private static readonly TimeSpan Old = LedgerRollUp.Age + TimeSpan.FromHours(2);
 
-    private readonly SqliteFolder _folder = new();
+    private readonly SqliteLedgerDirectory _folder = new();
     private readonly FakeTimeProvider _time = new(Noon);
 
     public ValueTask DisposeAsync() => _folder.DisposeAsync();
@@ -26,8 +26,8 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
     {
         var ledger = await OpenAsync();
 
-        await ledger.PutAsync(Batches.Of("worker", 1, [], Jobs(1, 1_000)));
-        await ledger.PutAsync(Next(Batches.Of("worker", 1, [], Jobs(501, 1_000))));
+        await ledger.PutAsync(Batches.Create("worker", 1, [], Jobs(1, 1_000)));
+        await ledger.PutAsync(Next(Batches.Create("worker", 1, [], Jobs(501, 1_000))));
 
         Assert.Equal(2, (await ledger.RowsAsync(null, Noon, Noon.AddMinutes(1))).Count);
         Assert.Equal(1_500, Assert.Single(await ReadAsync(ledger)).Answers);
@@ -37,12 +37,12 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
     public async Task RollUp_WhenRowsAreOld_MergesThemPerMinuteAndClassWithTheSameTotals()
     {
         var ledger = await OpenAsync();
-        var history = History.Make(seed: 9, batches: 40);
+        var history = History.Create(seed: 9, batches: 40);
         _time.SetUtcNow(history.Until);
         foreach (var batch in history.Batches) await ledger.PutAsync(batch);
         var before = await ledger.RowsAsync(null, history.From, history.Until);
 
-        await GrowOldAsync(ledger);
+        await AdvanceAndRollUpAsync(ledger);
 
         var after = await ledger.RowsAsync(null, history.From, history.Until);
         Assert.True(after.Count < before.Count, $"Expected fewer than {before.Count} rows, but found {after.Count}.");
@@ -61,13 +61,13 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
     public async Task RollUp_WhileAClockIsFarAhead_DoesNotTreatRowsAsOld(bool isOurs)
     {
         var ledger = await OpenAsync();
-        await ledger.PutAsync(Batches.Of("worker", 1, [Batches.Sum("a", Noon, 3)]));
+        await ledger.PutAsync(Batches.Create("worker", 1, [Batches.Sum("a", Noon, 3)]));
         var ahead = Noon + Old;
         if (isOurs) _time.SetUtcNow(ahead);
         for (var epoch = 1; epoch < 4; epoch++)
-            await ledger.PutAsync(Batches.Of("edge", epoch, [Batches.Sum("b", isOurs ? Noon : ahead, 1)]));
+            await ledger.PutAsync(Batches.Create("edge", epoch, [Batches.Sum("b", isOurs ? Noon : ahead, 1)]));
 
-        await ledger.PutAsync(Batches.Of("worker", 2, [Batches.Sum("a", Noon, 4)]));
+        await ledger.PutAsync(Batches.Create("worker", 2, [Batches.Sum("a", Noon, 4)]));
 
         Assert.Equal(7, Assert.Single(await ReadAsync(ledger)).Answers);
     }
@@ -77,15 +77,15 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
     {
         var tenants = Enumerable.Range(0, 2_500).Select(number => Batches.Sum($"t{number}", Noon, 1));
         var before = await _folder.OpenAsync(null, _time);
-        await before.PutAsync(Batches.Of("worker", 1, [.. tenants]), TestContext.Current.CancellationToken);
-        await GrowOldAsync(new OpenLedger(before, before));
+        await before.PutAsync(Batches.Create("worker", 1, [.. tenants]), TestContext.Current.CancellationToken);
+        await AdvanceAndRollUpAsync(new OpenLedger(before, before));
         _time.Advance(new SqliteLedgerOptions().Keep);
-        await before.PutAsync(Fresh(7), TestContext.Current.CancellationToken);
+        await before.PutAsync(CreateCurrentBatch(7), TestContext.Current.CancellationToken);
         await before.DisposeAsync();
 
         var ledger = await OpenAsync();
         Assert.NotEmpty(await ledger.RowsAsync(null, Noon, Noon.AddMinutes(1)));
-        await ledger.PutAsync(Fresh(8));
+        await ledger.PutAsync(CreateCurrentBatch(8));
 
         Assert.Null(_folder.Health.Unready);
         Assert.Empty(await ledger.RowsAsync(null, Noon, Noon.AddMinutes(1)));
@@ -96,13 +96,13 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
     {
         await (await _folder.OpenAsync(null, _time)).DisposeAsync();
         var jobs = Jobs(1, 50);
-        Earlier(jobs);
+        WriteLegacyLayout(jobs);
 
         var ledger = await OpenAsync();
         Assert.Equal(50, Assert.Single(await ReadAsync(ledger)).Answers);
-        await ledger.PutAsync(Batches.Of("worker", 1, [], [.. jobs, .. Jobs(51, 1)]));
+        await ledger.PutAsync(Batches.Create("worker", 1, [], [.. jobs, .. Jobs(51, 1)]));
         Assert.Equal(51, Assert.Single(await ReadAsync(ledger)).Answers);
-        await GrowOldAsync(ledger);
+        await AdvanceAndRollUpAsync(ledger);
 
         Assert.Equal(51, Assert.Single(await ReadAsync(ledger)).Answers);
         Assert.Single(await ledger.RowsAsync(null, Noon, Noon.AddMinutes(1)));
@@ -113,13 +113,13 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
     {
         var options = new SqliteLedgerOptions { FileBytesMax = 1L << 20 };
         await (await _folder.OpenAsync(options, _time)).DisposeAsync();
-        Earlier([.. Jobs(1, 20_000), Batches.Job("a", Noon + Old, 20_001)]);
+        WriteLegacyLayout([.. Jobs(1, 20_000), Batches.Job("a", Noon + Old, 20_001)]);
         _time.Advance(Old);
 
         var opened = await _folder.OpenAsync(options, _time);
         Assert.True(opened.GetSpaceUsage().BytesUsed > options.FileBytesMax);
         var ledger = new OpenLedger(opened, opened);
-        await ledger.PutAsync(Fresh(1));
+        await ledger.PutAsync(CreateCurrentBatch(1));
 
         Assert.Equal(20_000, Assert.Single(await ReadAsync(ledger)).Answers);
         Assert.True(opened.GetSpaceUsage().BytesUsed < options.FileBytesMax / 2);
@@ -140,13 +140,14 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
 
     private static UsageBatch Next(UsageBatch batch) => batch with { First = batch.Last + 1, Last = batch.Last * 2 };
 
-    private UsageBatch Fresh(int epoch) => Batches.Of("edge", epoch, [Batches.Sum("b", _time.GetUtcNow(), 1)]);
+    private UsageBatch CreateCurrentBatch(int epoch) =>
+        Batches.Create("edge", epoch, [Batches.Sum("b", _time.GetUtcNow(), 1)]);
 
     // Advances the clock and writes new batches. Each batch triggers the roll-up of one old hour.
-    private async Task GrowOldAsync(OpenLedger ledger)
+    private async Task AdvanceAndRollUpAsync(OpenLedger ledger)
     {
         _time.Advance(Old);
-        for (var epoch = 1; epoch < 6; epoch++) await ledger.PutAsync(Fresh(epoch));
+        for (var epoch = 1; epoch < 6; epoch++) await ledger.PutAsync(CreateCurrentBatch(epoch));
     }
 
     private SqliteConnection Connect()
@@ -157,7 +158,7 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
     }
 
     // Rewrites the file in the layout of earlier builds, which had no jobs table and stored one row per job.
-    private void Earlier(UsageRecord[] jobs)
+    private void WriteLegacyLayout(UsageRecord[] jobs)
     {
         using var connection = Connect();
         connection.Execute("DROP TABLE jobs; DROP TABLE rolled_up; BEGIN");

@@ -5,7 +5,7 @@ namespace Millrace.Ledger.Tests.Sqlite;
 /// <summary>Runs the usage ledger contract against the SQLite implementation.</summary>
 public sealed class SqliteContractTests : UsageLedgerContract
 {
-    private readonly List<SqliteFolder> _folders = [];
+    private readonly List<SqliteLedgerDirectory> _folders = [];
 
     public override async ValueTask DisposeAsync()
     {
@@ -15,7 +15,7 @@ public sealed class SqliteContractTests : UsageLedgerContract
 
     protected override async ValueTask<OpenLedger> CreateAsync()
     {
-        var folder = new SqliteFolder();
+        var folder = new SqliteLedgerDirectory();
         _folders.Add(folder);
         return await folder.OpenBothAsync();
     }

@@ -11,7 +11,7 @@ public sealed class SqliteLedgerTests : IAsyncDisposable
 {
     private static readonly DateTimeOffset Noon = new(2026, 2, 28, 12, 0, 0, TimeSpan.Zero);
 
-    private readonly SqliteFolder _folder = new();
+    private readonly SqliteLedgerDirectory _folder = new();
 
     private string DatabasePath => Path.Combine(_folder.Path, "ledger.db");
 
@@ -20,7 +20,7 @@ public sealed class SqliteLedgerTests : IAsyncDisposable
     [Fact]
     public async Task Open_AfterClose_RetainsStoredData()
     {
-        var history = History.Make(seed: 1, batches: 10);
+        var history = History.Create(seed: 1, batches: 10);
         var first = await _folder.OpenBothAsync();
         foreach (var batch in history.Batches) await first.PutAsync(batch);
         await ((SqliteLedger)first.Ledger).DisposeAsync();
@@ -68,7 +68,7 @@ public sealed class SqliteLedgerTests : IAsyncDisposable
     [Fact]
     public async Task ReadRows_WhileAnotherInstanceHasTheLedgerOpen_Succeeds()
     {
-        var history = History.Make(seed: 2, batches: 40);
+        var history = History.Create(seed: 2, batches: 40);
         var ledger = await _folder.OpenBothAsync();
         foreach (var batch in history.Batches) await ledger.PutAsync(batch);
         await ledger.PutAsync(new UsageEpoch("edge", 1, Noon, 1, Noon, HasEnded: false));
@@ -85,7 +85,7 @@ public sealed class SqliteLedgerTests : IAsyncDisposable
     {
         var ledger = await _folder.OpenBothAsync();
         var sums = Enumerable.Range(0, 2_500).Select(i => Batches.Sum($"t{i % 3}", Noon.AddMinutes(i / 3), 1));
-        await ledger.PutAsync(Batches.Of("edge", 1, [.. sums]));
+        await ledger.PutAsync(Batches.Create("edge", 1, [.. sums]));
 
         Assert.Equal(2_500, (await ledger.RowsAsync(null, Noon, Noon.AddDays(1))).Count);
         Assert.Equal(834, (await ledger.RowsAsync("t0", Noon, Noon.AddDays(1))).Count);
@@ -125,7 +125,7 @@ public sealed class SqliteLedgerTests : IAsyncDisposable
         await both.PutAsync(new UsageEpoch("edge", 2, Noon, 1, Noon, HasEnded: false));
 
         time.Advance(TimeSpan.FromDays(3));
-        for (var i = 1; i < 5; i++) await both.PutAsync(Batches.Of("e", i, [Batches.Sum("b", Noon.AddDays(3), 1)]));
+        for (var i = 1; i < 5; i++) await both.PutAsync(Batches.Create("e", i, [Batches.Sum("b", Noon.AddDays(3), 1)]));
 
         Assert.Empty(await both.RowsAsync("a", Noon, Noon.AddDays(1)));
         Assert.Equal(4, (await both.RowsAsync(null, Noon, Noon.AddDays(4))).Count);
@@ -144,7 +144,7 @@ public sealed class SqliteLedgerTests : IAsyncDisposable
 
     private OpenLedger Unopened()
     {
-        var ledger = _folder.Unopened();
+        var ledger = _folder.CreateUnopened();
         return new OpenLedger(ledger, ledger);
     }
 
@@ -153,6 +153,6 @@ public sealed class SqliteLedgerTests : IAsyncDisposable
     {
         var sums = Enumerable.Range(0, rows).Select(
             i => Batches.Sum("a" + new string('-', i / 600), Noon.AddMinutes(i % 600), 1));
-        return Batches.Of("edge", number, [.. sums]);
+        return Batches.Create("edge", number, [.. sums]);
     }
 }

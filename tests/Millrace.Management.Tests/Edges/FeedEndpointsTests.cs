@@ -19,7 +19,7 @@ public sealed class FeedEndpointsTests
         var memory = new MemoryFeed();
         memory.Put(Accounts.Plan, Accounts.Tenant("tenant-a"));
         memory.Put(Enumerable.Range(0, 2_500).Select(number => Accounts.Key(number, "tenant-a")));
-        await using var server = await FeedOf.StartAsync(memory);
+        await using var server = await InMemoryFeedServer.StartAsync(memory);
         using var reader = server.Reader();
 
         var pages = await reader.ReadSnapshotAsync(Edge, Cancel).ToListAsync(Cancel);
@@ -34,7 +34,7 @@ public sealed class FeedEndpointsTests
     {
         var memory = new MemoryFeed();
         memory.Put(Accounts.Plan);
-        await using var server = await FeedOf.StartAsync(memory);
+        await using var server = await InMemoryFeedServer.StartAsync(memory);
         using var reader = server.Reader();
 
         var waiting = reader.GetChangesAsync(Edge, 1, TimeSpan.FromSeconds(25), Cancel).AsTask();
@@ -50,7 +50,7 @@ public sealed class FeedEndpointsTests
     {
         var memory = new MemoryFeed { History = "1-a" };
         memory.Put(Accounts.Plan);
-        await using var server = await FeedOf.StartAsync(memory);
+        await using var server = await InMemoryFeedServer.StartAsync(memory);
         using var reader = server.Reader();
 
         var own = await reader.GetChangesAsync(Edge, new FeedPosition(1, "1-a"), TimeSpan.Zero, Cancel);
@@ -63,7 +63,7 @@ public sealed class FeedEndpointsTests
     public async Task Changes_FromALeavingReader_RecordsTheDeparture()
     {
         var memory = new MemoryFeed();
-        await using var server = await FeedOf.StartAsync(memory);
+        await using var server = await InMemoryFeedServer.StartAsync(memory);
         using var reader = server.Reader();
 
         await reader.GetChangesAsync(Edge, 0, TimeSpan.Zero, Cancel);
@@ -79,7 +79,7 @@ public sealed class FeedEndpointsTests
     {
         var memory = new MemoryFeed();
         memory.Put(Accounts.Plan, Accounts.Tenant("tenant-a"), Accounts.Key(1, "tenant-a"));
-        await using var server = await FeedOf.StartAsync(memory);
+        await using var server = await InMemoryFeedServer.StartAsync(memory);
         using var reader = server.Reader();
 
         var found = await reader.FindKeyAsync(Edge, Accounts.Hash(1), Cancel);
@@ -95,7 +95,7 @@ public sealed class FeedEndpointsTests
     public async Task Request_WhenTheDatabaseIsDown_ThrowsIdentityFeedException()
     {
         var memory = new MemoryFeed { IsDown = true };
-        await using var server = await FeedOf.StartAsync(memory);
+        await using var server = await InMemoryFeedServer.StartAsync(memory);
         using var reader = server.Reader();
 
         await Assert.ThrowsAsync<IdentityFeedException>(async () => await reader.GetDigestAsync(Edge, Cancel));
@@ -106,7 +106,7 @@ public sealed class FeedEndpointsTests
     {
         var memory = new MemoryFeed { PageEntries = 1, BreaksAfter = 1 };
         memory.Put(Accounts.Plan, Accounts.Tenant("tenant-a"));
-        await using var server = await FeedOf.StartAsync(memory);
+        await using var server = await InMemoryFeedServer.StartAsync(memory);
         using var reader = server.Reader();
 
         await Assert.ThrowsAsync<IdentityFeedException>(
@@ -120,7 +120,7 @@ public sealed class FeedEndpointsTests
     [InlineData("/feed/v1/keys/00?reader=e&role=edge")]
     public async Task Request_WithoutTheClusterSecret_Returns401(string path)
     {
-        await using var server = await FeedOf.StartAsync(new MemoryFeed());
+        await using var server = await InMemoryFeedServer.StartAsync(new MemoryFeed());
 
         using var without = await server.Server.Client.GetAsync(path, Cancel);
         using var wrong = await server.Server.GetAsync(path, "another-secret-altogether");
@@ -138,7 +138,7 @@ public sealed class FeedEndpointsTests
     [InlineData("/feed/v1/keys/xyz?reader=e&role=edge")]
     public async Task Request_WithAnInvalidQuery_Returns400(string path)
     {
-        await using var server = await FeedOf.StartAsync(new MemoryFeed());
+        await using var server = await InMemoryFeedServer.StartAsync(new MemoryFeed());
 
         using var answer = await server.Server.GetAsync(path, ManagementServer.Secret);
 
@@ -146,11 +146,11 @@ public sealed class FeedEndpointsTests
     }
 
     /// <summary>A management server with an in-memory feed, and a factory for its feed client.</summary>
-    private sealed class FeedOf(ManagementServer server) : IAsyncDisposable
+    private sealed class InMemoryFeedServer(ManagementServer server) : IAsyncDisposable
     {
         public ManagementServer Server => server;
 
-        public static async Task<FeedOf> StartAsync(MemoryFeed memory) =>
+        public static async Task<InMemoryFeedServer> StartAsync(MemoryFeed memory) =>
             new(await ManagementServer.StartAsync(memory));
 
         public HttpIdentityFeed Reader() => new(

@@ -30,16 +30,16 @@ public sealed class RestoredBackupTests : IDisposable
         string tenant;
         await using (var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder)))
         {
-            tenant = await BeginAsync(app);
+            tenant = await CreateTenantAsync(app);
             SaveBackup();
             // Make three changes that are not in the backup.
-            for (var number = 0; number < 3; number++) await KeyAsync(app, tenant);
+            for (var number = 0; number < 3; number++) await CreateKeyAsync(app, tenant);
             before = await PositionAsync(app);
         }
 
-        PlayBack();
+        RestoreBackup();
         await using var restored = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
-        for (var number = 0; number < changesSince; number++) await KeyAsync(restored, tenant);
+        for (var number = 0; number < changesSince; number++) await CreateKeyAsync(restored, tenant);
         var page = await restored.Feed.GetChangesAsync(Edge, before, TimeSpan.FromSeconds(30), Token);
         var told = IdentitySerializer.ReadPage(IdentitySerializer.Write(page));
         var first = await restored.Feed.GetChangesAsync(Edge, before.Revision, TimeSpan.Zero, Token);
@@ -58,27 +58,27 @@ public sealed class RestoredBackupTests : IDisposable
         string tenant;
         await using (var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder)))
         {
-            tenant = await BeginAsync(app);
+            tenant = await CreateTenantAsync(app);
             before = await PositionAsync(app);
             SaveBackup();
         }
 
-        PlayBack();
+        RestoreBackup();
         await using var restored = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
-        await KeyAsync(restored, tenant);
+        await CreateKeyAsync(restored, tenant);
         var page = await restored.Feed.GetChangesAsync(Edge, before, TimeSpan.Zero, Token);
 
         Assert.False(page.NeedsSnapshot);
         Assert.Single(page.Entries);
     }
 
-    private static async Task<string> BeginAsync(TestApp app)
+    private static async Task<string> CreateTenantAsync(TestApp app)
     {
         await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(), null, Token);
         return (await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", Plan), Token)).Value!.Id;
     }
 
-    private static Task<Outcome<NewKey>> KeyAsync(TestApp app, string tenant) =>
+    private static Task<Outcome<NewKey>> CreateKeyAsync(TestApp app, string tenant) =>
         app.Keys.CreateAsync(TestApp.Actor, tenant, new KeyRequest("", KeyScopes.All, null), Token);
 
     private static async Task<FeedPosition> PositionAsync(TestApp app)
@@ -97,7 +97,7 @@ public sealed class RestoredBackupTests : IDisposable
         from.BackupDatabase(to);
     }
 
-    private void PlayBack()
+    private void RestoreBackup()
     {
         SqliteConnection.ClearAllPools();
         File.Delete(Live + "-wal");

@@ -16,7 +16,7 @@ internal sealed class LocalIssuer : IAsyncDisposable
 {
     public const string Audience = "millrace-management";
 
-    private static readonly string[] OfOperator = ["millrace-operator", "other"];
+    private static readonly string[] DefaultRoles = ["millrace-operator", "other"];
 
     private readonly WebApplication _app;
     private RSA _key = RSA.Create(2048);
@@ -28,7 +28,7 @@ internal sealed class LocalIssuer : IAsyncDisposable
     public string Address => _app.Urls.Single();
 
     /// <summary>Number of times the signing keys were fetched.</summary>
-    public int Asked => Volatile.Read(ref _asked);
+    public int KeyFetchCount => Volatile.Read(ref _asked);
 
     public static async Task<LocalIssuer> StartAsync()
     {
@@ -62,7 +62,7 @@ internal sealed class LocalIssuer : IAsyncDisposable
             Claims = new Dictionary<string, object>
             {
                 ["sub"] = subject,
-                [rolesClaim] = roles ?? OfOperator,
+                [rolesClaim] = roles ?? DefaultRoles,
                 ["client_id"] = client ?? "anybody",
             },
             SigningCredentials = credentials ?? Credentials(_key, _keyId),

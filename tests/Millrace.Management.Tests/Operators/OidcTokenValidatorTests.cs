@@ -24,7 +24,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     [InlineData("millrace-owner", OperatorRole.Owner)]
     public async Task Find_WhenTheClaimIsAString_ReturnsThatRole(string role, OperatorRole expected)
     {
-        using var operators = Operators();
+        using var operators = CreateValidator();
 
         var found = await operators.FindAsync(_issuer.Token(role));
 
@@ -34,7 +34,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     [Fact]
     public async Task Find_WhenTheClaimListsSeveralRoles_ReturnsTheHighest()
     {
-        using var operators = Operators();
+        using var operators = CreateValidator();
 
         var found = await operators.FindAsync(_issuer.Token(Several));
 
@@ -44,7 +44,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     [Fact]
     public async Task Find_WhenTheClaimIsNested_FollowsThePath()
     {
-        using var operators = Operators(options => options with { RolesClaim = "realm_access.roles" });
+        using var operators = CreateValidator(options => options with { RolesClaim = "realm_access.roles" });
 
         var found = await operators.FindAsync(_issuer.Token(
             new Dictionary<string, object> { ["roles"] = Several[..1] }, rolesClaim: "realm_access"));
@@ -58,7 +58,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     [InlineData("cognito:groups", "cognito:groups")]
     public async Task Find_WhenTheClaimNameContainsDots_ReturnsTheRole(string setting, string claim)
     {
-        using var operators = Operators(options => options with { RolesClaim = setting });
+        using var operators = CreateValidator(options => options with { RolesClaim = setting });
         object roles = setting == claim ? Several[..1] : new Dictionary<string, object> { ["roles"] = Several[..1] };
 
         var found = await operators.FindAsync(_issuer.Token(roles, rolesClaim: claim));
@@ -71,7 +71,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     [InlineData("another", false)]
     public async Task Find_WithoutAnAudience_MatchesTheClientId(string client, bool isKnown)
     {
-        using var operators = Operators();
+        using var operators = CreateValidator();
 
         Assert.Equal(isKnown, await operators.FindAsync(_issuer.Token(client: client)) is not null);
     }
@@ -79,7 +79,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     [Fact]
     public async Task Find_WithoutAKnownRole_ReturnsNull()
     {
-        using var operators = Operators();
+        using var operators = CreateValidator();
 
         Assert.Null(await operators.FindAsync(_issuer.Token("admin")));
         Assert.Null(await operators.FindAsync(_issuer.Token(1)));
@@ -89,7 +89,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     [Fact]
     public async Task Find_WhenAudienceIssuerOrLifetimeIsInvalid_ReturnsNull()
     {
-        using var operators = Operators();
+        using var operators = CreateValidator();
 
         Assert.Null(await operators.FindAsync(_issuer.Token(audience: "another")));
         Assert.Null(await operators.FindAsync(_issuer.Token(issuer: "https://example.org")));
@@ -100,7 +100,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     [Fact]
     public async Task Find_WithAnInvalidSignature_ReturnsNull()
     {
-        using var operators = Operators();
+        using var operators = CreateValidator();
         using var strange = RSA.Create(2048);
         var token = _issuer.Token();
 
@@ -113,7 +113,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     [Fact]
     public async Task Find_WhenTheIssuerHasNewKeys_FetchesThem()
     {
-        using var operators = Operators();
+        using var operators = CreateValidator();
         Assert.NotNull(await operators.FindAsync(_issuer.Token()));
 
         _issuer.Rotate("second");
@@ -131,20 +131,20 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     [Fact]
     public async Task Find_WithManyUnknownKeyIds_LimitsRequestsToTheIssuer()
     {
-        using var operators = Operators();
+        using var operators = CreateValidator();
         using var strange = RSA.Create(2048);
 
         for (var i = 0; i < 50; i++)
             await operators.FindAsync(_issuer.Token(credentials: LocalIssuer.Credentials(strange, $"none-{i}")));
 
-        Assert.InRange(_issuer.Asked, 1, 10);
+        Assert.InRange(_issuer.KeyFetchCount, 1, 10);
     }
 
     [Fact]
     public async Task Find_WhenTheIssuerIsUnreachable_ReturnsNull()
     {
         var token = _issuer.Token();
-        using var operators = Operators();
+        using var operators = CreateValidator();
         await _issuer.DisposeAsync();
 
         Assert.Null(await operators.FindAsync(token));
@@ -153,12 +153,12 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     [Fact]
     public async Task Find_WithoutAConfiguredIssuer_ReturnsNull()
     {
-        using var operators = Operators(_ => new OidcOptions());
+        using var operators = CreateValidator(_ => new OidcOptions());
 
         Assert.Null(await operators.FindAsync(_issuer.Token()));
     }
 
-    private OidcTokenValidator Operators(Func<OidcOptions, OidcOptions>? change = null)
+    private OidcTokenValidator CreateValidator(Func<OidcOptions, OidcOptions>? change = null)
     {
         var options = new OidcOptions { Issuer = _issuer.Address, Audience = LocalIssuer.Audience };
         return new OidcTokenValidator(

@@ -30,7 +30,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        await _server.MendAsync(CancellationToken.None);
+        await _server.RecoverAsync(CancellationToken.None);
         Directory.Delete(_folder, recursive: true);
     }
 
@@ -48,14 +48,14 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
         killer.Arm();
         var failure = await Assert.ThrowsAsync<ManagementStoreException>(
             () => app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token));
-        await _server.MendAsync(Token);
-        var after = await UntilAsync(() => app.Feed.GetDigestAsync(Edge, Token).AsTask());
+        await _server.RecoverAsync(Token);
+        var after = await RetryAsync(() => app.Feed.GetDigestAsync(Edge, Token).AsTask());
         var again = await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Again", "free"), Token);
 
         Assert.Equal(step == "COMMIT", failure.MayHaveHappened);
         Assert.Equal(before, after);
         Assert.Null(again.Error);
-        await AssertAgreesAsync(app, tenants: 1);
+        await AssertConsistentAsync(app, tenants: 1);
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
 
         for (var kill = 0; kill < 3; kill++)
         {
-            var head = await UntilAsync(() => one.Feed.GetDigestAsync(Edge, Token).AsTask());
+            var head = await RetryAsync(() => one.Feed.GetDigestAsync(Edge, Token).AsTask());
             // Wait until changes succeed again, because killing a server that is still recovering tests less.
             await Deadline.UntilAsync(
                 async () => (await one.Feed.GetDigestAsync(Edge, Token)).Revision > head.Revision + 5,
@@ -102,13 +102,13 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
             await _server.KillAsync();
             await _server.StartAsync(Token);
         }
-        await UntilAsync(() => one.Feed.GetDigestAsync(Edge, Token).AsTask());
+        await RetryAsync(() => one.Feed.GetDigestAsync(Edge, Token).AsTask());
         await done.CancelAsync();
         var answered = (await Task.WhenAll(working)).SelectMany(each => each).ToList();
 
         foreach (var tenant in answered)
             Assert.NotNull((await two.Tenants.FindAsync(tenant, Token)).Value);
-        var stored = await AssertAgreesAsync(one, tenants: null);
+        var stored = await AssertConsistentAsync(one, tenants: null);
         Assert.True(stored >= answered.Count);
         TestContext.Current.TestOutputHelper!.WriteLine(
             $"{answered.Count} acknowledged, {stored} stored, 3 kills");
@@ -126,7 +126,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
         await Assert.ThrowsAsync<IdentityFeedException>(() => waiting.WaitAsync(TimeSpan.FromSeconds(20), Token));
         await Assert.ThrowsAsync<ManagementStoreException>(() => app.Tenants.FindAsync("t-any", Token));
         await _server.StartAsync(Token);
-        var digest = await UntilAsync(() => app.Feed.GetDigestAsync(Edge, Token).AsTask());
+        var digest = await RetryAsync(() => app.Feed.GetDigestAsync(Edge, Token).AsTask());
 
         Assert.Equal(head, digest.Revision);
     }
@@ -152,15 +152,15 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
         await using var app = await TestApp.OpenAsync(_settings);
         await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
         // Simulate a replica that was paused while holding the lock on the revision counter.
-        await using var hung = app.Proxy.Open();
+        await using var hung = app.Connector.Open();
         await hung.Database.BeginTransactionAsync(Token);
         await hung.Database.ExecuteSqlAsync($"UPDATE counter SET \"Revision\" = \"Revision\" + 1", Token);
 
-        var made = await UntilAsync(
+        var made = await RetryAsync(
             () => app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token));
 
         Assert.Null(made.Error);
-        await AssertAgreesAsync(app, tenants: 1);
+        await AssertConsistentAsync(app, tenants: 1);
     }
 
     private static async Task<List<string>> WorkAsync(TestApp app, CancellationToken done)
@@ -182,12 +182,12 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     }
 
     // Checks that the snapshot matches the digest, and that tenant rows and audit entries correspond one to one.
-    private static async Task<int> AssertAgreesAsync(TestApp app, int? tenants)
+    private static async Task<int> AssertConsistentAsync(TestApp app, int? tenants)
     {
         var table = new IdentityTable();
         await foreach (var page in app.Feed.ReadSnapshotAsync(Edge, Token)) table.Apply(page);
         Assert.Equal(await app.Feed.GetDigestAsync(Edge, Token), table.Digest);
-        await using var db = app.Proxy.Open();
+        await using var db = app.Connector.Open();
         var created = db.Audit.Where(row => row.Action == "tenant.create").Select(row => row.Tenant!).ToList();
         var stored = db.Tenants.Select(row => row.Id).ToList();
         Assert.Equal(stored.Order(StringComparer.Ordinal), created.Order(StringComparer.Ordinal));
@@ -195,7 +195,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
         return stored.Count;
     }
 
-    private static async Task<T> UntilAsync<T>(Func<Task<T>> ask)
+    private static async Task<T> RetryAsync<T>(Func<Task<T>> ask)
     {
         var start = TimeProvider.System.GetTimestamp();
         while (true)

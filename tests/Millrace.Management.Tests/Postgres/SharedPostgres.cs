@@ -12,7 +12,7 @@ namespace Millrace.Management.Tests.Postgres;
 public sealed class SharedPostgres : IAsyncDisposable
 {
     private readonly Lock _lock = new();
-    private readonly string _folder = MakeFolder();
+    private readonly string _folder = CreateServerDirectory();
     private Task<PostgresServer>? _server;
     private Task<PostgresPooler>? _pooler;
 
@@ -23,22 +23,23 @@ public sealed class SharedPostgres : IAsyncDisposable
     }
 
     /// <summary>Creates an empty database and returns its connection string.</summary>
-    public async Task<string> NewDatabaseAsync() => (await ServerAsync()).ConnectionString(await MakeDatabaseAsync());
+    public async Task<string> NewDatabaseAsync() => (await ServerAsync()).ConnectionString(await CreateDatabaseAsync());
 
     /// <summary>
     /// Creates an empty database and returns a connection string that goes through the shared PgBouncer.
     /// </summary>
     public async Task<string> NewPooledDatabaseAsync()
     {
-        var name = await MakeDatabaseAsync();
+        var name = await CreateDatabaseAsync();
         Task<PostgresPooler> pooler;
         lock (_lock) pooler = _pooler ??= PoolAsync();
         return (await pooler).ConnectionString(name);
     }
 
-    private async Task<PostgresPooler> PoolAsync() => await (await ServerAsync()).PoolAsync(CancellationToken.None);
+    private async Task<PostgresPooler> PoolAsync() =>
+        await (await ServerAsync()).StartPoolerAsync(CancellationToken.None);
 
-    private async Task<string> MakeDatabaseAsync()
+    private async Task<string> CreateDatabaseAsync()
     {
         var server = await ServerAsync();
         var name = "d" + RandomNumberGenerator.GetHexString(12, lowercase: true);
@@ -60,7 +61,7 @@ public sealed class SharedPostgres : IAsyncDisposable
     }
 
     // The account that runs the server must be able to enter this directory.
-    private static string MakeFolder()
+    private static string CreateServerDirectory()
     {
         var folder = Directory.CreateTempSubdirectory("millrace-postgres-").FullName;
         if (!OperatingSystem.IsWindows())

@@ -27,7 +27,7 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     [Fact]
     public async Task Endpoints_WithAnUnknownParameter_Return400()
     {
-        var (_, key, _) = await _server.TenantAsync("a");
+        var (_, key, _) = await _server.CreateTenantAsync("a");
 
         foreach (var endpoint in Endpoints().Where(each => each.Metadata.GetRequiredMetadata<QueryNames>().IsStrict))
         {
@@ -36,7 +36,7 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
                 : ManagementServer.Owner;
             foreach (var verb in Verbs(endpoint).Where(verb => verb != "HEAD"))
             {
-                var told = await _server.TellAsync(new HttpMethod(verb), PathOf(endpoint) + "?colour=red", token);
+                var told = await _server.SendJsonAsync(new HttpMethod(verb), GetPath(endpoint) + "?colour=red", token);
 
                 Assert.Equal((endpoint.DisplayName, 400), (endpoint.DisplayName, told.Status));
                 Assert.Equal(("bad-field", "colour"), (told.Problem, told.Field("parameter")));
@@ -49,7 +49,7 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     {
         foreach (var endpoint in Endpoints().Where(each => Verbs(each).Count > 0))
         {
-            using var answer = await _server.SendAsync(HttpMethod.Patch, PathOf(endpoint), token: null);
+            using var answer = await _server.SendAsync(HttpMethod.Patch, GetPath(endpoint), token: null);
 
             Assert.Equal((endpoint.DisplayName, 405), (endpoint.DisplayName, (int)answer.StatusCode));
             Assert.Subset(answer.Content.Headers.Allow.ToHashSet(), Verbs(endpoint).ToHashSet());
@@ -60,20 +60,20 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     [Fact]
     public async Task Rotate_WithAMistypedOverlap_SuggestsTheNameAndRotatesNothing()
     {
-        var (tenant, _, id) = await _server.TenantAsync("a");
+        var (tenant, _, id) = await _server.CreateTenantAsync("a");
         var path = $"/admin/v1/tenants/{tenant}/keys";
 
-        var mistyped = await _server.TellAsync(HttpMethod.Post, $"{path}/{id}:rotate?overlap=0");
-        var twice = await _server.TellAsync(
+        var mistyped = await _server.SendJsonAsync(HttpMethod.Post, $"{path}/{id}:rotate?overlap=0");
+        var twice = await _server.SendJsonAsync(
             HttpMethod.Post, $"{path}/{id}:rotate?overlapSeconds=0&overlapSeconds=9");
-        var inBody = await _server.TellAsync(
+        var inBody = await _server.SendJsonAsync(
             HttpMethod.Post, $"{path}/{id}:rotate", json: """{"overlapSeconds":0}""");
 
         Assert.Equal((400, 400, 400), (mistyped.Status, twice.Status, inBody.Status));
         Assert.Contains("Did you mean 'overlapSeconds'?", mistyped.Field("detail"), StringComparison.Ordinal);
         Assert.Contains("query parameters instead: overlapSeconds.", inBody.Field("detail"), StringComparison.Ordinal);
-        Assert.Single((await _server.TellAsync(HttpMethod.Get, path)).Json!["items"]!.AsArray());
-        var empty = await _server.TellAsync(HttpMethod.Post, $"{path}/{id}:rotate?OverlapSeconds=0", json: "{}");
+        Assert.Single((await _server.SendJsonAsync(HttpMethod.Get, path)).Json!["items"]!.AsArray());
+        var empty = await _server.SendJsonAsync(HttpMethod.Post, $"{path}/{id}:rotate?OverlapSeconds=0", json: "{}");
         Assert.Equal(201, empty.Status);
     }
 
@@ -82,9 +82,9 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     [InlineData(" \r\n")]
     public async Task Suspend_WithANullOrBlankBody_Succeeds(string body)
     {
-        var (tenant, _, _) = await _server.TenantAsync("a");
+        var (tenant, _, _) = await _server.CreateTenantAsync("a");
 
-        var told = await _server.TellAsync(HttpMethod.Post, $"/admin/v1/tenants/{tenant}:suspend", json: body);
+        var told = await _server.SendJsonAsync(HttpMethod.Post, $"/admin/v1/tenants/{tenant}:suspend", json: body);
 
         Assert.InRange(told.Status, 200, 204);
     }
@@ -95,9 +95,9 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     public async Task Create_WithAnUnknownField_SuggestsTheNearestName(
         string body, string field, string meant)
     {
-        var (_, key, _) = await _server.TenantAsync("a");
+        var (_, key, _) = await _server.CreateTenantAsync("a");
 
-        var told = await _server.TellAsync(HttpMethod.Post, "/v1/account/keys", key, body);
+        var told = await _server.SendJsonAsync(HttpMethod.Post, "/v1/account/keys", key, body);
 
         Assert.Equal((400, field), (told.Status, told.Field("parameter")));
         Assert.Contains($"Did you mean '{meant}'?", told.Field("detail"), StringComparison.Ordinal);
@@ -106,9 +106,9 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     [Fact]
     public async Task Put_WithAnUnknownNestedField_SuggestsTheNearestSibling()
     {
-        var (tenant, _, _) = await _server.TenantAsync("a");
+        var (tenant, _, _) = await _server.CreateTenantAsync("a");
 
-        var told = await _server.TellAsync(
+        var told = await _server.SendJsonAsync(
             HttpMethod.Put, $"/admin/v1/tenants/{tenant}",
             json: """{"name":"a","plan":"free","overrides":{"brust":5}}""", match: "\"1\"");
 
@@ -122,13 +122,13 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     [InlineData("/keys")]
     public async Task List_WithACursor_ContinuesAfterThePreviousPage(string list)
     {
-        var (_, key, _) = await _server.TenantAsync("a");
+        var (_, key, _) = await _server.CreateTenantAsync("a");
         var path = "/v1/account" + list;
-        for (var number = 1; number <= 2; number++) await MakeAsync(path, key, number);
+        for (var number = 1; number <= 2; number++) await CreateItemAsync(path, key, number);
 
-        var first = await _server.TellAsync(HttpMethod.Get, path + "?limit=1", key);
-        var rest = await _server.TellAsync(HttpMethod.Get, $"{path}?after={first.Field("next")}", key);
-        var all = await _server.TellAsync(HttpMethod.Get, path, key);
+        var first = await _server.SendJsonAsync(HttpMethod.Get, path + "?limit=1", key);
+        var rest = await _server.SendJsonAsync(HttpMethod.Get, $"{path}?after={first.Field("next")}", key);
+        var all = await _server.SendJsonAsync(HttpMethod.Get, path, key);
 
         var together = first.Json!["items"]!.AsArray().Concat(rest.Json!["items"]!.AsArray());
         Assert.Single(first.Json["items"]!.AsArray());
@@ -136,11 +136,12 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
             together.Select(each => each!.ToJsonString()));
     }
 
-    private async Task MakeAsync(string path, string key, int number)
+    private async Task CreateItemAsync(string path, string key, int number)
     {
         var told = path.EndsWith("endpoints", StringComparison.Ordinal)
-            ? await _server.TellAsync(HttpMethod.Put, $"{path}/e{number}", key, """{"url":"https://example.com/"}""")
-            : await _server.TellAsync(HttpMethod.Post, path, key, path.EndsWith("keys", StringComparison.Ordinal)
+            ? await _server.SendJsonAsync(
+                HttpMethod.Put, $"{path}/e{number}", key, """{"url":"https://example.com/"}""")
+            : await _server.SendJsonAsync(HttpMethod.Post, path, key, path.EndsWith("keys", StringComparison.Ordinal)
                 ? """{"name":"ci","scopes":["convert"]}"""
                 : null);
         Assert.InRange(told.Status, 200, 201);
@@ -152,7 +153,7 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     private static IReadOnlyList<string> Verbs(RouteEndpoint endpoint) =>
         endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? [];
 
-    private static string PathOf(RouteEndpoint endpoint) => PathPart().Replace(endpoint.RoutePattern.RawText!, "none");
+    private static string GetPath(RouteEndpoint endpoint) => PathPart().Replace(endpoint.RoutePattern.RawText!, "none");
 
     [GeneratedRegex(@"\{[^}]+\}")]
     private static partial Regex PathPart();

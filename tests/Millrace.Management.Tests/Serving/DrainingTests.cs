@@ -15,7 +15,7 @@ public sealed class DrainingTests
         server.App.Lifetime.StopApplication();
         var ready = await server.Client.GetAsync("/health/ready", cancel);
         var live = await server.Client.GetAsync("/health/live", cancel);
-        var tenants = await server.TellAsync(HttpMethod.Get, "/admin/v1/tenants");
+        var tenants = await server.SendJsonAsync(HttpMethod.Get, "/admin/v1/tenants");
 
         Assert.Equal(HttpStatusCode.OK, before.StatusCode);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, ready.StatusCode);

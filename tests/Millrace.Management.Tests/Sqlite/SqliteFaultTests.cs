@@ -48,7 +48,7 @@ public sealed class SqliteFaultTests : IDisposable
     public async Task Open_AfterACrashDuringMigration_IgnoresTheStaleLock()
     {
         await using (var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder)))
-        await using (var db = app.Proxy.Open())
+        await using (var db = app.Connector.Open())
         {
             await db.Database.ExecuteSqlRawAsync(
                 """
@@ -110,7 +110,7 @@ public sealed class SqliteFaultTests : IDisposable
     public async Task Connection_IsDurableAtEachCommit()
     {
         await using var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
-        await using var db = app.Proxy.Open();
+        await using var db = app.Connector.Open();
 
         await db.Database.OpenConnectionAsync(Token);
         await using var command = db.Database.GetDbConnection().CreateCommand();

@@ -15,25 +15,25 @@ public sealed class ChangeLogTests : IDisposable
     public async Task Run_WithAnUnauditedChange_ThrowsAndSavesNothing()
     {
         await using var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
-        var changes = new ChangeLog(app.Proxy, new ChangeSignal(), TimeProvider.System);
+        var changes = new ChangeLog(app.Connector, new ChangeSignal(), TimeProvider.System);
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => changes.RunAsync<int>(
             TestApp.Actor, change => Task.FromResult(AddHost(change)), Token));
 
-        Assert.False(await app.Proxy.ReadAsync(db => db.Hosts.AnyAsync(Token)));
+        Assert.False(await app.Connector.ReadAsync(db => db.Hosts.AnyAsync(Token)));
     }
 
     [Fact]
     public async Task Run_WithoutChanges_DoesNotIncrementTheRevision()
     {
         await using var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
-        var changes = new ChangeLog(app.Proxy, new ChangeSignal(), TimeProvider.System);
-        var before = await app.Proxy.ReadAsync(db => db.Counter.AsNoTracking().SingleAsync(Token));
+        var changes = new ChangeLog(app.Connector, new ChangeSignal(), TimeProvider.System);
+        var before = await app.Connector.ReadAsync(db => db.Counter.AsNoTracking().SingleAsync(Token));
 
         var outcome = await changes.RunAsync<int>(TestApp.Actor, _ => Task.FromResult<Outcome<int>>(7), Token);
 
         Assert.Equal(7, outcome.Value);
-        var after = await app.Proxy.ReadAsync(db => db.Counter.AsNoTracking().SingleAsync(Token));
+        var after = await app.Connector.ReadAsync(db => db.Counter.AsNoTracking().SingleAsync(Token));
         Assert.Equal(before.Revision, after.Revision);
     }
 

@@ -37,7 +37,7 @@ public sealed class JournalFrameTests
     [Fact]
     public void Read_AfterWrite_RoundTrips() => Records.Sample(record =>
     {
-        var frame = Written(record, out var length);
+        var frame = WriteFrame(record, out var length);
 
         Assert.True(JournalFrame.TryGetPayload(frame.AsSpan(0, length), 7, 3, out var payload));
         Assert.Equal(new JournalEntry(3, record, 0), JournalFrame.Read(3, payload));
@@ -52,13 +52,13 @@ public sealed class JournalFrameTests
             Results = standard + avif + animation,
             Counts = new ResultCounts(standard, avif, animation),
         };
-        var frame = Written(record, out var length);
+        var frame = WriteFrame(record, out var length);
 
         Assert.True(JournalFrame.TryGetPayload(frame.AsSpan(0, length), 7, 3, out var payload));
         Assert.Equal(record, JournalFrame.Read(3, payload).Record);
 
         // Earlier builds stop reading after the tenant, so new fields must come after it.
-        Written(record with { Counts = null }, out var before);
+        WriteFrame(record with { Counts = null }, out var before);
         Assert.Equal(record with { Counts = null }, JournalFrame.Read(3, payload[..^(length - before)]).Record);
     });
 
@@ -66,7 +66,7 @@ public sealed class JournalFrameTests
     public void TryGetPayload_WhenAByteIsChangedOrMissing_ReturnsFalse() =>
         Gen.Select(Records, Gen.Int[0, 10_000], Gen.Byte[1, 255]).Sample((record, place, change) =>
         {
-            var frame = Written(record, out var length);
+            var frame = WriteFrame(record, out var length);
             frame[place % length] ^= change;
 
             Assert.False(JournalFrame.TryGetPayload(frame.AsSpan(0, length), 7, 3, out _));
@@ -77,7 +77,7 @@ public sealed class JournalFrameTests
     [Fact]
     public void TryGetPayload_WithADifferentEpochOrSequence_ReturnsFalse() => Records.Sample(record =>
     {
-        var frame = Written(record, out _);
+        var frame = WriteFrame(record, out _);
 
         Assert.False(JournalFrame.TryGetPayload(frame, 7, 4, out _));
         Assert.False(JournalFrame.TryGetPayload(frame, 8, 3, out _));
@@ -87,7 +87,7 @@ public sealed class JournalFrameTests
     public void TryGetPayload_WithRandomBytes_NeverThrows() => Gen.Byte.Array[0, 600].Sample(bytes =>
         Assert.False(JournalFrame.TryGetPayload(bytes, 7, 3, out _)));
 
-    private static byte[] Written(UsageRecord record, out int length)
+    private static byte[] WriteFrame(UsageRecord record, out int length)
     {
         var frame = new byte[JournalFrame.BytesMax];
         length = JournalFrame.Write(frame, 7, 3, record, record.At.ToUnixTimeMilliseconds());

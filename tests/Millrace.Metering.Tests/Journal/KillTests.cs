@@ -7,7 +7,7 @@ namespace Millrace.Metering.Tests.Journal;
 /// <summary>Verifies that records acknowledged in a child process survive a crash or a full disk.</summary>
 public sealed class KillTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(60);
 
     private static readonly string Victim = Path.Combine(
         AppContext.BaseDirectory.Replace("Metering.Tests", "Metering.Victim", StringComparison.Ordinal),
@@ -18,11 +18,11 @@ public sealed class KillTests
     [InlineData(60, Traits = ["Length", "long"])]
     public async Task Record_WhenKilledAtAnyMoment_LosesNothingAndHasNoGaps(int kills)
     {
-        using var folder = new TestFolder();
+        using var folder = new TestDirectory();
         var (chance, total, epochs) = (new Random(20261125), 0, new HashSet<long>());
         for (var kill = 0; kill < kills; kill++)
         {
-            var acknowledged = await LiveAsync(folder.Path, chance.Next(1, 4_000));
+            var acknowledged = await RunUntilKilledAsync(folder.Path, chance.Next(1, 4_000));
             var written = ReadAll(folder.Path, epochs);
             Assert.Empty(acknowledged.Except(written));
             total += acknowledged.Count;
@@ -34,7 +34,7 @@ public sealed class KillTests
     [Fact]
     public async Task Record_WhenTheDiskIsTemporarilyFull_BuffersThenRejectsThenRecovers()
     {
-        using var folder = new TestFolder();
+        using var folder = new TestDirectory();
         using var victim = Start("full", folder.Path);
         var (acknowledged, words) = (new HashSet<Guid>(), new List<string>());
 
@@ -58,7 +58,7 @@ public sealed class KillTests
         Assert.Equal(acknowledged, ReadAll(folder.Path, []).ToHashSet());
     }
 
-    private static async Task<HashSet<Guid>> LiveAsync(string folder, int linesUntilKill)
+    private static async Task<HashSet<Guid>> RunUntilKilledAsync(string folder, int linesUntilKill)
     {
         using var victim = Start("record", folder);
         var (acknowledged, lines) = (new HashSet<Guid>(), 0);
@@ -73,7 +73,7 @@ public sealed class KillTests
 
     private static async IAsyncEnumerable<string> LinesAsync(Process victim)
     {
-        using var deadline = new CancellationTokenSource(Patience, TimeProvider.System);
+        using var deadline = new CancellationTokenSource(ReadTimeout, TimeProvider.System);
         while (await victim.StandardOutput.ReadLineAsync(deadline.Token) is { } line) yield return line;
     }
 

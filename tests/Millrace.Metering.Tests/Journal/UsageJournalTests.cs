@@ -9,11 +9,11 @@ public sealed class UsageJournalTests
     [Fact]
     public void Record_FromManyThreads_WritesAllRecordsAcrossFiles()
     {
-        using var folder = new TestFolder();
-        var made = Enumerable.Range(0, 2_000).Select(_ => Recorder.Of("t", Recorder.Noon)).ToList();
+        using var folder = new TestDirectory();
+        var made = Enumerable.Range(0, 2_000).Select(_ => Recorder.CreateRecord("t", Recorder.Noon)).ToList();
         using (var recorder = new Recorder(folder.Path, null, null))
         {
-            var journal = recorder.Recording.Journal;
+            var journal = recorder.Pipeline.Journal;
             foreach (var some in made.Chunk(100))
             {
                 Parallel.ForEach(some, new ParallelOptions { MaxDegreeOfParallelism = 4 },
@@ -24,7 +24,7 @@ public sealed class UsageJournalTests
             Assert.True(journal.Epoch.GetFileNumbers().Count > 8);
         }
 
-        var (entries, cut) = Recovered(folder.Path);
+        var (entries, cut) = RecoverEntries(folder.Path);
 
         Assert.Equal(0, cut);
         Assert.Equal(Enumerable.Range(1, 2_000), entries.Select(entry => (int)entry.Sequence));
@@ -36,7 +36,7 @@ public sealed class UsageJournalTests
     [InlineData(40)]
     public void Recover_WhenTheTailIsTorn_TruncatesItAndKeepsCompleteRecords(int bytesMissing)
     {
-        using var folder = new TestFolder();
+        using var folder = new TestDirectory();
         using (var recorder = new Recorder(folder.Path, null, null)) recorder.Record(10);
         var file = Directory.EnumerateFiles(folder.Path, "*.journal", SearchOption.AllDirectories).Min()!;
         var bytes = File.ReadAllBytes(file);
@@ -44,27 +44,27 @@ public sealed class UsageJournalTests
         bytes.AsSpan(end - bytesMissing, bytesMissing).Clear();
         File.WriteAllBytes(file, bytes);
 
-        var (entries, cut) = Recovered(folder.Path);
+        var (entries, cut) = RecoverEntries(folder.Path);
 
         Assert.Equal(9, entries.Count);
         Assert.True(cut > 0);
-        Assert.Equal(0, Recovered(folder.Path).Cut);
+        Assert.Equal(0, RecoverEntries(folder.Path).Cut);
     }
 
     [Fact]
     public void Record_WhenTheClockIsSetBack_StaysMonotonicAndStoresTheShift()
     {
-        using var folder = new TestFolder();
+        using var folder = new TestDirectory();
         using (var recorder = new Recorder(folder.Path, null, null))
         {
-            var journal = recorder.Recording.Journal;
-            journal.Record(Recorder.Of("t", Recorder.Noon.AddMinutes(5)));
-            journal.Record(Recorder.Of("t", Recorder.Noon.AddMinutes(-55)));
-            journal.Record(Recorder.Of("t", Recorder.Noon.AddMinutes(-55), Lane.Bulk));
-            journal.Record(Recorder.Of("t", Recorder.Noon.AddMinutes(6)));
+            var journal = recorder.Pipeline.Journal;
+            journal.Record(Recorder.CreateRecord("t", Recorder.Noon.AddMinutes(5)));
+            journal.Record(Recorder.CreateRecord("t", Recorder.Noon.AddMinutes(-55)));
+            journal.Record(Recorder.CreateRecord("t", Recorder.Noon.AddMinutes(-55), Lane.Bulk));
+            journal.Record(Recorder.CreateRecord("t", Recorder.Noon.AddMinutes(6)));
         }
 
-        var (entries, _) = Recovered(folder.Path);
+        var (entries, _) = RecoverEntries(folder.Path);
 
         Assert.Equal([5, 5, -55, 6], entries.Select(entry => (int)(entry.Record.At - Recorder.Noon).TotalMinutes));
         Assert.Equal([0, 3_600_000L, 0, 0], entries.Select(entry => entry.ShiftMilliseconds));
@@ -73,34 +73,34 @@ public sealed class UsageJournalTests
     [Fact]
     public void GetProgress_PreventsLaterRecordsFromHavingAnEarlierTime()
     {
-        using var folder = new TestFolder();
+        using var folder = new TestDirectory();
         var time = new FakeTimeProvider(Recorder.Noon);
         using var recorder = new Recorder(folder.Path, null, null, time);
         var answeredAt = time.GetUtcNow();
         time.Advance(TimeSpan.FromSeconds(3));
 
-        var (written, reaches) = recorder.Recording.Journal.GetProgress();
-        recorder.Recording.Journal.Record(Recorder.Of("t", answeredAt));
+        var (written, reaches) = recorder.Pipeline.Journal.GetProgress();
+        recorder.Pipeline.Journal.Record(Recorder.CreateRecord("t", answeredAt));
 
         Assert.Equal((0, Recorder.Noon.AddSeconds(3)), (written, reaches));
-        Assert.Equal(reaches, Recovered(recorder.Recording.Journal.Epoch).Entries.Single().Record.At);
+        Assert.Equal(reaches, RecoverEntries(recorder.Pipeline.Journal.Epoch).Entries.Single().Record.At);
     }
 
     [Fact]
     public async Task Record_WhileAnotherWriteIsBlocked_BuffersAndWritesLater()
     {
-        using var folder = new TestFolder();
-        var time = new HangingTime(Recorder.Noon);
+        using var folder = new TestDirectory();
+        var time = new BlockingTimeProvider(Recorder.Noon);
         using var recorder = new Recorder(folder.Path, null, null, time);
-        var journal = recorder.Recording.Journal;
-        time.Hang();
+        var journal = recorder.Pipeline.Journal;
+        time.BlockNextCall();
         // Blocking GetProgress holds the journal lock, like a write that is waiting for the disk.
         var hanging = Task.Run(journal.GetProgress, Recorder.Cancel);
-        await time.Hangs.WaitAsync(Recorder.Cancel);
+        await time.Blocked.WaitAsync(Recorder.Cancel);
 
-        var taken = await WhileItHangsAsync(time, () => journal.Record(Recorder.Of("t", Recorder.Noon)));
+        var taken = await RunWhileBlockedAsync(time, () => journal.Record(Recorder.CreateRecord("t", Recorder.Noon)));
         var (held, trouble) = (journal.BufferedCount, journal.DiskError);
-        time.GoOn();
+        time.Release();
         await hanging;
         JournalThread.RunOnce(journal);
 
@@ -112,36 +112,36 @@ public sealed class UsageJournalTests
     [Fact]
     public async Task Stop_WhileTheDiskHangs_DoesNotBlock()
     {
-        using var folder = new TestFolder();
-        var time = new HangingTime(Recorder.Noon);
+        using var folder = new TestDirectory();
+        var time = new BlockingTimeProvider(Recorder.Noon);
         using var recorder = new Recorder(folder.Path, null, null, time);
-        var journal = recorder.Recording.Journal;
-        journal.Record(Recorder.Of("t", Recorder.Noon));
-        time.Hang();
+        var journal = recorder.Pipeline.Journal;
+        journal.Record(Recorder.CreateRecord("t", Recorder.Noon));
+        time.BlockNextCall();
         var hanging = Task.Run(journal.GetProgress, Recorder.Cancel);
-        await time.Hangs.WaitAsync(Recorder.Cancel);
+        await time.Blocked.WaitAsync(Recorder.Cancel);
 
-        await WhileItHangsAsync(time, () =>
+        await RunWhileBlockedAsync(time, () =>
         {
-            recorder.Recording.StopAsync(Recorder.Cancel).GetAwaiter().GetResult();
+            recorder.Pipeline.StopAsync(Recorder.Cancel).GetAwaiter().GetResult();
             return true;
         });
-        time.GoOn();
+        time.Release();
         await hanging;
 
-        Assert.Single(Recovered(journal.Epoch).Entries);
+        Assert.Single(RecoverEntries(journal.Epoch).Entries);
     }
 
     [Fact]
     public void RemoveThrough_WhenAFilesLastRecordIsStillNeeded_KeepsTheFile()
     {
-        using var folder = new TestFolder();
+        using var folder = new TestDirectory();
         using var recorder = new Recorder(folder.Path, null, null);
-        var epoch = recorder.Recording.Journal.Epoch;
+        var epoch = recorder.Pipeline.Journal.Epoch;
         while (epoch.GetFileNumbers() is not [_, _, _, ..])
         {
             recorder.Record(50);
-            JournalThread.RunOnce(recorder.Recording.Journal);
+            JournalThread.RunOnce(recorder.Pipeline.Journal);
         }
         var files = epoch.GetFileNumbers();
         var last = epoch.GetFirstSequence(files[1])!.Value - 1;
@@ -155,7 +155,7 @@ public sealed class UsageJournalTests
     [Fact]
     public void Record_LeavesTheLastByteOfEachPageUnused()
     {
-        using var folder = new TestFolder();
+        using var folder = new TestDirectory();
         using (var recorder = new Recorder(folder.Path, null, null)) recorder.Record(2_000);
 
         var files = Directory.EnumerateFiles(folder.Path, "*.journal", SearchOption.AllDirectories)
@@ -165,16 +165,16 @@ public sealed class UsageJournalTests
         Assert.All(files, bytes => Assert.All(
             bytes.Chunk(JournalFile.PageBytes).Where(page => page.Length == JournalFile.PageBytes),
             page => Assert.Equal(0, page[^1])));
-        Assert.Equal(2_000, Recovered(folder.Path).Entries.Count);
+        Assert.Equal(2_000, RecoverEntries(folder.Path).Entries.Count);
     }
 
     [Fact]
     public void RejectionReason_WhenTheJournalIsFull_NamesTheSetting()
     {
-        using var folder = new TestFolder();
+        using var folder = new TestDirectory();
         using var recorder = new Recorder(
             folder.Path, null, null, set: options => options with { JournalBytesMax = 64 * 1024 });
-        var journal = recorder.Recording.Journal;
+        var journal = recorder.Pipeline.Journal;
         var count = 0;
         while (journal.RejectionReason is null)
         {
@@ -190,20 +190,20 @@ public sealed class UsageJournalTests
     [Fact]
     public void NewEpoch_WhenTheClockIsBehindThePreviousEpoch_StillIncreases()
     {
-        using var folder = new TestFolder();
+        using var folder = new TestDirectory();
         long first;
         using (var recorder = new Recorder(folder.Path, null, null))
-            first = recorder.Recording.Journal.Epoch.Name.Epoch;
+            first = recorder.Pipeline.Journal.Epoch.Name.Epoch;
 
         using var second = new Recorder(folder.Path, null, null, new FakeTimeProvider(Recorder.Noon.AddHours(-1)));
 
-        Assert.Equal(first + 1, second.Recording.Journal.Epoch.Name.Epoch);
+        Assert.Equal(first + 1, second.Pipeline.Journal.Epoch.Name.Epoch);
     }
 
     [Fact]
     public void Open_WhenTheDirectoryIsLocked_NamesTheSetting()
     {
-        using var folder = new TestFolder();
+        using var folder = new TestDirectory();
         using var recorder = new Recorder(folder.Path, null, null);
 
         var refusal = Assert.Throws<IOException>(() => new Recorder(folder.Path, null, null));
@@ -212,7 +212,7 @@ public sealed class UsageJournalTests
     }
 
     // If the action blocks on the simulated disk, releases it after a timeout and fails the test.
-    private static async Task<T> WhileItHangsAsync<T>(HangingTime time, Func<T> act)
+    private static async Task<T> RunWhileBlockedAsync<T>(BlockingTimeProvider time, Func<T> act)
     {
         try
         {
@@ -220,15 +220,15 @@ public sealed class UsageJournalTests
         }
         catch (TimeoutException)
         {
-            time.GoOn();
+            time.Release();
             throw;
         }
     }
 
-    private static (List<JournalEntry> Entries, long Cut) Recovered(string folder) =>
-        Recovered(EpochDirectory.ListAll(Path.Combine(folder, Recorder.Name)).Single());
+    private static (List<JournalEntry> Entries, long Cut) RecoverEntries(string folder) =>
+        RecoverEntries(EpochDirectory.ListAll(Path.Combine(folder, Recorder.Name)).Single());
 
-    private static (List<JournalEntry> Entries, long Cut) Recovered(EpochDirectory epoch)
+    private static (List<JournalEntry> Entries, long Cut) RecoverEntries(EpochDirectory epoch)
     {
         var (last, cut) = epoch.Recover();
         var entries = new List<JournalEntry>();

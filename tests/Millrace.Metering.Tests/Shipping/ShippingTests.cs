@@ -7,7 +7,7 @@ namespace Millrace.Metering.Tests.Shipping;
 
 public sealed class ShippingTests : IDisposable
 {
-    private readonly TestFolder _folder = new();
+    private readonly TestDirectory _folder = new();
     private readonly FakeTimeProvider _time = new(Recorder.Noon.AddMinutes(59).AddSeconds(30));
     private readonly MemoryUsageLedger _ledger = new();
     private readonly MemoryObjectStore _store = new();
@@ -21,12 +21,12 @@ public sealed class ShippingTests : IDisposable
         made.AddRange(recorder.Record(50));
         await recorder.ShipAsync();
 
-        Assert.Equal(SumsOf(made), _ledger.Sums());
+        Assert.Equal(ComputeSums(made), _ledger.Sums());
         Assert.Equal([70, 50], RawSegments.Manifests(_store).Select(manifest => (int)manifest.Records));
         var keys = _store.Keys.Where(key => key.EndsWith(".parquet", StringComparison.Ordinal)).ToList();
         Assert.Contains("/region=local/date=2026-11-25/hour=12/edge-1.", keys[0], StringComparison.Ordinal);
         Assert.Contains("/hour=13/", keys[1], StringComparison.Ordinal);
-        Assert.Empty(recorder.Recording.Errors);
+        Assert.Empty(recorder.Pipeline.Errors);
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class ShippingTests : IDisposable
                     record.Id.ToString(), record.Tenant, record.At.ToUnixTimeMilliseconds(), (int)record.Lane,
                     (int)record.Class, "jpeg", record.Result is null ? "" : "webp", record.BytesIn, record.BytesOut,
                     record.Pixels, record.Results, record.Status, (long)record.Duration.TotalMicroseconds,
-                    record.IsBillable, Recorder.Name, recorder.Recording.Journal.Epoch.Name.Epoch,
+                    record.IsBillable, Recorder.Name, recorder.Pipeline.Journal.Epoch.Name.Epoch,
                     (long)made.IndexOf(record) + 1, 0L,
                 ],
                 row);
@@ -58,8 +58,8 @@ public sealed class ShippingTests : IDisposable
     {
         using var recorder = Start();
         var made = recorder.Record(5);
-        var job = Recorder.Of("late", Recorder.Noon.AddHours(-3), Lane.Bulk);
-        recorder.Recording.Journal.Record(job);
+        var job = Recorder.CreateRecord("late", Recorder.Noon.AddHours(-3), Lane.Bulk);
+        recorder.Pipeline.Journal.Record(job);
         made.AddRange(recorder.Record(5));
         await recorder.ShipAsync();
 
@@ -67,22 +67,22 @@ public sealed class ShippingTests : IDisposable
 
         Assert.Equal([["09", 1], ["12", 10]], hours.Select(row => new[] { row[0].ToString()!, row[1] }));
         Assert.Equal(job, _ledger.Batches.Single().Jobs.Single());
-        Assert.Equal(SumsOf([.. made, job]), _ledger.Sums());
+        Assert.Equal(ComputeSums([.. made, job]), _ledger.Sums());
     }
 
     [Fact]
     public async Task Ship_AJobWithSeveralResultClasses_StoresTheCountPerClass()
     {
         using var recorder = Start();
-        var job = Recorder.Of("a", _time.GetUtcNow(), Lane.Bulk) with
+        var job = Recorder.CreateRecord("a", _time.GetUtcNow(), Lane.Bulk) with
         {
             Class = UsageClass.Avif,
             Results = 4,
             Counts = new ResultCounts(3, 1, 0),
             IsBillable = true,
         };
-        recorder.Recording.Journal.Record(job);
-        recorder.Recording.Journal.Record(job with { Id = Guid.Empty, Counts = null });
+        recorder.Pipeline.Journal.Record(job);
+        recorder.Pipeline.Journal.Record(job with { Id = Guid.Empty, Counts = null });
         await recorder.ShipAsync();
 
         var rows = RawSegments.Query(
@@ -105,9 +105,9 @@ public sealed class ShippingTests : IDisposable
         _ledger.Failure = new StoreFailure(1, Happens: false, Lasts: true);
         for (var turn = 0; turn < 60; turn++)
         {
-            Assert.Null(recorder.Recording.Journal.RejectionReason);
+            Assert.Null(recorder.Pipeline.Journal.RejectionReason);
             recorder.Record(100);
-            Journal(recorder);
+            FlushJournal(recorder);
             await recorder.ShipAsync();
             _time.Advance(TimeSpan.FromMinutes(6));
         }
@@ -120,7 +120,7 @@ public sealed class ShippingTests : IDisposable
         Assert.Equal(6_010, _ledger.Epochs.Single().Delivered);
         var counted = _ledger.Sums().Sum(sum => sum.Answers);
         Assert.InRange(counted, after.Count, 6_000);
-        Assert.Empty(recorder.Recording.Errors);
+        Assert.Empty(recorder.Pipeline.Errors);
 
         // One log entry is written when dropping starts, and one when it ends.
         Assert.Single(log.All, line => line.Text.StartsWith("8033 ", StringComparison.Ordinal));
@@ -136,9 +136,9 @@ public sealed class ShippingTests : IDisposable
         _ledger.Failure = new StoreFailure(1, Happens: false, Lasts: true);
         _store.Failure = new StoreFailure(1, Happens: false, Lasts: true);
         var made = recorder.Record(300);
-        Journal(recorder);
+        FlushJournal(recorder);
         _time.Advance(TimeSpan.FromMinutes(10));
-        Assert.InRange(recorder.Recording.Journal.Bytes, 16 * 1024, 32 * 1024);
+        Assert.InRange(recorder.Pipeline.Journal.Bytes, 16 * 1024, 32 * 1024);
         await recorder.ShipAsync();
 
         _ledger.Heal();
@@ -146,7 +146,7 @@ public sealed class ShippingTests : IDisposable
         await recorder.ShipAsync();
 
         // Dropping ledger records would free no space, because the object store still needs the same records.
-        Assert.Equal(SumsOf(made), _ledger.Sums());
+        Assert.Equal(ComputeSums(made), _ledger.Sums());
     }
 
     [Fact]
@@ -156,13 +156,13 @@ public sealed class ShippingTests : IDisposable
         await recorder.ShipAsync();
         recorder.Record(100);
         _time.Advance(TimeSpan.FromMinutes(10));
-        await recorder.Recording.Loops[1].TryRunOnceAsync(Recorder.Cancel);
+        await recorder.Pipeline.Loops[1].TryRunOnceAsync(Recorder.Cancel);
         recorder.Record(50);
         _ledger.Failure = new StoreFailure(_ledger.Steps + 1, Happens: true, Lasts: false);
-        await recorder.Recording.Loops[0].TryRunOnceAsync(Recorder.Cancel);
+        await recorder.Pipeline.Loops[0].TryRunOnceAsync(Recorder.Cancel);
         recorder.Record(150);
-        Journal(recorder);
-        Assert.InRange(recorder.Recording.Journal.Bytes, 16 * 1024, 32 * 1024);
+        FlushJournal(recorder);
+        Assert.InRange(recorder.Pipeline.Journal.Bytes, 16 * 1024, 32 * 1024);
 
         // The object store has only 100 of the 150 records in the unacknowledged batch.
         await recorder.ShipAsync();
@@ -177,9 +177,9 @@ public sealed class ShippingTests : IDisposable
         for (var turn = 0; turn < 10; turn++)
         {
             recorder.Record(100);
-            Journal(recorder);
+            FlushJournal(recorder);
         }
-        var before = recorder.Recording.Journal.Epoch.GetFileNumbers().Count;
+        var before = recorder.Pipeline.Journal.Epoch.GetFileNumbers().Count;
         await recorder.ShipAsync();
 
         Assert.Equal(Enumerable.Repeat(100, 10), RawSegments.Manifests(_store).Select(one => (int)one.Records));
@@ -187,8 +187,8 @@ public sealed class ShippingTests : IDisposable
         Assert.True(before > 4);
 
         // Only the current file and the preallocated next file remain.
-        Assert.InRange(recorder.Recording.Journal.Epoch.GetFileNumbers().Count, 1, 2);
-        Assert.True(recorder.Recording.Journal.Bytes <= 16 * 1024);
+        Assert.InRange(recorder.Pipeline.Journal.Epoch.GetFileNumbers().Count, 1, 2);
+        Assert.True(recorder.Pipeline.Journal.Bytes <= 16 * 1024);
     }
 
     [Theory]
@@ -199,15 +199,15 @@ public sealed class ShippingTests : IDisposable
         _ledger.Failure = new StoreFailure(1, Happens: false, Lasts: true);
         _store.Failure = new StoreFailure(1, Happens: false, Lasts: true);
         using var recorder = Start();
-        Assert.Contains("Waiting to register", recorder.Recording.Journal.RejectionReason, StringComparison.Ordinal);
+        Assert.Contains("Waiting to register", recorder.Pipeline.Journal.RejectionReason, StringComparison.Ordinal);
         await recorder.ShipAsync();
-        Assert.Contains("Waiting to register", recorder.Recording.Journal.RejectionReason, StringComparison.Ordinal);
+        Assert.Contains("Waiting to register", recorder.Pipeline.Journal.RejectionReason, StringComparison.Ordinal);
 
         if (isLedger) _ledger.Heal();
         else _store.Heal();
         await recorder.ShipAsync();
 
-        Assert.Null(recorder.Recording.Journal.RejectionReason);
+        Assert.Null(recorder.Pipeline.Journal.RejectionReason);
     }
 
     [Fact]
@@ -216,21 +216,21 @@ public sealed class ShippingTests : IDisposable
         using var recorder = Start();
         _store.Failure = new StoreFailure(1, Happens: false, Lasts: true);
         var made = recorder.Record(200);
-        Journal(recorder);
+        FlushJournal(recorder);
         await recorder.ShipAsync();
 
-        Assert.Equal(SumsOf(made), _ledger.Sums());
-        Assert.Contains("raw", Assert.Single(recorder.Recording.Errors), StringComparison.Ordinal);
-        Assert.True(recorder.Recording.Journal.Bytes > 200 * 60);
-        Assert.Null(recorder.Recording.Journal.RejectionReason);
+        Assert.Equal(ComputeSums(made), _ledger.Sums());
+        Assert.Contains("raw", Assert.Single(recorder.Pipeline.Errors), StringComparison.Ordinal);
+        Assert.True(recorder.Pipeline.Journal.Bytes > 200 * 60);
+        Assert.Null(recorder.Pipeline.Journal.RejectionReason);
         _time.Advance(TimeSpan.FromHours(1));
-        Assert.True(recorder.Recording.Loops[1].GetUnshippedAge() >= TimeSpan.FromHours(1));
+        Assert.True(recorder.Pipeline.Loops[1].GetUnshippedAge() >= TimeSpan.FromHours(1));
 
         _store.Heal();
         await recorder.ShipAsync();
         Assert.Equal(200, RawSegments.Manifests(_store).Sum(manifest => manifest.Records));
-        Assert.Empty(recorder.Recording.Errors);
-        Assert.Equal(TimeSpan.Zero, recorder.Recording.Loops[1].GetUnshippedAge());
+        Assert.Empty(recorder.Pipeline.Errors);
+        Assert.Equal(TimeSpan.Zero, recorder.Pipeline.Loops[1].GetUnshippedAge());
     }
 
     [Fact]
@@ -269,7 +269,7 @@ public sealed class ShippingTests : IDisposable
         using (var recorder = Start())
         {
             recorder.Record(10);
-            await recorder.Recording.StopAsync(Recorder.Cancel);
+            await recorder.Pipeline.StopAsync(Recorder.Cancel);
         }
 
         Assert.Equal((true, 10L), (_ledger.Epochs.Single().HasEnded, _ledger.Epochs.Single().Delivered));
@@ -288,9 +288,9 @@ public sealed class ShippingTests : IDisposable
         made.AddRange(recorder.Record(7));
         await recorder.ShipAsync();
 
-        Assert.Equal(SumsOf(made), _ledger.Sums());
-        Assert.Equal([(true, 20), (false, 7)], RawSegments.Epochs(_store).Select(Told));
-        Assert.Equal([(true, 20), (false, 7)], _ledger.Epochs.Select(Told));
+        Assert.Equal(ComputeSums(made), _ledger.Sums());
+        Assert.Equal([(true, 20), (false, 7)], RawSegments.Epochs(_store).Select(Summarize));
+        Assert.Equal([(true, 20), (false, 7)], _ledger.Epochs.Select(Summarize));
     }
 
     [Fact]
@@ -324,9 +324,9 @@ public sealed class ShippingTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    internal static List<UsageSum> SumsOf(IEnumerable<UsageRecord> records) =>
+    internal static List<UsageSum> ComputeSums(IEnumerable<UsageRecord> records) =>
     [
-        .. records.Select(MemoryUsageLedger.SumOf).GroupBy(sum => (sum.Tenant, sum.Minute, sum.Lane, sum.Class))
+        .. records.Select(MemoryUsageLedger.ToSum).GroupBy(sum => (sum.Tenant, sum.Minute, sum.Lane, sum.Class))
             .Select(group => group.Aggregate(MemoryUsageLedger.Add)).OrderBy(sum => sum.Minute)
             .ThenBy(sum => sum.Tenant, StringComparer.Ordinal).ThenBy(sum => sum.Lane).ThenBy(sum => sum.Class),
     ];
@@ -339,10 +339,10 @@ public sealed class ShippingTests : IDisposable
         UsageColumns.Recorder, UsageColumns.Epoch, UsageColumns.Sequence, UsageColumns.Shift,
     ];
 
-    private static (bool HasEnded, int Delivered) Told(UsageEpoch word) => (word.HasEnded, (int)word.Delivered);
+    private static (bool HasEnded, int Delivered) Summarize(UsageEpoch word) => (word.HasEnded, (int)word.Delivered);
 
-    private static void Journal(Recorder recorder) =>
-        Millrace.Metering.Journal.JournalThread.RunOnce(recorder.Recording.Journal);
+    private static void FlushJournal(Recorder recorder) =>
+        Millrace.Metering.Journal.JournalThread.RunOnce(recorder.Pipeline.Journal);
 
     private Recorder Start(Func<MeteringOptions, MeteringOptions>? set = null) =>
         new(_folder.Path, _ledger, _store, _time, set);

@@ -13,9 +13,9 @@ public sealed class LaneMonitorTests
     [Fact]
     public void BacklogDuration_WhenEveryPollSeesTickets_SpansFirstToLastPoll()
     {
-        Look(3);
-        Look(1);
-        Look(7);
+        Poll(3);
+        Poll(1);
+        Poll(7);
         _time.Advance(TimeSpan.FromSeconds(1));
 
         Assert.Equal(TimeSpan.FromSeconds(2), _monitor.BacklogDuration);
@@ -24,11 +24,11 @@ public sealed class LaneMonitorTests
     [Fact]
     public void BacklogDuration_AfterEmptyPoll_Restarts()
     {
-        Look(3);
-        Look(0);
+        Poll(3);
+        Poll(0);
         Assert.Equal(TimeSpan.Zero, _monitor.BacklogDuration);
-        Look(3);
-        Look(3);
+        Poll(3);
+        Poll(3);
 
         Assert.Equal(TimeSpan.FromSeconds(1), _monitor.BacklogDuration);
     }
@@ -36,15 +36,15 @@ public sealed class LaneMonitorTests
     [Fact]
     public void BacklogDuration_WithoutRecentPoll_IsZero()
     {
-        Look(3);
-        Look(3);
+        Poll(3);
+        Poll(3);
 
         _time.Advance(TimeSpan.FromSeconds(6));
 
         Assert.Equal(TimeSpan.Zero, _monitor.BacklogDuration);
     }
 
-    private void Look(long depth)
+    private void Poll(long depth)
     {
         _time.Advance(TimeSpan.FromSeconds(1));
         _monitor.Depth = depth;

@@ -6,7 +6,7 @@ public sealed class NodeSelectorTests
 {
     private const int Turns = 48 * NodeSelector.ProbeInterval;
 
-    private const int Strays = Turns / NodeSelector.ProbeInterval;
+    private const int Probes = Turns / NodeSelector.ProbeInterval;
 
     [Theory]
     [InlineData(0)]
@@ -16,8 +16,8 @@ public sealed class NodeSelectorTests
     {
         var counts = Count(home, Usable(5), Usable(9), Usable(7));
 
-        Assert.Equal(Turns - (Strays * 2 / 3), counts[home % 3]);
-        Assert.All(counts, count => Assert.True(count >= Strays / 3));
+        Assert.Equal(Turns - (Probes * 2 / 3), counts[home % 3]);
+        Assert.All(counts, count => Assert.True(count >= Probes / 3));
     }
 
     [Fact]
@@ -25,7 +25,7 @@ public sealed class NodeSelectorTests
     {
         var counts = Count(1, Usable(5), Usable(500), Usable(7));
 
-        Assert.Equal([Strays / 3, Strays / 3, Turns - (Strays * 2 / 3)], counts);
+        Assert.Equal([Probes / 3, Probes / 3, Turns - (Probes * 2 / 3)], counts);
     }
 
     [Fact]
@@ -33,7 +33,7 @@ public sealed class NodeSelectorTests
     {
         var counts = Count(1, Usable(5), new NodePublishState(false, TimeSpan.Zero), Usable(7));
 
-        Assert.Equal([Strays / 3, 0, Turns - (Strays / 3)], counts);
+        Assert.Equal([Probes / 3, 0, Turns - (Probes / 3)], counts);
     }
 
     [Fact]

@@ -6,7 +6,7 @@ namespace Millrace.Queue.Tests.Rabbit;
 public sealed class PoisonReplicaTests
 {
     private readonly PoisonReplica _replica = new(new PoisonRules());
-    private readonly PoisonEvent.Struck _struck = new(PoisonStrike.Of(1));
+    private readonly PoisonEvent.Struck _struck = new(PoisonStrike.Create(1));
 
     private int Strikes => _replica.Known.CountStrikes(_struck.Subject, _struck.Time);
 
@@ -33,7 +33,7 @@ public sealed class PoisonReplicaTests
         _replica.BeginReading()(_struck);
         _replica.MarkCaughtUp();
 
-        _replica.BeginReading()(new PoisonEvent.Struck(PoisonStrike.Of(2)));
+        _replica.BeginReading()(new PoisonEvent.Struck(PoisonStrike.Create(2)));
         Assert.Equal(1, Strikes);
 
         _replica.MarkCaughtUp();
@@ -47,7 +47,7 @@ public sealed class PoisonReplicaTests
         _replica.MarkCaughtUp();
         _ = _replica.AddAsync(_struck);
 
-        read(new PoisonEvent.Released(PoisonStrike.Of(2).Id, _struck.Subject, "operator", _struck.Time));
+        read(new PoisonEvent.Released(PoisonStrike.Create(2).Id, _struck.Subject, "operator", _struck.Time));
         read(_struck);
 
         Assert.Equal(1, Strikes);
@@ -78,7 +78,7 @@ public sealed class PoisonReplicaTests
     public async Task Add_OverPendingLimit_ThrowsButCountsLocally()
     {
         for (var i = 0; i < PoisonReplica.PendingMax; i++)
-            _ = _replica.AddAsync(new PoisonEvent.Struck(PoisonStrike.Of(i + 2)));
+            _ = _replica.AddAsync(new PoisonEvent.Struck(PoisonStrike.Create(i + 2)));
 
         await Assert.ThrowsAsync<IOException>(() => _replica.AddAsync(_struck));
 

@@ -129,7 +129,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
         var broker = _store.Broker();
         var queue = _store.Queue(broker);
         await using var consumer = new Consumer(queue, credit: 1);
-        var enqueuing = queue.EnqueueAsync(NumberedTicket.Of(1), CancellationToken.None);
+        var enqueuing = queue.EnqueueAsync(NumberedTicket.Create(1), CancellationToken.None);
         await Deadline.Until(
             () => nodes.All(
                 node => broker.UnavailableReason?.Contains($"{node.Port}", StringComparison.Ordinal) == true),
@@ -152,7 +152,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
         await SetMemoryAsync("0.00001");
         try
         {
-            await UntilRefusedAsync(queue);
+            await EnqueueUntilRejectedAsync(queue);
             Assert.Contains("memory or disk alarm", broker.UnavailableReason, StringComparison.Ordinal);
             await using var consumer = new Consumer(queue, credit: 1);
             var first = await consumer.NextAsync();
@@ -169,7 +169,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     // A node reports that it is blocked only after a publish, and the outcome of that publish remains unknown.
-    private static async Task UntilRefusedAsync(RabbitJobQueue queue)
+    private static async Task EnqueueUntilRejectedAsync(RabbitJobQueue queue)
     {
         var patience = TimeSpan.FromSeconds(2);
         for (var number = 2; number < 50; number++)
@@ -177,7 +177,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
             using var limit = new CancellationTokenSource(patience);
             try
             {
-                var outcome = await queue.EnqueueAsync(NumberedTicket.Of(number), limit.Token);
+                var outcome = await queue.EnqueueAsync(NumberedTicket.Create(number), limit.Token);
                 if (outcome == EnqueueOutcome.Full) return;
             }
             catch (OperationCanceledException)
@@ -193,7 +193,8 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
             $"vm_memory_monitor:set_vm_memory_high_watermark({share})")));
 
     private static async Task EnqueueAsync(RabbitJobQueue queue, int number) => Assert.Equal(
-        EnqueueOutcome.Stored, await queue.EnqueueAsync(NumberedTicket.Of(number), CancellationToken.None).Within());
+        EnqueueOutcome.Stored,
+        await queue.EnqueueAsync(NumberedTicket.Create(number), CancellationToken.None).Within());
 
     private string Name(string lane) => $"{_store.Options.QueuePrefix}.0.{lane}";
 }

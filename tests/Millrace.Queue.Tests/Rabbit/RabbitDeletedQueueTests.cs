@@ -18,12 +18,12 @@ public sealed class RabbitDeletedQueueTests(SharedRabbit shared)
     {
         await using var store = new RabbitStore(await shared.ClusterAsync());
         var ledger = store.Ledger();
-        await ledger.AddStrikeAsync(PoisonStrike.Of(1), Token).Within();
+        await ledger.AddStrikeAsync(PoisonStrike.Create(1), Token).Within();
 
         await DeleteAndAwaitAsync(store, "poison");
 
         var other = store.Ledger();
-        await other.AddStrikeAsync(PoisonStrike.Of(2), Token).Within();
+        await other.AddStrikeAsync(PoisonStrike.Create(2), Token).Within();
         await Deadline.Until(
             () => ledger.LagReason is null && ledger.List().SequenceEqual(other.List()), "both read the new stream");
         Assert.Single(ledger.List());

@@ -43,9 +43,12 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
             // from each other as well.
             nodes[2].Pause();
             foreach (var other in nodes.Take(2))
-                await Deadline.UntilAsync(async () => !await KnowsAsync(other, nodes[2]), "the peer drops the node");
+            {
+                await Deadline.UntilAsync(
+                    async () => !await IsConnectedAsync(other, nodes[2]), "the peer drops the node");
+            }
             nodes[2].Resume();
-            await Deadline.UntilAsync(() => KnowsAsync(nodes[0], nodes[2]), "the node reconnects");
+            await Deadline.UntilAsync(() => IsConnectedAsync(nodes[0], nodes[2]), "the node reconnects");
 
             // The two peers may briefly disagree about the node, so poll until both are healthy.
             IReadOnlyList<NodeCheckResult> findings = [];
@@ -101,7 +104,7 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
         // RabbitMQ 4 has a delivery limit by default. RabbitMQ 3 needs a policy to set one and has no policy to disable
         // it.
         var is3 = server.StartsWith("RabbitMQ 3.", StringComparison.Ordinal);
-        if (is3) await LimitAsync(node, "20");
+        if (is3) await SetDeliveryLimitAsync(node, "20");
         var advice = await diagnostics.CheckDeadLetterQueueAsync(Token) ?? "";
         Assert.Contains("deleted after 20 deliveries", advice, StringComparison.Ordinal);
         Assert.Contains("run: rabbitmqctl ", advice, StringComparison.Ordinal);
@@ -111,14 +114,14 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
         Assert.Null(await diagnostics.CheckDeadLetterQueueAsync(Token));
     }
 
-    private Task<string> LimitAsync(RabbitNode node, string deliveries) => node.ControlAsync(
+    private Task<string> SetDeliveryLimitAsync(RabbitNode node, string deliveries) => node.ControlAsync(
         "set_policy", "--apply-to", "queues", "limit", $"^{_store.Options.QueuePrefix}\\.dead",
         $"{{\"delivery-limit\": {deliveries}}}");
 
     private static Task<string> HandlePartitionsAsync(RabbitNode node, string way) =>
         node.EvaluateAsync($"application:set_env(rabbit, cluster_partition_handling, {way})");
 
-    private static async Task<bool> KnowsAsync(RabbitNode one, RabbitNode other) =>
+    private static async Task<bool> IsConnectedAsync(RabbitNode one, RabbitNode other) =>
         (await one.EvaluateAsync("nodes()")).Contains(other.Name, StringComparison.Ordinal);
 
     [Fact]

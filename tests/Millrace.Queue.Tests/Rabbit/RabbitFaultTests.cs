@@ -23,10 +23,10 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
         var leader = await LeaderAsync();
 
         await leader.KillAsync();
-        await flow.PassesAsync(200);
+        await flow.WaitForTicketsAsync(200);
         await leader.StartAsync(TestContext.Current.CancellationToken);
 
-        await flow.AssertAllComeInOrderAsync();
+        await flow.AssertAllDeliveredInOrderAsync();
     }
 
     [Fact]
@@ -38,9 +38,9 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
         leader.Pause();
         await Task.Delay(TimeSpan.FromSeconds(5), TimeProvider.System, TestContext.Current.CancellationToken);
         leader.Resume();
-        await flow.PassesAsync(200);
+        await flow.WaitForTicketsAsync(200);
 
-        await flow.AssertAllComeInOrderAsync();
+        await flow.AssertAllDeliveredInOrderAsync();
     }
 
     [Fact]
@@ -52,15 +52,15 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
         leader.Pause();
         try
         {
-            await flow.PassesAsync(100);
+            await flow.WaitForTicketsAsync(100);
         }
         finally
         {
             leader.Resume();
         }
 
-        await flow.PassesAsync(100);
-        await flow.AssertAllComeInOrderAsync();
+        await flow.WaitForTicketsAsync(100);
+        await flow.AssertAllDeliveredInOrderAsync();
     }
 
     [Fact]
@@ -71,10 +71,10 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
         var follower = _store.Cluster.Nodes.First(node => node != leader);
 
         await follower.KillAsync();
-        await flow.PassesAsync(200);
+        await flow.WaitForTicketsAsync(200);
         await follower.StartAsync(TestContext.Current.CancellationToken);
 
-        await flow.AssertAllComeInOrderAsync();
+        await flow.AssertAllDeliveredInOrderAsync();
     }
 
     [Fact]
@@ -86,9 +86,9 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
         foreach (var node in killed) await node.KillAsync();
         await Deadline.Until(() => !flow.IsHealthy, "the cell is reported unhealthy");
         await Task.WhenAll(killed.Select(node => node.StartAsync(TestContext.Current.CancellationToken)));
-        await flow.PassesAsync(200);
+        await flow.WaitForTicketsAsync(200);
 
-        await flow.AssertAllComeInOrderAsync();
+        await flow.AssertAllDeliveredInOrderAsync();
     }
 
     [Fact]
@@ -97,18 +97,18 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
         var queue = _store.Queue();
         for (var number = 1; number <= 300; number++)
         {
-            var ticket = NumberedTicket.Of(number, Lane.Bulk);
+            var ticket = NumberedTicket.Create(number, Lane.Bulk);
             var outcome = await queue.EnqueueAsync(ticket, CancellationToken.None).Within();
             Assert.Equal(EnqueueOutcome.Stored, outcome);
         }
         var ledger = _store.Ledger();
-        var strike = PoisonStrike.Of(1);
+        var strike = PoisonStrike.Create(1);
         await ledger.AddStrikeAsync(strike, CancellationToken.None).Within();
 
         await Task.WhenAll(_store.Cluster.Nodes.Select(node => node.KillAsync()));
         await Deadline.Until(() => ledger.LagReason is not null, "the ledger reports lag");
         using var impatient = new CancellationTokenSource();
-        var abandoned = ledger.AddStrikeAsync(strike with { Id = PoisonStrike.Of(2).Id }, impatient.Token);
+        var abandoned = ledger.AddStrikeAsync(strike with { Id = PoisonStrike.Create(2).Id }, impatient.Token);
         await impatient.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => abandoned);
         Assert.True(Assert.Single(ledger.List()).IsQuarantined);
@@ -133,12 +133,12 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
     public async Task Strike_WhenStreamLeaderIsKilled_ReachesAllMembers()
     {
         var (one, other) = (_store.Ledger(), _store.Ledger());
-        var strike = PoisonStrike.Of(1);
+        var strike = PoisonStrike.Create(1);
         await one.AddStrikeAsync(strike, CancellationToken.None).Within();
         var leader = await LeaderAsync("poison");
 
         await leader.KillAsync();
-        var again = strike with { Id = PoisonStrike.Of(2).Id };
+        var again = strike with { Id = PoisonStrike.Create(2).Id };
         var verdict = await one.AddStrikeAsync(again, CancellationToken.None).Within();
 
         Assert.Equal(PoisonVerdict.Quarantined, verdict);
@@ -149,7 +149,7 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
 
     private async Task<RabbitNode> LeaderAsync(string queue = "0.interactive")
     {
-        var leaders = await _store.Cluster.Nodes[0].LeadersAsync();
+        var leaders = await _store.Cluster.Nodes[0].GetLeadersAsync();
         return _store.Cluster.Nodes.Single(node => node.Name == leaders[$"{_store.Options.QueuePrefix}.{queue}"]);
     }
 }

@@ -11,11 +11,11 @@ public sealed class RabbitJobQueueContractTests(SharedRabbit shared) : JobQueueC
     // Each lane has its own prefetch window: the full credit for the interactive lane, and one less for each slow lane.
     protected override int CreditBound(int credit) => credit + (2 * Math.Max(1, credit - 1));
 
-    protected override int? SentAhead(Lane lane, int credit) =>
+    protected override int? GetPrefetchLimit(Lane lane, int credit) =>
         lane == Lane.Interactive ? credit : Math.Max(1, credit - 1);
 
     // The broker notifies publishers asynchronously that a queue is full, and stores the messages already in flight.
-    protected override int RoomBeyondLimit => 64;
+    protected override int LimitOvershoot => 64;
 
     protected override async ValueTask<IJobQueue> CreateAsync(int ticketsMax)
     {

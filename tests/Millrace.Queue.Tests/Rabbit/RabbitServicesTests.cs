@@ -23,8 +23,8 @@ public sealed class RabbitServicesTests(SharedRabbit shared)
         var queue = host.Services.GetRequiredService<IJobQueue>();
         var ledger = host.Services.GetRequiredService<IPoisonLedger>();
 
-        var outcome = await queue.EnqueueAsync(NumberedTicket.Of(1), CancellationToken.None).Within();
-        await ledger.AddStrikeAsync(PoisonStrike.Of(1), CancellationToken.None).Within();
+        var outcome = await queue.EnqueueAsync(NumberedTicket.Create(1), CancellationToken.None).Within();
+        await ledger.AddStrikeAsync(PoisonStrike.Create(1), CancellationToken.None).Within();
 
         Assert.Equal(EnqueueOutcome.Stored, outcome);
         Assert.Null(host.Services.GetRequiredService<RabbitBroker>().UnavailableReason);

@@ -12,7 +12,7 @@ public sealed class RabbitStaleLeaderTests(SharedRabbit shared)
     {
         await using var store = new RabbitStore(await shared.ClusterAsync());
         var ledger = store.Ledger();
-        await ledger.AddStrikeAsync(PoisonStrike.Of(1), CancellationToken.None).Within();
+        await ledger.AddStrikeAsync(PoisonStrike.Create(1), CancellationToken.None).Within();
 
         // In newer RabbitMQ releases, the update function opens the transaction itself.
         await store.Cluster.Nodes[^1].ControlAsync("eval", $"""
@@ -25,7 +25,7 @@ public sealed class RabbitStaleLeaderTests(SharedRabbit shared)
             end.
             """);
 
-        await ledger.AddStrikeAsync(PoisonStrike.Of(2), CancellationToken.None).Within();
+        await ledger.AddStrikeAsync(PoisonStrike.Create(2), CancellationToken.None).Within();
         var newcomer = store.Ledger();
         await Deadline.Until(() => newcomer.LagReason is null, "the new member has caught up");
         Assert.Equal(2, newcomer.List().Count);

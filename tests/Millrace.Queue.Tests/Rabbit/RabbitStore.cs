@@ -17,8 +17,8 @@ namespace Millrace.Queue.Tests.Rabbit;
 /// </summary>
 internal sealed class RabbitStore : IAsyncDisposable
 {
-    private static readonly TimeSpan TidyLimit = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan TidyPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan CleanupRetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
     private readonly string _passwordFile = Path.GetTempFileName();
@@ -110,10 +110,10 @@ internal sealed class RabbitStore : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        var wasHarmed = Cluster.IsHarmed;
-        await Cluster.MendAsync();
+        var wasHarmed = Cluster.NeedsRecovery;
+        await Cluster.RecoverAsync();
         foreach (var open in Enumerable.Reverse(_open)) await open.DisposeAsync();
-        if (Cluster.Broken is null) await TidyAsync(wasHarmed);
+        if (Cluster.Broken is null) await CleanUpAsync(wasHarmed);
         if (Cluster.Broken is { } reason)
             TestContext.Current.SendDiagnosticMessage("The next test uses a new cluster. {0}", reason);
         await _services.DisposeAsync();
@@ -124,30 +124,30 @@ internal sealed class RabbitStore : IAsyncDisposable
     // Retry, because a restarted node accepts connections before all of its queues are available. A RabbitMQ 3.10
     // cluster that lost its majority can also lose its stream coordinator permanently. Such a cluster cannot create or
     // delete streams and must be replaced.
-    private async Task TidyAsync(bool wasHarmed)
+    private async Task CleanUpAsync(bool wasHarmed)
     {
         var start = TimeProvider.System.GetTimestamp();
-        while (await UntidyAsync(wasHarmed) is { } reason)
+        while (await TryCleanUpAsync(wasHarmed) is { } reason)
         {
-            await Task.Delay(TidyPause, TimeProvider.System, CancellationToken.None);
-            if (TimeProvider.System.GetElapsedTime(start) > TidyLimit)
+            await Task.Delay(CleanupRetryDelay, TimeProvider.System, CancellationToken.None);
+            if (TimeProvider.System.GetElapsedTime(start) > CleanupTimeout)
             {
-                Cluster.GiveUp($"The cluster did not recover within {TidyLimit.TotalSeconds} s: {reason}");
+                Cluster.MarkBroken($"The cluster did not recover within {CleanupTimeout.TotalSeconds} s: {reason}");
                 return;
             }
         }
     }
 
-    private async Task<string?> UntidyAsync(bool wasHarmed)
+    private async Task<string?> TryCleanUpAsync(bool wasHarmed)
     {
-        using var limit = new CancellationTokenSource(TidyLimit);
+        using var limit = new CancellationTokenSource(CleanupTimeout);
         try
         {
             await using var connection = await ConnectAsync();
             await using var channel = await connection.CreateChannelAsync();
             foreach (var queue in _used.SelectMany(used => new RabbitTopology(used).Queues).DistinctBy(one => one.Name))
                 await channel.QueueDeleteAsync(queue.Name, cancellationToken: limit.Token);
-            if (wasHarmed) await TryAsync(channel, limit.Token);
+            if (wasHarmed) await VerifyDeclareAsync(channel, limit.Token);
             return null;
         }
         catch (Exception exception) when (exception
@@ -158,7 +158,7 @@ internal sealed class RabbitStore : IAsyncDisposable
     }
 
     // Checks that the cluster can declare the queues that the next test needs.
-    private async Task TryAsync(IChannel channel, CancellationToken cancellationToken)
+    private async Task VerifyDeclareAsync(IChannel channel, CancellationToken cancellationToken)
     {
         var queues = new RabbitTopology(Options with { QueuePrefix = Options.QueuePrefix + "-try" }).Queues;
         foreach (var queue in queues) await queue.DeclareAsync(channel, cancellationToken);

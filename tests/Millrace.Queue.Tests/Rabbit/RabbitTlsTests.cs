@@ -28,7 +28,7 @@ public sealed class RabbitTlsTests(SharedRabbit shared) : IAsyncLifetime
     {
         var queue = _store.Queue(options: Options());
 
-        var outcome = await queue.EnqueueAsync(NumberedTicket.Of(1), CancellationToken.None).Within();
+        var outcome = await queue.EnqueueAsync(NumberedTicket.Create(1), CancellationToken.None).Within();
 
         Assert.Equal(EnqueueOutcome.Stored, outcome);
     }

@@ -18,7 +18,7 @@ public sealed class SharedRabbit : IAsyncDisposable
     /// </summary>
     public async Task<RabbitCluster> ClusterAsync()
     {
-        if (_cluster is { Broken: null, IsHarmed: false }) return _cluster;
+        if (_cluster is { Broken: null, NeedsRecovery: false }) return _cluster;
         await DisposeAsync();
         _folder = Directory.CreateTempSubdirectory("millrace-rabbit-").FullName;
         return _cluster = await RabbitCluster.StartAsync(_folder, 3, CancellationToken.None);

@@ -39,12 +39,12 @@ internal sealed class TicketFlow : IAsyncDisposable
     public static async Task<TicketFlow> StartAsync(RabbitStore store)
     {
         var flow = new TicketFlow(store);
-        await flow.PassesAsync(50);
+        await flow.WaitForTicketsAsync(50);
         return flow;
     }
 
     /// <summary>Waits until the given number of additional tickets have been stored and delivered.</summary>
-    public async Task PassesAsync(int count)
+    public async Task WaitForTicketsAsync(int count)
     {
         var (stored, come) = (Volatile.Read(ref _stored), _seen.Count);
         await Deadline.Until(
@@ -53,7 +53,7 @@ internal sealed class TicketFlow : IAsyncDisposable
     }
 
     /// <summary>Stops enqueuing, waits for all stored tickets, and asserts their order.</summary>
-    public async Task AssertAllComeInOrderAsync()
+    public async Task AssertAllDeliveredInOrderAsync()
     {
         await _stop.CancelAsync();
         await _enqueuing.WaitAsync(Deadline.Limit, TimeProvider.System);
@@ -79,7 +79,7 @@ internal sealed class TicketFlow : IAsyncDisposable
         for (var number = 1; !_stop.IsCancellationRequested; number++)
         {
             var start = TimeProvider.System.GetTimestamp();
-            var outcome = await _queue.EnqueueAsync(NumberedTicket.Of(number), CancellationToken.None).Within();
+            var outcome = await _queue.EnqueueAsync(NumberedTicket.Create(number), CancellationToken.None).Within();
             Assert.Equal(EnqueueOutcome.Stored, outcome);
             var waited = TimeProvider.System.GetElapsedTime(start);
             if (waited > _longest) _longest = waited;

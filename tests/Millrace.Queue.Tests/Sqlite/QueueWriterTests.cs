@@ -18,7 +18,7 @@ public sealed class QueueWriterTests : IDisposable
 
     public QueueWriterTests()
     {
-        _connection = QueueFolder.Connect(Path.Combine(_folder, "commit.db"));
+        _connection = QueueDirectory.Connect(Path.Combine(_folder, "commit.db"));
         _connection.Execute("PRAGMA journal_mode = WAL");
         _connection.Execute("CREATE TABLE noted (number INTEGER)");
     }
@@ -36,7 +36,7 @@ public sealed class QueueWriterTests : IDisposable
         bool[] works = [false, true, false, true, true];
         foreach (var isSynced in works)
         {
-            var level = await writer.ExecuteAsync(Note(isSynced), CancellationToken.None).Within();
+            var level = await writer.ExecuteAsync(CreateChange(isSynced), CancellationToken.None).Within();
             Assert.Equal(isSynced ? Full : Normal, level);
         }
     }
@@ -47,32 +47,32 @@ public sealed class QueueWriterTests : IDisposable
         await using var writer = new QueueWriter(_connection);
         using var hold = new ManualResetEventSlim();
         var begun = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var first = writer.ExecuteAsync(Held(begun, hold), CancellationToken.None);
+        var first = writer.ExecuteAsync(CreateBlockingChange(begun, hold), CancellationToken.None);
         await begun.Task.Within();
         bool[] works = [false, true, false];
         var together = works
-            .Select(isSynced => writer.ExecuteAsync(Note(isSynced), CancellationToken.None)).ToList();
+            .Select(isSynced => writer.ExecuteAsync(CreateChange(isSynced), CancellationToken.None)).ToList();
         hold.Set();
 
         Assert.Equal(Normal, await first.Within());
         Assert.All(await Task.WhenAll(together).Within(), level => Assert.Equal(Full, level));
     }
 
-    private Change<long> Note(bool isSynced) => new(Level) { IsSynced = isSynced };
+    private Change<long> CreateChange(bool isSynced) => new(ReadSynchronousLevel) { IsSynced = isSynced };
 
-    private Change<long> Held(TaskCompletionSource<bool> begun, ManualResetEventSlim hold) => new(
+    private Change<long> CreateBlockingChange(TaskCompletionSource<bool> begun, ManualResetEventSlim hold) => new(
         () =>
         {
             begun.TrySetResult(true);
             Assert.True(hold.Wait(Deadline.Limit));
-            return Level();
+            return ReadSynchronousLevel();
         })
     {
         IsSynced = false,
     };
 
     // Reads the setting inside the transaction, where it can no longer change.
-    private long Level()
+    private long ReadSynchronousLevel()
     {
         _connection.Execute("INSERT INTO noted VALUES (1)");
         using var command = _connection.CreateCommand();

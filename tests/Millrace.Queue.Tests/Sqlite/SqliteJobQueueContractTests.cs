@@ -7,7 +7,7 @@ namespace Millrace.Queue.Tests.Sqlite;
 
 public sealed class SqliteJobQueueContractTests : JobQueueContract
 {
-    private readonly QueueFolder _folder = new();
+    private readonly QueueDirectory _folder = new();
 
     public override async ValueTask DisposeAsync()
     {
@@ -15,7 +15,7 @@ public sealed class SqliteJobQueueContractTests : JobQueueContract
         GC.SuppressFinalize(this);
     }
 
-    protected override async ValueTask<IJobQueue> CreateAsync(int ticketsMax = Plenty)
+    protected override async ValueTask<IJobQueue> CreateAsync(int ticketsMax = DefaultCapacity)
     {
         _folder.Options = _folder.Options with { MemoryTicketsMax = ticketsMax, DiskTicketsMax = ticketsMax };
         return await _folder.OpenQueueAsync();
@@ -29,7 +29,7 @@ public sealed class SqliteJobQueueContractTests : JobQueueContract
 
     protected override async ValueTask<IAsyncDisposable> StallAsync(IJobQueue queue)
     {
-        var connection = QueueFolder.Connect(_folder.QueueFile);
+        var connection = QueueDirectory.Connect(_folder.QueueFile);
         var transaction = await connection.BeginTransactionAsync();
         return new Stall(connection, (SqliteTransaction)transaction);
     }

@@ -9,7 +9,7 @@ namespace Millrace.Queue.Tests.Sqlite;
 /// <summary>Tests behavior of the embedded queue that the contract does not cover.</summary>
 public sealed class SqliteJobQueueTests : IAsyncDisposable
 {
-    private readonly QueueFolder _folder = new();
+    private readonly QueueDirectory _folder = new();
 
     public ValueTask DisposeAsync() => _folder.DisposeAsync();
 
@@ -47,12 +47,12 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
     public async Task Start_WhenSchemaIsNewer_FailsAndLeavesFileUnchanged()
     {
         await (await _folder.OpenQueueAsync()).DisposeAsync();
-        QueueFolder.Execute(_folder.QueueFile, "PRAGMA user_version = 2");
+        QueueDirectory.Execute(_folder.QueueFile, "PRAGMA user_version = 2");
 
         var refused = await Assert.ThrowsAsync<SqliteOpenException>(_folder.OpenQueueAsync);
 
         Assert.Contains("schema version 2; this build supports 1", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(2L, QueueFolder.Execute(_folder.QueueFile, "PRAGMA user_version"));
+        Assert.Equal(2L, QueueDirectory.Execute(_folder.QueueFile, "PRAGMA user_version"));
     }
 
     [Theory]
@@ -147,8 +147,8 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
         var queue = await _folder.OpenQueueAsync();
         await EnqueueAsync(queue, 2, Lane.Bulk);
         await queue.DisposeAsync();
-        QueueFolder.Execute(_folder.QueueFile, "UPDATE tickets SET body = CAST('garbage' AS BLOB) WHERE seq = 1");
-        QueueFolder.Execute(
+        QueueDirectory.Execute(_folder.QueueFile, "UPDATE tickets SET body = CAST('garbage' AS BLOB) WHERE seq = 1");
+        QueueDirectory.Execute(
             _folder.QueueFile, "INSERT INTO tickets SELECT 0, 9, deliveries, enqueued_ms, body FROM tickets LIMIT 1");
         queue = await _folder.OpenQueueAsync();
         await using var consumer = new Consumer(queue, credit: 1);
@@ -159,7 +159,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
         Assert.Contains("not a durable lane", Parked(1), StringComparison.Ordinal);
         Assert.Contains("not a valid ticket", Parked(2), StringComparison.Ordinal);
         Assert.Equal(
-            "garbage", QueueFolder.Execute(_folder.QueueFile, "SELECT CAST(body AS TEXT) FROM parked LIMIT 1"));
+            "garbage", QueueDirectory.Execute(_folder.QueueFile, "SELECT CAST(body AS TEXT) FROM parked LIMIT 1"));
     }
 
     [Fact]
@@ -167,14 +167,14 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
     {
         var queue = await _folder.OpenQueueAsync();
         await EnqueueAsync(queue, 1, Lane.Bulk);
-        QueueFolder.Execute(_folder.QueueFile, """
+        QueueDirectory.Execute(_folder.QueueFile, """
             CREATE TRIGGER broken BEFORE UPDATE ON tickets BEGIN SELECT RAISE(ABORT, 'broken'); END
             """);
         await using var consumer = new Consumer(queue, credit: 1);
-        consumer.Ask();
+        consumer.RequestNext();
         await Deadline.Until(() => !queue.Health[0].IsHealthy, "the lease has failed");
 
-        QueueFolder.Execute(_folder.QueueFile, "DROP TRIGGER broken");
+        QueueDirectory.Execute(_folder.QueueFile, "DROP TRIGGER broken");
         var lease = await consumer.NextAsync();
 
         Assert.Equal(1, lease.Deliveries);
@@ -188,12 +188,12 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
         await EnqueueAsync(queue, 1, Lane.Bulk);
         await using var consumer = new Consumer(queue, credit: 1);
         var lease = await consumer.NextAsync();
-        QueueFolder.Execute(_folder.QueueFile, """
+        QueueDirectory.Execute(_folder.QueueFile, """
             CREATE TRIGGER broken BEFORE DELETE ON tickets BEGIN SELECT RAISE(ABORT, 'broken'); END
             """);
 
         await Assert.ThrowsAsync<IOException>(() => lease.CompleteAsync().AsTask());
-        QueueFolder.Execute(_folder.QueueFile, "DROP TRIGGER broken");
+        QueueDirectory.Execute(_folder.QueueFile, "DROP TRIGGER broken");
         var again = await consumer.NextAsync();
 
         Assert.Equal(2, again.Deliveries);
@@ -210,7 +210,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
         await using var consumer = new Consumer(queue, credit: 2);
         await (await consumer.NextAsync()).ReleaseAsync(TimeSpan.FromMinutes(5));
         var behind = await consumer.NextAsync();
-        consumer.Ask();
+        consumer.RequestNext();
 
         Assert.Equal(1, queue.Health[0].Lanes[0].Depth);
         time.Advance(TimeSpan.FromMinutes(5));
@@ -256,7 +256,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
         foreach (var lane in Lanes.All)
             await Assert.ThrowsAsync<ObjectDisposedException>(() => EnqueueAsync(queue, 1, lane));
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => queue.EnqueueAsync(
-            NumberedTicket.Of(1) with { Cell = 1 }, CancellationToken.None));
+            NumberedTicket.Create(1) with { Cell = 1 }, CancellationToken.None));
     }
 
     [Fact]
@@ -274,13 +274,14 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
     }
 
     private string Parked(int id) =>
-        (string)QueueFolder.Execute(_folder.QueueFile, $"SELECT reason FROM parked WHERE id = {id}")!;
+        (string)QueueDirectory.Execute(_folder.QueueFile, $"SELECT reason FROM parked WHERE id = {id}")!;
 
     private static async Task EnqueueAsync(SqliteJobQueue queue, int count, Lane lane)
     {
         for (var number = 1; number <= count; number++)
         {
-            var outcome = await queue.EnqueueAsync(NumberedTicket.Of(number, lane), CancellationToken.None).Within();
+            var outcome = await queue.EnqueueAsync(
+                NumberedTicket.Create(number, lane), CancellationToken.None).Within();
             Assert.Equal(EnqueueOutcome.Stored, outcome);
         }
     }
@@ -289,7 +290,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
     {
         try
         {
-            await queue.EnqueueAsync(NumberedTicket.Of(number, Lane.Bulk), CancellationToken.None).Within();
+            await queue.EnqueueAsync(NumberedTicket.Create(number, Lane.Bulk), CancellationToken.None).Within();
             return null;
         }
         catch (IOException exception)

@@ -24,28 +24,28 @@ public sealed class SqliteKillTests
     public async Task Queue_WhenProcessIsKilledRepeatedly_LosesNothingAcknowledged(int killsEach)
     {
         var histories = await Task.WhenAll(
-            Enumerable.Range(1, Chains).Select(seed => Task.Run(() => ChainAsync(seed, killsEach))));
+            Enumerable.Range(1, Chains).Select(seed => Task.Run(() => RunKillSequenceAsync(seed, killsEach))));
 
         var (stored, completed) = (histories.Sum(one => one.Stored), histories.Sum(one => one.Completed));
         TestContext.Current.SendDiagnosticMessage("{0} enqueues and {1} completions acknowledged", stored, completed);
         Assert.All([stored, completed], count => Assert.InRange(count, killsEach * 10, int.MaxValue));
     }
 
-    private static async Task<VictimHistory> ChainAsync(int seed, int kills)
+    private static async Task<VictimHistory> RunKillSequenceAsync(int seed, int kills)
     {
-        await using var folder = new QueueFolder();
+        await using var folder = new QueueDirectory();
         var (random, history) = (new Random(seed), new VictimHistory());
         for (var kill = 0; kill < kills; kill++)
         {
             // One run in ten is killed before it has opened the file.
-            await LiveAndDieAsync(folder.Options.Folder, history, random.Next(10) == 0 ? 0 : random.Next(LinesMax));
-            await JudgeAsync(folder, history, takeOut: random.Next(4) == 0);
+            await RunAndKillAsync(folder.Options.Folder, history, random.Next(10) == 0 ? 0 : random.Next(LinesMax));
+            await VerifyAsync(folder, history, takeOut: random.Next(4) == 0);
         }
         return history;
     }
 
     // The process keeps running while the test reads its output, so the kill can land at any instruction.
-    private static async Task LiveAndDieAsync(string folder, VictimHistory history, int lines)
+    private static async Task RunAndKillAsync(string folder, VictimHistory history, int lines)
     {
         var start = new ProcessStartInfo("dotnet", [Victim, folder, Number(history.NextFirst)])
         {
@@ -57,25 +57,25 @@ public sealed class SqliteKillTests
         {
             var line = await victim.StandardOutput.ReadLineAsync().Within();
             Assert.True(line is not null, "The child process exited unexpectedly; see its stderr above.");
-            history.Heard(line);
+            history.Record(line);
         }
         victim.Kill();
-        while (await victim.StandardOutput.ReadLineAsync().Within() is { } line) history.Heard(line);
+        while (await victim.StandardOutput.ReadLineAsync().Within() is { } line) history.Record(line);
         await victim.WaitForExitAsync(CancellationToken.None);
     }
 
-    private static async Task JudgeAsync(QueueFolder folder, VictimHistory history, bool takeOut)
+    private static async Task VerifyAsync(QueueDirectory folder, VictimHistory history, bool takeOut)
     {
         await using var queue = await folder.OpenQueueAsync();
         var count = (int)queue.Health[0].Lanes[(int)Lane.Bulk].Depth;
         await using var consumer = new Consumer(queue, credit: count + 2);
         var leases = await consumer.NextAsync(count);
-        history.Judge(leases);
+        history.Verify(leases);
         foreach (var lease in leases.Where(_ => takeOut))
         {
-            history.Heard($"b {lease.Ticket.Number()}");
+            history.Record($"b {lease.Ticket.Number()}");
             Assert.True(await lease.CompleteAsync());
-            history.Heard($"- {lease.Ticket.Number()}");
+            history.Record($"- {lease.Ticket.Number()}");
         }
     }
 

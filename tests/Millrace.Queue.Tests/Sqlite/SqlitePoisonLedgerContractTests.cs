@@ -6,7 +6,7 @@ namespace Millrace.Queue.Tests.Sqlite;
 
 public sealed class SqlitePoisonLedgerContractTests : PoisonLedgerContract
 {
-    private readonly QueueFolder _folder = new();
+    private readonly QueueDirectory _folder = new();
 
     public override async ValueTask DisposeAsync()
     {

@@ -10,7 +10,7 @@ public sealed class SqlitePoisonLedgerTests : IAsyncDisposable
     private static readonly DateTimeOffset Start = new(2026, 11, 24, 0, 0, 0, TimeSpan.Zero);
 
     private readonly FakeTimeProvider _time = new(Start);
-    private readonly QueueFolder _folder = new();
+    private readonly QueueDirectory _folder = new();
     private int _strikes;
 
     public SqlitePoisonLedgerTests() => _folder.Time = _time;
@@ -42,7 +42,7 @@ public sealed class SqlitePoisonLedgerTests : IAsyncDisposable
         ledger = await _folder.OpenLedgerAsync();
 
         Assert.Equal(Image(2), Assert.Single(ledger.List()).Fingerprint);
-        Assert.Equal(1L, QueueFolder.Execute(_folder.PoisonFile, "SELECT count(*) FROM events"));
+        Assert.Equal(1L, QueueDirectory.Execute(_folder.PoisonFile, "SELECT count(*) FROM events"));
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class SqlitePoisonLedgerTests : IAsyncDisposable
         ledger = await _folder.OpenLedgerAsync();
 
         Assert.Empty(ledger.List());
-        Assert.Equal(2L, QueueFolder.Execute(_folder.PoisonFile, "SELECT count(*) FROM events"));
+        Assert.Equal(2L, QueueDirectory.Execute(_folder.PoisonFile, "SELECT count(*) FROM events"));
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class SqlitePoisonLedgerTests : IAsyncDisposable
         await StrikeAsync(ledger, 1);
         await StrikeAsync(ledger, 2);
         await ledger.DisposeAsync();
-        QueueFolder.Execute(_folder.PoisonFile, "UPDATE events SET body = CAST('{\"v\":9}' AS BLOB) WHERE seq = 1");
+        QueueDirectory.Execute(_folder.PoisonFile, "UPDATE events SET body = CAST('{\"v\":9}' AS BLOB) WHERE seq = 1");
 
         ledger = await _folder.OpenLedgerAsync();
 
@@ -85,14 +85,14 @@ public sealed class SqlitePoisonLedgerTests : IAsyncDisposable
             _time.Advance(TimeSpan.FromHours(25));
         }
 
-        Assert.InRange((long)QueueFolder.Execute(_folder.PoisonFile, "SELECT count(*) FROM events")!, 1, 1_400);
+        Assert.InRange((long)QueueDirectory.Execute(_folder.PoisonFile, "SELECT count(*) FROM events")!, 1, 1_400);
     }
 
     [Fact]
     public async Task Strike_WhenWriteFails_ThrowsAndCountsNothing()
     {
         var ledger = await _folder.OpenLedgerAsync();
-        QueueFolder.Execute(_folder.PoisonFile, """
+        QueueDirectory.Execute(_folder.PoisonFile, """
             CREATE TRIGGER broken BEFORE INSERT ON events BEGIN SELECT RAISE(ABORT, 'broken'); END
             """);
 

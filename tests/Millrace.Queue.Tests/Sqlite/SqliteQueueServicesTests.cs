@@ -9,7 +9,7 @@ namespace Millrace.Queue.Tests.Sqlite;
 
 public sealed class SqliteQueueServicesTests : IAsyncDisposable
 {
-    private readonly QueueFolder _folder = new();
+    private readonly QueueDirectory _folder = new();
 
     public ValueTask DisposeAsync() => _folder.DisposeAsync();
 

@@ -12,7 +12,7 @@ internal sealed class VictimHistory
 {
     private const int Tenants = 3;
 
-    private readonly Dictionary<int, Known> _known = [];
+    private readonly Dictionary<int, TicketState> _known = [];
     private readonly int[] _lastFirst = [-1, -1, -1];
     private int _next = 1;
 
@@ -26,14 +26,14 @@ internal sealed class VictimHistory
     public int NextFirst => _next + ((Tenants - (_next % Tenants)) % Tenants);
 
     /// <summary>Records one line of output.</summary>
-    public void Heard(string line)
+    public void Record(string line)
     {
         var words = line.Split(' ');
         var number = int.Parse(words[1], CultureInfo.InvariantCulture);
         switch (words[0])
         {
             case "?":
-                _known.Add(number, new Known());
+                _known.Add(number, new TicketState());
                 _next = Math.Max(_next, number + 1);
                 break;
             case "+":
@@ -44,7 +44,7 @@ internal sealed class VictimHistory
                 Leased(number, int.Parse(words[2], CultureInfo.InvariantCulture));
                 break;
             case "b":
-                _known[number].IsEnding = true;
+                _known[number].IsCompleting = true;
                 break;
             case "-":
                 Assert.False(_known[number].IsGone, $"The completion of ticket {number} was acknowledged twice.");
@@ -58,7 +58,7 @@ internal sealed class VictimHistory
     /// Compares the queue contents with the recorded output, then uses the contents as the new baseline.
     /// </summary>
     /// <param name="leases">All tickets in the queue, in delivery order.</param>
-    public void Judge(IReadOnlyList<ILease> leases)
+    public void Verify(IReadOnlyList<ILease> leases)
     {
         var found = leases.ToDictionary(lease => lease.Ticket.Number());
         foreach (var tenant in leases.GroupBy(lease => lease.Ticket.Tenant, lease => lease.Ticket.Number()))
@@ -68,11 +68,12 @@ internal sealed class VictimHistory
             Assert.True(_known.TryGetValue(number, out var known), $"Ticket {number} was never enqueued.");
             Assert.False(known.IsGone, $"Ticket {number} reappeared after it was removed.");
             Assert.True(lease.Deliveries > known.Deliveries, $"A delivery of ticket {number} was not counted.");
-            (known.IsStored, known.IsEnding, known.Deliveries) = (true, false, lease.Deliveries);
+            (known.IsStored, known.IsCompleting, known.Deliveries) = (true, false, lease.Deliveries);
         }
         foreach (var (number, known) in _known.Where(one => !found.ContainsKey(one.Key)))
         {
-            Assert.True(!known.IsStored || known.IsEnding || known.IsGone, $"Acknowledged ticket {number} was lost.");
+            Assert.True(
+                !known.IsStored || known.IsCompleting || known.IsGone, $"Acknowledged ticket {number} was lost.");
             known.IsGone = true;
         }
     }
@@ -88,11 +89,11 @@ internal sealed class VictimHistory
         _lastFirst[number % Tenants] = number;
     }
 
-    private sealed class Known
+    private sealed class TicketState
     {
         public bool IsStored { get; set; }
 
-        public bool IsEnding { get; set; }
+        public bool IsCompleting { get; set; }
 
         public bool IsGone { get; set; }
 

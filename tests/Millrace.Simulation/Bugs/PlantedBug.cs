@@ -76,5 +76,5 @@ public enum PlantedBug
 internal static class PlantedBugs
 {
     /// <summary>Returns whether the bug affects usage recording, shipping or sealing.</summary>
-    public static bool IsOfUsage(this PlantedBug bug) => bug >= PlantedBug.CutNotWritten;
+    public static bool IsUsageBug(this PlantedBug bug) => bug >= PlantedBug.CutNotWritten;
 }

@@ -25,20 +25,20 @@ internal sealed class SimClock(SimProcess process, TimeSpan skew) : TimeProvider
     private sealed class SimTimer(SimProcess process, TimerCallback callback, object? state) : ITimer
     {
         // Like a real timer, a simulated timer always fires slightly late.
-        private static readonly TimeSpan Least = TimeSpan.FromMicroseconds(20);
+        private static readonly TimeSpan MinimumDelay = TimeSpan.FromMicroseconds(20);
 
-        private int _setting;
+        private int _generation;
         private TimeSpan _period;
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
-            if (_setting < 0) return false;
+            if (_generation < 0) return false;
             _period = period;
-            Set(++_setting, dueTime);
+            Set(++_generation, dueTime);
             return true;
         }
 
-        public void Dispose() => _setting = -1;
+        public void Dispose() => _generation = -1;
 
         public ValueTask DisposeAsync()
         {
@@ -48,12 +48,12 @@ internal sealed class SimClock(SimProcess process, TimeSpan skew) : TimeProvider
 
         private void Set(int setting, TimeSpan due)
         {
-            if (due != Timeout.InfiniteTimeSpan) process.After(due + Least, () => Ring(setting));
+            if (due != Timeout.InfiniteTimeSpan) process.After(due + MinimumDelay, () => Fire(setting));
         }
 
-        private void Ring(int setting)
+        private void Fire(int setting)
         {
-            if (setting != _setting) return;
+            if (setting != _generation) return;
             if (_period > TimeSpan.Zero) Set(setting, _period);
             callback(state);
         }

@@ -47,7 +47,7 @@ internal sealed class SimProcess
     public void Kill(string why)
     {
         if (!IsAlive) return;
-        Say($"KILLED: {why}");
+        Log($"KILLED: {why}");
         IsAlive = false;
         Line.After(TimeSpan.Zero, null, () => Died?.Invoke());
     }
@@ -67,12 +67,12 @@ internal sealed class SimProcess
     public bool MayCrash { get; init; }
 
     /// <summary>Called with unexpected exceptions.</summary>
-    public Action<Exception>? Bug { get; init; }
+    public Action<Exception>? OnUnexpectedException { get; init; }
 
     /// <summary>Writes a line to the trace. The text is not formatted when tracing is off.</summary>
-    public void Say([InterpolatedStringHandlerArgument("")] ref SayText text)
+    public void Log([InterpolatedStringHandlerArgument("")] ref TraceText text)
     {
-        if (Line.Trace is { } trace) trace.Say(Line.Now, Name, text.ToString());
+        if (Line.Trace is { } trace) trace.Write(Line.Now, Name, text.ToString());
     }
 
     private async Task WatchAsync(Task task)
@@ -85,13 +85,13 @@ internal sealed class SimProcess
         {
             // Cancellation is expected.
         }
-        catch (SimDeathException)
+        catch (SimCrashException)
         {
             // The process crashed in synchronous code. The exception only unwinds the stack.
         }
-        catch (Exception exception) when (Bug is not null)
+        catch (Exception exception) when (OnUnexpectedException is not null)
         {
-            Bug(exception);
+            OnUnexpectedException(exception);
         }
     }
 
@@ -108,15 +108,15 @@ internal sealed class SimProcess
 }
 
 /// <summary>Unwinds the stack of a simulated process that has crashed.</summary>
-internal sealed class SimDeathException() : Exception("The simulated process was killed.");
+internal sealed class SimCrashException() : Exception("The simulated process was killed.");
 
 /// <summary>An interpolated string handler that formats text only when tracing is on.</summary>
 [InterpolatedStringHandler]
-internal readonly ref struct SayText
+internal readonly ref struct TraceText
 {
     private readonly System.Text.StringBuilder? _text;
 
-    public SayText(int literalLength, int formattedCount, SimProcess process, out bool isOn)
+    public TraceText(int literalLength, int formattedCount, SimProcess process, out bool isOn)
     {
         isOn = process.Line.Trace is not null;
         _text = isOn ? new(literalLength + (8 * formattedCount)) : null;
@@ -125,10 +125,10 @@ internal readonly ref struct SayText
     public void AppendLiteral(string text) => _text!.Append(text);
 
     public void AppendFormatted<T>(T value) =>
-        _text!.Append(value is Guid id ? ShortOf(id) : value?.ToString() ?? "");
+        _text!.Append(value is Guid id ? Abbreviate(id) : value?.ToString() ?? "");
 
     public override string ToString() => _text?.ToString() ?? "";
 
     // Uses the end of the ID, because the beginning is a timestamp.
-    private static string ShortOf(Guid id) => id.ToString("N")[^6..];
+    private static string Abbreviate(Guid id) => id.ToString("N")[^6..];
 }

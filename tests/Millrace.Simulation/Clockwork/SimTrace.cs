@@ -10,10 +10,10 @@ internal sealed class SimTrace
     private readonly Queue<string> _lines = new();
 
     /// <summary>Returns at most the given number of the most recent lines, oldest first.</summary>
-    public string Tell(int linesMax) => string.Join('\n', _lines.TakeLast(linesMax));
+    public string GetTail(int linesMax) => string.Join('\n', _lines.TakeLast(linesMax));
 
     /// <summary>Appends a line.</summary>
-    public void Say(TimeSpan now, string who, string what)
+    public void Write(TimeSpan now, string who, string what)
     {
         if (_lines.Count >= LinesMax) _lines.Dequeue();
         _lines.Enqueue(string.Create(CultureInfo.InvariantCulture, $"{now.TotalSeconds,10:0.0000} {who,-8} {what}"));
@@ -31,7 +31,7 @@ internal sealed class SimLog<T>(SimProcess process) : ILogger<T>
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception,
         Func<TState, Exception?, string> formatter) =>
-        process.Say($"log {formatter(state, exception)} {exception?.GetType().Name} {exception?.Message}");
+        process.Log($"log {formatter(state, exception)} {exception?.GetType().Name} {exception?.Message}");
 }
 
 /// <summary>Creates loggers that write to the trace.</summary>

@@ -2,7 +2,7 @@ namespace Millrace.Simulation.Clockwork;
 
 /// <summary>
 /// A single-threaded event loop that runs on virtual time. The same seed always produces the same events and the same
-/// <see cref="Print"/>.
+/// <see cref="EventHash"/>.
 /// </summary>
 /// <param name="seed">The seed for all random choices.</param>
 internal sealed class Timeline(int seed)
@@ -15,7 +15,7 @@ internal sealed class Timeline(int seed)
     private readonly PriorityQueue<SimEvent, (long At, long Turn)> _events = new();
     private readonly int _thread = Environment.CurrentManagedThreadId;
     private long _turn;
-    private volatile bool _isTorn;
+    private volatile bool _hasCrossThreadCall;
 
     /// <summary>The source of all random choices.</summary>
     public Random Chance { get; } = new(seed);
@@ -27,13 +27,13 @@ internal sealed class Timeline(int seed)
     public long Events { get; private set; }
 
     /// <summary>A hash of all events that have run.</summary>
-    public ulong Print { get; private set; } = 14695981039346656037;
+    public ulong EventHash { get; private set; } = 14695981039346656037;
 
     /// <summary>
     /// Whether another thread tried to schedule an event. If so, code has escaped its synchronization context and the
     /// seed is not reproducible.
     /// </summary>
-    public bool IsTorn => _isTorn;
+    public bool HasCrossThreadCall => _hasCrossThreadCall;
 
     /// <summary>The trace, or null if tracing is off.</summary>
     public SimTrace? Trace { get; init; }
@@ -46,7 +46,7 @@ internal sealed class Timeline(int seed)
     {
         if (Environment.CurrentManagedThreadId != _thread)
         {
-            _isTorn = true;
+            _hasCrossThreadCall = true;
             return;
         }
         var at = Now.Ticks + Math.Max(0, delay.Ticks);
@@ -71,7 +71,7 @@ internal sealed class Timeline(int seed)
         Now = TimeSpan.FromTicks(due.At);
         if (happens.Process is { IsAlive: false }) return true;
         Events++;
-        Print = ((((Print ^ (ulong)due.At) * FnvPrime) ^ (ulong)due.Turn) * FnvPrime);
+        EventHash = ((((EventHash ^ (ulong)due.At) * FnvPrime) ^ (ulong)due.Turn) * FnvPrime);
         SynchronizationContext.SetSynchronizationContext(happens.Process?.Context);
         happens.Act();
         return true;

@@ -12,23 +12,26 @@ namespace Millrace.Simulation.Ports;
 /// </summary>
 internal sealed class SimBroker
 {
-    private static readonly SqliteQueueOptions Roomy = new() { MemoryTicketsMax = 10_000, DiskTicketsMax = 10_000 };
+    private static readonly SqliteQueueOptions LargeLimits =
+        new() { MemoryTicketsMax = 10_000, DiskTicketsMax = 10_000 };
 
     private readonly PlantedBug _bug;
     private readonly List<SimQueue> _members = [];
 
-    public SimBroker(Timeline line, int cells, Judge checker, OrderJudge order, PlantedBug bug)
+    public SimBroker(Timeline line, int cells, InvariantChecker checker, OrderChecker order, PlantedBug bug)
     {
         _bug = bug;
         Order = order;
-        Process = new SimProcess(line, "broker", TimeSpan.Zero) { Bug = fault => checker.Bug("broker", fault) };
+        Process = new SimProcess(line, "broker",
+            TimeSpan.Zero)
+        { OnUnexpectedException = fault => checker.ReportException("broker", fault) };
         Cells = [.. Enumerable.Range(0, cells)
-            .Select(cell => new SimCell(this, cell, new LeaseDispatcher(Roomy, Process.Time), bug))];
+            .Select(cell => new SimCell(this, cell, new LeaseDispatcher(LargeLimits, Process.Time), bug))];
     }
 
     public SimProcess Process { get; }
 
-    public OrderJudge Order { get; }
+    public OrderChecker Order { get; }
 
     public IReadOnlyList<SimCell> Cells { get; }
 
@@ -40,24 +43,24 @@ internal sealed class SimBroker
     public void Leave(SimQueue member) => _members.Remove(member);
 
     /// <summary>Removes a cell's leader for the given time. Clients learn of each change after a delay.</summary>
-    public void Depose(int cell, TimeSpan time)
+    public void RemoveLeader(int cell, TimeSpan time)
     {
         var line = Process.Line;
         Order.CellsMayDiffer = true;
-        Process.Say($"cell {cell} has no leader for {time}");
-        Cells[cell].Depose();
-        TellAll(cell, false);
+        Process.Log($"cell {cell} has no leader for {time}");
+        Cells[cell].RemoveLeader();
+        NotifyClients(cell, false);
         line.After(time, Process, () =>
         {
             Cells[cell].Elect();
-            TellAll(cell, true);
+            NotifyClients(cell, true);
         });
     }
 
-    private void TellAll(int cell, bool isHealthy)
+    private void NotifyClients(int cell, bool isHealthy)
     {
         foreach (var member in _members)
-            member.Process.After(Process.Line.Between(1, 300), () => member.Hear(cell, isHealthy));
+            member.Process.After(Process.Line.Between(1, 300), () => member.SetCellHealth(cell, isHealthy));
     }
 }
 
@@ -70,7 +73,7 @@ internal sealed class SimCell(SimBroker broker, int number, LeaseDispatcher disp
 
     public int Number => number;
 
-    public LeaseDispatcher ManagementApp => dispatcher;
+    public LeaseDispatcher Dispatcher => dispatcher;
 
     public SimBroker Broker => broker;
 
@@ -103,7 +106,7 @@ internal sealed class SimCell(SimBroker broker, int number, LeaseDispatcher disp
 
     public void Remove(SimConnection connection) => _connections.Remove(connection);
 
-    public void Depose()
+    public void RemoveLeader()
     {
         HasLeader = false;
         // Tickets that were not replicated are lost with the leader.

@@ -23,10 +23,10 @@ internal sealed class SimConnection : IDisposable
     public SimConnection(SimCell cell, SimQueue member, IReadOnlyList<Lane> lanes, LeaseCredit credit)
     {
         (_cell, _member, _subscriber) = (cell, member, new LeaseSubscriber(lanes, credit));
-        _watching = credit.Watch(() => Broker.After(TimeSpan.Zero, cell.ManagementApp.Match));
+        _watching = credit.Watch(() => Broker.After(TimeSpan.Zero, cell.Dispatcher.Match));
         cell.Add(this);
-        member.Process.Died += OnDeath;
-        Broker.Watch(HandOutAsync());
+        member.Process.Died += OnWorkerCrashed;
+        Broker.Watch(DeliverAsync());
     }
 
     public SimCell Cell => _cell;
@@ -35,7 +35,7 @@ internal sealed class SimConnection : IDisposable
     public int Held => _held.Count;
 
     /// <summary>Whether the worker still considers the connection open.</summary>
-    public bool IsOpenThere { get; private set; } = true;
+    public bool IsOpenAtWorker { get; private set; } = true;
 
     private SimProcess Broker => _cell.Broker.Process;
 
@@ -44,16 +44,16 @@ internal sealed class SimConnection : IDisposable
     {
         if (!_isOpen) return;
         _isOpen = false;
-        Broker.Say($"{_member.Process.Name} loses cell {_cell.Number} with {_held.Count} leases: {why}");
+        Broker.Log($"{_member.Process.Name} loses cell {_cell.Number} with {_held.Count} leases: {why}");
         SynchronizationContext.SetSynchronizationContext(Broker.Context);
         _cell.Remove(this);
         Dispose();
         foreach (var held in _held.Values.OrderBy(held => held.Order))
-            _cell.ManagementApp.Requeue(_subscriber, held, TimeSpan.Zero);
+            _cell.Dispatcher.Requeue(_subscriber, held, TimeSpan.Zero);
         _held.Clear();
         _member.Process.After(Broker.Line.Between(1, 500), () =>
         {
-            IsOpenThere = false;
+            IsOpenAtWorker = false;
             _member.Lost(this);
         });
     }
@@ -71,61 +71,61 @@ internal sealed class SimConnection : IDisposable
     /// </summary>
     /// <param name="order">The sequence number of the ticket.</param>
     /// <param name="delay">The redelivery delay for a release, or null for a completion.</param>
-    public void Tell(long order, TimeSpan? delay)
+    public void SendSettlement(long order, TimeSpan? delay)
     {
-        _backAt = Later(_backAt);
-        Broker.After(_backAt - Broker.Line.Now, () => Hear(order, delay));
+        _backAt = GetArrivalTime(_backAt);
+        Broker.After(_backAt - Broker.Line.Now, () => ApplySettlement(order, delay));
     }
 
-    private void Hear(long order, TimeSpan? delay)
+    private void ApplySettlement(long order, TimeSpan? delay)
     {
         if (!_isOpen || !_held.Remove(order, out var held)) return;
-        if (delay is { } wait) _cell.ManagementApp.Requeue(_subscriber, held, wait);
-        else _cell.ManagementApp.Free(_subscriber, held.Lane);
+        if (delay is { } wait) _cell.Dispatcher.Requeue(_subscriber, held, wait);
+        else _cell.Dispatcher.Free(_subscriber, held.Lane);
     }
 
-    private async Task HandOutAsync()
+    private async Task DeliverAsync()
     {
         var closing = _closing.Token;
-        while (await _cell.ManagementApp.TakeAsync(_subscriber, closing) is { } waiting)
+        while (await _cell.Dispatcher.TakeAsync(_subscriber, closing) is { } waiting)
         {
             if (_cell.Overtakes(waiting))
             {
-                _cell.ManagementApp.Requeue(_subscriber, waiting, TimeSpan.FromMilliseconds(300));
+                _cell.Dispatcher.Requeue(_subscriber, waiting, TimeSpan.FromMilliseconds(300));
                 continue;
             }
             var taken = waiting with { Deliveries = waiting.Deliveries + 1 };
             if (!_isOpen)
             {
-                _cell.ManagementApp.Requeue(_subscriber, waiting, TimeSpan.Zero);
+                _cell.Dispatcher.Requeue(_subscriber, waiting, TimeSpan.Zero);
                 return;
             }
             _held.Add(taken.Order, taken);
-            _cell.Broker.Order.HandedOut(taken.Ticket!);
-            SayHandout(taken);
-            if (_member.CompletesAtHandout) Tell(taken.Order, null);
-            _thereAt = Later(_thereAt);
+            _cell.Broker.Order.RecordDelivery(taken.Ticket!);
+            LogDelivery(taken);
+            if (_member.CompletesOnDelivery) SendSettlement(taken.Order, null);
+            _thereAt = GetArrivalTime(_thereAt);
             _member.Process.After(_thereAt - Broker.Line.Now, () => _member.Take(new SimLease(this, taken)));
         }
     }
 
-    private void SayHandout(WaitingTicket taken)
+    private void LogDelivery(WaitingTicket taken)
     {
         if (Broker.Line.Trace is null) return;
         var ticket = taken.Ticket!;
         var copy = ticket.Hedge ? "hedge" : "attempt";
         var way = $"{ticket.Tenant} {taken.Lane}, {copy} {ticket.Attempt}, delivery {taken.Deliveries}";
-        Broker.Say($"delivers {ticket.Id} to {_member.Process.Name}: {way}");
+        Broker.Log($"delivers {ticket.Id} to {_member.Process.Name}: {way}");
     }
 
     // Returns an arrival time after that of the previous message, so that messages stay in order.
-    private TimeSpan Later(TimeSpan last)
+    private TimeSpan GetArrivalTime(TimeSpan last)
     {
         var at = Broker.Line.Now + _member.Delay();
         return at > last ? at : last + TimeSpan.FromTicks(1);
     }
 
-    private void OnDeath() => Broker.After(Broker.Line.Between(1, 200), () => Break("the worker crashed"));
+    private void OnWorkerCrashed() => Broker.After(Broker.Line.Between(1, 200), () => Break("the worker crashed"));
 }
 
 /// <summary>A lease held by a simulated worker.</summary>
@@ -140,7 +140,7 @@ internal sealed class SimLease(SimConnection connection, WaitingTicket held) : I
     public ValueTask<bool> CompleteAsync()
     {
         End(null);
-        return new(connection.IsOpenThere);
+        return new(connection.IsOpenAtWorker);
     }
 
     public ValueTask ReleaseAsync(TimeSpan delay)
@@ -153,6 +153,6 @@ internal sealed class SimLease(SimConnection connection, WaitingTicket held) : I
     {
         if (_ended) throw new InvalidOperationException("The lease has already been completed or released.");
         _ended = true;
-        if (connection.IsOpenThere) connection.Tell(held.Order, delay);
+        if (connection.IsOpenAtWorker) connection.SendSettlement(held.Order, delay);
     }
 }

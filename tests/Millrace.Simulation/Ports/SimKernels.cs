@@ -11,7 +11,7 @@ namespace Millrace.Simulation.Ports;
 /// A worker's simulated kernels. Conversions take virtual time, and poison images or injected faults crash them.
 /// </summary>
 internal sealed class SimKernels(
-    SimProcess process, Weather faults, Pictures images, PoisonJudge checker, double slowness)
+    SimProcess process, FaultModel faults, SimImageCatalog images, PoisonChecker checker, double slowness)
     : IKernelProvider, IQuarantineKernel
 {
     private static readonly TimeSpan HangsFor = TimeSpan.FromSeconds(5);
@@ -29,38 +29,38 @@ internal sealed class SimKernels(
     public async Task<KernelCallResult> ConvertAsync(ConversionRequest request)
     {
         var image = images.Find(request.Source.Span);
-        process.Say($"a kernel starts {image.Hash[..6]} ({image.Kind})");
-        image.Tries++;
-        var isSecond = image.Tries % 2 == 0;
+        process.Log($"a kernel starts {image.Hash[..6]} ({image.Kind})");
+        image.Attempts++;
+        var isSecond = image.Attempts % 2 == 0;
         await Task.Delay(process.Line.Between(15, 120) * slowness, process.Time);
         switch (image.Kind)
         {
-            case PictureKind.Crashes:
-                Killed(image);
-                return Dead(KernelTerminationCause.Signal);
-            case PictureKind.Hangs:
+            case SimImageKind.Crashes:
+                RecordCrash(image);
+                return CreateCrashResult(KernelTerminationCause.Signal);
+            case SimImageKind.Hangs:
                 await Task.Delay(HangsFor, process.Time);
-                Killed(image);
-                return Dead(KernelTerminationCause.Deadline);
-            case PictureKind.KillsWorkerByTurns when isSecond:
-                return new(Made(image), null, Held: true);
-            case PictureKind.KillsWorker or PictureKind.KillsWorkerByTurns:
-                Killed(image);
+                RecordCrash(image);
+                return CreateCrashResult(KernelTerminationCause.Deadline);
+            case SimImageKind.KillsWorkerByTurns when isSecond:
+                return new(CreateOutcome(image), null, Held: true);
+            case SimImageKind.KillsWorker or SimImageKind.KillsWorkerByTurns:
+                RecordCrash(image);
                 process.Kill("crashed by a poison image");
                 return await new TaskCompletionSource<KernelCallResult>().Task;
         }
-        if (!faults.KillsKernel()) return new(Made(image), null, Held: true);
-        process.Say($"the kernel converting {image.Hash[..6]} is killed externally");
-        image.Blamed++;
-        return Dead(KernelTerminationCause.Signal);
+        if (!faults.KillsKernel()) return new(CreateOutcome(image), null, Held: true);
+        process.Log($"the kernel converting {image.Hash[..6]} is killed externally");
+        image.ExternalKills++;
+        return CreateCrashResult(KernelTerminationCause.Signal);
     }
 
-    private void Killed(Picture image) => checker.Killed(
-        image.Hash, process, image.InTurn, image.Kind == PictureKind.KillsWorkerByTurns);
+    private void RecordCrash(SimImage image) => checker.RecordCrash(
+        image.Hash, process, image.IsSequential, image.Kind == SimImageKind.KillsWorkerByTurns);
 
-    private static KernelCallResult Dead(KernelTerminationCause cause) =>
+    private static KernelCallResult CreateCrashResult(KernelTerminationCause cause) =>
         new(null, new KernelTermination(cause, null, ""), Held: true);
 
-    private static ConversionOutcome Made(Picture image) => ConversionOutcome.From(
-        new ConvertedImage(image.Made, ImageFormat.Webp, 300, 300, 1, Picture.Header, null), default);
+    private static ConversionOutcome CreateOutcome(SimImage image) => ConversionOutcome.From(
+        new ConvertedImage(image.ExpectedResult, ImageFormat.Webp, 300, 300, 1, SimImage.Header, null), default);
 }

@@ -6,7 +6,7 @@ using Millrace.Simulation.Judging;
 namespace Millrace.Simulation.Ports;
 
 /// <summary>The shared poison log. Appended events are durable, and every member reads them in order.</summary>
-internal sealed class SimDeathLog(SimProcess broker, AcquittalJudge checker)
+internal sealed class SimPoisonLog(SimProcess broker, AcquittalChecker checker)
 {
     private readonly List<byte[]> _events = [];
     private readonly List<SimLedger> _members = [];
@@ -16,7 +16,7 @@ internal sealed class SimDeathLog(SimProcess broker, AcquittalJudge checker)
     public SimProcess Process => broker;
 
     /// <summary>Whether the log is unavailable.</summary>
-    public bool IsAway { get; set; }
+    public bool IsDown { get; set; }
 
     public void Join(SimLedger member) => _members.Add(member);
 
@@ -26,10 +26,10 @@ internal sealed class SimDeathLog(SimProcess broker, AcquittalJudge checker)
     /// <exception cref="IOException">The log is unavailable.</exception>
     public async Task<bool> AppendAsync(byte[] text)
     {
-        if (IsAway) throw new IOException("The poison ledger is unavailable.");
+        if (IsDown) throw new IOException("The poison ledger is unavailable.");
         _events.Add(text);
-        checker.Stored(PoisonEventSerializer.Read(text).Event!);
-        foreach (var member in _members) member.Call();
+        checker.RecordEvent(PoisonEventSerializer.Read(text).Event!);
+        foreach (var member in _members) member.Notify();
         await Task.Delay(broker.Line.Between(0.5, 5), broker.Time);
         return true;
     }
@@ -41,17 +41,17 @@ internal sealed class SimDeathLog(SimProcess broker, AcquittalJudge checker)
 internal sealed class SimLedger : IPoisonLedger
 {
     private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
-    private readonly SimDeathLog _log;
-    private readonly Wire _network;
+    private readonly SimPoisonLog _log;
+    private readonly SimNetwork _network;
     private readonly SimProcess _process;
     private readonly PlantedBug _bug;
     private PoisonState _state;
     private int _read;
     private bool _reading;
 
-    public SimLedger(SimDeathLog log, Wire network, SimProcess process, PlantedBug bug)
+    public SimLedger(SimPoisonLog log, SimNetwork network, SimProcess process, PlantedBug bug)
     {
         (_log, _network, _process, _bug) = (log, network, process, bug);
         var strikes = bug == PlantedBug.FourStrikes ? 4 : new PoisonRules().StrikesToQuarantine;
@@ -59,20 +59,20 @@ internal sealed class SimLedger : IPoisonLedger
         _state = new PoisonState(new PoisonRules { StrikesToQuarantine = strikes, AcquittalsMax = acquittals });
         log.Join(this);
         process.Died += () => log.Leave(this);
-        Call();
+        Notify();
     }
 
     public string? LagReason => _read < _log.Events.Count ? "The log has unread events." : null;
 
-    public int StrikesOf(Fingerprint fingerprint) => _state.CountStrikes(fingerprint, _process.Time.GetUtcNow());
+    public int CountStrikes(Fingerprint fingerprint) => _state.CountStrikes(fingerprint, _process.Time.GetUtcNow());
 
     public async Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
-        _process.Say($"reports {happened.Subject.ContentHash[..6]}: {Word(happened)}");
+        _process.Log($"reports {happened.Subject.ContentHash[..6]}: {Describe(happened)}");
         var isLost = happened is PoisonEvent.Struck ? PlantedBug.StrikeLost : PlantedBug.AcquittalLost;
         if (_bug == isLost) return PoisonVerdict.Suspect;
         while (!await TryAppendAsync(happened, cancellationToken))
-            await Task.Delay(Again, _process.Time, cancellationToken);
+            await Task.Delay(RetryDelay, _process.Time, cancellationToken);
         _state = _state.Apply(happened);
         return _state.GetVerdictForEvent(happened, _process.Time.GetUtcNow());
     }
@@ -86,11 +86,11 @@ internal sealed class SimLedger : IPoisonLedger
         _state.GetLiftableStrikes(image, request, _process.Time.GetUtcNow());
 
     /// <summary>Notifies this member that the log has new events.</summary>
-    public void Call()
+    public void Notify()
     {
         if (_reading || !_process.IsAlive) return;
         _reading = true;
-        _process.After(_network.Weather.Delay(), Read);
+        _process.After(_network.Faults.Delay(), Read);
     }
 
     private async Task<bool> TryAppendAsync(PoisonEvent happened, CancellationToken cancellationToken)
@@ -108,16 +108,16 @@ internal sealed class SimLedger : IPoisonLedger
         }
     }
 
-    private static string Word(PoisonEvent happened) =>
+    private static string Describe(PoisonEvent happened) =>
         happened is PoisonEvent.Struck { Strike: var strike } ? $"strike ({strike.Cause})" : "acquittal";
 
     private void Read()
     {
         _reading = false;
-        if (_log.IsAway || _network.Weather.IsCut(_process, _log.Process))
+        if (_log.IsDown || _network.Faults.IsPartitioned(_process, _log.Process))
         {
             _reading = true;
-            _process.After(Again, Read);
+            _process.After(RetryDelay, Read);
             return;
         }
         while (_read < _log.Events.Count)

@@ -16,12 +16,13 @@ internal sealed record EdgeListener(SimProcess Process, Dispatcher Open, Fleet F
 /// network is simulated; the dispatcher and the fleet are product code.
 /// </summary>
 internal sealed class SimLink(
-    SimProcess process, Wire network, Func<string, EdgeListener?> find, WorkerIdentity identity, EdgeClocks clocks,
+    SimProcess process, SimNetwork network, Func<string, EdgeListener?> find, WorkerIdentity identity,
+    EdgeClocks clocks,
     PlantedBug bug, Action<Ticket, SimProcess> started) : IEdgeLink
 {
     private const int SessionTriesMax = 2;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan GiveUpPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<string, SimSession> _sessions = [];
 
@@ -31,7 +32,7 @@ internal sealed class SimLink(
         try
         {
             return await InSessionAsync(ticket, listener, token => network.CallAsync(
-                process, listener.Process, "fetch", () => Task.FromResult(Fetch(listener, ticket)), Patience, token),
+                process, listener.Process, "fetch", () => Task.FromResult(Fetch(listener, ticket)), CallTimeout, token),
                 cancellationToken);
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
@@ -45,7 +46,7 @@ internal sealed class SimLink(
     public ValueTask NotifyStartedAsync(Ticket ticket)
     {
         started(ticket, process);
-        if (_sessions.TryGetValue(ticket.Source, out var session)) session.SayStarted(ticket.Id);
+        if (_sessions.TryGetValue(ticket.Source, out var session)) session.SendStarted(ticket.Id);
         return default;
     }
 
@@ -54,7 +55,8 @@ internal sealed class SimLink(
     {
         if (Listener(ticket) is not { } listener) return false;
         return await InSessionAsync(ticket, listener, async token => await network.CallAsync(
-            process, listener.Process, "deliver", () => Task.FromResult(Deliver(listener, ticket, outcome)), Patience,
+            process, listener.Process, "deliver", () => Task.FromResult(Deliver(listener, ticket, outcome)),
+            CallTimeout,
             token),
             cancellationToken) == Taken.Yes;
     }
@@ -68,11 +70,11 @@ internal sealed class SimLink(
             {
                 listener.Open.GaveUp(ticket.Id, identity.Instance);
                 return Task.FromResult(true);
-            }, GiveUpPatience, CancellationToken.None);
+            }, ReleaseTimeout, CancellationToken.None);
         }
         catch (IOException)
         {
-            if (_sessions.TryGetValue(ticket.Source, out var session)) session.SayLeft(ticket.Id);
+            if (_sessions.TryGetValue(ticket.Source, out var session)) session.SendLeft(ticket.Id);
         }
     }
 
@@ -106,7 +108,7 @@ internal sealed class SimLink(
         {
             var session = new SimSession(process, network, listener, identity, bug);
             return Task.FromResult((session, listener.Process.Time.GetUtcNow()));
-        }, Patience, cancellationToken);
+        }, CallTimeout, cancellationToken);
         clocks.Update(source, opened.Item2);
         if (!opened.session.IsOpen) throw new IOException("The session closed while it was being opened.");
         return _sessions[source] = opened.session;

@@ -11,7 +11,7 @@ namespace Millrace.Simulation.Ports;
 internal sealed class SimManagement
 {
     private const int PageEntries = 3;
-    private static readonly TimeSpan LivesFor = TimeSpan.FromSeconds(12);
+    private static readonly TimeSpan ReaderTimeout = TimeSpan.FromSeconds(12);
 
     private readonly Dictionary<string, IdentityEntry> _entries = [];
     private readonly Dictionary<string, TimeSpan> _readers = [];
@@ -19,21 +19,23 @@ internal sealed class SimManagement
     private TaskCompletionSource _changed = new();
     private long _forgottenBelow;
 
-    public SimManagement(Timeline line, Judge checker, PlantedBug bug)
+    public SimManagement(Timeline line, InvariantChecker checker, PlantedBug bug)
     {
         _bug = bug;
-        Process = new SimProcess(line, "manage", TimeSpan.Zero) { Bug = fault => checker.Bug("manage", fault) };
+        Process = new SimProcess(line, "manage",
+            TimeSpan.Zero)
+        { OnUnexpectedException = fault => checker.ReportException("manage", fault) };
     }
 
     public SimProcess Process { get; }
 
     /// <summary>Whether the service is unavailable.</summary>
-    public bool IsAway { get; set; }
+    public bool IsDown { get; set; }
 
     public long Revision { get; private set; }
 
     /// <summary>The number of feed readers that were active recently. At least 1.</summary>
-    public int LiveEdges => Math.Max(1, _readers.Values.Count(at => Process.Line.Now - at < LivesFor));
+    public int LiveEdges => Math.Max(1, _readers.Values.Count(at => Process.Line.Now - at < ReaderTimeout));
 
     /// <summary>All entries that are not removed.</summary>
     public IEnumerable<IdentityEntry> Live => _entries.Values.Where(entry => !entry.IsRemoved);
@@ -46,8 +48,8 @@ internal sealed class SimManagement
     {
         foreach (var entry in entries)
         {
-            _entries[NameOf(entry)] = entry with { Revision = ++Revision };
-            Process.Say($"revision {Revision}: {NameOf(entry)}{(entry.IsRemoved ? " is removed" : "")}");
+            _entries[GetName(entry)] = entry with { Revision = ++Revision };
+            Process.Log($"revision {Revision}: {GetName(entry)}{(entry.IsRemoved ? " is removed" : "")}");
         }
         SynchronizationContext.SetSynchronizationContext(Process.Context);
         _changed.TrySetResult();
@@ -55,40 +57,40 @@ internal sealed class SimManagement
     }
 
     /// <summary>Prunes the change history, so that lagging readers must load a snapshot.</summary>
-    public void Forget() => _forgottenBelow = Revision;
+    public void PruneHistory() => _forgottenBelow = Revision;
 
     /// <summary>Returns the current entry for a key, or null if the key is unknown.</summary>
     public KeyEntry? Key(KeyHash hash) => _entries.GetValueOrDefault("key/" + hash) as KeyEntry;
 
     public Task<IReadOnlyList<IdentityPage>> SnapshotAsync(string reader)
     {
-        Heard(reader);
+        RecordReader(reader);
         var entries = Live.OrderBy(entry => entry.Revision).ToArray();
         var pages = entries.Chunk(PageEntries).DefaultIfEmpty([]).ToArray();
         return Task.FromResult<IReadOnlyList<IdentityPage>>([.. pages.Select((page, number) =>
         {
             var isLast = number == pages.Length - 1;
-            return PageOf(page, isLast ? Revision : page[^1].Revision) with { IsLast = isLast };
+            return CreatePage(page, isLast ? Revision : page[^1].Revision) with { IsLast = isLast };
         })]);
     }
 
     public async Task<IdentityPage> ChangesAsync(string reader, long after, TimeSpan wait)
     {
-        Heard(reader);
+        RecordReader(reader);
         if (after >= _forgottenBelow && after >= Revision)
             await Task.WhenAny(_changed.Task, Task.Delay(wait, Process.Time));
-        Heard(reader);
+        RecordReader(reader);
         if (after < _forgottenBelow || after > Revision)
-            return PageOf([], Math.Min(after, Revision)) with { NeedsSnapshot = true };
+            return CreatePage([], Math.Min(after, Revision)) with { NeedsSnapshot = true };
         var entries = _entries.Values.Where(entry => entry.Revision > after).OrderBy(entry => entry.Revision).ToArray();
-        if (entries.Length <= PageEntries) return PageOf(entries, Revision);
+        if (entries.Length <= PageEntries) return CreatePage(entries, Revision);
         var page = entries[..PageEntries];
-        return PageOf(page, _bug == PlantedBug.PageCut ? Revision : page[^1].Revision);
+        return CreatePage(page, _bug == PlantedBug.PageCut ? Revision : page[^1].Revision);
     }
 
     public Task<IReadOnlyList<IdentityEntry>> FindKeyAsync(KeyHash hash)
     {
-        Serve();
+        ThrowIfDown();
         if (Key(hash) is not { } key || (key.IsRemoved && _bug != PlantedBug.KeyToldLate))
             return Task.FromResult<IReadOnlyList<IdentityEntry>>([]);
         if (_bug == PlantedBug.KeyToldLate) key = key with { IsRemoved = false, Revision = Revision };
@@ -98,22 +100,22 @@ internal sealed class SimManagement
 
     public Task<IdentityDigest> DigestAsync()
     {
-        Serve();
+        ThrowIfDown();
         return Task.FromResult(Digest);
     }
 
-    private void Heard(string reader)
+    private void RecordReader(string reader)
     {
-        Serve();
+        ThrowIfDown();
         _readers[reader] = Process.Line.Now;
     }
 
-    private void Serve()
+    private void ThrowIfDown()
     {
-        if (IsAway) throw new IOException("The management service is unavailable.");
+        if (IsDown) throw new IOException("The management service is unavailable.");
     }
 
-    private IdentityPage PageOf(IReadOnlyList<IdentityEntry> entries, long reaches) => new()
+    private IdentityPage CreatePage(IReadOnlyList<IdentityEntry> entries, long reaches) => new()
     {
         Entries = entries,
         Reaches = reaches,
@@ -122,7 +124,7 @@ internal sealed class SimManagement
         LiveEdges = LiveEdges,
     };
 
-    private static string NameOf(IdentityEntry entry) => entry switch
+    private static string GetName(IdentityEntry entry) => entry switch
     {
         PlanEntry plan => "plan/" + plan.Plan,
         TenantEntry tenant => "tenant/" + tenant.Tenant,

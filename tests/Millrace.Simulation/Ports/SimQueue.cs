@@ -11,10 +11,10 @@ namespace Millrace.Simulation.Ports;
 internal sealed class SimQueue : IJobQueue
 {
     private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly SimBroker _broker;
-    private readonly Wire _network;
+    private readonly SimNetwork _network;
     private readonly PlantedBug _bug;
     private readonly bool[] _healthy;
     private readonly Queue<SimLease> _leases = new();
@@ -23,7 +23,7 @@ internal sealed class SimQueue : IJobQueue
     private LeaseCredit? _credit;
     private TaskCompletionSource? _waiting;
 
-    public SimQueue(SimBroker broker, Wire network, SimProcess process, PlantedBug bug)
+    public SimQueue(SimBroker broker, SimNetwork network, SimProcess process, PlantedBug bug)
     {
         (_broker, _network, _bug, Process) = (broker, network, bug, process);
         _healthy = [.. broker.Cells.Select(cell => cell.HasLeader)];
@@ -33,15 +33,15 @@ internal sealed class SimQueue : IJobQueue
 
     public SimProcess Process { get; }
 
-    public bool CompletesAtHandout => _bug == PlantedBug.CompletedAtHandout;
+    public bool CompletesOnDelivery => _bug == PlantedBug.CompletedAtHandout;
 
     public IReadOnlyList<CellHealth> Health =>
         [.. _healthy.Select((isHealthy, cell) => new CellHealth(cell, isHealthy && !Flaps(), "", []))];
 
-    public TimeSpan Delay() => _network.Weather.Delay();
+    public TimeSpan Delay() => _network.Faults.Delay();
 
     /// <summary>Updates this client's view of whether a cell has a leader.</summary>
-    public void Hear(int cell, bool isHealthy) => _healthy[cell] = isHealthy;
+    public void SetCellHealth(int cell, bool isHealthy) => _healthy[cell] = isHealthy;
 
     public async Task<EnqueueOutcome> EnqueueAsync(Ticket ticket, CancellationToken cancellationToken)
     {
@@ -60,7 +60,7 @@ internal sealed class SimQueue : IJobQueue
             catch (IOException)
             {
                 // Publish again without a confirm. The ticket may then be stored twice.
-                await Task.Delay(Again, Process.Time, cancellationToken);
+                await Task.Delay(RetryDelay, Process.Time, cancellationToken);
             }
         }
     }
@@ -98,7 +98,7 @@ internal sealed class SimQueue : IJobQueue
 
     private void Connect(SimCell cell)
     {
-        if (!cell.HasLeader || _network.Weather.IsCut(Process, _broker.Process))
+        if (!cell.HasLeader || _network.Faults.IsPartitioned(Process, _broker.Process))
         {
             Reconnect(cell);
             return;

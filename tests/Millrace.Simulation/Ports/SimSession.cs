@@ -13,24 +13,25 @@ internal sealed class SimSession
 {
     private static readonly TimeSpan Ping = TimeSpan.FromSeconds(1);
     private const int SilentPings = 3;
-    private static readonly TimeSpan Resent = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RetransmitDelay = TimeSpan.FromMilliseconds(200);
 
     private readonly SimProcess _worker;
-    private readonly Wire _network;
+    private readonly SimNetwork _network;
     private readonly PlantedBug _bug;
     private readonly Membership _member;
     private readonly WorkerIdentity _identity;
-    private TimeSpan _heardAt;
+    private TimeSpan _lastArrival;
     private int _silent;
 
     /// <summary>Opens a session. Runs in the edge process.</summary>
-    public SimSession(SimProcess worker, Wire network, EdgeListener listener, WorkerIdentity identity, PlantedBug bug)
+    public SimSession(
+        SimProcess worker, SimNetwork network, EdgeListener listener, WorkerIdentity identity, PlantedBug bug)
     {
         (_worker, _network, Listener, _identity, _bug) = (worker, network, listener, identity, bug);
         _member = listener.Fleet.Join(identity, () => IsOpen = false);
-        worker.Died += () => Later(() => Lose("the worker crashed"));
-        listener.Process.Died += () => worker.After(network.Weather.Delay(), () => IsOpen = false);
-        listener.Process.After(Ping, Look);
+        worker.Died += () => DeliverInOrder(() => Lose("the worker crashed"));
+        listener.Process.Died += () => worker.After(network.Faults.Delay(), () => IsOpen = false);
+        listener.Process.After(Ping, CheckPing);
     }
 
     public EdgeListener Listener { get; }
@@ -41,40 +42,40 @@ internal sealed class SimSession
     public void End() => IsOpen = false;
 
     /// <summary>Notifies the edge that a kernel has started the ticket's image.</summary>
-    public void SayStarted(Guid ticket) => Say(() => Listener.Open.Started(ticket, _identity.Instance));
+    public void SendStarted(Guid ticket) => Send(() => Listener.Open.Started(ticket, _identity.Instance));
 
     /// <summary>Notifies the edge that the worker no longer holds the ticket.</summary>
-    public void SayLeft(Guid ticket) => Say(() => Listener.Open.Left(ticket, _identity.Instance));
+    public void SendLeft(Guid ticket) => Send(() => Listener.Open.Left(ticket, _identity.Instance));
 
     // Like TCP, retransmits for as long as the session is open.
-    private void Say(Action hears)
+    private void Send(Action hears)
     {
         if (!IsOpen) return;
-        if (_network.Weather.IsCut(_worker, Listener.Process)) _worker.After(Resent, () => Say(hears));
-        else Later(hears);
+        if (_network.Faults.IsPartitioned(_worker, Listener.Process)) _worker.After(RetransmitDelay, () => Send(hears));
+        else DeliverInOrder(hears);
     }
 
     // Schedules a message after all earlier messages.
-    private void Later(Action happens)
+    private void DeliverInOrder(Action happens)
     {
-        var at = Listener.Process.Line.Now + _network.Weather.Delay();
-        _heardAt = at > _heardAt ? at : _heardAt + TimeSpan.FromTicks(1);
-        Listener.Process.After(_heardAt - Listener.Process.Line.Now, happens);
+        var at = Listener.Process.Line.Now + _network.Faults.Delay();
+        _lastArrival = at > _lastArrival ? at : _lastArrival + TimeSpan.FromTicks(1);
+        Listener.Process.After(_lastArrival - Listener.Process.Line.Now, happens);
     }
 
     // Pings stop after recovery, because no more partitions occur and crashes are detected directly.
-    private void Look()
+    private void CheckPing()
     {
-        _silent = _network.Weather.IsCut(_worker, Listener.Process) || !_worker.IsAlive ? _silent + 1 : 0;
+        _silent = _network.Faults.IsPartitioned(_worker, Listener.Process) || !_worker.IsAlive ? _silent + 1 : 0;
         if (_silent >= SilentPings) Lose("pings timed out");
-        else if (IsOpen && (_silent > 0 || !_network.Weather.IsSettled)) Listener.Process.After(Ping, Look);
+        else if (IsOpen && (_silent > 0 || !_network.Faults.IsSettled)) Listener.Process.After(Ping, CheckPing);
     }
 
     private void Lose(string why)
     {
         IsOpen = false;
         if (!Listener.Fleet.Leave(_member)) return;
-        Listener.Process.Say($"lost {_worker.Name}: {why}");
+        Listener.Process.Log($"lost {_worker.Name}: {why}");
         if (_bug != PlantedBug.LossUnnoticed)
             Listener.Process.Watch(Listener.Open.WorkerLeftAsync(_identity, isOrderly: false));
     }

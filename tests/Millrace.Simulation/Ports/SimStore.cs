@@ -11,19 +11,21 @@ namespace Millrace.Simulation.Ports;
 internal sealed class SimBucket
 {
     private readonly SortedDictionary<string, (byte[] Bytes, DateTimeOffset At)> _objects = new(StringComparer.Ordinal);
-    private readonly Judge _checker;
+    private readonly InvariantChecker _checker;
     private readonly PlantedBug _bug;
 
-    public SimBucket(Timeline line, Judge checker, PlantedBug bug)
+    public SimBucket(Timeline line, InvariantChecker checker, PlantedBug bug)
     {
         (_checker, _bug) = (checker, bug);
-        Process = new SimProcess(line, "store", TimeSpan.Zero) { Bug = fault => checker.Bug("store", fault) };
+        Process = new SimProcess(
+            line, "store", TimeSpan.Zero)
+        { OnUnexpectedException = fault => checker.ReportException("store", fault) };
     }
 
     public SimProcess Process { get; }
 
     /// <summary>Whether the store is unavailable.</summary>
-    public bool IsAway { get; set; }
+    public bool IsDown { get; set; }
 
     public byte[]? Read(ObjectKey key) => _objects.TryGetValue(key.ToString(), out var found) ? found.Bytes : null;
 
@@ -36,7 +38,7 @@ internal sealed class SimBucket
         var isBlind = _bug == PlantedBug.OutcomeOverwritten && IsOutcome(key);
         if (mode == PutMode.Create && !isCreated && !isBlind) return PutOutcome.Exists;
         if (!isCreated && IsOutcome(key) && !before.Bytes.AsSpan().SequenceEqual(bytes))
-            _checker.Broken("outcome", $"the outcome {key} was overwritten");
+            _checker.ReportViolation("outcome", $"the outcome {key} was overwritten");
         _objects[key.ToString()] = (bytes, Process.Time.GetUtcNow());
         return PutOutcome.Stored;
     }
@@ -44,7 +46,7 @@ internal sealed class SimBucket
     public bool Delete(ObjectKey key)
     {
         if (IsOutcome(key) && _objects.ContainsKey(key.ToString()))
-            _checker.Broken("outcome", $"the outcome {key} was deleted before it expired");
+            _checker.ReportViolation("outcome", $"the outcome {key} was deleted before it expired");
         return _objects.Remove(key.ToString());
     }
 
@@ -57,16 +59,16 @@ internal sealed class SimBucket
 }
 
 /// <summary>One process's client for the simulated object store.</summary>
-internal sealed class SimStore(SimBucket bucket, Wire network, SimProcess process) : IObjectStore
+internal sealed class SimStore(SimBucket bucket, SimNetwork network, SimProcess process) : IObjectStore
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
 
     public async Task<PutOutcome> PutAsync(
         ObjectKey key, Stream content, long length, PutMode mode, CancellationToken cancellationToken)
     {
         using var copy = new MemoryStream();
         await content.CopyToAsync(copy, cancellationToken);
-        process.Say($"puts {key} ({mode})");
+        process.Log($"puts {key} ({mode})");
         return await CallAsync($"put {key}", () => bucket.Put(key, copy.ToArray(), mode), cancellationToken);
     }
 
@@ -98,13 +100,13 @@ internal sealed class SimStore(SimBucket bucket, Wire network, SimProcess proces
     {
         try
         {
-            return await network.CallAsync(process, bucket.Process, step, ServeAsync, Patience, cancellationToken);
+            return await network.CallAsync(process, bucket.Process, step, ServeAsync, CallTimeout, cancellationToken);
         }
         catch (IOException exception)
         {
             throw new ObjectStoreException(ObjectStoreFault.Unavailable, exception.Message, exception);
         }
 
-        Task<T> ServeAsync() => bucket.IsAway ? throw new IOException("The store is down.") : Task.FromResult(serve());
+        Task<T> ServeAsync() => bucket.IsDown ? throw new IOException("The store is down.") : Task.FromResult(serve());
     }
 }

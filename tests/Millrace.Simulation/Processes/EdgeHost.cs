@@ -33,7 +33,7 @@ internal sealed class EdgeHost(Region region, int number)
     private int _starts;
 
     /// <summary>The running edge, or null while the edge is down.</summary>
-    public EdgeProcess? Now { get; private set; }
+    public EdgeProcess? Current { get; private set; }
 
     /// <summary>The listener of the most recently started edge.</summary>
     public EdgeListener? Last { get; private set; }
@@ -44,12 +44,12 @@ internal sealed class EdgeHost(Region region, int number)
         var process = region.NewProcess($"edge{number}.{++_starts}");
         process.Died += () =>
         {
-            Now = null;
+            Current = null;
             region.Line.After(region.Line.Between(200, 3000), null, Start);
         };
         SynchronizationContext.SetSynchronizationContext(process.Context);
-        Now = Compose(process);
-        Last = Now.Listener;
+        Current = Compose(process);
+        Last = Current.Listener;
     }
 
     private EdgeProcess Compose(SimProcess process)
@@ -59,11 +59,11 @@ internal sealed class EdgeHost(Region region, int number)
         var gate = new AdmissionGate(
             Admission, () => region.Bug == PlantedBug.RateNotShared ? 1 : known.LiveEdges, Limits,
             new AdmissionMetrics(region), process.Time);
-        var queue = new SimQueue(region.Broker, region.Wire, process, region.Bug);
+        var queue = new SimQueue(region.Broker, region.Network, process, region.Bug);
         var fleet = new Fleet(process.Time);
-        var ledger = new SimLedger(region.Deaths, region.Wire, process, region.Bug);
+        var ledger = new SimLedger(region.PoisonLog, region.Network, process, region.Bug);
         var (dispatcher, sight) = Dispatch(process, queue, ledger, fleet);
-        var store = new SimStore(region.Bucket, region.Wire, process);
+        var store = new SimStore(region.Bucket, region.Network, process);
         var objects = new JobRepository(store);
         var acceptance = new JobAcceptance(
             store, objects, queue, Jobs, process.Time, new SimLog<JobAcceptance>(process));
@@ -76,7 +76,7 @@ internal sealed class EdgeHost(Region region, int number)
 
     private KeyLookup Follow(SimProcess process, IdentityCache known)
     {
-        var feed = new SimFeed(region.Management, region.Wire, process);
+        var feed = new SimFeed(region.Management, region.Network, process);
         var reader = new IdentityReader($"edge-{number}", IdentityRole.Edge);
         var metrics = new IdentityMetrics(region, known);
         var backoff = new FeedBackoff(new Jitter(new Random(region.Line.Chance.Next())), Identity, process.Time);
@@ -96,20 +96,20 @@ internal sealed class EdgeHost(Region region, int number)
         var options = Options.Create(new DispatchOptions { Name = process.Name });
         var sight = new FirstSightGate(options);
         var metrics = new DispatchMetrics(region, fleet, sight);
-        var hedges = Practised(new HedgingPolicy(options));
+        var hedges = WarmUp(new HedgingPolicy(options));
         var poison = new PoisonCheck(ledger, fleet, options, process.Time, new SimLog<PoisonCheck>(process));
         var tickets = new TicketWriter(queue, new EdgeAddress { Source = process.Name }, process.Time);
         var dispatcher = new Dispatcher(
             queue, tickets, hedges, fleet, poison, sight, metrics, new TicketTrace(new SimLogs(process)), options,
             process.Time, new SimLog<Dispatcher>(process))
         {
-            FaultHook = Distortion.Of(region.Bug),
+            FaultHook = DispatchFaults.CreateHook(region.Bug),
         };
         return (dispatcher, sight);
     }
 
     // A new edge has too few latency samples to hedge, so add samples of fast conversions.
-    private static HedgingPolicy Practised(HedgingPolicy hedges)
+    private static HedgingPolicy WarmUp(HedgingPolicy hedges)
     {
         for (var conversion = 0; conversion < 100; conversion++)
         {

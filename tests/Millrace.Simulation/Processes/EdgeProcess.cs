@@ -27,26 +27,26 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
     public EdgeParts Parts => parts;
 
     /// <summary>The number of requests that hold an admission slot.</summary>
-    public int Places { get; private set; }
+    public int HeldSlots { get; private set; }
 
     /// <summary>Handles a request.</summary>
     /// <param name="aborted">Canceled when the client disconnects.</param>
-    public async Task<SimAnswer> ServeAsync(SimRequest request, CancellationToken aborted)
+    public async Task<SimResponse> ServeAsync(SimRequest request, CancellationToken aborted)
     {
-        if (await CallerAsync(request.Key) is not { } caller) return SimAnswer.Refused("key");
+        if (await CallerAsync(request.Key) is not { } caller) return SimResponse.Reject("key");
         var step = parts.Gate.TakeToken(caller);
-        region.Rates.Asked(process, caller.Tenant, step.IsTaken, parts.Known.LiveEdges);
-        if (!step.IsTaken) return SimAnswer.Refused("rate");
+        region.Rates.RecordRequest(process, caller.Tenant, step.IsTaken, parts.Known.LiveEdges);
+        if (!step.IsTaken) return SimResponse.Reject("rate");
         var place = parts.Gate.Enter(caller, Lane.Interactive, request.Picture.Bytes.Length, ConvertDeadline, out _);
-        if (place is null) return SimAnswer.Refused("slot");
-        Places++;
+        if (place is null) return SimResponse.Reject("slot");
+        HeldSlots++;
         try
         {
             return request.IsJob ? await AcceptAsync(request) : await ConvertAsync(request, aborted);
         }
         finally
         {
-            Places--;
+            HeldSlots--;
             if (region.Bug != PlantedBug.PlaceKept || !aborted.IsCancellationRequested) place.Dispose();
         }
     }
@@ -66,11 +66,11 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
     private KeyLookupResult Find(IdentityTable table, KeyHash hash)
     {
         var finding = table.Find(hash, process.Time.GetUtcNow());
-        region.Keys.Found(process.Name, hash, table, finding.Standing);
+        region.Keys.CheckLookup(process.Name, hash, table, finding.Standing);
         return finding;
     }
 
-    private async Task<SimAnswer> ConvertAsync(SimRequest request, CancellationToken aborted)
+    private async Task<SimResponse> ConvertAsync(SimRequest request, CancellationToken aborted)
     {
         var order = new ConversionOrder
         {
@@ -78,29 +78,29 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
             Tenant = request.Tenant,
             Request = new ConversionRequest(request.Picture.Bytes, Small),
             ContentHash = request.Picture.Hash,
-            Header = Picture.Header,
+            Header = SimImage.Header,
             Remaining = ConvertDeadline,
         };
         if (region.Bug == PlantedBug.GateOpen) await OpenGateAsync(request);
         var outcome = await parts.Dispatcher.ConvertAsync(order, aborted);
-        return new SimAnswer(outcome.Failure?.ToString() ?? "converted", outcome.Image?.Bytes.ToArray());
+        return new SimResponse(outcome.Failure?.ToString() ?? "converted", outcome.Image?.Bytes.ToArray());
     }
 
-    private async Task<SimAnswer> AcceptAsync(SimRequest request)
+    private async Task<SimResponse> AcceptAsync(SimRequest request)
     {
         var draft = new JobDraft
         {
             Id = request.Id,
             Tenant = request.Tenant,
-            Source = new DraftImage(request.Picture.Bytes, request.Picture.Hash, Picture.Header),
+            Source = new DraftImage(request.Picture.Bytes, request.Picture.Hash, SimImage.Header),
             Transforms = [new JobTransform(JobTransform.DefaultName, Small.ToString())],
             Keep = TimeSpan.FromDays(1),
             Key = request.IdempotencyKey,
         };
         var accepted = await parts.Acceptance.AcceptAsync(draft);
         return accepted.Problem is { } problem
-            ? SimAnswer.Refused(problem.Kind.Code)
-            : new SimAnswer("accepted", null) { Job = accepted.Record!.Id };
+            ? SimResponse.Reject(problem.Kind.Code)
+            : new SimResponse("accepted", null) { Job = accepted.Record!.Id };
     }
 
     // Planted bug: marks every image as already known to be harmless.
@@ -117,17 +117,17 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
 /// <param name="IsJob">Whether the request creates a durable job.</param>
 /// <param name="IdempotencyKey">The job's idempotency key, or null for none.</param>
 internal sealed record SimRequest(
-    Guid Id, string Tenant, KeyHash Key, Picture Picture, bool IsJob, string? IdempotencyKey = null);
+    Guid Id, string Tenant, KeyHash Key, SimImage Picture, bool IsJob, string? IdempotencyKey = null);
 
 /// <summary>A simulated response.</summary>
 /// <param name="Word">"converted", "accepted", the name of a failure, or the reason for a rejection.</param>
 /// <param name="Made">The converted bytes, or null if there are none.</param>
-internal sealed record SimAnswer(string Word, byte[]? Made)
+internal sealed record SimResponse(string Word, byte[]? Made)
 {
-    public bool IsRefused { get; private init; }
+    public bool IsRejected { get; private init; }
 
     /// <summary>The ID of the accepted job.</summary>
     public Guid Job { get; init; }
 
-    public static SimAnswer Refused(string why) => new(why, null) { IsRefused = true };
+    public static SimResponse Reject(string why) => new(why, null) { IsRejected = true };
 }

@@ -18,24 +18,24 @@ internal sealed class Region : IMeterFactory
     public const int CellCount = 2;
 
     private readonly List<Meter> _meters = [];
-    private readonly Dictionary<Picture, HashSet<SimProcess>> _started = [];
+    private readonly Dictionary<SimImage, HashSet<SimProcess>> _started = [];
     private readonly HashSet<(Guid Ticket, SimProcess Worker)> _begun = [];
 
     public Region(Timeline line, PlantedBug bug)
     {
-        (Line, Bug, Judge) = (line, bug, new Judge(line));
-        Weather = new Weather(line);
-        Wire = new Wire(line, Weather);
-        Poison = new PoisonJudge(Judge, line, Weather, EdgeCount, Kernels);
-        Order = new OrderJudge(Judge);
-        Usage = new UsageJudge(Judge);
-        Broker = new SimBroker(line, CellCount, Judge, Order, bug);
-        Acquittals = new AcquittalJudge(Judge, line, Weather);
-        Deaths = new SimDeathLog(Broker.Process, Acquittals);
-        Bucket = new SimBucket(line, Judge, bug);
-        Management = new SimManagement(line, Judge, bug);
-        Keys = new KeyJudge(Judge, Management);
-        Rates = new RateJudge(Judge, line, Traffic.PerSecond, Traffic.Burst, EdgeCount);
+        (Line, Bug, Checker) = (line, bug, new InvariantChecker(line));
+        Faults = new FaultModel(line);
+        Network = new SimNetwork(line, Faults);
+        Poison = new PoisonChecker(Checker, line, Faults, EdgeCount, Kernels);
+        Order = new OrderChecker(Checker);
+        Usage = new UsageChecker(Checker);
+        Broker = new SimBroker(line, CellCount, Checker, Order, bug);
+        Acquittals = new AcquittalChecker(Checker, line, Faults);
+        PoisonLog = new SimPoisonLog(Broker.Process, Acquittals);
+        Bucket = new SimBucket(line, Checker, bug);
+        Management = new SimManagement(line, Checker, bug);
+        Keys = new KeyChecker(Checker, Management);
+        Rates = new RateChecker(Checker, line, Traffic.PerSecond, Traffic.Burst, EdgeCount);
         Edges = [.. Enumerable.Range(0, EdgeCount).Select(number => new EdgeHost(this, number))];
         Workers = [.. Enumerable.Range(0, WorkerCount).Select(number => new WorkerHost(this, number))];
     }
@@ -44,55 +44,55 @@ internal sealed class Region : IMeterFactory
 
     public PlantedBug Bug { get; }
 
-    public Judge Judge { get; }
+    public InvariantChecker Checker { get; }
 
-    public Weather Weather { get; }
+    public FaultModel Faults { get; }
 
-    public Wire Wire { get; }
+    public SimNetwork Network { get; }
 
-    public PoisonJudge Poison { get; }
+    public PoisonChecker Poison { get; }
 
-    public AcquittalJudge Acquittals { get; }
+    public AcquittalChecker Acquittals { get; }
 
-    public OrderJudge Order { get; }
+    public OrderChecker Order { get; }
 
-    public UsageJudge Usage { get; }
+    public UsageChecker Usage { get; }
 
-    public KeyJudge Keys { get; }
+    public KeyChecker Keys { get; }
 
-    public RateJudge Rates { get; }
+    public RateChecker Rates { get; }
 
     public SimBroker Broker { get; }
 
-    public SimDeathLog Deaths { get; }
+    public SimPoisonLog PoisonLog { get; }
 
     public SimBucket Bucket { get; }
 
     public SimManagement Management { get; }
 
-    public Pictures Pictures { get; } = new();
+    public SimImageCatalog Images { get; } = new();
 
     public IReadOnlyList<EdgeHost> Edges { get; }
 
     public IReadOnlyList<WorkerHost> Workers { get; }
 
     /// <summary>Maps each request ID or job ID to its image.</summary>
-    public Dictionary<Guid, Picture> Tickets { get; } = [];
+    public Dictionary<Guid, SimImage> Tickets { get; } = [];
 
     /// <summary>The names of workers that were partitioned from an edge at any time.</summary>
-    public HashSet<string> CutEver { get; } = [];
+    public HashSet<string> PartitionedWorkers { get; } = [];
 
     /// <summary>Stops fault injection and ends all outages.</summary>
     public void Clear()
     {
-        Weather.Clear();
-        (Deaths.IsAway, Bucket.IsAway, Management.IsAway) = (false, false, false);
+        Faults.Clear();
+        (PoisonLog.IsDown, Bucket.IsDown, Management.IsDown) = (false, false, false);
     }
 
     /// <summary>Marks the end of recovery. Any later service failure is a violation.</summary>
     public void Settle()
     {
-        Weather.Settle();
+        Faults.Settle();
         Rates.Settled();
     }
 
@@ -100,19 +100,23 @@ internal sealed class Region : IMeterFactory
     public SimProcess NewProcess(string name)
     {
         var skew = Line.Between(-20_000, 20_000);
-        return new SimProcess(Line, name, skew) { Bug = fault => Judge.Bug(name, fault), MayCrash = true };
+        return new SimProcess(Line, name, skew)
+        {
+            OnUnexpectedException = fault => Checker.ReportException(name, fault),
+            MayCrash = true
+        };
     }
 
     /// <summary>Finds the edge that a ticket names as its source.</summary>
     public EdgeListener? Find(string source) =>
-        Edges.Select(edge => edge.Now?.Listener).FirstOrDefault(listener => listener?.Process.Name == source)
+        Edges.Select(edge => edge.Current?.Listener).FirstOrDefault(listener => listener?.Process.Name == source)
         ?? Edges.Select(edge => edge.Last).FirstOrDefault(listener => listener?.Process.Name == source);
 
     /// <summary>Records that a worker started a ticket's image on a kernel.</summary>
     public void Started(Ticket ticket, SimProcess worker)
     {
         if (!Tickets.TryGetValue(ticket.Id, out var image)) return;
-        if (ticket.Hedge || !_begun.Add((ticket.Id, worker))) Poison.Doubled(image.Hash);
+        if (ticket.Hedge || !_begun.Add((ticket.Id, worker))) Poison.RecordDuplicate(image.Hash);
         if (!_started.TryGetValue(image, out var workers)) _started.Add(image, workers = []);
         workers.Add(worker);
     }
@@ -121,9 +125,9 @@ internal sealed class Region : IMeterFactory
     /// Returns whether an image may have received a strike through no fault of its own: its kernel was killed
     /// externally, or a worker that had started it was lost.
     /// </summary>
-    public bool IsBlamed(Picture image) => image.Blamed > 0
+    public bool IsBlamed(SimImage image) => image.ExternalKills > 0
         || (_started.TryGetValue(image, out var workers)
-            && workers.Any(worker => !worker.IsAlive || CutEver.Contains(worker.Name)));
+            && workers.Any(worker => !worker.IsAlive || PartitionedWorkers.Contains(worker.Name)));
 
     /// <inheritdoc/>
     public Meter Create(MeterOptions options)

@@ -20,10 +20,10 @@ internal sealed class Traffic(Region region)
 
     private const int TenantCount = 3;
     private const int ChangesMax = 7;
-    private const int PillsInTurn = 4;
+    private const int SequentialCopies = 4;
 
     // An image that crashes on every second attempt needs more copies, because acquittals remove some of its strikes.
-    private const int PillsByTurns = 8;
+    private const int IntermittentCopies = 8;
     private const int BlamedMax = 2;
     private const string Plan = "free";
 
@@ -40,39 +40,39 @@ internal sealed class Traffic(Region region)
     };
 
     private readonly List<(string Tenant, KeyEntry Key, bool IsRevoked)> _keys = [];
-    private readonly List<Picture> _images = [];
+    private readonly List<SimImage> _images = [];
     private readonly Dictionary<Guid, SimRequest> _jobs = [];
     private readonly Timeline _line = region.Line;
     private readonly SimProcess _client = new(region.Line, "client", TimeSpan.Zero)
     {
-        Bug = fault => region.Judge.Bug("client", fault),
+        OnUnexpectedException = fault => region.Checker.ReportException("client", fault),
     };
 
     private int _keyNumber;
-    private int _asked;
+    private int _idempotencyKeys;
 
     /// <summary>The number of requests in flight. A request ends with a response or with a crash of its edge.</summary>
     public int Open { get; private set; }
 
     /// <summary>The number of images that still have sequential copies to send.</summary>
-    public int Turns { get; private set; }
+    public int PendingSequences { get; private set; }
 
     /// <summary>The accepted jobs, by job ID.</summary>
     public IReadOnlyDictionary<Guid, SimRequest> Accepted => _jobs;
 
     /// <summary>The number of responses with each outcome.</summary>
-    public SortedDictionary<string, int> Words { get; } = new(StringComparer.Ordinal);
+    public SortedDictionary<string, int> Outcomes { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Creates the initial plan, tenants and keys.</summary>
-    public void Found()
+    public void CreateAccounts()
     {
         region.Management.Put(new PlanEntry { Revision = 0, Plan = Plan, Limits = Limits });
         foreach (var tenant in Tenants)
         {
             region.Management.Put(
                 new TenantEntry { Revision = 0, Tenant = tenant, Plan = Plan, State = TenantState.Active });
-            MakeKey(tenant);
-            MakeKey(tenant);
+            CreateKey(tenant);
+            CreateKey(tenant);
         }
     }
 
@@ -83,7 +83,7 @@ internal sealed class Traffic(Region region)
     {
         for (var change = _line.Chance.Next(1, ChangesMax); change > 0; change--)
         {
-            if (_line.Hits(0.6)) MakeKey($"tenant-{_line.Chance.Next(TenantCount)}");
+            if (_line.Hits(0.6)) CreateKey($"tenant-{_line.Chance.Next(TenantCount)}");
             else RevokeKey();
         }
     }
@@ -92,7 +92,7 @@ internal sealed class Traffic(Region region)
     public void Flood()
     {
         var (tenant, key, _) = _keys[0];
-        var image = region.Pictures.Add(PictureKind.Harmless);
+        var image = region.Images.Add(SimImageKind.Harmless);
         foreach (var edge in region.Edges)
         {
             for (var request = 0; request < Burst; request++)
@@ -105,13 +105,13 @@ internal sealed class Traffic(Region region)
     {
         var kind = _line.Chance.Next(20) switch
         {
-            0 => PictureKind.Crashes,
-            1 => PictureKind.Hangs,
-            2 => PictureKind.KillsWorker,
-            _ => PictureKind.Harmless,
+            0 => SimImageKind.Crashes,
+            1 => SimImageKind.Hangs,
+            2 => SimImageKind.KillsWorker,
+            _ => SimImageKind.Harmless,
         };
         var isCopy = _images.Count > 0 && _line.Hits(0.3);
-        var image = isCopy ? _images[_line.Chance.Next(_images.Count)] : region.Pictures.Add(kind);
+        var image = isCopy ? _images[_line.Chance.Next(_images.Count)] : region.Images.Add(kind);
         if (!isCopy) _images.Add(image);
         var request = Request(image, isJob: _line.Hits(0.3), mayBeRevoked: true);
         Send(request, AnyEdge(), hangsUp: _line.Hits(0.1));
@@ -120,13 +120,13 @@ internal sealed class Traffic(Region region)
     /// <summary>
     /// Sends a request with a new image and a valid key. The request must be served, because faults have stopped.
     /// </summary>
-    public void SendSure(PictureKind kind, bool isJob) =>
-        Send(Request(region.Pictures.Add(kind), isJob, mayBeRevoked: false), AnyEdge(), hangsUp: false);
+    public void SendValid(SimImageKind kind, bool isJob) =>
+        Send(Request(region.Images.Add(kind), isJob, mayBeRevoked: false), AnyEdge(), hangsUp: false);
 
     /// <summary>Sends copies of a poison image to all edges concurrently.</summary>
-    public void SendPillsAtOnce(PictureKind kind)
+    public void SendPoisonConcurrently(SimImageKind kind)
     {
-        var poison = region.Pictures.Add(kind);
+        var poison = region.Images.Add(kind);
         foreach (var edge in region.Edges)
         {
             for (var copy = 0; copy < 3; copy++)
@@ -135,28 +135,28 @@ internal sealed class Traffic(Region region)
     }
 
     /// <summary>Sends copies of a poison image sequentially, leaving time for each strike to propagate.</summary>
-    public void SendPillsInTurn(PictureKind kind) => SendInTurn(
-        region.Pictures.Add(kind, isSequential: true),
-        kind == PictureKind.KillsWorkerByTurns ? PillsByTurns : PillsInTurn);
+    public void SendPoisonSequentially(SimImageKind kind) => SendSequentially(
+        region.Images.Add(kind, isSequential: true),
+        kind == SimImageKind.KillsWorkerByTurns ? IntermittentCopies : SequentialCopies);
 
     /// <summary>Resends harmless images that may have received a strike, twice each and sequentially.</summary>
     public void SendBlamedAgain()
     {
-        var blamed = _images.Where(image => image.Kind == PictureKind.Harmless && region.IsBlamed(image));
-        foreach (var image in blamed.Take(BlamedMax).ToArray()) SendInTurn(image, 2);
+        var blamed = _images.Where(image => image.Kind == SimImageKind.Harmless && region.IsBlamed(image));
+        foreach (var image in blamed.Take(BlamedMax).ToArray()) SendSequentially(image, 2);
     }
 
-    private void SendInTurn(Picture image, int left)
+    private void SendSequentially(SimImage image, int left)
     {
-        Turns++;
+        PendingSequences++;
         SendNext(image, left);
     }
 
-    private void SendNext(Picture image, int left)
+    private void SendNext(SimImage image, int left)
     {
         if (left == 0)
         {
-            Turns--;
+            PendingSequences--;
             return;
         }
         Send(Request(image, false, mayBeRevoked: false), AnyEdge(), hangsUp: false,
@@ -165,18 +165,18 @@ internal sealed class Traffic(Region region)
 
     private EdgeHost AnyEdge() => region.Edges[_line.Chance.Next(region.Edges.Count)];
 
-    private SimRequest Request(Picture image, bool isJob, bool mayBeRevoked)
+    private SimRequest Request(SimImage image, bool isJob, bool mayBeRevoked)
     {
         var usable = _keys.Where(key => mayBeRevoked || !key.IsRevoked).ToArray();
         // Prefer the newest key, because edges are least likely to know it yet.
         var (tenant, entry, _) = _line.Hits(0.5) ? usable[^1] : usable[_line.Chance.Next(usable.Length)];
-        var idempotency = isJob && _line.Hits(0.5) ? $"key-{_asked++}" : null;
+        var idempotency = isJob && _line.Hits(0.5) ? $"key-{_idempotencyKeys++}" : null;
         return new SimRequest(_client.NewId(), tenant, entry.Hash, image, isJob, idempotency);
     }
 
     private void Send(SimRequest request, EdgeHost post, bool hangsUp, Action? then = null)
     {
-        if (post.Now is not { } edge)
+        if (post.Current is not { } edge)
         {
             if (then is not null) _client.After(TimeSpan.Zero, then);
             return;
@@ -185,7 +185,7 @@ internal sealed class Traffic(Region region)
         region.Tickets[request.Id] = request.Picture;
         var (image, what) = (request.Picture, request.IsJob ? "job" : "request");
         var to = edge.Process.Name;
-        _client.Say($"{what} {request.Id} of {request.Tenant} to {to}: {image.Hash[..6]} {image.Kind}");
+        _client.Log($"{what} {request.Id} of {request.Tenant} to {to}: {image.Hash[..6]} {image.Kind}");
         Open++;
         var hangingUp = new CancellationTokenSource();
         var isOver = false;
@@ -193,19 +193,19 @@ internal sealed class Traffic(Region region)
         edge.Process.After(region.Line.Between(0.1, 2), () =>
         {
             var serving = edge.ServeAsync(request, hangingUp.Token);
-            edge.Process.Watch(AnswerAsync(serving));
+            edge.Process.Watch(AwaitResponseAsync(serving));
         });
         if (hangsUp) edge.Process.After(_line.Between(5, 400), hangingUp.Cancel);
 
-        async Task AnswerAsync(Task<SimAnswer> serving)
+        async Task AwaitResponseAsync(Task<SimResponse> serving)
         {
             try
             {
-                Hear(request, await serving, sentAt);
+                CheckResponse(request, await serving, sentAt);
             }
             catch (OperationCanceledException) when (hangingUp.IsCancellationRequested)
             {
-                _client.Say($"disconnected from {request.Id}");
+                _client.Log($"disconnected from {request.Id}");
             }
             finally
             {
@@ -218,21 +218,21 @@ internal sealed class Traffic(Region region)
             if (isOver) return;
             isOver = true;
             Open--;
-            region.Order.Over(request.IsJob ? Guid.Empty : request.Id);
+            region.Order.RecordRequestEnded(request.IsJob ? Guid.Empty : request.Id);
             edge.Process.Died -= End;
             if (then is not null) _client.After(TimeSpan.Zero, then);
         }
     }
 
-    private void Hear(SimRequest request, SimAnswer answer, TimeSpan sentAt)
+    private void CheckResponse(SimRequest request, SimResponse answer, TimeSpan sentAt)
     {
-        _client.Say($"response to {request.Id}: {answer.Word}");
-        Words[answer.Word] = Words.GetValueOrDefault(answer.Word) + 1;
+        _client.Log($"response to {request.Id}: {answer.Word}");
+        Outcomes[answer.Word] = Outcomes.GetValueOrDefault(answer.Word) + 1;
         if (answer.Job != Guid.Empty) Accept(request, answer.Job);
-        else if (answer.Word == "converted") JudgeMade(request, answer.Made!, sentAt);
-        else if (!answer.IsRefused) JudgeFailure(request, answer.Word);
-        else if (region.Weather.IsSettled && answer.Word is not "rate" and not "quarantined")
-            region.Judge.Broken("service", $"{request.Id:N} was rejected after recovery: {answer.Word}");
+        else if (answer.Word == "converted") CheckResult(request, answer.Made!, sentAt);
+        else if (!answer.IsRejected) CheckFailure(request, answer.Word);
+        else if (region.Faults.IsSettled && answer.Word is not "rate" and not "quarantined")
+            region.Checker.ReportViolation("service", $"{request.Id:N} was rejected after recovery: {answer.Word}");
     }
 
     private void Accept(SimRequest request, Guid job)
@@ -241,28 +241,31 @@ internal sealed class Traffic(Region region)
         region.Tickets[job] = request.Picture;
     }
 
-    private void JudgeMade(SimRequest request, byte[] made, TimeSpan sentAt)
+    private void CheckResult(SimRequest request, byte[] made, TimeSpan sentAt)
     {
-        region.Acquittals.Made(request.Picture.Hash, sentAt);
-        if (request.Picture.Kind is not PictureKind.Harmless and not PictureKind.KillsWorkerByTurns)
-            region.Judge.Broken("result", $"{request.Id:N} succeeded with a poison image");
-        if (!made.AsSpan().SequenceEqual(request.Picture.Made))
-            region.Judge.Broken("result", $"{request.Id:N} received the result of another image");
+        region.Acquittals.RecordSuccess(request.Picture.Hash, sentAt);
+        if (request.Picture.Kind is not SimImageKind.Harmless and not SimImageKind.KillsWorkerByTurns)
+            region.Checker.ReportViolation("result", $"{request.Id:N} succeeded with a poison image");
+        if (!made.AsSpan().SequenceEqual(request.Picture.ExpectedResult))
+            region.Checker.ReportViolation("result", $"{request.Id:N} received the result of another image");
     }
 
-    private void JudgeFailure(SimRequest request, string word)
+    private void CheckFailure(SimRequest request, string word)
     {
-        if (request.Picture.Kind != PictureKind.Harmless) return;
+        if (request.Picture.Kind != SimImageKind.Harmless) return;
         var isPoison = word is "KernelCrashed" or "KernelDeadline" or "KernelOutOfMemory" or "Quarantined";
         if (isPoison && !region.IsBlamed(request.Picture))
-            region.Judge.Broken("bystander", $"{request.Id:N} has a harmless image but failed with {word}");
+            region.Checker.ReportViolation("bystander", $"{request.Id:N} has a harmless image but failed with {word}");
         // After recovery, the only acceptable failure is three worker losses. A request that times out now had part of
         // its time without faults.
-        if (!isPoison && region.Weather.IsSettled && (word != "WorkerLost" || !region.IsBlamed(request.Picture)))
-            region.Judge.Broken("service", $"{request.Id:N} has a harmless image but failed after recovery: {word}");
+        if (!isPoison && region.Faults.IsSettled && (word != "WorkerLost" || !region.IsBlamed(request.Picture)))
+        {
+            region.Checker.ReportViolation(
+                "service", $"{request.Id:N} has a harmless image but failed after recovery: {word}");
+        }
     }
 
-    private void MakeKey(string tenant)
+    private void CreateKey(string tenant)
     {
         var number = _keyNumber++;
         var key = new KeyEntry
@@ -274,7 +277,7 @@ internal sealed class Traffic(Region region)
             Scopes = KeyScopes.All,
         };
         region.Management.Put(key);
-        region.Keys.Made(key.Hash);
+        region.Keys.RecordCreated(key.Hash);
         _keys.Add((tenant, key, false));
     }
 

@@ -25,7 +25,7 @@ internal sealed class WorkerHost(Region region, int number)
     private int _starts;
 
     /// <summary>The running worker, or null while the worker is down.</summary>
-    public WorkerProcess? Now { get; private set; }
+    public WorkerProcess? Current { get; private set; }
 
     /// <summary>Starts a new worker process.</summary>
     public void Start()
@@ -33,16 +33,16 @@ internal sealed class WorkerHost(Region region, int number)
         var process = region.NewProcess($"worker{number}.{++_starts}");
         process.Died += () =>
         {
-            Now = null;
+            Current = null;
             region.Line.After(region.Line.Between(200, 3000), null, Start);
         };
         SynchronizationContext.SetSynchronizationContext(process.Context);
-        Now = Compose(process);
+        Current = Compose(process);
     }
 
     private WorkerProcess Compose(SimProcess process)
     {
-        var (time, network, bug) = (process.Time, region.Wire, region.Bug);
+        var (time, network, bug) = (process.Time, region.Network, region.Bug);
         var leases = Options.Create(new LeaseOptions { Name = process.Name });
         var workerMetrics = new WorkerMetrics(region);
         var metrics = new LeaseMetrics(region, new ResponseCounters(time));
@@ -51,11 +51,11 @@ internal sealed class WorkerHost(Region region, int number)
         var clocks = new EdgeClocks(time);
         var paces = new EdgePaces();
         var jitter = new Jitter(new Random(region.Line.Chance.Next()));
-        var ledger = new SimLedger(region.Deaths, network, process, bug);
+        var ledger = new SimLedger(region.PoisonLog, network, process, bug);
         var queue = new SimQueue(region.Broker, network, process, bug);
         var link = new SimLink(process, network, region.Find, self.Identity, clocks, bug, region.Started);
         var slowness = region.Line.Hits(0.1) ? 4 : 1;
-        var kernels = new SimKernels(process, region.Weather, region.Pictures, region.Poison, slowness);
+        var kernels = new SimKernels(process, region.Faults, region.Images, region.Poison, slowness);
 
         var places = new KernelSlots(Pool, paces, metrics, new SimLog<KernelSlots>(process));
         var health = new LeaseHealth(pool, queue, leases, time);

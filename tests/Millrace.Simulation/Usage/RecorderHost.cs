@@ -16,7 +16,7 @@ namespace Millrace.Simulation.Usage;
 /// </summary>
 internal sealed class RecorderHost(UsageRegion region, int number)
 {
-    private static readonly MeteringOptions Usual = new()
+    private static readonly MeteringOptions DefaultOptions = new()
     {
         BatchInterval = TimeSpan.FromMinutes(10),
         SegmentInterval = TimeSpan.FromMinutes(20),
@@ -31,7 +31,7 @@ internal sealed class RecorderHost(UsageRegion region, int number)
     private readonly string _name = $"edge-{number}";
     private int _starts;
     private SimProcess? _process;
-    private bool _isAnnounced;
+    private bool _isRegistered;
 
     /// <summary>Kills the running process, if there is one.</summary>
     public void Kill() => _process?.Kill("killed");
@@ -46,8 +46,8 @@ internal sealed class RecorderHost(UsageRegion region, int number)
             region.Line.After(region.Downtime(), null, Start);
         };
         SynchronizationContext.SetSynchronizationContext(process.Context);
-        (_process, _isAnnounced) = (process, false);
-        if (region.Line.Hits(0.2)) CutOff(process);
+        (_process, _isRegistered) = (process, false);
+        if (region.Line.Hits(0.2)) PartitionFromStores(process);
         var earlier = _disk.Where(epoch => !epoch.IsGone).ToList();
         var epoch = Begin(process.Time.GetUtcNow());
         Ship(process, earlier, epoch);
@@ -57,7 +57,7 @@ internal sealed class RecorderHost(UsageRegion region, int number)
     /// <param name="isJob">Whether the record is for a durable job, whose outcome can be hours old.</param>
     public void Record(bool isJob)
     {
-        var isTaken = _isAnnounced || region.Bug == PlantedBug.RecordedUnannounced;
+        var isTaken = _isRegistered || region.Bug == PlantedBug.RecordedUnannounced;
         if (_process is not { IsAlive: true } process || !isTaken) return;
         var now = process.Time.GetUtcNow();
         var age = isJob ? region.Line.Between(0, TimeSpan.FromHours(2).TotalMilliseconds) : TimeSpan.Zero;
@@ -77,8 +77,8 @@ internal sealed class RecorderHost(UsageRegion region, int number)
             Duration = TimeSpan.FromMilliseconds(5),
             IsBillable = true,
         });
-        process.Say($"records {record.Mark.Sequence} in epoch {record.Mark.Epoch} at {record.Record.At.TimeOfDay}");
-        region.Judge.Recorded(record);
+        process.Log($"records {record.Mark.Sequence} in epoch {record.Mark.Epoch} at {record.Record.At.TimeOfDay}");
+        region.Seals.Recorded(record);
     }
 
     private SimEpoch Begin(DateTimeOffset now)
@@ -89,32 +89,33 @@ internal sealed class RecorderHost(UsageRegion region, int number)
     }
 
     // Lets a process run for a long time before any store knows its epoch.
-    private void CutOff(SimProcess process)
+    private void PartitionFromStores(SimProcess process)
     {
         var time = region.Line.Between(60_000, 7_200_000);
-        process.Say($"is partitioned from both stores for {time}");
-        region.Weather.Cut(process.Name, region.Bucket.Process.Name, time);
-        region.Weather.Cut(process.Name, region.Ledger.Process.Name, time);
+        process.Log($"is partitioned from both stores for {time}");
+        region.Faults.Partition(process.Name, region.Bucket.Process.Name, time);
+        region.Faults.Partition(process.Name, region.Ledger.Process.Name, time);
     }
 
     private void Ship(SimProcess process, List<SimEpoch> earlier, SimEpoch current)
     {
         // An operator can change the batch size between restarts.
-        var options = Usual with { BatchRecordsMax = region.Line.Chance.Next(2, 8) };
+        var options = DefaultOptions with { BatchRecordsMax = region.Line.Chance.Next(2, 8) };
         var metrics = new MeteringMetrics(region);
         IDelivery[] deliveries =
         [
-            new LedgerDelivery(new SimUsageLedger(region.Ledger, region.Wire, process), options),
+            new LedgerDelivery(new SimUsageLedger(region.Ledger, region.Network, process), options),
             new RawDelivery(
-                new SimStore(region.Bucket, region.Wire, process), options, process.Time, metrics,
-                new SimLog<RawDelivery>(process), (segment, _, _) => Task.FromResult(SegmentText.Write(segment))),
+                new SimStore(region.Bucket, region.Network, process), options, process.Time, metrics,
+                new SimLog<RawDelivery>(process),
+                (segment, _, _) => Task.FromResult(SimSegmentSerializer.Write(segment))),
         ];
         List<SimEpoch> epochs = [.. earlier, current];
         var (views, loops) = (new List<IReadOnlyList<EpochJournal>>(), new List<ShippingLoop>());
         foreach (var delivery in deliveries)
         {
             List<EpochJournal> journals = [.. epochs.Select(epoch => new EpochJournal(
-                HandsOf(process, epoch, delivery.Store, isCurrent: epoch == current)))];
+                CreateEpochStorage(process, epoch, delivery.Store, isCurrent: epoch == current)))];
             views.Add(journals);
             loops.Add(new ShippingLoop(
                 delivery, journals[..^1], journals[^1], () => RemoveShipped(process, epochs, views), options,
@@ -124,14 +125,14 @@ internal sealed class RecorderHost(UsageRegion region, int number)
         foreach (var loop in loops) process.Watch(loop.RunAsync(CancellationToken.None));
     }
 
-    private EpochStorage HandsOf(SimProcess process, SimEpoch epoch, string store, bool isCurrent) => new()
+    private EpochStorage CreateEpochStorage(SimProcess process, SimEpoch epoch, string store, bool isCurrent) => new()
     {
         Name = epoch.Name,
-        InitialProgress = epoch.ProgressOf(store),
+        InitialProgress = epoch.GetProgress(store),
         Last = () => epoch.Last,
         IsClosed = () => !isCurrent,
-        GetFlushedProgress = isCurrent ? () => epoch.Look(process.Time.GetUtcNow()) : null,
-        MarkRegistered = () => _isAnnounced |= isCurrent && process == _process,
+        GetFlushedProgress = isCurrent ? () => epoch.GetFlushedProgress(process.Time.GetUtcNow()) : null,
+        MarkRegistered = () => _isRegistered |= isCurrent && process == _process,
         Read = epoch.Read,
         Write = progress => region.Effect(process, $"saves {store} {progress}", () => Write(epoch, store, progress)),
     };

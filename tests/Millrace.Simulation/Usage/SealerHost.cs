@@ -36,10 +36,10 @@ internal sealed class SealerHost(UsageRegion region, int number)
 
     private async Task RunAsync(SimProcess process)
     {
-        IObjectStore store = new SimStore(region.Bucket, region.Wire, process);
-        if (region.Bug == PlantedBug.SealedUnwaited) store = new HastyStore(store, process.Time);
+        IObjectStore store = new SimStore(region.Bucket, region.Network, process);
+        if (region.Bug == PlantedBug.SealedUnwaited) store = new FalseProgressStore(store, process.Time);
         using var sealer = new Sealer(
-            store, new SimUsageLedger(region.Ledger, region.Wire, process), new NoPlans(), Options, process.Time,
+            store, new SimUsageLedger(region.Ledger, region.Network, process), new NoPlans(), Options, process.Time,
             new SimSums(store));
         while (process.IsAlive)
         {
@@ -54,12 +54,12 @@ internal sealed class SealerHost(UsageRegion region, int number)
         {
             var report = await sealer.RunAsync(null, CancellationToken.None);
             foreach (var seal in report.Seals)
-                process.Say($"sealed hour {seal.Hour.Hour} as entry {seal.Number} with {seal.Answers} responses");
-            foreach (var (hour, blockers) in report.OpenHours) process.Say($"hour {hour.Hour} is open: {blockers[0]}");
+                process.Log($"sealed hour {seal.Hour.Hour} as entry {seal.Number} with {seal.Answers} responses");
+            foreach (var (hour, blockers) in report.OpenHours) process.Log($"hour {hour.Hour} is open: {blockers[0]}");
         }
         catch (Exception exception) when (exception is IOException or UsageLedgerException)
         {
-            process.Say($"could not seal: {exception.Message}");
+            process.Log($"could not seal: {exception.Message}");
         }
     }
 
@@ -74,7 +74,7 @@ internal sealed class SealerHost(UsageRegion region, int number)
     }
 
     /// <summary>Planted bug: reports that every epoch has delivered all records up to the current time.</summary>
-    private sealed class HastyStore(IObjectStore inner, TimeProvider time) : IObjectStore
+    private sealed class FalseProgressStore(IObjectStore inner, TimeProvider time) : IObjectStore
     {
         public Task<PutOutcome> PutAsync(
             ObjectKey key, Stream content, long length, PutMode mode, CancellationToken cancellationToken) =>

@@ -23,7 +23,7 @@ internal sealed class SimEpoch(EpochName name)
     /// <summary>The sequence number of the last record.</summary>
     public long Last => _payloads.Count;
 
-    public ShipProgress ProgressOf(string store) =>
+    public ShipProgress GetProgress(string store) =>
         _progress.GetValueOrDefault(store) ?? ShipProgress.CreateInitial(name);
 
     public void Write(string store, ShipProgress progress) => _progress[store] = progress;
@@ -44,7 +44,7 @@ internal sealed class SimEpoch(EpochName name)
     }
 
     /// <summary>Returns the last sequence number and a lower bound for the timestamps of future records.</summary>
-    public (long Last, DateTimeOffset Reaches) Look(DateTimeOffset now)
+    public (long Last, DateTimeOffset Reaches) GetFlushedProgress(DateTimeOffset now)
     {
         _floor = Math.Max(_floor, now.ToUnixTimeMilliseconds());
         return (Last, DateTimeOffset.FromUnixTimeMilliseconds(_floor));

@@ -71,5 +71,5 @@ internal sealed class SimSums(IObjectStore store) : ISealStorage
         [.. Lines(paths).Select(line => new SequenceRange(line.Sequence, line.Sequence)).OrderBy(run => run.First)];
 
     private List<SegmentLine> Lines(IEnumerable<string> paths) =>
-        [.. paths.Distinct().SelectMany(path => SegmentText.Read(_files[path])).Distinct()];
+        [.. paths.Distinct().SelectMany(path => SimSegmentSerializer.Read(_files[path])).Distinct()];
 }

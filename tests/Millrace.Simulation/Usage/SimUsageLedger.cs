@@ -16,23 +16,25 @@ internal sealed class SimUsageRows
 
     private readonly Dictionary<RowKey, UsageSum> _rows = [];
     private readonly Dictionary<Guid, UsageRecord> _jobs = [];
-    private readonly Dictionary<(string, long), List<(TimeSpan At, UsageEpoch Word)>> _words = [];
-    private readonly Weather _faults;
+    private readonly Dictionary<(string, long), List<(TimeSpan At, UsageEpoch Word)>> _checkpoints = [];
+    private readonly FaultModel _faults;
     private readonly PlantedBug _bug;
 
-    public SimUsageRows(Timeline line, Weather faults, Judge checker, PlantedBug bug)
+    public SimUsageRows(Timeline line, FaultModel faults, InvariantChecker checker, PlantedBug bug)
     {
         (_faults, _bug) = (faults, bug);
-        Process = new SimProcess(line, "ledger", TimeSpan.Zero) { Bug = fault => checker.Bug("ledger", fault) };
+        Process = new SimProcess(line, "ledger",
+            TimeSpan.Zero)
+        { OnUnexpectedException = fault => checker.ReportException("ledger", fault) };
     }
 
     public SimProcess Process { get; }
 
     /// <summary>Whether the ledger is unavailable.</summary>
-    public bool IsAway { get; set; }
+    public bool IsDown { get; set; }
 
     /// <summary>The sums that a reader eventually sees, including jobs.</summary>
-    public IEnumerable<UsageSum> Sums => _rows.Values.Concat(_jobs.Values.Select(SumOf));
+    public IEnumerable<UsageSum> Sums => _rows.Values.Concat(_jobs.Values.Select(ToSum));
 
     public void Put(RowKey key, UsageSum sum)
     {
@@ -45,22 +47,22 @@ internal sealed class SimUsageRows
     public void Put(UsageEpoch word)
     {
         var key = (word.Recorder, word.Epoch);
-        if (!_words.TryGetValue(key, out var words)) _words[key] = words = [];
+        if (!_checkpoints.TryGetValue(key, out var words)) _checkpoints[key] = words = [];
         if (words.Count == 0 || word.IsAheadOf(words[^1].Word)) words.Add((Process.Line.Now, word));
     }
 
     /// <summary>Returns the epoch checkpoints, possibly stale.</summary>
-    public IReadOnlyList<UsageEpoch> Words()
+    public IReadOnlyList<UsageEpoch> GetCheckpoints()
     {
-        var lag = _faults.IsFair ? TimeSpan.Zero : Process.Line.Between(0, LagMax.TotalMilliseconds);
+        var lag = _faults.IsStopped ? TimeSpan.Zero : Process.Line.Between(0, LagMax.TotalMilliseconds);
         return
         [
-            .. _words.Values.Select(words => words.LastOrDefault(word => word.At <= Process.Line.Now - lag).Word)
+            .. _checkpoints.Values.Select(words => words.LastOrDefault(word => word.At <= Process.Line.Now - lag).Word)
                 .OfType<UsageEpoch>(),
         ];
     }
 
-    private static UsageSum SumOf(UsageRecord job) => new()
+    private static UsageSum ToSum(UsageRecord job) => new()
     {
         Tenant = job.Tenant,
         Minute = UsagePeriods.Floor(job.At, UsageGranularity.Minute.Length()),
@@ -81,19 +83,19 @@ internal readonly record struct RowKey(
 /// <summary>
 /// One process's client for the usage ledger. A batch is written in chunks, so a failed write can be partial.
 /// </summary>
-internal sealed class SimUsageLedger(SimUsageRows rows, Wire network, SimProcess process) : IUsageLedger
+internal sealed class SimUsageLedger(SimUsageRows rows, SimNetwork network, SimProcess process) : IUsageLedger
 {
     private const int PieceRows = 2;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
 
     public async Task PutAsync(UsageBatch batch, CancellationToken cancellationToken)
     {
-        process.Say($"batch {batch.First}-{batch.Last} of {batch.Epoch}");
+        process.Log($"batch {batch.First}-{batch.Last} of {batch.Epoch}");
         foreach (var sums in batch.Sums.Chunk(PieceRows))
         {
             await CallAsync("put rows", () =>
             {
-                foreach (var sum in sums) rows.Put(KeyOf(batch, sum), sum);
+                foreach (var sum in sums) rows.Put(CreateKey(batch, sum), sum);
                 return true;
             }, cancellationToken);
         }
@@ -122,23 +124,23 @@ internal sealed class SimUsageLedger(SimUsageRows rows, Wire network, SimProcess
         DateTimeOffset endedAfter,
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        foreach (var word in await CallAsync("list epochs", rows.Words, cancellationToken)) yield return word;
+        foreach (var word in await CallAsync("list epochs", rows.GetCheckpoints, cancellationToken)) yield return word;
     }
 
-    private static RowKey KeyOf(UsageBatch batch, UsageSum sum) =>
+    private static RowKey CreateKey(UsageBatch batch, UsageSum sum) =>
         new(sum.Tenant, sum.Minute, sum.Lane, sum.Class, batch.Recorder, batch.Epoch, batch.First);
 
     private async Task<T> CallAsync<T>(string step, Func<T> serve, CancellationToken cancellationToken)
     {
         try
         {
-            return await network.CallAsync(process, rows.Process, step, ServeAsync, Patience, cancellationToken);
+            return await network.CallAsync(process, rows.Process, step, ServeAsync, CallTimeout, cancellationToken);
         }
         catch (IOException exception)
         {
             throw new UsageLedgerException(exception.Message, exception);
         }
 
-        Task<T> ServeAsync() => rows.IsAway ? throw new IOException("The ledger is down.") : Task.FromResult(serve());
+        Task<T> ServeAsync() => rows.IsDown ? throw new IOException("The ledger is down.") : Task.FromResult(serve());
     }
 }

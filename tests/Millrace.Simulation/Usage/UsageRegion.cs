@@ -13,18 +13,18 @@ internal sealed class UsageRegion : IMeterFactory
 {
     private const int RecorderCount = 2;
     private const int SealerCount = 2;
-    private const double CrashMost = 0.06;
+    private const double CrashProbabilityMax = 0.06;
     private readonly List<Meter> _meters = [];
 
     public UsageRegion(Timeline line, PlantedBug bug)
     {
         (Line, Bug) = (line, bug);
-        Verdict = new Judge(line);
-        Weather = new Weather(line, CrashMost);
-        Wire = new Wire(line, Weather);
-        Bucket = new SimBucket(line, Verdict, bug);
-        Ledger = new SimUsageRows(line, Weather, Verdict, bug);
-        Judge = new SealJudge(Verdict, Bucket, Ledger);
+        Checker = new InvariantChecker(line);
+        Faults = new FaultModel(line, CrashProbabilityMax);
+        Network = new SimNetwork(line, Faults);
+        Bucket = new SimBucket(line, Checker, bug);
+        Ledger = new SimUsageRows(line, Faults, Checker, bug);
+        Seals = new SealChecker(Checker, Bucket, Ledger);
         Recorders = [.. Enumerable.Range(0, RecorderCount).Select(number => new RecorderHost(this, number))];
         Sealers = [.. Enumerable.Range(0, SealerCount).Select(number => new SealerHost(this, number))];
     }
@@ -33,17 +33,17 @@ internal sealed class UsageRegion : IMeterFactory
 
     public PlantedBug Bug { get; }
 
-    public Judge Verdict { get; }
+    public InvariantChecker Checker { get; }
 
-    public Weather Weather { get; }
+    public FaultModel Faults { get; }
 
-    public Wire Wire { get; }
+    public SimNetwork Network { get; }
 
     public SimBucket Bucket { get; }
 
     public SimUsageRows Ledger { get; }
 
-    public SealJudge Judge { get; }
+    public SealChecker Seals { get; }
 
     public IReadOnlyList<RecorderHost> Recorders { get; }
 
@@ -52,12 +52,12 @@ internal sealed class UsageRegion : IMeterFactory
     /// <summary>Stops fault injection and ends all outages.</summary>
     public void Clear()
     {
-        Weather.Clear();
-        (Bucket.IsAway, Ledger.IsAway) = (false, false);
+        Faults.Clear();
+        (Bucket.IsDown, Ledger.IsDown) = (false, false);
     }
 
     /// <summary>Returns a random time for which a crashed machine stays down.</summary>
-    public TimeSpan Downtime() => Weather.IsFair || Line.Hits(0.5)
+    public TimeSpan Downtime() => Faults.IsStopped || Line.Hits(0.5)
         ? Line.Between(500, 5_000)
         : Line.Between(60_000, 4_000_000);
 
@@ -65,16 +65,20 @@ internal sealed class UsageRegion : IMeterFactory
     public SimProcess NewProcess(string name)
     {
         var skew = Line.Between(-20_000, 20_000);
-        return new SimProcess(Line, name, skew) { Bug = fault => Verdict.Bug(name, fault), MayCrash = true };
+        return new SimProcess(Line, name, skew)
+        {
+            OnUnexpectedException = fault => Checker.ReportException(name, fault),
+            MayCrash = true
+        };
     }
 
     /// <summary>Runs a disk write. The process may crash before or after the write.</summary>
     public void Effect(SimProcess process, string what, Action act)
     {
-        if (Weather.Crashes(process, $"before {what}")) throw new SimDeathException();
-        process.Say($"{what}");
+        if (Faults.Crashes(process, $"before {what}")) throw new SimCrashException();
+        process.Log($"{what}");
         act();
-        if (Weather.Crashes(process, $"after {what}")) throw new SimDeathException();
+        if (Faults.Crashes(process, $"after {what}")) throw new SimCrashException();
     }
 
     /// <inheritdoc/>

@@ -11,12 +11,12 @@ internal sealed class UsageScenario : IDisposable
 {
     private const int BurstsMax = 10;
     private const int BurstRecordsMax = 9;
-    private const int HarmsMax = 6;
+    private const int FaultsMax = 6;
     private const long EventsMax = 200_000;
     private static readonly DateTimeOffset Begin = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
-    private static readonly TimeSpan Rough = TimeSpan.FromHours(2.2);
-    private static readonly TimeSpan Fair = TimeSpan.FromHours(2.2);
-    private static readonly TimeSpan Look = TimeSpan.FromMinutes(20);
+    private static readonly TimeSpan FaultDuration = TimeSpan.FromHours(2.2);
+    private static readonly TimeSpan HealthyDuration = TimeSpan.FromHours(2.2);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(20);
 
     // The maximum time until an hour is sealed: the recorder's shipping and polling intervals, the seal delay, and one
     // sealer interval.
@@ -35,7 +35,7 @@ internal sealed class UsageScenario : IDisposable
     /// <summary>Runs a seed.</summary>
     /// <param name="bug">The bug to plant.</param>
     /// <param name="trace">The trace to write, or null for none.</param>
-    public static Verdict Run(int seed, PlantedBug bug, SimTrace? trace)
+    public static SeedResult Run(int seed, PlantedBug bug, SimTrace? trace)
     {
         var outside = SynchronizationContext.Current;
         try
@@ -52,25 +52,26 @@ internal sealed class UsageScenario : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _region.Dispose();
 
-    private Verdict Run(int seed)
+    private SeedResult Run(int seed)
     {
         foreach (var recorder in _region.Recorders) recorder.Start();
         foreach (var sealer in _region.Sealers) sealer.Start();
         Plan();
-        RunUntil(Rough);
-        _line.Trace?.Say(_line.Now, "FAULTS", "stopped");
+        RunUntil(FaultDuration);
+        _line.Trace?.Write(_line.Now, "FAULTS", "stopped");
         _region.Clear();
-        RunUntil(Rough + Fair);
-        if (_region.Verdict.First is null) _region.Judge.End(Begin, Begin + _line.Now - Lateness);
-        if (_line.IsTorn) _region.Verdict.Broken("thread", "code escaped from its context to the thread pool");
-        return new Verdict(
-            seed, _region.Verdict.First, _line.Events, _line.Print, _line.Now, Words(), _line.Trace);
+        RunUntil(FaultDuration + HealthyDuration);
+        if (_region.Checker.First is null) _region.Seals.CheckFinalState(Begin, Begin + _line.Now - Lateness);
+        if (_line.HasCrossThreadCall)
+            _region.Checker.ReportViolation("thread", "code escaped from its context to the thread pool");
+        return new SeedResult(
+            seed, _region.Checker.First, _line.Events, _line.EventHash, _line.Now, CountOutcomes(), _line.Trace);
     }
 
     private void Plan()
     {
-        for (var burst = _line.Chance.Next(3, BurstsMax); burst > 0; burst--) InRough(Burst);
-        for (var fault = _line.Chance.Next(HarmsMax); fault > 0; fault--) InRough(Strike);
+        for (var burst = _line.Chance.Next(3, BurstsMax); burst > 0; burst--) ScheduleInFaultPhase(Burst);
+        for (var fault = _line.Chance.Next(FaultsMax); fault > 0; fault--) ScheduleInFaultPhase(InjectFault);
     }
 
     // Records several requests within a few minutes, so that they need more than one batch.
@@ -81,48 +82,50 @@ internal sealed class UsageScenario : IDisposable
             _line.After(_line.Between(0, 400_000), null, () => recorder.Record(isJob: _line.Hits(0.2)));
     }
 
-    private void Strike()
+    private void InjectFault()
     {
         Action[] faults =
         [
             () => Any(_region.Recorders).Kill(),
             () => Any(_region.Recorders).Kill(),
             () => Any(_region.Sealers).Kill(),
-            () => Away("the store is", away => _region.Bucket.IsAway = away),
-            () => Away("the ledger is", away => _region.Ledger.IsAway = away),
+            () => StartOutage("the store is", away => _region.Bucket.IsDown = away),
+            () => StartOutage("the ledger is", away => _region.Ledger.IsDown = away),
         ];
         faults[_line.Chance.Next(faults.Length)]();
     }
 
-    private void Away(string what, Action<bool> set)
+    private void StartOutage(string what, Action<bool> set)
     {
         var time = _line.Between(20_000, 3_000_000);
-        _line.Trace?.Say(_line.Now, "NEMESIS", $"{what} down for {time.TotalMinutes:0.0} min");
+        _line.Trace?.Write(_line.Now, "NEMESIS", $"{what} down for {time.TotalMinutes:0.0} min");
         set(true);
         _line.After(time, null, () => set(false));
     }
 
-    private void InRough(Action act) => _line.After(_line.Between(0, Rough.TotalMilliseconds), null, act);
+    private void ScheduleInFaultPhase(Action act) =>
+        _line.After(_line.Between(0, FaultDuration.TotalMilliseconds), null, act);
 
     private T Any<T>(IReadOnlyList<T> some) => some[_line.Chance.Next(some.Count)];
 
     private void RunUntil(TimeSpan time)
     {
-        while (_region.Verdict.First is null && _line.Now < time)
+        while (_region.Checker.First is null && _line.Now < time)
         {
-            var look = _line.Now + Look < time ? _line.Now + Look : time;
+            var look = _line.Now + CheckInterval < time ? _line.Now + CheckInterval : time;
             while (_line.Events < EventsMax && _line.Step(look))
             {
                 // Each call to Step runs one event.
             }
-            if (_line.Events >= EventsMax) _region.Verdict.Broken("end", $"reached the limit of {EventsMax} events");
-            _region.Judge.Look();
+            if (_line.Events >= EventsMax)
+                _region.Checker.ReportViolation("end", $"reached the limit of {EventsMax} events");
+            _region.Seals.Check();
         }
     }
 
-    private Dictionary<string, int> Words()
+    private Dictionary<string, int> CountOutcomes()
     {
-        var checker = _region.Judge;
+        var checker = _region.Seals;
         return new()
         {
             ["record"] = checker.Records,

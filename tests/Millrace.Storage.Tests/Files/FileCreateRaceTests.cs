@@ -13,7 +13,7 @@ public sealed class RowsRaceTests() : FileCreateRaceTests(rowBytesMax: 64 << 10)
 /// <summary>Races threads and processes to create the same object in the local store.</summary>
 public abstract class FileCreateRaceTests(int rowBytesMax) : CreateRaceContract
 {
-    private readonly StoreFolder _folder = new(rowBytesMax);
+    private readonly StoreDirectory _folder = new(rowBytesMax);
 
     protected override int Races => 100;
 
@@ -26,5 +26,5 @@ public abstract class FileCreateRaceTests(int rowBytesMax) : CreateRaceContract
 
     protected override ValueTask<IObjectStore> CreateAsync() => ValueTask.FromResult<IObjectStore>(_folder.Open());
 
-    protected override ProcessStartInfo Process() => _folder.Process();
+    protected override ProcessStartInfo CreateStartInfo() => _folder.CreateStartInfo();
 }

@@ -18,15 +18,15 @@ public sealed class FileKillTests
     [Fact]
     public async Task Store_WhenProcessIsKilled_KeepsAcknowledgedAndNoPartialObjects()
     {
-        using var folder = new StoreFolder();
+        using var folder = new StoreDirectory();
         var store = folder.Open();
         var (random, acknowledged) = (new Random(7), 0);
         List<string> last = [];
         for (var kill = 0; kill < Kills; kill++)
         {
-            var heard = await LiveAndDieAsync(folder, kill, random.Next(1, LinesMax));
+            var heard = await RunAndKillAsync(folder, kill, random.Next(1, LinesMax));
             acknowledged += heard.Count(line => line[0] == '+');
-            await JudgeAsync(store, $"life-{kill}/", heard);
+            await VerifyAsync(store, $"life-{kill}/", heard);
             last = heard;
         }
 
@@ -35,27 +35,27 @@ public sealed class FileKillTests
         // The sweep must delete only the orphaned files of the killed processes.
         folder.Time = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddDays(1));
         Assert.InRange(await folder.Open().SweepAsync(CancellationToken.None), 0, Kills * 4);
-        await JudgeAsync(store, $"life-{Kills - 1}/", last);
+        await VerifyAsync(store, $"life-{Kills - 1}/", last);
     }
 
     // The process keeps running while the test reads its output, so the kill can land at any instruction.
-    private static async Task<List<string>> LiveAndDieAsync(StoreFolder folder, int life, int lines)
+    private static async Task<List<string>> RunAndKillAsync(StoreDirectory folder, int life, int lines)
     {
-        using var victim = new StoreProcess(folder.Process());
-        await victim.TellAsync($"live life-{life} {(life * NumbersEach).ToString(CultureInfo.InvariantCulture)}");
+        using var victim = new StoreProcess(folder.CreateStartInfo());
+        await victim.SendAsync($"live life-{life} {(life * NumbersEach).ToString(CultureInfo.InvariantCulture)}");
         var heard = new List<string>();
         while (heard.Count < lines)
         {
-            var line = await victim.HearAsync();
+            var line = await victim.ReadLineAsync();
             Assert.True(line is not null, "The child process exited unexpectedly; see its stderr above.");
             heard.Add(line);
         }
         victim.Kill();
-        while (await victim.HearAsync() is { } line) heard.Add(line);
+        while (await victim.ReadLineAsync() is { } line) heard.Add(line);
         return heard;
     }
 
-    private static async Task JudgeAsync(FileObjectStore store, string prefix, List<string> heard)
+    private static async Task VerifyAsync(FileObjectStore store, string prefix, List<string> heard)
     {
         var steps = heard.Select(line => line.Split(' ')).ToLookup(words => words[1], words => words[0][0]);
         var keys = await store.KeysAsync(prefix);

@@ -12,7 +12,7 @@ public sealed class RowsContractTests() : FileObjectStoreContractTests(rowBytesM
 /// <summary>Runs the contract tests on the local object store.</summary>
 public abstract class FileObjectStoreContractTests(int rowBytesMax) : ObjectStoreContract
 {
-    private readonly StoreFolder _folder = new(rowBytesMax);
+    private readonly StoreDirectory _folder = new(rowBytesMax);
 
     protected override int Many => 600;
 

@@ -16,7 +16,7 @@ public sealed class FileObjectStoreTests
     [Fact]
     public async Task Put_SmallContent_CreatesNoFile()
     {
-        using var folder = new StoreFolder();
+        using var folder = new StoreDirectory();
         var store = folder.Open();
 
         await store.PutAsync("short", Short);
@@ -30,7 +30,7 @@ public sealed class FileObjectStoreTests
     [Fact]
     public async Task Put_AcrossRowSizeLimit_AddressesSameObject()
     {
-        using var folder = new StoreFolder();
+        using var folder = new StoreDirectory();
         var store = folder.Open();
 
         await store.PutAsync("a", Long);
@@ -52,7 +52,7 @@ public sealed class FileObjectStoreTests
     [Fact]
     public async Task Put_BelowFreeSpaceReserve_ThrowsFullFault()
     {
-        using var folder = new StoreFolder();
+        using var folder = new StoreDirectory();
         folder.Options = folder.Options with { FreeBytesMin = 1L << 50 };
         var store = folder.Open();
 
@@ -72,20 +72,20 @@ public sealed class FileObjectStoreTests
     public async Task Put_WhenDiskIsFull_FailsUntilSpaceIsFreed(int rowBytesMax)
     {
         // Mount a 24 MB file system that only the child process sees. This does not require root.
-        using var folder = new StoreFolder(rowBytesMax);
+        using var folder = new StoreDirectory(rowBytesMax);
         const string mount = "mount -t tmpfs -o size=24m none \"$0\" && exec dotnet \"$@\"";
         var options = folder.Options with { FreeBytesMin = 10 << 20 };
         using var victim = new StoreProcess(new ProcessStartInfo(
-            "unshare", ["-rm", "sh", "-c", mount, folder.Outside, .. StoreFolder.VictimArguments(options)]));
+            "unshare", ["-rm", "sh", "-c", mount, folder.ParentPath, .. StoreDirectory.VictimArguments(options)]));
 
-        Assert.Equal("Full", await victim.AskAsync("fill a 15000000"));
+        Assert.Equal("Full", await victim.ExecuteAsync("fill a 15000000"));
         var filled = 0;
-        while (await victim.AskAsync($"fill {filled} 900000") == "Stored") filled++;
+        while (await victim.ExecuteAsync($"fill {filled} 900000") == "Stored") filled++;
         Assert.InRange(filled, 5, 16);
-        Assert.Equal("Full", await victim.AskAsync("fill a 900000"));
+        Assert.Equal("Full", await victim.ExecuteAsync("fill a 900000"));
         var deleted = 0;
-        do Assert.Equal("Deleted", await victim.AskAsync($"delete {deleted++}"));
-        while (await victim.AskAsync("fill a 900000") == "Full" && deleted < filled);
+        do Assert.Equal("Deleted", await victim.ExecuteAsync($"delete {deleted++}"));
+        while (await victim.ExecuteAsync("fill a 900000") == "Full" && deleted < filled);
 
         // The write-ahead log also uses disk space, so more than one delete may be needed.
         Assert.InRange(deleted, 1, filled - 1);
@@ -94,10 +94,10 @@ public sealed class FileObjectStoreTests
     [Fact]
     public async Task Operations_WhenContentFileIsSymlink_DoNotFollowIt()
     {
-        using var folder = new StoreFolder();
+        using var folder = new StoreDirectory();
         var store = folder.Open();
         await store.PutAsync("long", Long);
-        var secret = Path.Combine(folder.Outside, "secret");
+        var secret = Path.Combine(folder.ParentPath, "secret");
         File.WriteAllText(secret, "secret");
         var content = Assert.Single(folder.Contents);
         File.Delete(content);
@@ -113,7 +113,7 @@ public sealed class FileObjectStoreTests
     [Fact]
     public async Task Get_WhenContentFileIsMissing_AdvisesRestore()
     {
-        using var folder = new StoreFolder();
+        using var folder = new StoreDirectory();
         var store = folder.Open();
         await store.PutAsync("long", Long);
         File.Delete(Assert.Single(folder.Contents));
@@ -127,7 +127,7 @@ public sealed class FileObjectStoreTests
     [Fact]
     public void Open_WhenDatabaseIsCorrupt_AdvisesRestore()
     {
-        using var folder = new StoreFolder();
+        using var folder = new StoreDirectory();
         Directory.CreateDirectory(folder.Options.Folder);
         File.WriteAllText(Path.Combine(folder.Options.Folder, FileObjectStore.DatabaseName), new string('x', 5000));
 
@@ -140,7 +140,7 @@ public sealed class FileObjectStoreTests
     [Fact]
     public async Task Operations_WhileDatabaseIsLocked_WritesTimeOutAndReadsSucceed()
     {
-        using var folder = new StoreFolder();
+        using var folder = new StoreDirectory();
         folder.Options = folder.Options with { Timeout = TimeSpan.FromSeconds(1) };
         var store = folder.Open();
         await store.PutAsync("a", "text");
@@ -164,7 +164,7 @@ public sealed class FileObjectStoreTests
     [Fact]
     public void Open_WithLegacyDirectoryLayout_Throws()
     {
-        using var folder = new StoreFolder();
+        using var folder = new StoreDirectory();
         Directory.CreateDirectory(Path.Combine(folder.Options.Folder, ".tmp"));
 
         Assert.Equal(ObjectStoreFault.Refused, Assert.Throws<ObjectStoreException>(() => folder.Open()).Fault);
@@ -173,7 +173,7 @@ public sealed class FileObjectStoreTests
     [Fact]
     public async Task Open_WithSchemaVersion1_MigratesEveryObject()
     {
-        using var folder = new StoreFolder();
+        using var folder = new StoreDirectory();
         using (var first = folder.OpenDatabase())
         {
             first.Connection.Execute(
@@ -187,7 +187,7 @@ public sealed class FileObjectStoreTests
                 PRAGMA user_version = 1;
                 """);
         }
-        folder.MakeOrphan("aa11", DateTimeOffset.UnixEpoch);
+        folder.CreateOrphan("aa11", DateTimeOffset.UnixEpoch);
 
         Assert.Equal("text", await folder.Open().GetAsync("b/short"));
         var store = folder.Open();
@@ -200,7 +200,7 @@ public sealed class FileObjectStoreTests
     [Fact]
     public void Open_WithNewerSchema_Throws()
     {
-        using var folder = new StoreFolder();
+        using var folder = new StoreDirectory();
         using (var later = folder.OpenDatabase()) later.Connection.Execute("PRAGMA user_version = 99");
 
         var refusal = Assert.Throws<ObjectStoreException>(() => folder.Open());
@@ -216,7 +216,7 @@ public sealed class FileObjectStoreTests
     public async Task Sweep_DuringPut_KeepsItsFile(int hours)
     {
         // A sweeper that is two hours ahead simulates a clock jump or a stalled upload.
-        using var folder = new StoreFolder();
+        using var folder = new StoreDirectory();
         var store = folder.Open();
         folder.Time = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddHours(hours));
         var sweeper = folder.Open();
@@ -228,12 +228,12 @@ public sealed class FileObjectStoreTests
         // Sweep once during the upload, and again when the file is complete but the row insert is blocked.
         var put = store.PutAsync(ObjectKey.Parse("a"), pipe.Reader.AsStream(), 2 * half.Length, PutMode.Create, Token);
         await pipe.Writer.WriteAsync(half, Token);
-        await UntilAsync(() => LengthOf(folder) > 0);
+        await UntilAsync(() => GetContentLength(folder) > 0);
         var early = await sweeper.SweepAsync(Token);
         held.Connection.Execute("BEGIN IMMEDIATE");
         await pipe.Writer.WriteAsync(half, Token);
         await pipe.Writer.CompleteAsync();
-        await UntilAsync(() => LengthOf(folder) == 2 * half.Length);
+        await UntilAsync(() => GetContentLength(folder) == 2 * half.Length);
         var late = await sweeper.SweepAsync(Token);
         held.Connection.Execute("ROLLBACK");
 
@@ -245,14 +245,14 @@ public sealed class FileObjectStoreTests
     public async Task Sweep_DeletesOnlyOldOrphanedFiles()
     {
         var time = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
-        using var folder = new StoreFolder { Time = time };
+        using var folder = new StoreDirectory { Time = time };
         var store = folder.Open();
         await store.PutAsync("long", Long);
-        folder.MakeOrphan(new string('a', 32), time.GetUtcNow());
+        folder.CreateOrphan(new string('a', 32), time.GetUtcNow());
         Assert.Equal(0, await store.SweepAsync(CancellationToken.None));
 
         time.Advance(folder.Options.OrphanAge + TimeSpan.FromMinutes(1));
-        var young = folder.MakeOrphan(new string('f', 32), time.GetUtcNow());
+        var young = folder.CreateOrphan(new string('f', 32), time.GetUtcNow());
 
         Assert.Equal(1, await store.SweepAsync(CancellationToken.None));
         Assert.Equal(2, folder.Contents.Count());
@@ -262,7 +262,8 @@ public sealed class FileObjectStoreTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    private static long LengthOf(StoreFolder folder) => folder.Contents.Sum(path => new FileInfo(path).Length);
+    private static long GetContentLength(StoreDirectory folder) =>
+        folder.Contents.Sum(path => new FileInfo(path).Length);
 
     private static async Task UntilAsync(Func<bool> holds)
     {

@@ -15,9 +15,9 @@ public sealed class FileStoreServicesTests
     [Fact]
     public async Task Host_WithFileStore_SweepsAtStartupAndStores()
     {
-        using var folder = new StoreFolder();
+        using var folder = new StoreDirectory();
         folder.Open();
-        var orphan = folder.MakeOrphan(new string('a', 32), TimeProvider.System.GetUtcNow().AddHours(-2));
+        var orphan = folder.CreateOrphan(new string('a', 32), TimeProvider.System.GetUtcNow().AddHours(-2));
         using var host = Host(("Folder", folder.Options.Folder));
 
         await host.StartAsync(TestContext.Current.CancellationToken);
@@ -40,7 +40,7 @@ public sealed class FileStoreServicesTests
     [InlineData("SweepInterval", "00:00:01")]
     public async Task Host_WithASettingOutOfRange_DoesNotStart(string name, string value)
     {
-        using var folder = new StoreFolder();
+        using var folder = new StoreDirectory();
         using var host = Host(("Folder", folder.Options.Folder), (name, value));
 
         await Assert.ThrowsAsync<OptionsValidationException>(

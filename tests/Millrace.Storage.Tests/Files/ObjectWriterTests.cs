@@ -7,7 +7,7 @@ namespace Millrace.Storage.Tests.Files;
 
 public sealed class ObjectWriterTests : IDisposable
 {
-    private readonly StoreFolder _folder = new();
+    private readonly StoreDirectory _folder = new();
     private readonly ObjectDatabase _database;
     private readonly ObjectWriter _writer;
 
@@ -30,14 +30,14 @@ public sealed class ObjectWriterTests : IDisposable
     {
         using var began = new ManualResetEventSlim();
         using var goOn = new ManualResetEventSlim();
-        var ahead = DoAsync(() =>
+        var ahead = ExecuteAsync(() =>
         {
             began.Set();
             return goOn.Wait(Deadline.Limit);
         });
         Assert.True(began.Wait(Deadline.Limit, TestContext.Current.CancellationToken));
-        var failing = DoAsync(() => throw new SqliteException("Injected test failure.", code));
-        var beside = DoAsync(() => true);
+        var failing = ExecuteAsync(() => throw new SqliteException("Injected test failure.", code));
+        var beside = ExecuteAsync(() => true);
         goOn.Set();
 
         Assert.True(await ahead.Within());
@@ -53,5 +53,5 @@ public sealed class ObjectWriterTests : IDisposable
         _folder.Dispose();
     }
 
-    private Task<bool> DoAsync(Func<bool> run) => _writer.ExecuteAsync(_ => run(), 0, CancellationToken.None);
+    private Task<bool> ExecuteAsync(Func<bool> run) => _writer.ExecuteAsync(_ => run(), 0, CancellationToken.None);
 }

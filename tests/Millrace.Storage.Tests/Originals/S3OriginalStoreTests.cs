@@ -39,7 +39,7 @@ public sealed class S3OriginalStoreTests(SharedSwift swift)
     [InlineData("others/photo.jpg")]
     public async Task Open_PathOutsideAllowedBuckets_ReturnsNullWithoutRequest(string path)
     {
-        using var deaf = new DeafServer();
+        using var deaf = new ClosedPort();
         using var originals = Open(deaf.Endpoint, SharedSwift.Bucket);
 
         Assert.Null(await originals.OpenAsync(path, "", Cancel));
@@ -48,7 +48,7 @@ public sealed class S3OriginalStoreTests(SharedSwift swift)
     [Fact]
     public async Task Open_WhenStoreIsUnreachable_ThrowsUnavailable()
     {
-        using var deaf = new DeafServer();
+        using var deaf = new ClosedPort();
         using var originals = Open(deaf.Endpoint, "*");
 
         var fault = await Assert.ThrowsAsync<ObjectStoreException>(
@@ -61,11 +61,11 @@ public sealed class S3OriginalStoreTests(SharedSwift swift)
         new(new BucketOriginalsOptions { Endpoint = endpoint, Buckets = [bucket] }, SharedSwift.Credentials);
 
     /// <summary>Reserves a loopback port without listening on it, so that connections are refused.</summary>
-    private sealed class DeafServer : IDisposable
+    private sealed class ClosedPort : IDisposable
     {
         private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
 
-        public DeafServer() => _socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        public ClosedPort() => _socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
 
         public Uri Endpoint => new($"http://{_socket.LocalEndPoint}");
 

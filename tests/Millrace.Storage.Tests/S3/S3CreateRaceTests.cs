@@ -50,5 +50,5 @@ public sealed class S3CreateRaceTests(SharedSwift swift) : CreateRaceContract
         return _store;
     }
 
-    protected override ProcessStartInfo Process() => SharedSwift.Process(_options!);
+    protected override ProcessStartInfo CreateStartInfo() => SharedSwift.CreateStartInfo(_options!);
 }

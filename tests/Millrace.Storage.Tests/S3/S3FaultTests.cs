@@ -18,7 +18,7 @@ public sealed class S3FaultTests(SharedSwift swift)
         var options = await OptionsAsync();
         await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, async (context, proxy) =>
         {
-            if (!IsPutOf(context, "/a") || Interlocked.Increment(ref puts) > 1)
+            if (!IsPutTo(context, "/a") || Interlocked.Increment(ref puts) > 1)
             {
                 await proxy.PassAsync(context);
                 return;
@@ -43,7 +43,7 @@ public sealed class S3FaultTests(SharedSwift swift)
         await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, (context, proxy) =>
         {
             if (Interlocked.Increment(ref calls) % TriesMax == 0) return proxy.PassAsync(context);
-            return AnswerAsync(context, StatusCodes.Status503ServiceUnavailable);
+            return RespondAsync(context, StatusCodes.Status503ServiceUnavailable);
         });
         using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
 
@@ -69,7 +69,7 @@ public sealed class S3FaultTests(SharedSwift swift)
         await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, (context, _) =>
         {
             Interlocked.Increment(ref calls);
-            return AnswerAsync(context, status);
+            return RespondAsync(context, status);
         });
         using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
 
@@ -90,12 +90,12 @@ public sealed class S3FaultTests(SharedSwift swift)
         await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, (context, _) =>
         {
             Interlocked.Increment(ref calls);
-            return AnswerAsync(context, StatusCodes.Status503ServiceUnavailable);
+            return RespondAsync(context, StatusCodes.Status503ServiceUnavailable);
         });
         using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
 
         await Assert.ThrowsAsync<ObjectStoreException>(() => store.PutAsync(
-            ObjectKey.Parse("a"), new MadeStream(1_001), 1_001, PutMode.Replace, CancellationToken.None).Within());
+            ObjectKey.Parse("a"), new GeneratedStream(1_001), 1_001, PutMode.Replace, CancellationToken.None).Within());
 
         Assert.Equal(1, calls);
     }
@@ -153,10 +153,10 @@ public sealed class S3FaultTests(SharedSwift swift)
         Assert.Equal(ObjectStoreFault.Broken, failure.Fault);
     }
 
-    private static bool IsPutOf(HttpContext context, string end) => HttpMethods.IsPut(context.Request.Method)
+    private static bool IsPutTo(HttpContext context, string end) => HttpMethods.IsPut(context.Request.Method)
         && context.Request.Path.Value!.EndsWith(end, StringComparison.Ordinal);
 
-    private static async Task AnswerAsync(HttpContext context, int status)
+    private static async Task RespondAsync(HttpContext context, int status)
     {
         await context.Request.Body.CopyToAsync(Stream.Null);
         context.Response.StatusCode = status;

@@ -70,7 +70,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
             if (isPut && !putAt.TryAdd(name, long.MaxValue) && (putAt[name] == long.MaxValue
                 || TimeProvider.System.GetElapsedTime(putAt[name]) < TimeSpan.FromMilliseconds(25)))
             {
-                await AnswerAsync(context, StatusCodes.Status429TooManyRequests);
+                await RespondAsync(context, StatusCodes.Status429TooManyRequests);
                 return;
             }
             await proxy.PassAsync(context);
@@ -94,13 +94,13 @@ public sealed class S3ProbeTests(SharedSwift swift)
         var options = await swift.OptionsAsync() with { KeptBytesMax = 1_000 };
         var checksums = new ConcurrentQueue<string>();
         var content = new MemoryStream();
-        await new MadeStream(2_000).CopyToAsync(content, TestContext.Current.CancellationToken);
+        await new GeneratedStream(2_000).CopyToAsync(content, TestContext.Current.CancellationToken);
         await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, async (context, proxy) =>
         {
             var sum = context.Request.Headers["x-amz-checksum-sha256"].ToString();
             if (HttpMethods.IsPut(context.Request.Method) && sum.Length == 0)
             {
-                await AnswerAsync(context, StatusCodes.Status400BadRequest);
+                await RespondAsync(context, StatusCodes.Status400BadRequest);
                 context.Response.ContentType = "application/xml";
                 await context.Response.WriteAsync($"<Error><Code>{code}</Code><Message>{refusal}</Message></Error>");
                 return;
@@ -113,7 +113,8 @@ public sealed class S3ProbeTests(SharedSwift swift)
         await store.CheckAsync(CancellationToken.None);
         Assert.Equal(PutOutcome.Stored, await store.PutAsync("short", "text"));
         Assert.Equal(PutOutcome.Stored, await store.PutAsync(
-            ObjectKey.Parse("long"), new MadeStream(2_000), 2_000, PutMode.Create, CancellationToken.None).Within());
+            ObjectKey.Parse("long"), new GeneratedStream(2_000), 2_000, PutMode.Create,
+            CancellationToken.None).Within());
 
         Assert.Equal("text", await store.GetAsync("short"));
         Assert.Equal(
@@ -269,7 +270,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
         await host.StopAsync(TestContext.Current.CancellationToken);
     }
 
-    private static async Task AnswerAsync(HttpContext context, int status)
+    private static async Task RespondAsync(HttpContext context, int status)
     {
         await context.Request.Body.CopyToAsync(Stream.Null);
         context.Response.StatusCode = status;

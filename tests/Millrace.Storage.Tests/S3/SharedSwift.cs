@@ -51,7 +51,7 @@ public sealed class SharedSwift : IAsyncDisposable
         TimeProvider.System, () => new Guid(RandomNumberGenerator.GetBytes(16)), seed: 1, credentials ?? Credentials);
 
     /// <summary>Returns the start info for a child process that uses the same bucket and prefix.</summary>
-    public static ProcessStartInfo Process(S3ObjectStoreOptions options)
+    public static ProcessStartInfo CreateStartInfo(S3ObjectStoreOptions options)
     {
         var victim = Path.Combine(
             AppContext.BaseDirectory.Replace("Storage.Tests", "Storage.Victim", StringComparison.Ordinal),

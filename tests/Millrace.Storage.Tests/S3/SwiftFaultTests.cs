@@ -12,7 +12,7 @@ public sealed class SwiftFaultTests(SharedSwift swift) : IAsyncLifetime
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async ValueTask DisposeAsync() => await (await swift.ClusterAsync()).MendAsync();
+    public async ValueTask DisposeAsync() => await (await swift.ClusterAsync()).RecoverAsync();
 
     [Fact]
     public async Task Operations_WhileStorageNodeIsDown_Succeed()

@@ -21,7 +21,7 @@ public sealed class BillCommandTests
     [InlineData(2, "'x' is not a valid date", "archive|restore|--date|x")]
     public async Task Commands_OnAnEmptyStore_ReportTheirOutcome(int exitCode, string said, string arguments)
     {
-        using var folder = new TemporaryFolder();
+        using var folder = new TemporaryDirectory();
         folder.Write("plans.json", Encoding.UTF8.GetBytes(NoPlans));
         folder.Write("bill.json", Settings(folder));
 
@@ -42,7 +42,7 @@ public sealed class BillCommandTests
         Assert.Contains("'/nowhere/at/all' does not exist", errors, StringComparison.Ordinal);
     }
 
-    private static byte[] Settings(TemporaryFolder folder) => JsonSerializer.SerializeToUtf8Bytes(
+    private static byte[] Settings(TemporaryDirectory folder) => JsonSerializer.SerializeToUtf8Bytes(
         new Dictionary<string, string>
         {
             ["Storage:Files:Folder"] = Path.Combine(folder.Path, "objects"),

@@ -8,7 +8,7 @@ namespace Millrace.Tests.Config;
 /// </summary>
 public sealed partial class ConfigTests
 {
-    private static readonly (string, string)[] Foreign =
+    private static readonly (string, string)[] UnrelatedVariables =
     [
         ("SERVICE", "web"), ("STORAGE", "/data"), ("MILLRACE_SERVICE_HOST", "10.0.0.1"),
         ("MILLRACE_MANAGEMENT_PORT", "tcp://10.0.0.2:80"), ("MILLRACE_RABBIT_URL", "amqp://here"),
@@ -28,7 +28,7 @@ public sealed partial class ConfigTests
     [InlineData("config|show")]
     public async Task Command_WhenTheSettingsFileIsMissing_DoesNotStart(string arguments)
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         var secret = data.Write("secret", "a-secret-of-the-whole-cluster-of-tests"u8.ToArray());
         var list = arguments.Replace("SECRET", secret, StringComparison.Ordinal)
             .Replace("DATA", data.Path, StringComparison.Ordinal).Split('|');
@@ -42,7 +42,7 @@ public sealed partial class ConfigTests
     [Fact]
     public async Task Serve_WithMisspelledSettings_ReportsAllWithSuggestions()
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         var file = data.Write("millrace.json", """
             {"Limits": {"BytesMx": 5, "FramesMax": "many", "ScansMax": 0}, "Metring": {"Region": "eu"},
              "Webhooks": {"Endpoints": [{"Tenant": "a", "Name": "b", "Url": "https://example.org/", "Nme": "b",
@@ -74,7 +74,7 @@ public sealed partial class ConfigTests
     [Fact]
     public async Task Check_WithFrameworkAndUnrelatedSettings_ReportsNoErrors()
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         var file = data.Write("settings.json", """
             {"$schema": "x", "Kestrel": {"Certificates": {"Default": {"Path": "a.pem"}}}, "AllowedHosts": "*",
              "Logging": {"LogLevel": {"Millrace.Tickets": "Debug"}}, "OTEL_SERVICE_NAME": "mine",
@@ -83,7 +83,7 @@ public sealed partial class ConfigTests
             """u8.ToArray());
 
         var (exitCode, output, errors) = await MillraceProcess.RunAsync(
-            ["config", "check", "--settings", file], null, Foreign);
+            ["config", "check", "--settings", file], null, UnrelatedVariables);
 
         Assert.True(exitCode == 0, errors);
         Assert.Contains("all are valid", Encoding.UTF8.GetString(output), StringComparison.Ordinal);
@@ -94,7 +94,7 @@ public sealed partial class ConfigTests
     [InlineData("99999999.00:00:00")]
     public async Task Check_WithAnInvalidDuration_ReportsIt(string time)
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         var file = data.Write(
             ".settings.json", Encoding.UTF8.GetBytes($$"""{"Edge:Serving:DrainDelay": "{{time}}"}"""));
 
@@ -121,7 +121,7 @@ public sealed partial class ConfigTests
     [Fact]
     public async Task Manage_WhenAnotherRolesSettingIsInvalid_StartsWithAWarning()
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         var file = data.Write("settings.json", """
             {"Worker": {"Pool": {"Kernels": 0}}, "Webhooks": {"Sender": {"TenantConcurrency": "many"}}}
             """u8.ToArray());
@@ -143,7 +143,7 @@ public sealed partial class ConfigTests
     [Fact]
     public async Task Show_WithFileAndEnvironment_ShowsEffectiveValuesAndMasksSecrets()
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         var file = data.Write("settings.json", """
             {"Worker": {"Pool": {"Kernels": 2, "Spares": 1}},
              "Management": {"Store": {"Postgres": "Host=here;Password=hunter2;Database=x"}},

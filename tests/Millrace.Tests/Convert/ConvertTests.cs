@@ -8,7 +8,7 @@ namespace Millrace.Tests.Convert;
 public sealed class ConvertTests : IDisposable
 {
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
-    private readonly TemporaryFolder _folder = new();
+    private readonly TemporaryDirectory _folder = new();
 
     public void Dispose() => _folder.Dispose();
 
@@ -193,7 +193,7 @@ public sealed class ConvertTests : IDisposable
         Assert.Equal([255, 0, 0], found.GetPixels().ToByteArray(10, 10, 1, 1, PixelMapping.RGB));
     }
 
-    public static TheoryData<int, string, string> Refusals() => new()
+    public static TheoryData<int, string, string> InvalidInputs() => new()
     {
         { 2, "width: '0' is not allowed", "PHOTO|OUT|--width|0" },
         { 2, "format: 'auto' is not allowed", "PHOTO|OUT|--format|auto" },
@@ -213,7 +213,7 @@ public sealed class ConvertTests : IDisposable
     };
 
     [Theory]
-    [MemberData(nameof(Refusals))]
+    [MemberData(nameof(InvalidInputs))]
     public async Task InvalidInput_IsReportedAndLeavesNoFiles(int expected, string named, string arguments)
     {
         Directory.CreateDirectory(_folder["empty"]);

@@ -12,7 +12,7 @@ namespace Millrace.Tests.Convert;
 public sealed class OriginalsTests : IDisposable
 {
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
-    private readonly TemporaryFolder _folder = new();
+    private readonly TemporaryDirectory _folder = new();
 
     public OriginalsTests()
     {
@@ -43,7 +43,7 @@ public sealed class OriginalsTests : IDisposable
 
         Assert.Equal(2, exitCode);
         Assert.Contains("--in-place", errors, StringComparison.Ordinal);
-        AssertKept();
+        AssertSourcesUnchanged();
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class OriginalsTests : IDisposable
 
         Assert.Equal(2, exitCode);
         Assert.Matches(@"would overwrite the input file '[^']*in/sub/b\.JPEG'", errors);
-        AssertKept();
+        AssertSourcesUnchanged();
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class OriginalsTests : IDisposable
 
         Assert.Equal((2, 2), (exitCode, inPlace));
         Assert.Contains("would overwrite the watermark", errors, StringComparison.Ordinal);
-        AssertKept();
+        AssertSourcesUnchanged();
     }
 
     [Theory]
@@ -83,11 +83,11 @@ public sealed class OriginalsTests : IDisposable
         var (exitCode, errors) = await RunAsync([.. paths, "--in-place", "--width", "50"]);
 
         Assert.True(exitCode == 0, errors);
-        Assert.Equal(50u, WidthOf("in/a.jpg"));
+        Assert.Equal(50u, GetWidth("in/a.jpg"));
         Assert.Equal(
             UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_folder["in/a.jpg"]));
         Assert.NotNull(File.ResolveLinkTarget(_folder["link.jpg"], returnFinalTarget: false));
-        Assert.Equal(["in/a.jpg", "in/sub/b.JPEG"], Originals());
+        Assert.Equal(["in/a.jpg", "in/sub/b.JPEG"], GetSourceFiles());
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed class OriginalsTests : IDisposable
         await process.WaitForExitAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(0, process.ExitCode);
-        Assert.Equal(50u, WidthOf("out.jpg"));
+        Assert.Equal(50u, GetWidth("out.jpg"));
         Assert.Equal(UnixFileMode.UserRead, File.GetUnixFileMode(_folder["out.jpg"]));
     }
 
@@ -124,7 +124,7 @@ public sealed class OriginalsTests : IDisposable
 
         Assert.Equal(1, exitCode);
         Assert.Contains("2 converted, 2 failed", errors, StringComparison.Ordinal);
-        Assert.Equal((50u, 50u), (WidthOf("in/a.jpg"), WidthOf("in/sub/b.JPEG")));
+        Assert.Equal((50u, 50u), (GetWidth("in/a.jpg"), GetWidth("in/sub/b.JPEG")));
         Assert.Equal(bad, File.ReadAllBytes(_folder["in/bad.jpg"]));
         Assert.Equal(Photo, File.ReadAllBytes(_folder["in/stuck.jpg"]));
     }
@@ -143,7 +143,7 @@ public sealed class OriginalsTests : IDisposable
 
         Assert.Equal(2, exitCode);
         Assert.Contains("--in-place cannot change a file's location", errors, StringComparison.Ordinal);
-        AssertKept();
+        AssertSourcesUnchanged();
         Assert.False(Directory.Exists(_folder["out"]));
     }
 
@@ -165,19 +165,19 @@ public sealed class OriginalsTests : IDisposable
 
         Assert.Equal(2, exitCode);
         Assert.Matches("must differ from the input directory|A result would overwrite", errors);
-        AssertKept();
+        AssertSourcesUnchanged();
     }
 
-    private void AssertKept()
+    private void AssertSourcesUnchanged()
     {
-        Assert.All(Originals(), file => Assert.Equal(Photo, File.ReadAllBytes(_folder[file])));
-        Assert.Contains("in/a.jpg", Originals());
+        Assert.All(GetSourceFiles(), file => Assert.Equal(Photo, File.ReadAllBytes(_folder[file])));
+        Assert.Contains("in/a.jpg", GetSourceFiles());
     }
 
-    private IEnumerable<string> Originals() =>
+    private IEnumerable<string> GetSourceFiles() =>
         _folder.Files.Where(file => file.StartsWith("in/", StringComparison.Ordinal));
 
-    private uint WidthOf(string file) => new MagickImageInfo(File.ReadAllBytes(_folder[file])).Width;
+    private uint GetWidth(string file) => new MagickImageInfo(File.ReadAllBytes(_folder[file])).Width;
 
     private static async Task<(int ExitCode, string Errors)> RunAsync(params string[] arguments)
     {

@@ -21,7 +21,7 @@ public sealed class DoctorTests
     private static readonly string[] Parts =
         ["kernel", "disk of usage", "disk of objects", "store", "clock", "ledger", "member"];
 
-    private static readonly string[] Unanswered =
+    private static readonly string[] UnreachableParts =
         ["broker 127.0.0.1:1", "queue", "feed", "member 127.0.0.1:1", "member 127.0.0.1:2"];
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class DoctorTests
     [Fact]
     public async Task Doctor_WithUnreachableServices_NamesEachAndExitsWith1()
     {
-        using var folder = new TemporaryFolder();
+        using var folder = new TemporaryDirectory();
         folder.Write("secret", Encoding.ASCII.GetBytes("a-secret-of-the-whole-region-of-tests"));
 
         var (code, said) = await RunAsync(
@@ -49,13 +49,13 @@ public sealed class DoctorTests
             "--secret-file", Path.Combine(folder.Path, "secret"));
 
         Assert.Equal(1, code);
-        foreach (var part in Unanswered) Assert.Contains($"BAD  {part}: ", said, StringComparison.Ordinal);
+        foreach (var part in UnreachableParts) Assert.Contains($"BAD  {part}: ", said, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Doctor_WithAnUnwritableDirectory_ReportsAnError()
     {
-        using var folder = new TemporaryFolder();
+        using var folder = new TemporaryDirectory();
         folder.Write("file", []);
         folder.Write("settings.json", Encoding.UTF8.GetBytes(
             $$"""{"Identity:Folder": "{{Path.Combine(folder.Path, "file", "below")}}"}"""));
@@ -69,7 +69,7 @@ public sealed class DoctorTests
     [Fact]
     public async Task Doctor_WithMissingOrInvalidSettings_ReportsThemAndContinues()
     {
-        using var folder = new TemporaryFolder();
+        using var folder = new TemporaryDirectory();
         var misspelt = folder.Write(
             "settings.json",
             """{"Storage": {"Fils": {"Folder": "x"}}, "Worker": {"Pool": {"Kernels": 0}}}"""u8.ToArray());
@@ -87,11 +87,11 @@ public sealed class DoctorTests
     [Fact]
     public async Task Doctor_WhenAnEdgeIsAheadOfManagement_ReportsItAsOutOfSync()
     {
-        using var folder = new TemporaryFolder();
+        using var folder = new TemporaryDirectory();
         folder.Write("secret", Encoding.ASCII.GetBytes("a-secret-of-the-whole-region-of-tests"));
         // One fake server acts as both management after the restore of an old backup and an edge from before the
         // restore.
-        await using var both = await Members.StartAsync(edgeRevision: 14, managementRevision: 9);
+        await using var both = await FakeStatusServer.StartAsync(edgeRevision: 14, managementRevision: 9);
 
         var (code, said) = await RunAsync(
             "--management", both.Address, "--members", both.Address,
@@ -108,7 +108,7 @@ public sealed class DoctorTests
     [InlineData("differs", 1, "BAD  member")]
     public async Task Doctor_WithAnEdge_ChecksThatItsWorkersUseTheSameObjectStore(string stores, int code, string said)
     {
-        await using var edge = await Members.StartAsync(workerStores: stores);
+        await using var edge = await FakeStatusServer.StartAsync(workerStores: stores);
 
         var (ended, all) = await RunAsync("--members", edge.Address);
 
@@ -121,8 +121,8 @@ public sealed class DoctorTests
     [InlineData(1L << 30, "ok  ")]
     public async Task Doctor_WithALedger_WarnsIfItIsFull(long bytesMax, string grade)
     {
-        using var folder = new TemporaryFolder();
-        await FillAsync(folder.Path);
+        using var folder = new TemporaryDirectory();
+        await FillLedgerAsync(folder.Path);
         var file = folder.Write("settings.json", JsonSerializer.SerializeToUtf8Bytes(new Dictionary<string, object>
         {
             ["Ledger:Sqlite:Folder"] = folder.Path,
@@ -138,7 +138,7 @@ public sealed class DoctorTests
     [Fact]
     public async Task Doctor_WithAnUnreachableDatabase_ReportsItWithoutThePassword()
     {
-        using var folder = new TemporaryFolder();
+        using var folder = new TemporaryDirectory();
         var file = folder.Write(
             "settings.json", """{"Management:Store:Postgres": "Host=127.0.0.1;Port=1;Password=hidden"}"""u8.ToArray());
 
@@ -179,8 +179,8 @@ public sealed class DoctorTests
     [Fact]
     public async Task Doctor_WithOneHourOfClockSkew_ReportsItForLedgerAndMember()
     {
-        using var folder = new TemporaryFolder();
-        await using var other = await Members.StartAsync(ahead: TimeSpan.FromHours(1));
+        using var folder = new TemporaryDirectory();
+        await using var other = await FakeStatusServer.StartAsync(ahead: TimeSpan.FromHours(1));
         var file = folder.Write("settings.json", JsonSerializer.SerializeToUtf8Bytes(new Dictionary<string, string>
         {
             ["Ledger:Dynamo:Endpoint"] = other.Address,
@@ -196,13 +196,13 @@ public sealed class DoctorTests
     [Fact]
     public async Task Doctor_OnAFullDisk_ReportsAnError()
     {
-        using var folder = new TemporaryFolder();
+        using var folder = new TemporaryDirectory();
         var file = folder.Write(
             "settings.json", Encoding.UTF8.GetBytes($$"""{"Identity:Folder": "{{folder["disk"]}}"}"""));
         Directory.CreateDirectory(folder["disk"]);
 
         // Mount a 16 KiB file system in a private mount namespace.
-        var (code, said) = await ProgramAsync(
+        var (code, said) = await RunProgramAsync(
             "unshare", "--map-root-user", "--mount", "sh", "-c",
             "mount -t tmpfs -o size=16k disk \"$1\" && exec \"$0\" doctor --settings \"$2\"",
             TestFiles.Executable, folder["disk"], file);
@@ -223,7 +223,7 @@ public sealed class DoctorTests
     }
 
     // Writes more than 1 MiB to a new ledger.
-    private static async Task FillAsync(string folder)
+    private static async Task FillLedgerAsync(string folder)
     {
         var options = Options.Create(new SqliteLedgerOptions { Folder = folder });
         await using var ledger = new SqliteLedger(
@@ -231,10 +231,10 @@ public sealed class DoctorTests
         await ledger.StartAsync(TestContext.Current.CancellationToken);
         var now = UsagePeriods.Floor(TimeProvider.System.GetUtcNow(), TimeSpan.FromHours(1));
         var sums = Enumerable.Range(0, 20_000).Select(tenant => Batches.Sum($"tenant-{tenant}", now, 1));
-        await ledger.PutAsync(Batches.Of("edge", 1, [.. sums]), TestContext.Current.CancellationToken);
+        await ledger.PutAsync(Batches.Create("edge", 1, [.. sums]), TestContext.Current.CancellationToken);
     }
 
-    private static async Task<(int Code, string Said)> ProgramAsync(string program, params string[] arguments)
+    private static async Task<(int Code, string Said)> RunProgramAsync(string program, params string[] arguments)
     {
         var start = new ProcessStartInfo(program, arguments)
         {

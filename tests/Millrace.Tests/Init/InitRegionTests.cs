@@ -23,7 +23,7 @@ public sealed class InitRegionTests
     [InlineData("edge=a worker=a queue=a manage=a database=a store=none")]
     public async Task Init_WritesValidSettings(string hosts)
     {
-        using var folder = new TemporaryFolder();
+        using var folder = new TemporaryDirectory();
 
         var (exitCode, said) = await RunAsync(folder, hosts);
 
@@ -36,7 +36,7 @@ public sealed class InitRegionTests
     [Fact]
     public async Task Init_WritesTheRegionsHostNamesAndSecrets()
     {
-        using var folder = new TemporaryFolder();
+        using var folder = new TemporaryDirectory();
 
         await RunAsync(folder, Small);
 
@@ -60,7 +60,7 @@ public sealed class InitRegionTests
     [Fact]
     public async Task Init_InAnExistingDirectory_AddsHostsAndPreservesFiles()
     {
-        using var folder = new TemporaryFolder();
+        using var folder = new TemporaryDirectory();
         await RunAsync(folder, "edge=a worker=b queue=c manage=d database=d store=none");
         var secret = await ReadAsync(folder, "secrets/region.secret");
         await File.AppendAllTextAsync(
@@ -93,7 +93,7 @@ public sealed class InitRegionTests
     [InlineData("nowhere.txt", "'nowhere.txt' is neither an existing file")]
     public async Task Init_WithAnInvalidHostList_ReportsTheErrorAndWritesNothing(string hosts, string said)
     {
-        using var folder = new TemporaryFolder();
+        using var folder = new TemporaryDirectory();
 
         var (exitCode, all) = await RunAsync(folder, hosts);
 
@@ -130,10 +130,10 @@ public sealed class InitRegionTests
         Assert.True(exitCode == 0, $"{file}: {errors}");
     }
 
-    private static Task<string> ReadAsync(TemporaryFolder folder, string name) =>
+    private static Task<string> ReadAsync(TemporaryDirectory folder, string name) =>
         File.ReadAllTextAsync(folder["region/" + name], TestContext.Current.CancellationToken);
 
-    private static async Task<(int ExitCode, string Said)> RunAsync(TemporaryFolder folder, string hosts)
+    private static async Task<(int ExitCode, string Said)> RunAsync(TemporaryDirectory folder, string hosts)
     {
         var (exitCode, output, errors) = await MillraceProcess.RunAsync(
             ["init", "region", "--hosts", hosts, "--out", folder["region"]], null, Keys);

@@ -11,7 +11,7 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
     private const string Query = "width=80&format=webp";
     private static readonly string[] Photos = ["p10-wine.jpg", "p16-fossa.jpg", "exif6-seeding.jpg"];
 
-    private readonly TemporaryFolder _folder = new();
+    private readonly TemporaryDirectory _folder = new();
 
     // Each test uses its own tenant, so that it does not see the jobs of other tests.
     private readonly string _tenant = "t" + TestContext.Current.Test!.UniqueID[..16];
@@ -33,7 +33,7 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
         Assert.Contains("3 converted, 0 failed", errors, StringComparison.Ordinal);
         foreach (var photo in Photos)
         {
-            var expected = await Service.BytesAsync(TestFiles.Photo(photo), Query);
+            var expected = await Service.ConvertToBytesAsync(TestFiles.Photo(photo), Query);
             var made = Path.Combine(_folder["out/deep"], Path.ChangeExtension(photo, "webp"));
             Assert.Equal(expected, File.ReadAllBytes(made));
         }
@@ -82,7 +82,7 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
         var (exitCode, errors) = await SubmitAsync("--watch", "--transform", Query);
 
         Assert.True(exitCode == 0, errors);
-        Assert.Equal(3, await JobsAsync());
+        Assert.Equal(3, await CountJobsAsync());
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
                 () => Directory.Exists(_folder["out"]) && Directory.GetFiles(_folder["out"]).Length > 5,
                 "some results are written");
             Signals.Send(stopped.Id, Signals.Terminate);
-            Assert.Equal(1, await stopped.ExitAsync());
+            Assert.Equal(1, await stopped.WaitForExitAsync());
             Assert.Contains("Run the same command again to resume", stopped.Errors, StringComparison.Ordinal);
         }
         Assert.InRange(Directory.GetFiles(_folder["out"], "*.webp").Length, 1, 59);
@@ -105,7 +105,7 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
 
         Assert.True(exitCode == 0, errors);
         Assert.Equal(60, Directory.GetFiles(_folder["out"], "*.webp").Length);
-        Assert.Equal(60, await JobsAsync());
+        Assert.Equal(60, await CountJobsAsync());
     }
 
     [Fact]
@@ -162,7 +162,7 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
 
         Assert.Equal(2, exitCode);
         Assert.Contains(named, errors, StringComparison.Ordinal);
-        Assert.Equal(0, await JobsAsync());
+        Assert.Equal(0, await CountJobsAsync());
     }
 
     private async Task<(int ExitCode, string Errors)> SubmitAsync(params string[] more)
@@ -177,7 +177,7 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
         "--tenant", _tenant, .. more,
     ];
 
-    private async Task<int> JobsAsync()
+    private async Task<int> CountJobsAsync()
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, "/v1/jobs?limit=100");
         request.Headers.Add("Millrace-Tenant", _tenant);

@@ -46,7 +46,7 @@ public sealed class CommandsTests
     [InlineData("docs/install.md", "small.webp")]
     public async Task Commands_OfThePage_Work(string page, string made)
     {
-        using var folder = new TemporaryFolder();
+        using var folder = new TemporaryDirectory();
         File.Copy(TestFiles.PhotoPath("p10-wine.jpg"), folder["photo.jpg"]);
         Directory.CreateDirectory(folder["bin"]);
         File.CreateSymbolicLink(folder["bin/millrace"], TestFiles.Executable);
@@ -78,7 +78,7 @@ public sealed class CommandsTests
         .Replace("/v1/jobs/ID", "$(last '/v1/jobs/[A-Za-z0-9-]+')", StringComparison.Ordinal)
         .Replace("create TENANT", "create $(last 't-[a-z0-9]{22}')", StringComparison.Ordinal);
 
-    private static async Task<int> RunAsync(TemporaryFolder folder, string script)
+    private static async Task<int> RunAsync(TemporaryDirectory folder, string script)
     {
         // Kernels give up root, which they cannot where it is the only user.
         string[] rights = Environment.UserName == "root" ? [] : ["--user", "--map-current-user", "--keep-caps"];

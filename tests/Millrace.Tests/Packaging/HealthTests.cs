@@ -25,25 +25,29 @@ public sealed class HealthTests
     [Fact]
     public async Task Serve_UnderSystemd_SendsReadyWatchdogAndStoppingNotifications()
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         var path = data["notify"];
         using var supervisor = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         supervisor.Bind(new UnixDomainSocketEndPoint(path));
         await using var process = MillraceProcess.Start(
             Service.Arguments(data), ("NOTIFY_SOCKET", path), ("WATCHDOG_USEC", "300000"));
-        process.Kernels();
+        process.GetKernels();
 
         var told = new List<string>();
-        while (!told.Contains("READY=1") || !told.Contains("WATCHDOG=1")) told.Add(await NextAsync(supervisor));
+        while (!told.Contains("READY=1")
+            || !told.Contains("WATCHDOG=1"))
+        {
+            told.Add(await ReceiveNotificationAsync(supervisor));
+        }
         Signals.Send(process.Id, Signals.Terminate);
-        while (!told.Contains("STOPPING=1")) told.Add(await NextAsync(supervisor));
+        while (!told.Contains("STOPPING=1")) told.Add(await ReceiveNotificationAsync(supervisor));
     }
 
-    private static async Task<string> NextAsync(Socket supervisor)
+    private static async Task<string> ReceiveNotificationAsync(Socket supervisor)
     {
         var buffer = new byte[256];
         var length = await supervisor.ReceiveAsync(buffer)
-            .WaitAsync(Wait.Longest, TestContext.Current.CancellationToken);
+            .WaitAsync(Wait.DefaultTimeout, TestContext.Current.CancellationToken);
         return Encoding.ASCII.GetString(buffer, 0, length);
     }
 }

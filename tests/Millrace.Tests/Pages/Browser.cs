@@ -41,7 +41,7 @@ internal sealed class Browser : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _node.StandardInput.Close();
-        using var patience = new CancellationTokenSource(Wait.Longest);
+        using var patience = new CancellationTokenSource(Wait.DefaultTimeout);
         try
         {
             await _node.WaitForExitAsync(patience.Token);

@@ -12,10 +12,10 @@ internal sealed class Nginx : IAsyncDisposable
     // Temporary directories that must be relocated, because the default ones are owned by root.
     private static readonly string[] Bodies = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
 
-    private readonly TemporaryFolder _folder;
+    private readonly TemporaryDirectory _folder;
     private readonly Process _process;
 
-    private Nginx(TemporaryFolder folder, Process process)
+    private Nginx(TemporaryDirectory folder, Process process)
     {
         (_folder, _process) = (folder, process);
         Client = new HttpClient(new SocketsHttpHandler
@@ -29,7 +29,7 @@ internal sealed class Nginx : IAsyncDisposable
         })
         {
             BaseAddress = new Uri("http://pictures.example.com"),
-            Timeout = Wait.Longest,
+            Timeout = Wait.DefaultTimeout,
         };
     }
 
@@ -39,7 +39,7 @@ internal sealed class Nginx : IAsyncDisposable
     /// <summary>Starts nginx in front of the given service.</summary>
     public static async Task<Nginx> StartAsync(Uri service)
     {
-        var folder = new TemporaryFolder();
+        var folder = new TemporaryDirectory();
         var nginx = new Nginx(folder, Start(folder, Configuration(folder, service)));
         await Wait.UntilAsync(() => nginx._process.HasExited || File.Exists(Listener(folder)), "nginx is listening");
         Assert.False(nginx._process.HasExited, "nginx exited unexpectedly. See stderr for details.");
@@ -55,9 +55,9 @@ internal sealed class Nginx : IAsyncDisposable
         _folder.Dispose();
     }
 
-    private static string Listener(TemporaryFolder folder) => folder["nginx.sock"];
+    private static string Listener(TemporaryDirectory folder) => folder["nginx.sock"];
 
-    private static string Configuration(TemporaryFolder folder, Uri service)
+    private static string Configuration(TemporaryDirectory folder, Uri service)
     {
         var documented = Documents.Code("cdn.md", "nginx");
         string Put(string from, string to)
@@ -84,7 +84,7 @@ internal sealed class Nginx : IAsyncDisposable
             """;
     }
 
-    private static Process Start(TemporaryFolder folder, string configuration)
+    private static Process Start(TemporaryDirectory folder, string configuration)
     {
         var file = folder.Write("nginx.conf", System.Text.Encoding.UTF8.GetBytes(configuration));
         try

@@ -9,7 +9,7 @@ public sealed class EndTests
     // Slow enough to still be in flight when the signal arrives, but well within the conversion timeout.
     private const string Slow = "width=700&format=avif&effort=3";
 
-    private const string Prompt = """{ "Edge": { "Serving": { "DrainDelay": "00:00:00" } } }""";
+    private const string NoDrainDelay = """{ "Edge": { "Serving": { "DrainDelay": "00:00:00" } } }""";
 
     // CPU time, in hundredths of a second, above which a kernel must be converting an image.
     private const int WorkTicks = 3;
@@ -18,9 +18,9 @@ public sealed class EndTests
     [Fact]
     public async Task Sigterm_UnderLoad_RespondsToInFlightRequestsAndExitsCleanly()
     {
-        await using var service = await Service.StartAsync(Prompt);
+        await using var service = await Service.StartAsync(NoDrainDelay);
         var kernels = await service.WarmKernelsAsync();
-        var working = UntilOneWorksAsync(kernels);
+        var working = WaitForBusyKernelAsync(kernels);
         var held = Enumerable.Range(0, 6).Select(_ => service.ConvertAsync(Photo, Slow)).ToList();
         await working;
 
@@ -31,38 +31,39 @@ public sealed class EndTests
         Assert.All(answers, answer => Assert.Contains(
             answer.StatusCode, new[] { HttpStatusCode.OK, HttpStatusCode.ServiceUnavailable }));
         Assert.Contains(answers, answer => answer.StatusCode == HttpStatusCode.OK);
-        Assert.Equal(0, await service.Process.ExitAsync());
-        Assert.DoesNotContain(kernels, Signals.Lives);
+        Assert.Equal(0, await service.Process.WaitForExitAsync());
+        Assert.DoesNotContain(kernels, Signals.IsRunning);
         Assert.DoesNotContain("fail:", service.Process.Errors, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Sigterm_DuringASlowConversion_StillCompletesIt()
     {
-        await using var service = await Service.StartAsync(Prompt);
-        var working = UntilOneWorksAsync(await service.WarmKernelsAsync());
-        var held = service.BytesAsync(TestFiles.Photo("p04-picos.jpg"), "width=1200&format=avif&effort=3");
+        await using var service = await Service.StartAsync(NoDrainDelay);
+        var working = WaitForBusyKernelAsync(await service.WarmKernelsAsync());
+        var held = service.ConvertToBytesAsync(TestFiles.Photo("p04-picos.jpg"), "width=1200&format=avif&effort=3");
         await working;
 
         Assert.True(Signals.Send(service.Process.Id, Signals.Terminate));
 
         Assert.NotEmpty(await held);
-        Assert.Equal(0, await service.Process.ExitAsync());
+        Assert.Equal(0, await service.Process.WaitForExitAsync());
     }
 
     [Fact]
     public async Task Sigkill_LeavesNoKernelRunning()
     {
         await using var service = await Service.StartAsync();
-        var kernels = service.Process.Kernels();
+        var kernels = service.Process.GetKernels();
         Assert.NotEmpty(kernels);
 
         Assert.True(Signals.Send(service.Process.Id, Signals.Kill));
 
-        await Wait.UntilAsync(() => !kernels.Any(Signals.Lives), "all kernels have exited", TimeSpan.FromSeconds(2));
+        await Wait.UntilAsync(
+            () => !kernels.Any(Signals.IsRunning), "all kernels have exited", TimeSpan.FromSeconds(2));
     }
 
-    private static Task UntilOneWorksAsync(IReadOnlyList<int> kernels)
+    private static Task WaitForBusyKernelAsync(IReadOnlyList<int> kernels)
     {
         var idle = kernels.ToDictionary(kernel => kernel, Signals.CpuTicks);
         return Wait.UntilAsync(

@@ -22,22 +22,22 @@ public sealed class FaultTests
         ];
         foreach (var (fault, code) in faults)
         {
-            var bystanders = Enumerable.Range(0, 8).Select(_ => service.BytesAsync(Photo)).ToList();
+            var bystanders = Enumerable.Range(0, 8).Select(_ => service.ConvertToBytesAsync(Photo)).ToList();
 
             // Use a separate tenant for each fault, because a tenant that exceeds its crash budget is moved to
             // quarantine kernels.
-            var problem = await service.ProblemAsync(BadImage.Faulty(fault), tenant: "with-" + fault);
+            var problem = await service.GetProblemAsync(BadImage.Faulty(fault), tenant: "with-" + fault);
             Assert.Equal((fault, (422, code)), (fault, problem));
 
             await Task.WhenAll(bystanders);
-            await service.BytesAsync(Photo);
+            await service.ConvertToBytesAsync(Photo);
         }
     }
 
     [Fact]
     public async Task ProductionKernel_WithFaultInjectionEnabled_DoesNotStart()
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
 
         var (exitCode, output, errors) = await MillraceProcess.RunAsync(
             Service.Arguments(data), environment: (Switch, "1"));

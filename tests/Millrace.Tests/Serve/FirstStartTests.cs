@@ -27,7 +27,7 @@ public sealed partial class FirstStartTests
     [Fact]
     public async Task Serve_KilledAtEachStepOfFirstStartup_StillPrintsAWorkingKey()
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         var said = "";
         foreach (var step in Steps)
         {
@@ -38,18 +38,19 @@ public sealed partial class FirstStartTests
         }
 
         // A server started with --open must neither print nor discard the pending API key.
-        await using (var open = Start(data, "--open")) await ReadyAsync(open);
+        await using (var open = Start(data, "--open")) await WaitUntilReadyAsync(open);
         await using var server = Start(data);
 
         // The last killed server may already have printed the key, so search the output of all runs.
-        Assert.Equal(HttpStatusCode.OK, await ConvertAsync(await ReadyAsync(server), said + server.OutputText));
+        Assert.Equal(
+            HttpStatusCode.OK, await ConvertAsync(await WaitUntilReadyAsync(server), said + server.OutputText));
     }
 
     [Fact]
     public async Task Serve_WithoutLibssl_LeavesNothingThatBlocksTheNextStartup()
     {
-        using var data = new TemporaryFolder();
-        using var libraries = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
+        using var libraries = new TemporaryDirectory();
         foreach (var name in new[] { "libssl.so.3", "libssl.so.1.1", "libssl.so" }) libraries.Write(name, []);
 
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(
@@ -57,17 +58,17 @@ public sealed partial class FirstStartTests
         await using var server = Start(data);
 
         Assert.True(exitCode != 0 && errors.Contains("libssl", StringComparison.Ordinal), $"{exitCode}: {errors}");
-        Assert.Equal(HttpStatusCode.OK, await ConvertAsync(await ReadyAsync(server), server.OutputText));
+        Assert.Equal(HttpStatusCode.OK, await ConvertAsync(await WaitUntilReadyAsync(server), server.OutputText));
     }
 
     [Fact]
     public async Task Serve_WithAnEmptySecretFile_RegeneratesItAndHidesItFromGit()
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         data.Write("operator.secret", []);
 
         await using var server = Start(data);
-        await ReadyAsync(server);
+        await WaitUntilReadyAsync(server);
 
         Assert.Matches("^[0-9a-f]{64}\n$", await File.ReadAllTextAsync(data["operator.secret"], Cancel));
         Assert.Equal(OwnerOnly, File.GetUnixFileMode(data["operator.secret"]));
@@ -78,42 +79,42 @@ public sealed partial class FirstStartTests
     [Fact]
     public async Task Manage_WhenFirstStartupFailsToBind_PrintsTheFirstTokenOnTheNext()
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         using var other = new TcpListener(IPAddress.Loopback, 0);
         other.Start();
         string[] manage = ["manage", "--database", data["m.db"], "--urls"];
 
         var (exitCode, said, errors) = await MillraceProcess.RunAsync([.. manage, $"http://{other.LocalEndpoint}"]);
         await using var next = MillraceProcess.Start([.. manage, "http://127.0.0.1:0"]);
-        await ReadyAsync(next);
+        await WaitUntilReadyAsync(next);
 
         Assert.True(exitCode != 0 && said.Length == 0, errors);
         Assert.Matches(@"token, shown this once: mo_[\w-]{43}\n", next.OutputText);
         await Wait.UntilAsync(() => !File.Exists(data["first-owner.token"]), "the token file is deleted");
     }
 
-    private static string[] Arguments(TemporaryFolder data) =>
+    private static string[] Arguments(TemporaryDirectory data) =>
         ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path];
 
-    private static MillraceProcess Start(TemporaryFolder data, params string[] more) =>
+    private static MillraceProcess Start(TemporaryDirectory data, params string[] more) =>
         MillraceProcess.Start([.. Arguments(data), .. more]);
 
     /// <summary>Waits until the server is ready and returns its URL.</summary>
-    private static async Task<string> ReadyAsync(MillraceProcess server)
+    private static async Task<string> WaitUntilReadyAsync(MillraceProcess server)
     {
         await Wait.UntilAsync(
             () => server.HasExited || server.OutputText.Contains('\n', StringComparison.Ordinal),
             "the server is ready");
         var match = Address().Match(server.OutputText);
         Assert.True(match.Success, $"Unexpected output: {server.OutputText} {server.Errors}");
-        server.Kernels();
+        server.GetKernels();
         return match.Value;
     }
 
     /// <summary>Converts an image using the API key found in the startup output.</summary>
     private static async Task<HttpStatusCode> ConvertAsync(string address, string said)
     {
-        using var client = new HttpClient { Timeout = Wait.Longest };
+        using var client = new HttpClient { Timeout = Wait.DefaultTimeout };
         using var request = new HttpRequestMessage(HttpMethod.Post, address + "/v1/images:convert?width=50");
         request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", Key().Match(said).Value);
         request.Content = new ByteArrayContent(TestFiles.Photo("exif6-seeding.jpg"));

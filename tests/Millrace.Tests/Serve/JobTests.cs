@@ -34,7 +34,7 @@ public sealed class JobTests
             foreach (var (result, query) in job.GetProperty("results").EnumerateArray().Zip(Queries))
             {
                 var stored = await service.Client.GetByteArrayAsync(result.GetProperty("href").GetString(), Cancel);
-                Assert.Equal(await service.BytesAsync(photo, query), stored);
+                Assert.Equal(await service.ConvertToBytesAsync(photo, query), stored);
             }
         }
     }
@@ -53,7 +53,7 @@ public sealed class JobTests
         Assert.Equal("failed", job.GetProperty("state").GetString());
         Assert.Equal(HttpStatusCode.UnprocessableEntity, result.StatusCode);
         Assert.Contains("kernel-crashed", await result.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
-        Assert.Equal((422, "quarantined"), await service.ProblemAsync(BadImage.Faulty("crash")));
+        Assert.Equal((422, "quarantined"), await service.GetProblemAsync(BadImage.Faulty("crash")));
     }
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class JobTests
         var random = new Random(20_261_125);
         await using var service = await Service.StartAsync();
         var photo = TestFiles.Photo("p16-fossa.jpg");
-        var expected = Hash(await service.BytesAsync(photo));
+        var expected = Hash(await service.ConvertToBytesAsync(photo));
         var accepted = new ConcurrentBag<string>();
 
         for (var round = 0; round < rounds; round++)
@@ -83,7 +83,7 @@ public sealed class JobTests
         Assert.True(accepted.Count >= rounds);
         foreach (var address in accepted)
         {
-            var job = await EndOfAsync(service, address);
+            var job = await WaitForJobAsync(service, address);
             Assert.Equal("succeeded", job.GetProperty("state").GetString());
             Assert.Equal(expected, job.GetProperty("results")[0].GetProperty("sha256").GetString());
         }
@@ -110,7 +110,7 @@ public sealed class JobTests
         }
     }
 
-    private static async Task<JsonElement> EndOfAsync(Service service, string address)
+    private static async Task<JsonElement> WaitForJobAsync(Service service, string address)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, address);
         request.Headers.Add("Accept", "application/json");

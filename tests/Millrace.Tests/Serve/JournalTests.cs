@@ -23,7 +23,7 @@ public sealed partial class JournalTests : IDisposable
 
     private static readonly UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    private readonly TemporaryFolder _data = new();
+    private readonly TemporaryDirectory _data = new();
     private readonly TcpListener _journal = new(IPAddress.Loopback, 0);
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -37,9 +37,9 @@ public sealed partial class JournalTests : IDisposable
     [Fact]
     public async Task Serve_UnderSystemd_LogsTheKeyFilePathInsteadOfTheKey()
     {
-        var said = await SaidAsync("serve", "--urls", "http://127.0.0.1:0", "--data", _data.Path);
+        var said = await CaptureJournalAsync("serve", "--urls", "http://127.0.0.1:0", "--data", _data.Path);
 
-        var key = await SecretAsync(said, "first.key", "mr_");
+        var key = await ReadSecretAsync(said, "first.key", "mr_");
         Assert.Contains($"$(cat '{_data["first.key"]}')", said, StringComparison.Ordinal);
         Assert.DoesNotContain(key, said, StringComparison.Ordinal);
     }
@@ -47,14 +47,14 @@ public sealed partial class JournalTests : IDisposable
     [Fact]
     public async Task Manage_UnderSystemd_LogsTheTokenFilePathInsteadOfTheToken()
     {
-        var said = await SaidAsync("manage", "--urls", "http://127.0.0.1:0", "--database", _data["m.db"]);
+        var said = await CaptureJournalAsync("manage", "--urls", "http://127.0.0.1:0", "--database", _data["m.db"]);
 
-        var token = await SecretAsync(said, "first-owner.token", "mo_");
+        var token = await ReadSecretAsync(said, "first-owner.token", "mo_");
         Assert.Contains(_data["first-owner.token"], said, StringComparison.Ordinal);
         Assert.DoesNotContain(token, said, StringComparison.Ordinal);
     }
 
-    private async Task<string> SecretAsync(string said, string file, string beginning)
+    private async Task<string> ReadSecretAsync(string said, string file, string beginning)
     {
         Assert.True(File.Exists(_data[file]), said);
         Assert.Equal(OwnerOnly, File.GetUnixFileMode(_data[file]));
@@ -66,18 +66,18 @@ public sealed partial class JournalTests : IDisposable
     /// <summary>
     /// Starts the service, stops it after its first line of output, and returns everything it wrote to the journal.
     /// </summary>
-    private async Task<string> SaidAsync(params string[] arguments)
+    private async Task<string> CaptureJournalAsync(params string[] arguments)
     {
         _journal.Start();
         var port = ((IPEndPoint)_journal.LocalEndpoint).Port.ToString(CultureInfo.InvariantCulture);
         var start = new ProcessStartInfo("bash", ["-c", Service, port, TestFiles.Executable, .. arguments]);
         using var service = Process.Start(start)!;
-        using var socket = await _journal.AcceptTcpClientAsync(Cancel).AsTask().WaitAsync(Wait.Longest, Cancel);
+        using var socket = await _journal.AcceptTcpClientAsync(Cancel).AsTask().WaitAsync(Wait.DefaultTimeout, Cancel);
         using var reader = new StreamReader(socket.GetStream());
-        var first = await reader.ReadLineAsync(Cancel).AsTask().WaitAsync(Wait.Longest, Cancel);
+        var first = await reader.ReadLineAsync(Cancel).AsTask().WaitAsync(Wait.DefaultTimeout, Cancel);
         Signals.Send(service.Id, Signals.Terminate);
-        var rest = await reader.ReadToEndAsync(Cancel).WaitAsync(Wait.Longest, Cancel);
-        await service.WaitForExitAsync(Cancel).WaitAsync(Wait.Longest, Cancel);
+        var rest = await reader.ReadToEndAsync(Cancel).WaitAsync(Wait.DefaultTimeout, Cancel);
+        await service.WaitForExitAsync(Cancel).WaitAsync(Wait.DefaultTimeout, Cancel);
         return first + "\n" + rest;
     }
 }

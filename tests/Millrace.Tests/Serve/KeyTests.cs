@@ -21,19 +21,19 @@ public sealed partial class KeyTests
     [Fact]
     public async Task Serve_InAnEmptyDirectory_PrintsAKeyThatSurvivesAKill()
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         string key;
         await using (var first = Start(data))
         {
-            var (client, line) = await ReadyAsync(first);
+            var (client, line) = await WaitUntilReadyAsync(first);
             using var _ = client;
             key = KeyText().Match(line).Value;
             Assert.Equal(HttpStatusCode.OK, await ConvertAsync(client, key));
             Assert.Equal(HttpStatusCode.Unauthorized, await ConvertAsync(client, null));
-            await OwnThingsAsync(client, key);
+            await AssertPublicEndpointsAsync(client, key);
         }
         await using var second = Start(data);
-        var (again, greeting) = await ReadyAsync(second);
+        var (again, greeting) = await WaitUntilReadyAsync(second);
         using var __ = again;
 
         Assert.DoesNotContain("mr_", greeting, StringComparison.Ordinal);
@@ -43,24 +43,24 @@ public sealed partial class KeyTests
     [Fact]
     public async Task Keys_CreatedAndRevokedByCommand_TakeEffectWithinSeconds()
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         await using var server = Start(data);
-        var (client, _) = await ReadyAsync(server);
+        var (client, _) = await WaitUntilReadyAsync(server);
         using var own = client;
 
-        var made = await ShellAsync(data, "tenants", "create", "--name", "Acme");
+        var made = await RunCommandAsync(data, "tenants", "create", "--name", "Acme");
         var tenant = TenantText().Match(made).Value;
-        var key = await ShellAsync(data, "keys", "create", tenant, "--name", "ci");
+        var key = await RunCommandAsync(data, "keys", "create", tenant, "--name", "ci");
         var text = KeyText().Match(key).Value;
         Assert.Equal(HttpStatusCode.OK, await ConvertAsync(client, text));
-        await ShellAsync(data, "tenants", "suspend", tenant);
-        await UntilAsync(client, text, HttpStatusCode.Forbidden);
-        await ShellAsync(data, "tenants", "resume", tenant);
-        await UntilAsync(client, text, HttpStatusCode.OK);
-        await ShellAsync(data, "keys", "revoke", tenant, KeyId().Match(key).Value);
-        await UntilAsync(client, text, HttpStatusCode.Unauthorized);
+        await RunCommandAsync(data, "tenants", "suspend", tenant);
+        await WaitForStatusAsync(client, text, HttpStatusCode.Forbidden);
+        await RunCommandAsync(data, "tenants", "resume", tenant);
+        await WaitForStatusAsync(client, text, HttpStatusCode.OK);
+        await RunCommandAsync(data, "keys", "revoke", tenant, KeyId().Match(key).Value);
+        await WaitForStatusAsync(client, text, HttpStatusCode.Unauthorized);
 
-        Assert.Contains("standard", await ShellAsync(data, "plans", "list"), StringComparison.Ordinal);
+        Assert.Contains("standard", await RunCommandAsync(data, "plans", "list"), StringComparison.Ordinal);
         Assert.DoesNotContain(text, server.Errors, StringComparison.Ordinal);
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(
             ["tenants", "show", "nobody", "--data", data.Path]);
@@ -70,22 +70,26 @@ public sealed partial class KeyTests
     [Fact]
     public async Task Jobs_WhenTheTenantIsDeletedAndRestored_CompleteAndRemainAvailable()
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         await using var server = Start(data, "--kernels", "1");
-        var (client, _) = await ReadyAsync(server);
+        var (client, _) = await WaitUntilReadyAsync(server);
         using var own = client;
-        var tenant = TenantText().Match(await ShellAsync(data, "tenants", "create", "--name", "Acme")).Value;
-        var key = KeyText().Match(await ShellAsync(data, "keys", "create", tenant, "--name", "ci")).Value;
+        var tenant = TenantText().Match(await RunCommandAsync(data, "tenants", "create", "--name", "Acme")).Value;
+        var key = KeyText().Match(await RunCommandAsync(data, "keys", "create", tenant, "--name", "ci")).Value;
         client.DefaultRequestHeaders.Authorization = new("Bearer", key);
         var jobs = new List<string>();
-        for (var i = 0; i < 12; i++) jobs.Add(await AcceptedAsync(client, $"/v1/jobs?width={1000 + i}&format=avif"));
+        for (var i = 0; i < 12; i++)
+        {
+            jobs.Add(
+                await SubmitAcceptedJobAsync(client, $"/v1/jobs?width={1000 + i}&format=avif"));
+        }
 
-        await ShellAsync(data, "tenants", "delete", tenant);
-        await UntilAsync(client, key, HttpStatusCode.Unauthorized);
+        await RunCommandAsync(data, "tenants", "delete", tenant);
+        await WaitForStatusAsync(client, key, HttpStatusCode.Unauthorized);
         using var unheard = await client.GetAsync(jobs[0], Cancel);
         Assert.Equal(HttpStatusCode.Unauthorized, unheard.StatusCode);
-        await ShellAsync(data, "tenants", "resume", tenant);
-        await UntilAsync(client, key, HttpStatusCode.OK);
+        await RunCommandAsync(data, "tenants", "resume", tenant);
+        await WaitForStatusAsync(client, key, HttpStatusCode.OK);
 
         foreach (var job in jobs)
         {
@@ -97,9 +101,9 @@ public sealed partial class KeyTests
     [Fact]
     public async Task Serve_DisablesCoreDumps()
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         await using var server = Start(data);
-        var (client, _) = await ReadyAsync(server);
+        var (client, _) = await WaitUntilReadyAsync(server);
         client.Dispose();
 
         var limits = await File.ReadAllTextAsync($"/proc/{server.Id}/limits", Cancel);
@@ -110,7 +114,7 @@ public sealed partial class KeyTests
     [Fact]
     public async Task Serve_WithRuntimeCrashDumpsEnabled_DoesNotStart()
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
 
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(
             Service.Arguments(data), environment: ("DOTNET_DbgEnableMiniDump", "1"));
@@ -124,12 +128,12 @@ public sealed partial class KeyTests
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         data.Write("millrace.json", """
             {"Outbound": {"AllowHttp": true, "AllowedNetworks": ["127.0.0.1/32"]}}
             """u8.ToArray());
         await using var server = Start(data);
-        var (client, line) = await ReadyAsync(server);
+        var (client, line) = await WaitUntilReadyAsync(server);
         using var _ = client;
         client.DefaultRequestHeaders.Authorization = new("Bearer", KeyText().Match(line).Value);
         var ear = $"http://127.0.0.1:{((IPEndPoint)listener.LocalEndpoint).Port}/hook";
@@ -138,7 +142,7 @@ public sealed partial class KeyTests
         Assert.True(made.IsSuccessStatusCode, await made.Content.ReadAsStringAsync(Cancel));
         await Wait.UntilAsync(
             async () => await SubmitAsync(client) == HttpStatusCode.Accepted, "the edge accepts the new endpoint");
-        using var caller = await listener.AcceptTcpClientAsync(Cancel).AsTask().WaitAsync(Wait.Longest, Cancel);
+        using var caller = await listener.AcceptTcpClientAsync(Cancel).AsTask().WaitAsync(Wait.DefaultTimeout, Cancel);
         using var reader = new StreamReader(caller.GetStream());
 
         var head = new StringBuilder();
@@ -154,7 +158,7 @@ public sealed partial class KeyTests
         return answer.StatusCode;
     }
 
-    private static async Task<string> AcceptedAsync(HttpClient client, string address)
+    private static async Task<string> SubmitAcceptedJobAsync(HttpClient client, string address)
     {
         using var content = new ByteArrayContent(Photo);
         using var answer = await client.PostAsync(address, content, Cancel);
@@ -171,18 +175,19 @@ public sealed partial class KeyTests
         return state.RootElement.GetProperty("state").GetString();
     }
 
-    private static MillraceProcess Start(TemporaryFolder data, params string[] more) =>
+    private static MillraceProcess Start(TemporaryDirectory data, params string[] more) =>
         MillraceProcess.Start(["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, .. more]);
 
-    private static async Task<(HttpClient Client, string Line)> ReadyAsync(MillraceProcess server)
+    private static async Task<(HttpClient Client, string Line)> WaitUntilReadyAsync(MillraceProcess server)
     {
         await Wait.UntilAsync(
             () => server.HasExited || server.OutputText.Contains('\n', StringComparison.Ordinal),
             "the server is ready");
         var match = Address().Match(server.OutputText);
         Assert.True(match.Success, $"Unexpected output: {server.OutputText} {server.Errors}");
-        server.Kernels();
-        return (new HttpClient { BaseAddress = new Uri(match.Value), Timeout = Wait.Longest }, server.OutputText);
+        server.GetKernels();
+        return (new HttpClient { BaseAddress = new Uri(match.Value), Timeout = Wait.DefaultTimeout },
+            server.OutputText);
     }
 
     private static async Task<HttpStatusCode> ConvertAsync(HttpClient client, string? key)
@@ -195,7 +200,7 @@ public sealed partial class KeyTests
     }
 
     // The public port serves the tenant's account API, but not the operator API or the feed.
-    private static async Task OwnThingsAsync(HttpClient client, string key)
+    private static async Task AssertPublicEndpointsAsync(HttpClient client, string key)
     {
         foreach (var (path, expected) in new[]
         {
@@ -211,10 +216,10 @@ public sealed partial class KeyTests
         }
     }
 
-    private static Task UntilAsync(HttpClient client, string key, HttpStatusCode expected) =>
+    private static Task WaitForStatusAsync(HttpClient client, string key, HttpStatusCode expected) =>
         Wait.UntilAsync(async () => await ConvertAsync(client, key) == expected, $"the response status is {expected}");
 
-    private static async Task<string> ShellAsync(TemporaryFolder data, params string[] arguments)
+    private static async Task<string> RunCommandAsync(TemporaryDirectory data, params string[] arguments)
     {
         var (exitCode, output, errors) = await MillraceProcess.RunAsync([.. arguments, "--data", data.Path]);
         Assert.True(exitCode == 0, $"exit code {exitCode}: {errors}");

@@ -50,7 +50,7 @@ public sealed class ProxyTests
     [Fact]
     public async Task Serve_WithAnInvalidTrustedProxy_DoesNotStart()
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
 
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(
             Service.Arguments(data), null, ("Proxies__Trusted__0", "proxy.local"));

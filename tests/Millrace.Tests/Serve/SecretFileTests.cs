@@ -15,7 +15,7 @@ public sealed class SecretFileTests
     [InlineData(Owner, false)]
     public async Task Manage_WithASecretFile_WarnsOnlyIfItIsWorldReadable(UnixFileMode mode, bool warns)
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         File.SetUnixFileMode(data.Write("secret", "a-secret-of-the-whole-cluster"u8.ToArray()), mode);
         // Container orchestrators mount secrets as symbolic links.
         File.CreateSymbolicLink(data["mounted"], data["secret"]);
@@ -26,7 +26,7 @@ public sealed class SecretFileTests
             () => manage.HasExited || manage.OutputText.Contains('\n', StringComparison.Ordinal),
             "the server is ready");
         Signals.Send(manage.Id, Signals.Terminate);
-        await manage.ExitAsync();
+        await manage.WaitForExitAsync();
 
         Assert.Equal(warns, manage.Errors.Contains($"chmod 600 '{data["mounted"]}'", StringComparison.Ordinal));
     }

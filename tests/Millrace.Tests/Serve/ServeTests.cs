@@ -10,7 +10,7 @@ namespace Millrace.Tests.Serve;
 /// </summary>
 public sealed class ServeTests(SharedService shared) : IClassFixture<SharedService>
 {
-    private const string Impatient = """{ "Edge": { "Serving": { "RateGrace": "00:00:01.1" } } }""";
+    private const string ShortRateGrace = """{ "Edge": { "Serving": { "RateGrace": "00:00:01.1" } } }""";
 
     private static readonly byte[] Photo = TestFiles.Photo("exif6-seeding.jpg");
     private readonly Service _service = shared.Service;
@@ -20,7 +20,7 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
     [Fact]
     public async Task Convert_WithTheStartupExample_ReturnsACorrectlyOrientedWebp()
     {
-        var bytes = await _service.BytesAsync(Photo, "width=300&format=webp");
+        var bytes = await _service.ConvertToBytesAsync(Photo, "width=300&format=webp");
 
         using var found = new MagickImage(bytes);
         using var expected = new MagickImage(Photo);
@@ -60,12 +60,12 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
 
         foreach (var (name, image, problem) in all)
         {
-            Assert.Equal((name, problem), (name, await _service.ProblemAsync(image)));
-            await _service.BytesAsync(Photo);
+            Assert.Equal((name, problem), (name, await _service.GetProblemAsync(image)));
+            await _service.ConvertToBytesAsync(Photo);
         }
-        Assert.Equal((400, "bad-parameter"), await _service.ProblemAsync(Photo, "width=0"));
-        Assert.Equal((422, "transform-impossible"), await _service.ProblemAsync(Photo, "crop=9999,9999,10,10"));
-        Assert.Equal((422, "output-too-large"), await _service.ProblemAsync(Photo, "width=60000&enlarge=true"));
+        Assert.Equal((400, "bad-parameter"), await _service.GetProblemAsync(Photo, "width=0"));
+        Assert.Equal((422, "transform-impossible"), await _service.GetProblemAsync(Photo, "crop=9999,9999,10,10"));
+        Assert.Equal((422, "output-too-large"), await _service.GetProblemAsync(Photo, "width=60000&enlarge=true"));
     }
 
     [Fact]
@@ -74,28 +74,28 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
         for (var cut = 1; cut < 6; cut++)
         {
             using var connection = await _service.ConnectAsync();
-            await connection.GetStream().WriteAsync(Head(Photo.Length), Cancel);
+            await connection.GetStream().WriteAsync(BuildRequestHead(Photo.Length), Cancel);
             await connection.GetStream().WriteAsync(Photo.AsMemory(0, Photo.Length * cut / 5), Cancel);
         }
 
-        await _service.BytesAsync(Photo);
+        await _service.ConvertToBytesAsync(Photo);
         Assert.False(_service.Process.HasExited);
     }
 
     [Fact]
     public async Task Client_ThatStallsDuringUpload_GetsAnErrorOrIsDisconnected()
     {
-        await using var service = await Service.StartAsync(Impatient);
+        await using var service = await Service.StartAsync(ShortRateGrace);
         using var connection = await service.ConnectAsync();
         var stream = connection.GetStream();
-        await stream.WriteAsync(Head(Photo.Length), Cancel);
+        await stream.WriteAsync(BuildRequestHead(Photo.Length), Cancel);
 
         // Send the first bytes of the body, then nothing more.
         await stream.WriteAsync(Photo.AsMemory(0, 10), Cancel);
         var answer = await ReadToEndAsync(stream);
 
         Assert.True(answer.Length == 0 || answer.Contains("body-too-slow", StringComparison.Ordinal), answer);
-        await service.BytesAsync(Photo);
+        await service.ConvertToBytesAsync(Photo);
     }
 
     [Fact]
@@ -103,8 +103,8 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
     {
         var before = FilesBesideUsage();
 
-        await _service.BytesAsync(Photo);
-        await _service.ProblemAsync(BadImage.Named("cut-jpeg"));
+        await _service.ConvertToBytesAsync(Photo);
+        await _service.GetProblemAsync(BadImage.Named("cut-jpeg"));
         using (var form = new MultipartFormDataContent())
         {
             form.Add(new ByteArrayContent(Photo), "file", "photo.jpg");
@@ -137,7 +137,7 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
     [Fact]
     public async Task SecondServer_OnTheSamePort_DoesNotStart()
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         var address = _service.Address.ToString().TrimEnd('/');
         string[] arguments = ["serve", "--urls", address, "--data", data.Path, "--open"];
 
@@ -159,10 +159,10 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
         for (var kills = 0; kills < 4; kills++)
         {
             var before = Volatile.Read(ref answers);
-            var killed = _service.Process.Kernels()[0];
+            var killed = _service.Process.GetKernels()[0];
             Assert.True(Signals.Send(killed, Signals.Kill));
             await Wait.UntilAsync(
-                () => _service.Process.Kernels() is var now && now.Count == kernels && !now.Contains(killed),
+                () => _service.Process.GetKernels() is var now && now.Count == kernels && !now.Contains(killed),
                 "the kernel is replaced");
             await Wait.UntilAsync(() => Volatile.Read(ref answers) > before + 8, "conversions resume");
         }
@@ -174,7 +174,8 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
             while (!Volatile.Read(ref stop))
             {
                 // Make each image unique. Otherwise, one strike would send every copy to a quarantine kernel.
-                await _service.BytesAsync([.. Photo, .. BitConverter.GetBytes(Interlocked.Increment(ref sent))]);
+                await _service.ConvertToBytesAsync(
+                    [.. Photo, .. BitConverter.GetBytes(Interlocked.Increment(ref sent))]);
                 Interlocked.Increment(ref answers);
             }
         }
@@ -195,17 +196,17 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
         await Wait.UntilAsync(() => OtherThan([.. warm, starting]) != 0, "a second replacement kernel starts");
         Assert.Equal(warm.Count, (await service.WarmKernelsAsync()).Count);
 
-        int OtherThan(IReadOnlyList<int> known) => service.Process.Kernels().Except(known).FirstOrDefault();
+        int OtherThan(IReadOnlyList<int> known) => service.Process.GetKernels().Except(known).FirstOrDefault();
     }
 
-    private static byte[] Head(int length) => Encoding.ASCII.GetBytes(
+    private static byte[] BuildRequestHead(int length) => Encoding.ASCII.GetBytes(
         "POST /v1/images:convert?width=50 HTTP/1.1\r\nHost: here\r\nContent-Type: image/jpeg\r\n"
         + $"Content-Length: {length}\r\n\r\n");
 
     private static async Task<string> ReadToEndAsync(NetworkStream stream)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
-        patience.CancelAfter(Wait.Longest);
+        patience.CancelAfter(Wait.DefaultTimeout);
         using var bytes = new MemoryStream();
         try
         {

@@ -9,13 +9,13 @@ namespace Millrace.Tests.Serve;
 /// <summary>A <c>millrace serve</c> process on a free port, with its own data directory and settings.</summary>
 internal sealed partial class Service : IAsyncDisposable
 {
-    private readonly TemporaryFolder _data;
+    private readonly TemporaryDirectory _data;
 
-    private Service(TemporaryFolder data, MillraceProcess process) => (_data, Process) = (data, process);
+    private Service(TemporaryDirectory data, MillraceProcess process) => (_data, Process) = (data, process);
 
     public MillraceProcess Process { get; private set; }
 
-    public TemporaryFolder Data => _data;
+    public TemporaryDirectory Data => _data;
 
     public HttpClient Client { get; private set; } = null!;
 
@@ -23,7 +23,7 @@ internal sealed partial class Service : IAsyncDisposable
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    public static IReadOnlyList<string> Arguments(TemporaryFolder data) =>
+    public static IReadOnlyList<string> Arguments(TemporaryDirectory data) =>
         ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--open"];
 
     public static Task<Service> StartAsync(
@@ -34,12 +34,12 @@ internal sealed partial class Service : IAsyncDisposable
     public static async Task<Service> StartAsync(
         IReadOnlyList<string> arguments, string settings = "{}", params (string Name, string Value)[] environment)
     {
-        var data = new TemporaryFolder();
+        var data = new TemporaryDirectory();
         data.Write("millrace.json", Encoding.UTF8.GetBytes(settings));
         var service = new Service(data, MillraceProcess.Start([.. Arguments(data), .. arguments], environment));
         try
         {
-            await service.ReadyAsync();
+            await service.WaitUntilReadyAsync();
             return service;
         }
         catch
@@ -63,7 +63,7 @@ internal sealed partial class Service : IAsyncDisposable
     }
 
     /// <summary>Converts an image, asserts success and returns the result.</summary>
-    public async Task<byte[]> BytesAsync(byte[] image, string query = "width=100&format=webp")
+    public async Task<byte[]> ConvertToBytesAsync(byte[] image, string query = "width=100&format=webp")
     {
         using var response = await ConvertAsync(image, query);
         var bytes = await response.Content.ReadAsByteArrayAsync(Cancel);
@@ -72,7 +72,7 @@ internal sealed partial class Service : IAsyncDisposable
     }
 
     /// <summary>Converts an image, asserts failure and returns the HTTP status and error code.</summary>
-    public async Task<(int Status, string Code)> ProblemAsync(
+    public async Task<(int Status, string Code)> GetProblemAsync(
         byte[] image, string query = "width=100&format=webp", string tenant = "open")
     {
         using var response = await ConvertAsync(image, query, tenant);
@@ -94,7 +94,7 @@ internal sealed partial class Service : IAsyncDisposable
         await Wait.UntilAsync(
             async () => (await Client.GetStringAsync("/metrics", Cancel)).Split('\n').Contains(all),
             "all kernels are warm");
-        return Process.Kernels();
+        return Process.GetKernels();
     }
 
     public async Task<TcpClient> ConnectAsync()
@@ -117,18 +117,18 @@ internal sealed partial class Service : IAsyncDisposable
         await Process.DisposeAsync();
         Client.Dispose();
         Process = MillraceProcess.Start(Arguments(_data));
-        await ReadyAsync();
+        await WaitUntilReadyAsync();
     }
 
-    private async Task ReadyAsync()
+    private async Task WaitUntilReadyAsync()
     {
         await Wait.UntilAsync(
             () => Process.HasExited || Process.OutputText.Contains('\n', StringComparison.Ordinal),
             "the server is ready");
         var match = ReadyLine().Match(Process.OutputText);
         Assert.True(match.Success, $"Unexpected output: {Process.OutputText} {Process.Errors}");
-        Client = new HttpClient { BaseAddress = new Uri(match.Groups[1].Value), Timeout = Wait.Longest };
-        Process.Kernels();
+        Client = new HttpClient { BaseAddress = new Uri(match.Groups[1].Value), Timeout = Wait.DefaultTimeout };
+        Process.GetKernels();
     }
 
     [GeneratedRegex(@"^millrace is ready: curl .* '(http://127\.0\.0\.1:\d+)/v1/images:convert")]

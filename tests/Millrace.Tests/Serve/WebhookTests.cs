@@ -10,7 +10,8 @@ public sealed class WebhookTests
 {
     private const string Secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
     private static readonly string[] Networks = ["127.0.0.1/32"];
-    private static readonly byte[] Taken = "HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n"u8.ToArray();
+    private static readonly byte[] NoContentResponse =
+        "HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n"u8.ToArray();
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -20,10 +21,10 @@ public sealed class WebhookTests
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         await using var service = await Service.StartAsync(Settings(((IPEndPoint)listener.LocalEndpoint).Port));
-        var hearing = HearAsync(listener);
+        var hearing = ReceiveWebhookAsync(listener);
 
         var job = await SubmitAsync(service, "width=30&webhook=ear");
-        var heard = await hearing.WaitAsync(Wait.Longest, Cancel);
+        var heard = await hearing.WaitAsync(Wait.DefaultTimeout, Cancel);
 
         Assert.StartsWith("POST /hook HTTP/1.1\r\n", heard, StringComparison.Ordinal);
         Assert.Contains($"webhook-id: msg_{job:N}_succeeded\r\n", heard, StringComparison.Ordinal);
@@ -52,12 +53,12 @@ public sealed class WebhookTests
         {
             Endpoints = new[]
             {
-                new { Tenant = "open", Name = "ear", Url = Ear(port), Secrets = new[] { Secret } },
+                new { Tenant = "open", Name = "ear", Url = GetWebhookUrl(port), Secrets = new[] { Secret } },
             },
         },
     });
 
-    private static string Ear(int port) => $"http://127.0.0.1:{port}/hook";
+    private static string GetWebhookUrl(int port) => $"http://127.0.0.1:{port}/hook";
 
     private static async Task<Guid> SubmitAsync(Service service, string query)
     {
@@ -78,7 +79,7 @@ public sealed class WebhookTests
         return json.RootElement.GetProperty("state").GetString();
     }
 
-    private static async Task<string> HearAsync(TcpListener listener)
+    private static async Task<string> ReceiveWebhookAsync(TcpListener listener)
     {
         using var connection = await listener.AcceptTcpClientAsync(Cancel);
         var stream = connection.GetStream();
@@ -86,7 +87,7 @@ public sealed class WebhookTests
         var buffer = new byte[16 * 1024];
         while (!heard.ToString().EndsWith("}}", StringComparison.Ordinal))
             heard.Append(Encoding.UTF8.GetString(buffer, 0, await stream.ReadAsync(buffer, Cancel)));
-        await stream.WriteAsync(Taken, Cancel);
+        await stream.WriteAsync(NoContentResponse, Cancel);
         return heard.ToString();
     }
 }

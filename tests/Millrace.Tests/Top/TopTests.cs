@@ -6,7 +6,7 @@ namespace Millrace.Tests.Top;
 
 public sealed class TopTests
 {
-    private const string Begin = """
+    private const string FirstScrape = """
         # TYPE http_server_request_duration_seconds histogram
         http_server_request_duration_seconds_count{http_response_status_code="200",http_route="/v1/jobs"} 100
         http_server_request_duration_seconds_bucket{http_response_status_code="200",http_route="/v1/jobs",le="0.1"} 100
@@ -17,7 +17,7 @@ public sealed class TopTests
 
     // Adds 300 responses with status 200 (150 within 0.1 s and 150 within 0.2 s), a new series of 100 responses with
     // status 503, and 900 internal requests.
-    private const string Later = """
+    private const string SecondScrape = """
         # TYPE http_server_request_duration_seconds histogram
         http_server_request_duration_seconds_count{http_response_status_code="200",http_route="/v1/jobs"} 400
         http_server_request_duration_seconds_bucket{http_response_status_code="200",http_route="/v1/jobs",le="0.1"} 250
@@ -51,8 +51,8 @@ public sealed class TopTests
     [Fact]
     public async Task Json_WithTwoMembers_ReportsRatesAndCurrentValues()
     {
-        await using var edge = await Member.StartAsync(Begin, Later);
-        await using var worker = await Member.StartAsync(Hostile);
+        await using var edge = await FakeMetricsServer.StartAsync(FirstScrape, SecondScrape);
+        await using var worker = await FakeMetricsServer.StartAsync(Hostile);
 
         var (code, output, errors) = await RunAsync("--once", "--json", "--server", edge.Address, worker.Address);
 
@@ -76,7 +76,7 @@ public sealed class TopTests
     [Fact]
     public async Task Once_SanitizesControlCharactersAndListsUnreachableMembers()
     {
-        await using var worker = await Member.StartAsync(Hostile);
+        await using var worker = await FakeMetricsServer.StartAsync(Hostile);
 
         var (code, output, errors) = await RunAsync("--once", "--server", worker.Address, "http://127.0.0.1:1");
 
@@ -119,7 +119,7 @@ public sealed class TopTests
     [Fact]
     public async Task Top_WhenTheResponseIsNotMetrics_ReportsAnError()
     {
-        await using var other = await Member.StartAsync("<html>hello</html>");
+        await using var other = await FakeMetricsServer.StartAsync("<html>hello</html>");
 
         var (code, _, errors) = await RunAsync("--once", "--server", other.Address);
 

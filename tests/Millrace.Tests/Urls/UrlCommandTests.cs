@@ -32,7 +32,7 @@ public sealed class UrlCommandTests
     [Fact]
     public async Task Sign_WithKeysInTheSettings_UsesThem()
     {
-        using var folder = new TemporaryFolder();
+        using var folder = new TemporaryDirectory();
         var settings = folder.Write("settings.json", Encoding.UTF8.GetBytes("""
             { "Pictures": {
                 "SigningPairs": [{ "Key": "736563726574", "Salt": "68656c6c6f" }],
@@ -140,7 +140,7 @@ public sealed class UrlCommandTests
     [InlineData("edge|--open|--urls|http://127.0.0.1:0|--brokers|amqp://127.0.0.1:1|--secret-file|DATA/secret")]
     public async Task Start_WithImgproxyVariables_AppliesThemAndNamesUnsupportedOnes(string arguments)
     {
-        using var data = new TemporaryFolder();
+        using var data = new TemporaryDirectory();
         data.Write("secret", "a-secret-of-the-whole-cluster-of-tests"u8.ToArray());
         var list = arguments.Replace("DATA", data.Path, StringComparison.Ordinal).Split('|');
 
@@ -159,7 +159,7 @@ public sealed class UrlCommandTests
     [Fact]
     public async Task ConfigShow_MasksSigningAndEncryptionKeys()
     {
-        using var folder = new TemporaryFolder();
+        using var folder = new TemporaryDirectory();
         var settings = folder.Write("settings.json", """
             { "Pictures": { "SigningPairs": [{ "Key": "736563726574", "Salt": "68656c6c6f" }],
                 "Url": { "SourceKey": "00112233445566778899aabbccddeeff", "BaseUrl": "https://cdn.example.com/" } } }

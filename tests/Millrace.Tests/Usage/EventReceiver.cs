@@ -11,12 +11,12 @@ namespace Millrace.Tests.Usage;
 internal sealed class EventReceiver : IAsyncDisposable
 {
     private readonly WebApplication _app;
-    private readonly Func<int, string, HttpContext, Task> _answer;
+    private readonly Func<int, string, HttpContext, Task> _respond;
     private int _posts;
 
     private EventReceiver(Func<int, string, HttpContext, Task> answer)
     {
-        _answer = answer;
+        _respond = answer;
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
@@ -47,6 +47,6 @@ internal sealed class EventReceiver : IAsyncDisposable
         var headers = context.Request.Headers;
         Posts.Enqueue((context.Request.ContentType!, headers.Authorization, headers["Stripe-Version"],
             JsonDocument.Parse(body).RootElement));
-        await _answer(Interlocked.Increment(ref _posts), body, context);
+        await _respond(Interlocked.Increment(ref _posts), body, context);
     }
 }

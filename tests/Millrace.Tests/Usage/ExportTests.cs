@@ -19,7 +19,7 @@ public sealed class ExportTests : IAsyncLifetime
 {
     private const int Minutes = 130;
 
-    private readonly TemporaryFolder _data = new();
+    private readonly TemporaryDirectory _data = new();
     private readonly DateTimeOffset _from =
         UsagePeriods.Floor(TimeProvider.System.GetUtcNow().AddDays(-1), TimeSpan.FromHours(1));
 
@@ -39,7 +39,7 @@ public sealed class ExportTests : IAsyncLifetime
         {
             Batches.Sum("a", _from.AddMinutes(minute), minute), Batches.Sum("b", _from.AddMinutes(minute), 4),
         });
-        await _both.PutAsync(Batches.Of("edge-1", 1, [.. sums], [Batches.Job("a", _from, 1, results: 3)]));
+        await _both.PutAsync(Batches.Create("edge-1", 1, [.. sums], [Batches.Job("a", _from, 1, results: 3)]));
         await _both.PutAsync(Epoch("edge-1", To.AddHours(1)));
     }
 
@@ -95,7 +95,7 @@ public sealed class ExportTests : IAsyncLifetime
         await using var receiver = await EventReceiver.OpenAsync((number, body, context) =>
         {
             context.Response.StatusCode = number % 3 == 1 ? 503 : 204;
-            if (number % 3 != 1) Take(taken, body);
+            if (number % 3 != 1) RecordEvents(taken, body);
             if (number % 3 == 2) context.Abort();
             return Task.CompletedTask;
         });
@@ -178,7 +178,7 @@ public sealed class ExportTests : IAsyncLifetime
     [Fact]
     public async Task Export_ByHour_UsesSealedHoursAndMatchesTheRowTotals()
     {
-        using var release = new TemporaryFolder();
+        using var release = new TemporaryDirectory();
         using (var data = new GZipStream(
             File.OpenRead(TestFiles.Released("v0_1/data.tar.gz")), CompressionMode.Decompress))
         {
@@ -257,7 +257,7 @@ public sealed class ExportTests : IAsyncLifetime
     private static void CheckTime(string text) => Assert.True(DateTimeOffset.TryParseExact(
         text, "yyyy-MM-dd'T'HH:mm:ssK", CultureInfo.InvariantCulture, DateTimeStyles.None, out _));
 
-    private static void Take(Dictionary<string, long> taken, string body)
+    private static void RecordEvents(Dictionary<string, long> taken, string body)
     {
         foreach (var one in JsonDocument.Parse(body).RootElement.EnumerateArray())
         {

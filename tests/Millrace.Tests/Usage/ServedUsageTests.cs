@@ -8,12 +8,12 @@ namespace Millrace.Tests.Usage;
 /// <summary>End-to-end test of usage recording and the usage API.</summary>
 public sealed class ServedUsageTests
 {
-    private const string Often = """{"Metering": {"BatchInterval": "00:00:00.200"}}""";
+    private const string ShortBatchInterval = """{"Metering": {"BatchInterval": "00:00:00.200"}}""";
 
     [Fact]
     public async Task GetUsage_AfterConversions_ReturnsOnlyTheTenantsOwnUsage()
     {
-        await using var service = await Service.StartAsync(Often);
+        await using var service = await Service.StartAsync(ShortBatchInterval);
         var image = TestFiles.Photo(TestFiles.Photos[0]);
         for (var i = 0; i < 3; i++)
         {

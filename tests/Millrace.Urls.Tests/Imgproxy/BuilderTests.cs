@@ -8,7 +8,7 @@ namespace Millrace.Urls.Tests.Imgproxy;
 /// <summary>Tests URLs that npm packages generated and signed (see builders/make.mjs).</summary>
 public sealed class BuilderTests
 {
-    private const string Folder = "tests/Millrace.Urls.Tests/Imgproxy/builders/";
+    private const string BuildersDirectory = "tests/Millrace.Urls.Tests/Imgproxy/builders/";
     private const string Origin = "https://pictures.example.com";
     private const int ShortSignature = 11;
 
@@ -22,7 +22,7 @@ public sealed class BuilderTests
     };
 
     private static readonly string[] Urls =
-        [.. Golden.Read(Folder + "urls.txt").Split('\n').Where(line => line.Length > 0 && line[0] != '#')];
+        [.. Golden.Read(BuildersDirectory + "urls.txt").Split('\n').Where(line => line.Length > 0 && line[0] != '#')];
 
     [Fact]
     public void IsValid_WithBuilderSignature_ReturnsTrue() => Assert.All(Urls, url =>
@@ -42,10 +42,10 @@ public sealed class BuilderTests
         foreach (var url in Urls)
         {
             var path = Path(url);
-            text.Append($"{path.Path}\n    {(IsInfo(url) ? Info(path) : Picture(path))}\n");
+            text.Append($"{path.Path}\n    {(IsInfo(url) ? DescribeInfoUrl(path) : DescribeImageUrl(path))}\n");
         }
 
-        Golden.Check(Folder + "readings.txt", text.ToString());
+        Golden.Check(BuildersDirectory + "readings.txt", text.ToString());
     }
 
     private static bool IsInfo(string url) => url.StartsWith(InfoUrlReader.Prefix, StringComparison.Ordinal);
@@ -53,11 +53,11 @@ public sealed class BuilderTests
     private static SignedPath Path(string url) => SignedPath.Read(
         url.Replace(Origin, "", StringComparison.Ordinal), IsInfo(url) ? InfoUrlReader.Prefix : "")!.Value;
 
-    private static string Picture(SignedPath path) => ImageUrlReader.Read(path, Rules) is { Url: { } url }
+    private static string DescribeImageUrl(SignedPath path) => ImageUrlReader.Read(path, Rules) is { Url: { } url }
         ? $"{url.Source} {url.Transform}"
         : $"{ImageUrlReader.Read(path, Rules).Refusal}";
 
-    private static string Info(SignedPath path) => InfoUrlReader.Read(path, Rules) is { Url: { } url }
+    private static string DescribeInfoUrl(SignedPath path) => InfoUrlReader.Read(path, Rules) is { Url: { } url }
         ? $"{url.Source} {url.Parts}"
         : $"{InfoUrlReader.Read(path, Rules).Refusal}";
 }

@@ -10,7 +10,7 @@ public sealed class ImageUrlReaderTests
     private const string Photo = "/plain/https://example.com/a.jpg";
 
     // As in imgproxy, URLs keep the copyright and strip other metadata by default.
-    private const string Always = "metadata=copyright";
+    private const string DefaultMetadata = "metadata=copyright";
 
     [Theory]
     [InlineData("/s/rs:fill:300:200/plain/https://example.com/a.jpg", "width=300&height=200&fit=cover")]
@@ -54,7 +54,7 @@ public sealed class ImageUrlReaderTests
     [InlineData("/s/bl:1.25/sh:0.5/pix:9/plain/https://example.com/a.jpg", "blur=1.25&sharpen=0.5&pixelate=9")]
     public void Read_WithGeometryOptions_MatchesApiTransform(string target, string query)
     {
-        var all = query.Contains("metadata", StringComparison.Ordinal) ? query : $"{query}&{Always}";
+        var all = query.Contains("metadata", StringComparison.Ordinal) ? query : $"{query}&{DefaultMetadata}";
 
         Assert.Equal(TransformParser.Parse(all).Transform, Read(target).Transform);
     }

@@ -13,9 +13,9 @@ public sealed class ImageUrlRulesTests
     {
         var rules = Presets(("default", "w:100/q:50"), ("thumb", "rs:fill:30:20"));
 
-        Assert.Equal((100, null, 50), Sides(Read("/s" + Photo, rules)));
-        Assert.Equal((100, null, 70), Sides(Read("/s/q:70" + Photo, rules)));
-        Assert.Equal((30, 20, 50), Sides(Read("/s/pr:thumb" + Photo, rules)));
+        Assert.Equal((100, null, 50), GetSizeAndQuality(Read("/s" + Photo, rules)));
+        Assert.Equal((100, null, 70), GetSizeAndQuality(Read("/s/q:70" + Photo, rules)));
+        Assert.Equal((30, 20, 50), GetSizeAndQuality(Read("/s/pr:thumb" + Photo, rules)));
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class ImageUrlRulesTests
     {
         var rules = Presets(("a", "w:1/pr:b"), ("b", "h:2/pr:a:b/q:3"));
 
-        Assert.Equal((1, 2, 3), Sides(Read("/s/pr:a" + Photo, rules)));
+        Assert.Equal((1, 2, 3), GetSizeAndQuality(Read("/s/pr:a" + Photo, rules)));
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class ImageUrlRulesTests
     {
         var rules = Presets(("a", "w:1"), ("b", "h:2")) with { OnlyPresets = true };
 
-        Assert.Equal((1, 2, null), Sides(Read("/s/a:b" + Photo, rules)));
+        Assert.Equal((1, 2, null), GetSizeAndQuality(Read("/s/a:b" + Photo, rules)));
         Assert.Equal("w", ImageUrlReader.Read("/s/w:5" + Photo, rules).Refusal!.Value);
     }
 
@@ -130,7 +130,8 @@ public sealed class ImageUrlRulesTests
         Assert.Equal(format, url.ChooseFormat(accept, ImageFormat.Gif, isAnimated));
     }
 
-    private static (int? Width, int? Height, int? Quality) Sides(Transform t) => (t.Width, t.Height, t.Quality);
+    private static (int? Width, int? Height, int? Quality) GetSizeAndQuality(Transform t) =>
+        (t.Width, t.Height, t.Quality);
 
     private static ImageUrlRules Presets(params (string Name, string Options)[] presets) =>
         new() { Presets = presets.ToDictionary(preset => preset.Name, preset => preset.Options) };

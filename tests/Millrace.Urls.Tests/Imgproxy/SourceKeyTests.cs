@@ -40,13 +40,13 @@ public sealed class SourceKeyTests
     {
         var text = SourceKey.Parse(Key)!.Encrypt("no URL", new byte[16]);
 
-        var (right, wrong) = (Refusal(text, Rules), Refusal(text, ImageUrlRules.Default));
+        var (right, wrong) = (ReadError(text, Rules), ReadError(text, ImageUrlRules.Default));
 
         Assert.Equal(wrong, right);
         Assert.Equal("enc", right!.Option);
     }
 
-    private static ImageUrlError? Refusal(string text, ImageUrlRules rules) =>
+    private static ImageUrlError? ReadError(string text, ImageUrlRules rules) =>
         ImageUrlReader.Read("/s/enc/" + text, rules).Refusal;
 
     [Theory]

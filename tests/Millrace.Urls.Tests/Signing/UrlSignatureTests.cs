@@ -11,7 +11,7 @@ public sealed class UrlSignatureTests
 
     private const string Signature = "oKfUtW34Dvo2BGQehJFR4Nr0_rIjOtdtzJ3QFsUcXH8";
 
-    private static readonly UrlSigningPair Pair = Of("secret", "hello");
+    private static readonly UrlSigningPair Pair = CreatePair("secret", "hello");
 
     [Fact]
     public void Sign_MatchesPublishedExample() =>
@@ -33,8 +33,8 @@ public sealed class UrlSignatureTests
         var url = Read($"/{Signature}{Path}");
 
         Assert.True(UrlSignature.IsValid(url, [Pair]));
-        Assert.True(UrlSignature.IsValid(url, [Of("another", "one"), Pair]));
-        Assert.False(UrlSignature.IsValid(url, [Of("another", "one")]));
+        Assert.True(UrlSignature.IsValid(url, [CreatePair("another", "one"), Pair]));
+        Assert.False(UrlSignature.IsValid(url, [CreatePair("another", "one")]));
         Assert.False(UrlSignature.IsValid(url, []));
     }
 
@@ -64,6 +64,6 @@ public sealed class UrlSignatureTests
 
     private static SignedPath Read(string target) => SignedPath.Read(target)!.Value;
 
-    private static UrlSigningPair Of(string key, string salt) => new(
+    private static UrlSigningPair CreatePair(string key, string salt) => new(
         "pair", Convert.ToHexString(Encoding.UTF8.GetBytes(key)), Convert.ToHexString(Encoding.UTF8.GetBytes(salt)));
 }

@@ -11,22 +11,22 @@ namespace Millrace.Worker.Tests.Edges;
 /// <summary>Tests the HTTP edge link over real sockets, against a fake edge that each test configures.</summary>
 public sealed class HttpEdgeLinkTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Blink = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Fetch_WhenGranted_ReturnsSourceWatermarkAndRemainingTime()
     {
-        await using var edge = await WireEdge.StartAsync();
+        await using var edge = await FakeHttpEdge.StartAsync();
         await using var worker = new LinkedWorker();
         (string? Attempt, string? Worker) asked = default;
         edge.OnFetch = context =>
         {
             var headers = context.Request.Headers;
             asked = (headers[WorkerProtocolHttp.Attempt], headers[WorkerProtocolHttp.Worker]);
-            return WireEdge.GrantAsync(context, [1, 2, 3], [4, 5]);
+            return FakeHttpEdge.GrantAsync(context, [1, 2, 3], [4, 5]);
         };
 
         using var fetched = await worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address, hedge: true), Cancel);
@@ -45,9 +45,9 @@ public sealed class HttpEdgeLinkTests
     [InlineData(StatusCodes.Status429TooManyRequests, ClaimStatus.Later)]
     public async Task Fetch_WhenDenied_MapsStatusCode(int status, ClaimStatus answer)
     {
-        await using var edge = await WireEdge.StartAsync();
+        await using var edge = await FakeHttpEdge.StartAsync();
         await using var worker = new LinkedWorker();
-        edge.OnFetch = context => Answer(context, status);
+        edge.OnFetch = context => RespondAsync(context, status);
 
         using var fetched = await worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel);
 
@@ -59,11 +59,11 @@ public sealed class HttpEdgeLinkTests
     [InlineData(2, false)]
     public async Task Fetch_WhenSessionIsUnknown_ReconnectsOnce(int refusals, bool granted)
     {
-        await using var edge = await WireEdge.StartAsync();
+        await using var edge = await FakeHttpEdge.StartAsync();
         await using var worker = new LinkedWorker();
         edge.OnFetch = context => refusals-- > 0
-            ? Answer(context, StatusCodes.Status412PreconditionFailed)
-            : WireEdge.GrantAsync(context, [1], []);
+            ? RespondAsync(context, StatusCodes.Status412PreconditionFailed)
+            : FakeHttpEdge.GrantAsync(context, [1], []);
 
         var fetch = worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel);
 
@@ -75,7 +75,7 @@ public sealed class HttpEdgeLinkTests
     [Fact]
     public async Task Fetch_WhenConcurrent_SharesOneSession()
     {
-        await using var edge = await WireEdge.StartAsync();
+        await using var edge = await FakeHttpEdge.StartAsync();
         await using var worker = new LinkedWorker();
 
         var fetched = await Task.WhenAll(Enumerable.Range(0, 50).Select(
@@ -88,7 +88,7 @@ public sealed class HttpEdgeLinkTests
     [Fact]
     public async Task Secret_WhenWrong_FailsAndLogsOncePerMinute()
     {
-        await using var edge = await WireEdge.StartAsync();
+        await using var edge = await FakeHttpEdge.StartAsync();
         await using var worker = new LinkedWorker(secret: "quite-another-secret");
 
         for (var i = 0; i < 3; i++)
@@ -116,7 +116,7 @@ public sealed class HttpEdgeLinkTests
     [Fact]
     public async Task Fetch_WhenBodyIsTruncated_ThrowsAndReleasesClaim()
     {
-        await using var edge = await WireEdge.StartAsync();
+        await using var edge = await FakeHttpEdge.StartAsync();
         await using var worker = new LinkedWorker();
         edge.OnFetch = async context =>
         {
@@ -131,7 +131,7 @@ public sealed class HttpEdgeLinkTests
         await Assert.ThrowsAnyAsync<IOException>(
             () => worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel));
 
-        await edge.GivenUp.Reader.ReadAsync(Cancel).AsTask().WaitAsync(Patience, Cancel);
+        await edge.ReleasedClaims.Reader.ReadAsync(Cancel).AsTask().WaitAsync(WaitTimeout, Cancel);
     }
 
     [Theory]
@@ -142,7 +142,7 @@ public sealed class HttpEdgeLinkTests
     [InlineData("1", 2000)]
     public async Task Fetch_WithInvalidLengths_Throws(string source, int total)
     {
-        await using var edge = await WireEdge.StartAsync();
+        await using var edge = await FakeHttpEdge.StartAsync();
         await using var worker = new LinkedWorker(bytesMax: 1000);
         edge.OnFetch = async context =>
         {
@@ -159,7 +159,7 @@ public sealed class HttpEdgeLinkTests
     [Fact]
     public async Task Fetch_WhenEdgeHangs_TimesOutAndReleasesClaim()
     {
-        await using var edge = await WireEdge.StartAsync();
+        await using var edge = await FakeHttpEdge.StartAsync();
         await using var worker = new LinkedWorker(
             change: options => options with { RequestTimeout = TimeSpan.FromMilliseconds(500) });
         edge.OnFetch = context => Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
@@ -168,13 +168,13 @@ public sealed class HttpEdgeLinkTests
             () => worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel));
 
         Assert.False(RetryingEdgeClient.IsConnectionRefused(exception));
-        await edge.GivenUp.Reader.ReadAsync(Cancel).AsTask().WaitAsync(Patience, Cancel);
+        await edge.ReleasedClaims.Reader.ReadAsync(Cancel).AsTask().WaitAsync(WaitTimeout, Cancel);
     }
 
     [Fact]
     public async Task Fetch_WhenCanceled_ReleasesClaim()
     {
-        await using var edge = await WireEdge.StartAsync();
+        await using var edge = await FakeHttpEdge.StartAsync();
         await using var worker = new LinkedWorker();
         using var hangUp = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
         edge.OnFetch = async context =>
@@ -186,13 +186,13 @@ public sealed class HttpEdgeLinkTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
             () => worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), hangUp.Token));
 
-        await edge.GivenUp.Reader.ReadAsync(Cancel).AsTask().WaitAsync(Patience, Cancel);
+        await edge.ReleasedClaims.Reader.ReadAsync(Cancel).AsTask().WaitAsync(WaitTimeout, Cancel);
     }
 
     [Fact]
     public async Task Fetch_WhenEdgeIsDown_ReportsConnectionRefused()
     {
-        var edge = await WireEdge.StartAsync();
+        var edge = await FakeHttpEdge.StartAsync();
         var ticket = LinkedWorker.Ticket(edge.Address);
         await edge.DisposeAsync();
         await using var worker = new LinkedWorker();
@@ -218,8 +218,8 @@ public sealed class HttpEdgeLinkTests
     [Fact]
     public async Task Fetch_BeyondEdgeLimit_FailsUntilSessionEnds()
     {
-        await using var first = await WireEdge.StartAsync();
-        await using var second = await WireEdge.StartAsync();
+        await using var first = await FakeHttpEdge.StartAsync();
+        await using var second = await FakeHttpEdge.StartAsync();
         await using var worker = new LinkedWorker(change: options => options with { EdgesMax = 1 });
         (await worker.Link.FetchAsync(LinkedWorker.Ticket(first.Address), Cancel)).Dispose();
 
@@ -246,7 +246,7 @@ public sealed class HttpEdgeLinkTests
     [InlineData(StatusCodes.Status410Gone, false)]
     public async Task Deliver_Image_SendsKernelReplyFrame(int status, bool taken)
     {
-        await using var edge = await WireEdge.StartAsync();
+        await using var edge = await FakeHttpEdge.StartAsync();
         await using var worker = new LinkedWorker();
         edge.ResultStatus = status;
         var source = new ImageHeader(ImageFormat.Gif, 40, 30, 12, true, 9);
@@ -267,7 +267,7 @@ public sealed class HttpEdgeLinkTests
     [Fact]
     public async Task Deliver_Failure_IncludesReason()
     {
-        await using var edge = await WireEdge.StartAsync();
+        await using var edge = await FakeHttpEdge.StartAsync();
         await using var worker = new LinkedWorker();
         var outcome = ConversionOutcome.From(ConversionFailure.Damaged, "The image is truncated.");
 
@@ -281,25 +281,25 @@ public sealed class HttpEdgeLinkTests
     [Fact]
     public async Task NotifyStarted_IsSentInSession()
     {
-        await using var edge = await WireEdge.StartAsync();
+        await using var edge = await FakeHttpEdge.StartAsync();
         await using var worker = new LinkedWorker();
         var ticket = LinkedWorker.Ticket(edge.Address);
         (await worker.Link.FetchAsync(ticket, Cancel)).Dispose();
 
         await worker.Link.NotifyStartedAsync(ticket);
 
-        var heard = await edge.Messages.Reader.ReadAsync(Cancel).AsTask().WaitAsync(Patience, Cancel);
+        var heard = await edge.Messages.Reader.ReadAsync(Cancel).AsTask().WaitAsync(WaitTimeout, Cancel);
         Assert.Equal(ticket.Id, SessionMessages.ParseStarted(heard));
     }
 
     [Fact]
     public async Task Session_WhenEdgeDropsIt_ReopensForNextTicket()
     {
-        await using var edge = await WireEdge.StartAsync();
+        await using var edge = await FakeHttpEdge.StartAsync();
         await using var worker = new LinkedWorker();
         var ticket = LinkedWorker.Ticket(edge.Address);
         (await worker.Link.FetchAsync(ticket, Cancel)).Dispose();
-        await edge.TellAsync(SessionMessages.FormatPace(3));
+        await edge.SendMessageAsync(SessionMessages.FormatPace(3));
         await UntilAsync(() => Task.FromResult(worker.Paces.Slowest > 2));
 
         edge.Drop();
@@ -314,30 +314,30 @@ public sealed class HttpEdgeLinkTests
     [Fact]
     public async Task Session_WhenWorkerStops_IsClosed()
     {
-        await using var edge = await WireEdge.StartAsync();
+        await using var edge = await FakeHttpEdge.StartAsync();
         await using (var worker = new LinkedWorker())
         {
             (await worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel)).Dispose();
         }
 
-        await edge.Losses.Reader.ReadAsync(Cancel).AsTask().WaitAsync(Patience, Cancel);
+        await edge.ClosedSessions.Reader.ReadAsync(Cancel).AsTask().WaitAsync(WaitTimeout, Cancel);
     }
 
     [Fact]
     public async Task Session_WhenIdle_IsClosed()
     {
-        await using var edge = await WireEdge.StartAsync();
+        await using var edge = await FakeHttpEdge.StartAsync();
         await using var worker = new LinkedWorker(
             change: options => options with { IdleTimeout = TimeSpan.FromMilliseconds(300) });
         (await worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel)).Dispose();
 
-        await edge.Losses.Reader.ReadAsync(Cancel).AsTask().WaitAsync(Patience, Cancel);
+        await edge.ClosedSessions.Reader.ReadAsync(Cancel).AsTask().WaitAsync(WaitTimeout, Cancel);
     }
 
     [Fact]
     public async Task Welcome_SetsEdgeClock()
     {
-        await using var edge = await WireEdge.StartAsync();
+        await using var edge = await FakeHttpEdge.StartAsync();
         await using var worker = new LinkedWorker();
         var ticket = LinkedWorker.Ticket(edge.Address);
 
@@ -353,7 +353,7 @@ public sealed class HttpEdgeLinkTests
     {
         using var authority = new TestAuthority();
         using var stranger = new TestAuthority();
-        await using var edge = await WireEdge.StartAsync(authority);
+        await using var edge = await FakeHttpEdge.StartAsync(authority);
         await using var worker = new LinkedWorker(change: options => options with
         {
             CertificatePath = authority.WorkerPath,
@@ -381,7 +381,7 @@ public sealed class HttpEdgeLinkTests
             () => unknown.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel));
     }
 
-    private static Task Answer(HttpContext context, int status)
+    private static Task RespondAsync(HttpContext context, int status)
     {
         context.Response.StatusCode = status;
         return Task.CompletedTask;
@@ -389,7 +389,7 @@ public sealed class HttpEdgeLinkTests
 
     private static async Task UntilAsync(Func<Task<bool>> condition)
     {
-        using var impatient = new CancellationTokenSource(Patience);
-        while (!await condition()) await Task.Delay(Blink, TimeProvider.System, impatient.Token);
+        using var impatient = new CancellationTokenSource(WaitTimeout);
+        while (!await condition()) await Task.Delay(PollInterval, TimeProvider.System, impatient.Token);
     }
 }

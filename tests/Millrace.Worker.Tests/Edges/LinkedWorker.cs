@@ -18,7 +18,8 @@ internal sealed class LinkedWorker : IAsyncDisposable
     private readonly ServiceProvider _services;
 
     public LinkedWorker(
-        string secret = WireEdge.Secret, Func<EdgeLinkOptions, EdgeLinkOptions>? change = null, long bytesMax = 1000,
+        string secret = FakeHttpEdge.Secret, Func<EdgeLinkOptions, EdgeLinkOptions>? change = null,
+        long bytesMax = 1000,
         StoreIdentity? store = null)
     {
         File.WriteAllText(_secretPath, secret + "\n");

@@ -10,7 +10,7 @@ namespace Millrace.Worker.Tests.Edges;
 public sealed class SilentEdgeTests
 {
     private const string WebSocketKeyword = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -31,7 +31,7 @@ public sealed class SilentEdgeTests
         await WelcomeAsync(session.GetStream());
 
         // The worker closes the connection, although the edge has not closed it.
-        await UntilClosedAsync(session.GetStream()).WaitAsync(Patience, Cancel);
+        await UntilClosedAsync(session.GetStream()).WaitAsync(WaitTimeout, Cancel);
         Assert.False(fetch.IsCompletedSuccessfully);
         listener.Stop();
         await Assert.ThrowsAnyAsync<IOException>(() => fetch);

@@ -29,8 +29,8 @@ public sealed class BriefJobTests
         var held = worker.LeaseAsync(first, deliveries: 2);
         try
         {
-            await reached.Task.WaitAsync(Doubles.Patience, Cancel);
-            await worker.EndAsync(second).WaitAsync(Doubles.Patience, Cancel);
+            await reached.Task.WaitAsync(Doubles.WaitTimeout, Cancel);
+            await worker.EndAsync(second).WaitAsync(Doubles.WaitTimeout, Cancel);
         }
         finally
         {

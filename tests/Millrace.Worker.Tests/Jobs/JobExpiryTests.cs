@@ -36,7 +36,7 @@ public sealed class JobExpiryTests
 
         Assert.Null(
             await worker.Objects.GetDeadJobAsync(JobKeys.DeadJob(record.Id), TestContext.Current.CancellationToken));
-        Assert.Equal(new ResponseCounts(Good: 0, Bad: 0, Shed: 1, Unheard: 0), worker.Answers);
+        Assert.Equal(new ResponseCounts(Good: 0, Bad: 0, Shed: 1, Unheard: 0), worker.Counts);
     }
 
     // The kernel hangs until its deadline, which is after the job expires.

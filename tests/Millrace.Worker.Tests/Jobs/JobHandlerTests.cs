@@ -56,11 +56,11 @@ public sealed class JobHandlerTests
     public async Task Job_WhenUsageCannotBeRecorded_IsRequeuedAndKeepsOutcome()
     {
         await using var worker = await JobWorker.StartAsync();
-        worker.Usage.IsTaking = false;
+        worker.Usage.IsAccepting = false;
         var record = worker.Accept(Photo, ["width=100"]);
 
         Assert.NotNull(await worker.LeaseAsync(record));
-        worker.Usage.IsTaking = true;
+        worker.Usage.IsAccepting = true;
         var outcome = await worker.EndAsync(record);
 
         Assert.Equal(JobUsage.CreateRecord(record, outcome), Assert.Single(worker.Usage.Records));
@@ -285,7 +285,7 @@ public sealed class JobHandlerTests
         Assert.Null(await worker.Queue.Put(renewed, 1).End);
         Assert.NotNull(await worker.OutcomeAsync(record));
         await worker.StopAsync();
-        Assert.Equal(new ResponseCounts(1, 3, 0, 0), worker.Answers);
+        Assert.Equal(new ResponseCounts(1, 3, 0, 0), worker.Counts);
     }
 
     [Fact]
@@ -324,7 +324,7 @@ public sealed class JobHandlerTests
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public async Task Job_WhateverStepOfTheStoreFails_HasOneOutcomeThatIsTold(bool happens, bool lasts)
+    public async Task Job_WhenAnyStoreStepFails_HasOneOutcomeAndWebhook(bool happens, bool lasts)
     {
         await using var worker = await JobWorker.StartAsync();
         var steps = 0;

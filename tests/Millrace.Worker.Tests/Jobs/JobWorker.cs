@@ -60,7 +60,7 @@ internal sealed class JobWorker : IAsyncDisposable
     public KernelPool Pool => _host.Services.GetRequiredService<KernelPool>();
 
     /// <summary>The worker's availability counts so far.</summary>
-    public ResponseCounts Answers =>
+    public ResponseCounts Counts =>
         _host.Services.GetRequiredService<ResponseCounters>().GetCounter(ServiceDefinition.Worker).Read()[^1].Counts;
 
     public LeaseHealth Health => _host.Services.GetRequiredService<LeaseHealth>();

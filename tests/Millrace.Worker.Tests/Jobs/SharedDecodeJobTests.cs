@@ -52,7 +52,7 @@ public sealed class SharedDecodeJobTests
     public async Task Job_WhenLaterTransformCrashesWhileLedgerIsDown_IsNotRetried()
     {
         await using var worker = await JobWorker.StartAsync();
-        worker.Ledger.Away = new IOException("The ledger is unavailable.");
+        worker.Ledger.WriteError = new IOException("The ledger is unavailable.");
 
         var outcome = await worker.EndAsync(worker.Accept(BadImage.Faulty("next-crash"), ["width=100", "width=99"]));
 

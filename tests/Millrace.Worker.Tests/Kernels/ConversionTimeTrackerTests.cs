@@ -20,7 +20,7 @@ public sealed class ConversionTimeTrackerTests
     [InlineData(2.0, 11, KernelTerminationCause.Deadline)]
     public void CheckLimits_WithFractionOfCpu_CountsOnlyCpuTimeUsed(double share, int seconds, object? expected)
     {
-        var time = Looked(share, seconds);
+        var time = CreateSampledTracker(share, seconds);
 
         Assert.Equal(expected, time.CheckLimits(Allowed));
     }
@@ -28,7 +28,7 @@ public sealed class ConversionTimeTrackerTests
     [Fact]
     public void CheckLimits_AfterMachinePause_IgnoresPause()
     {
-        var time = Looked(share: 0.5, seconds: 5);
+        var time = CreateSampledTracker(share: 0.5, seconds: 5);
 
         time.Sample(elapsed: 100 * Second, Before + (2.5 * Second));
 
@@ -38,7 +38,7 @@ public sealed class ConversionTimeTrackerTests
     [Fact]
     public void CheckLimits_WhenKernelStallsMidway_MeasuresFromStartOfStall()
     {
-        var time = Looked(share: 1, seconds: 15);
+        var time = CreateSampledTracker(share: 1, seconds: 15);
 
         for (var at = 15.0; at <= 34; at += 0.02) time.Sample(at * Second, Before + (15 * Second));
         Assert.Null(time.CheckLimits(Allowed));
@@ -47,7 +47,7 @@ public sealed class ConversionTimeTrackerTests
         Assert.Equal(KernelTerminationCause.Deadline, time.CheckLimits(Allowed));
     }
 
-    private static ConversionTimeTracker Looked(double share, int seconds)
+    private static ConversionTimeTracker CreateSampledTracker(double share, int seconds)
     {
         var time = new ConversionTimeTracker(Before);
         for (var at = 0.0; at <= seconds; at += 0.02) time.Sample(at * Second, Before + (share * at * Second));

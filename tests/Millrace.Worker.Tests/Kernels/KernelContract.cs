@@ -81,7 +81,7 @@ public abstract class KernelContract : IAsyncLifetime
 
     [Theory]
     [MemberData(nameof(Probes))]
-    public async Task Escape_WhateverTheWay_IsDenied(string probe)
+    public async Task SandboxEscape_ByAnyMethod_IsDenied(string probe)
     {
         const int denied = 42;
 

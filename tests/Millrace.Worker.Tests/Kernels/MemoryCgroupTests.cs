@@ -2,7 +2,7 @@ namespace Millrace.Worker.Tests.Kernels;
 
 public sealed class MemoryCgroupTests : IDisposable
 {
-    private readonly GroupFolder _folder = new();
+    private readonly FakeCgroup _folder = new();
 
     public void Dispose() => _folder.Dispose();
 

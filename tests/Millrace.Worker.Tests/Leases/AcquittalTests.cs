@@ -18,7 +18,7 @@ public sealed class AcquittalTests
     {
         await using var worker = await RunningWorker.StartAsync();
         var alone = WatchKernels(worker);
-        var loss = await LoseAsync(worker, worker.Ticket(Good));
+        var loss = await AddWorkerLossAsync(worker, worker.Ticket(Good));
         var acquitted = WhenAcquitted(worker, loss.Id);
 
         var first = await worker.ConvertAsync(worker.Ticket(Good));
@@ -38,7 +38,7 @@ public sealed class AcquittalTests
     {
         await using var worker = await RunningWorker.StartAsync();
         var alone = WatchKernels(worker);
-        await LoseAsync(worker, worker.Ticket(Good));
+        await AddWorkerLossAsync(worker, worker.Ticket(Good));
 
         var tickets = Enumerable.Range(0, 8).Select(_ => worker.Ticket(Good)).ToList();
         var outcomes = await Task.WhenAll(tickets.Select(ticket => worker.ConvertAsync(ticket)));
@@ -52,8 +52,8 @@ public sealed class AcquittalTests
     public async Task QuarantineSlot_AfterSuccess_IsHeldUntilAcquittalIsStored()
     {
         await using var worker = await RunningWorker.StartAsync();
-        var (line, known) = (worker.Places.Quarantine, new TaskCompletionSource());
-        using var place = new KernelSlot(worker.Places, Lane.Interactive, TestContext.Current.CancellationToken);
+        var (line, known) = (worker.Slots.Quarantine, new TaskCompletionSource());
+        using var place = new KernelSlot(worker.Slots, Lane.Interactive, TestContext.Current.CancellationToken);
         await place.TryEnterQuarantineAsync();
 
         place.KeepQuarantineUntil(known.Task);
@@ -70,10 +70,10 @@ public sealed class AcquittalTests
         var pool = RunningWorker.Faulty with { QuarantineQueueMax = 0, ConversionTimeout = TimeSpan.FromSeconds(8) };
         await using var worker = await RunningWorker.StartAsync(pool, new LeaseOptions { DeliveriesMax = 2 });
         var hanging = worker.Ticket(BadImage.Faulty("hang"));
-        await LoseAsync(worker, hanging);
-        await LoseAsync(worker, worker.Ticket(Good));
+        await AddWorkerLossAsync(worker, hanging);
+        await AddWorkerLossAsync(worker, worker.Ticket(Good));
         var first = worker.ConvertAsync(hanging);
-        await worker.Edge.StartOf(hanging);
+        await worker.Edge.WaitForStartAsync(hanging);
 
         var back = await worker.Queue.Put(worker.Ticket(Good), deliveries: 1).End;
         var told = await worker.ConvertAsync(worker.Ticket(Good), deliveries: 2);
@@ -88,7 +88,7 @@ public sealed class AcquittalTests
     {
         await using var worker = await RunningWorker.StartAsync();
         var alone = WatchKernels(worker);
-        var loss = await LoseAsync(worker, worker.Ticket(Good));
+        var loss = await AddWorkerLossAsync(worker, worker.Ticket(Good));
         var acquitted = WhenAcquitted(worker, loss.Id);
 
         await worker.ConvertAsync(worker.Ticket(Good, "width=50"));
@@ -105,9 +105,9 @@ public sealed class AcquittalTests
     public async Task Success_AfterKernelCrash_DoesNotAcquit()
     {
         await using var worker = await RunningWorker.StartAsync();
-        var death = LossOf(worker, worker.Ticket(Good)) with { Cause = CrashCause.Signal };
+        var death = CreateLossStrike(worker, worker.Ticket(Good)) with { Cause = CrashCause.Signal };
         await worker.Ledger.AddStrikeAsync(death, TestContext.Current.CancellationToken);
-        var loss = await LoseAsync(worker, worker.Ticket(Other));
+        var loss = await AddWorkerLossAsync(worker, worker.Ticket(Other));
         var acquitted = WhenAcquitted(worker, loss.Id);
 
         var outcome = await worker.ConvertAsync(worker.Ticket(Good));
@@ -125,9 +125,9 @@ public sealed class AcquittalTests
     {
         await using var worker = await RunningWorker.StartAsync();
         var ticket = worker.Ticket(Good);
-        var before = await LoseAsync(worker, ticket);
+        var before = await AddWorkerLossAsync(worker, ticket);
         var acquitted = WhenAcquitted(worker, before.Id);
-        var meanwhile = LossOf(worker, ticket) with { At = before.At.AddMinutes(-1) };
+        var meanwhile = CreateLossStrike(worker, ticket) with { At = before.At.AddMinutes(-1) };
         worker.Edge.OnStarted = _ => Assert.True(
             worker.Ledger.AddStrikeAsync(meanwhile, TestContext.Current.CancellationToken).IsCompletedSuccessfully);
 
@@ -144,7 +144,7 @@ public sealed class AcquittalTests
     {
         await using var worker = await RunningWorker.StartAsync();
         var pill = BadImage.Faulty("crash");
-        await LoseAsync(worker, worker.Ticket(pill));
+        await AddWorkerLossAsync(worker, worker.Ticket(pill));
 
         var outcome = await worker.ConvertAsync(worker.Ticket(pill));
         var next = await worker.ConvertAsync(worker.Ticket(pill));
@@ -159,12 +159,12 @@ public sealed class AcquittalTests
     public async Task Acquittal_WhileLedgerIsDown_DoesNotBlockAndIsStoredLater()
     {
         await using var worker = await RunningWorker.StartAsync();
-        var loss = await LoseAsync(worker, worker.Ticket(Good));
+        var loss = await AddWorkerLossAsync(worker, worker.Ticket(Good));
         var acquitted = WhenAcquitted(worker, loss.Id);
-        worker.Ledger.Away = new IOException("The ledger is unavailable.");
+        worker.Ledger.WriteError = new IOException("The ledger is unavailable.");
 
         var outcome = await worker.ConvertAsync(worker.Ticket(Good));
-        worker.Ledger.Away = null;
+        worker.Ledger.WriteError = null;
         await acquitted;
 
         Assert.Null(outcome.Failure);
@@ -189,18 +189,18 @@ public sealed class AcquittalTests
         {
             if (lifted == strike) heard.TrySetResult();
         };
-        return heard.Task.WaitAsync(Doubles.Patience, TestContext.Current.CancellationToken);
+        return heard.Task.WaitAsync(Doubles.WaitTimeout, TestContext.Current.CancellationToken);
     }
 
     /// <summary>Adds the strike that an edge reports when a worker is lost while converting the ticket.</summary>
-    private async Task<Strike> LoseAsync(RunningWorker worker, Ticket ticket)
+    private async Task<Strike> AddWorkerLossAsync(RunningWorker worker, Ticket ticket)
     {
-        var loss = LossOf(worker, ticket);
+        var loss = CreateLossStrike(worker, ticket);
         await worker.Ledger.AddStrikeAsync(loss, TestContext.Current.CancellationToken);
         return loss;
     }
 
-    private Strike LossOf(RunningWorker worker, Ticket ticket) => new(
+    private Strike CreateLossStrike(RunningWorker worker, Ticket ticket) => new(
         new Guid(++_losses, 0, 0, new byte[8]), Fingerprint.ForImage(ticket.ContentHash, worker.Pool.Build),
         "somebody", CrashCause.Worker, "edge", TimeProvider.System.GetUtcNow().AddSeconds(_losses - 60),
         Fingerprint.ForRequest(ticket.ContentHash, worker.Pool.Build, ticket.Transform));

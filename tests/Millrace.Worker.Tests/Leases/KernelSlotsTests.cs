@@ -19,9 +19,9 @@ public sealed class KernelSlotsTests : IDisposable
 
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
     private readonly FakeTimeProvider _time = new();
-    private readonly KernelSlots _places;
+    private readonly KernelSlots _slots;
 
-    public KernelSlotsTests() => _places = new KernelSlots(
+    public KernelSlotsTests() => _slots = new KernelSlots(
         Options.Create(new KernelPoolOptions { Kernels = Kernels, QuarantineQueueMax = 0 }),
         new EdgePaces(),
         new LeaseMetrics(_services.GetRequiredService<IMeterFactory>(), new ResponseCounters(_time)),
@@ -34,41 +34,41 @@ public sealed class KernelSlotsTests : IDisposable
     [Fact]
     public async Task AcquireMemorySlot_WhenAllAreInUse_WaitsForRelease()
     {
-        var held = Enumerable.Range(0, Full).Select(_ => NewPlace()).ToList();
+        var held = Enumerable.Range(0, Full).Select(_ => CreateSlot()).ToList();
         foreach (var place in held) await place.AcquireMemorySlotAsync();
-        using var next = NewPlace();
+        using var next = CreateSlot();
         var waiting = next.AcquireMemorySlotAsync();
         Assert.False(waiting.IsCompleted);
 
         held[0].Dispose();
 
-        await waiting.WaitAsync(Doubles.Patience, Cancel);
+        await waiting.WaitAsync(Doubles.WaitTimeout, Cancel);
         held.ForEach(place => place.Dispose());
     }
 
     [Fact]
     public async Task Quarantine_ReleasesRegularSlotAndAddsLeaseCredit()
     {
-        var suspect = NewPlace();
+        var suspect = CreateSlot();
         await suspect.AcquireMemorySlotAsync();
-        Assert.Equal(Full, _places.Credit.Tickets);
+        Assert.Equal(Full, _slots.Credit.Tickets);
 
         var isIn = await suspect.TryEnterQuarantineAsync();
 
         Assert.True(isIn);
-        Assert.Equal((Full + 1, 1), (_places.Credit.Tickets, _places.Quarantine.InUse));
+        Assert.Equal((Full + 1, 1), (_slots.Credit.Tickets, _slots.Quarantine.InUse));
         for (var other = 0; other < Full; other++)
-            await NewPlace().AcquireMemorySlotAsync().WaitAsync(Doubles.Patience, Cancel);
+            await CreateSlot().AcquireMemorySlotAsync().WaitAsync(Doubles.WaitTimeout, Cancel);
         suspect.Dispose();
-        Assert.Equal((Full, 0), (_places.Credit.Tickets, _places.Quarantine.InUse));
+        Assert.Equal((Full, 0), (_slots.Credit.Tickets, _slots.Quarantine.InUse));
     }
 
     [Fact]
     public async Task Quarantine_WhenQueueIsFull_IsRejected()
     {
-        using var first = NewPlace();
+        using var first = CreateSlot();
         await first.TryEnterQuarantineAsync();
-        using var second = NewPlace();
+        using var second = CreateSlot();
 
         Assert.False(await second.TryEnterQuarantineAsync());
         first.LeaveQuarantine();
@@ -83,12 +83,12 @@ public sealed class KernelSlotsTests : IDisposable
         var lent = await limiter.EnterAsync(Lane.Bulk, Cancel);
         var next = limiter.EnterAsync(Lane.Bulk, Cancel);
 
-        new KernelSlot(_places, Lane.Bulk, Cancel, lent: lent).Dispose();
+        new KernelSlot(_slots, Lane.Bulk, Cancel, lent: lent).Dispose();
         Assert.False(next.IsCompleted);
-        using var suspect = new KernelSlot(_places, Lane.Bulk, Cancel, lent: lent);
+        using var suspect = new KernelSlot(_slots, Lane.Bulk, Cancel, lent: lent);
         await suspect.TryEnterQuarantineAsync();
 
-        (await next.WaitAsync(Doubles.Patience, Cancel)).Dispose();
+        (await next.WaitAsync(Doubles.WaitTimeout, Cancel)).Dispose();
     }
 
     [Fact]
@@ -96,9 +96,9 @@ public sealed class KernelSlotsTests : IDisposable
     {
         var most = TimeSpan.FromSeconds(2);
         for (var kernel = 0; kernel < Kernels; kernel++)
-            await NewPlace().AcquireKernelSlotAsync(isBrief: false, isBegun: false);
+            await CreateSlot().AcquireKernelSlotAsync(isBrief: false, isBegun: false);
         using var place = new KernelSlot(
-            _places, Lane.Interactive, Cancel, new KernelWaitLimit(most, _time, Cancel));
+            _slots, Lane.Interactive, Cancel, new KernelWaitLimit(most, _time, Cancel));
         place.Pause();
         _time.Advance(10 * most);
         place.Resume();
@@ -108,8 +108,8 @@ public sealed class KernelSlotsTests : IDisposable
 
         _time.Advance(TimeSpan.FromMilliseconds(1));
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(Doubles.Patience, Cancel));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(Doubles.WaitTimeout, Cancel));
     }
 
-    private KernelSlot NewPlace() => new(_places, Lane.Interactive, Cancel);
+    private KernelSlot CreateSlot() => new(_slots, Lane.Interactive, Cancel);
 }

@@ -63,7 +63,7 @@ public sealed class LaneLimiterTests
         (await quick).Dispose();
 
         // The brief work did not count as slow, so the second slow request did not take its slot.
-        using var next = await gate.EnterAsync(Lane.Interactive, Cancel).WaitAsync(Doubles.Patience, Cancel);
+        using var next = await gate.EnterAsync(Lane.Interactive, Cancel).WaitAsync(Doubles.WaitTimeout, Cancel);
         Assert.False(slow[1].IsCompleted);
     }
 
@@ -115,7 +115,7 @@ public sealed class LaneLimiterTests
                 Interlocked.Decrement(ref held);
             }));
 
-            await Task.WhenAll(work).WaitAsync(Doubles.Patience, Cancel);
+            await Task.WhenAll(work).WaitAsync(Doubles.WaitTimeout, Cancel);
 
             Assert.InRange(heldMost, Math.Min(1, comers.Length), places);
         });

@@ -12,11 +12,11 @@ namespace Millrace.Worker.Tests.Leases;
 public sealed class LeaseLoopTests
 {
     private const string Slow = "width=800&format=avif&effort=4";
-    private static readonly TimeSpan Blink = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
     private static readonly byte[] Good = TestFiles.Photo("p16-fossa.jpg");
 
     // A short drain timeout, for tests whose conversions never finish.
-    private static readonly KernelPoolOptions Brief = RunningWorker.Faulty with
+    private static readonly KernelPoolOptions ShortDrain = RunningWorker.Faulty with
     {
         DrainTimeout = TimeSpan.FromMilliseconds(50),
     };
@@ -42,15 +42,15 @@ public sealed class LeaseLoopTests
         var late = worker.Ticket(Good);
         worker.Clocks.Update(late.Source, late.Deadline + TimeSpan.FromSeconds(1));
         await worker.Queue.Put(late).End;
-        worker.Edge.Answer = ClaimStatus.Taken;
+        worker.Edge.FetchStatus = ClaimStatus.Taken;
         worker.Clocks.Update(late.Source, late.Deadline - TimeSpan.FromMinutes(1));
         await worker.Queue.Put(worker.Ticket(Good)).End;
-        worker.Edge.Answer = ClaimStatus.Gone;
+        worker.Edge.FetchStatus = ClaimStatus.Gone;
         await worker.Queue.Put(worker.Ticket(Good)).End;
 
         await worker.StopAsync();
 
-        Assert.Equal(new ResponseCounts(2, 0, 1, 1), worker.Answers);
+        Assert.Equal(new ResponseCounts(2, 0, 1, 1), worker.Counts);
     }
 
     [Theory]
@@ -97,16 +97,16 @@ public sealed class LeaseLoopTests
     [Fact]
     public async Task Lease_WhenDeadlinePassesWhileWaiting_IsDroppedAndReleasesClaim()
     {
-        await using var worker = await RunningWorker.StartAsync(Brief with { Kernels = 1 });
+        await using var worker = await RunningWorker.StartAsync(ShortDrain with { Kernels = 1 });
         var slow = worker.Ticket(BadImage.Faulty("hang"));
         var held = worker.Queue.Put(slow);
-        await worker.Edge.StartOf(slow);
+        await worker.Edge.WaitForStartAsync(slow);
         worker.Edge.Remaining = TimeSpan.FromMilliseconds(1);
 
         var late = worker.Queue.Put(worker.Ticket(Good));
 
         Assert.Null(await late.End);
-        Assert.Equal(late.Ticket.Id, Assert.Single(worker.Edge.GivenUp));
+        Assert.Equal(late.Ticket.Id, Assert.Single(worker.Edge.ReleasedClaims));
         Assert.Empty(worker.Edge.Delivered);
         Assert.False(held.End.IsCompleted);
     }
@@ -114,18 +114,18 @@ public sealed class LeaseLoopTests
     [Fact]
     public async Task Lease_WhenWorkerStopsWhileWaiting_IsRequeuedAndReleasesClaim()
     {
-        await using var worker = await RunningWorker.StartAsync(Brief with { Kernels = 1 });
+        await using var worker = await RunningWorker.StartAsync(ShortDrain with { Kernels = 1 });
         var slow = worker.Ticket(BadImage.Faulty("hang"));
         worker.Queue.Put(slow);
-        await worker.Edge.StartOf(slow);
+        await worker.Edge.WaitForStartAsync(slow);
         var claimed = worker.Ticket(Good);
         var lease = worker.Queue.Put(claimed);
-        await worker.Edge.FetchOf(claimed);
+        await worker.Edge.WaitForFetchAsync(claimed);
 
         await worker.StopAsync();
 
         Assert.Equal(TimeSpan.Zero, await lease.End);
-        Assert.Contains(claimed.Id, worker.Edge.GivenUp);
+        Assert.Contains(claimed.Id, worker.Edge.ReleasedClaims);
     }
 
     [Theory]
@@ -134,7 +134,7 @@ public sealed class LeaseLoopTests
     public async Task Lease_WhenClaimIsGoneOrTaken_IsCompleted(ClaimStatus answer)
     {
         await using var worker = await RunningWorker.StartAsync();
-        worker.Edge.Answer = answer;
+        worker.Edge.FetchStatus = answer;
 
         Assert.Null(await worker.Queue.Put(worker.Ticket(Good)).End);
     }
@@ -143,7 +143,7 @@ public sealed class LeaseLoopTests
     public async Task Lease_WhenEdgeDefersClaim_IsRequeuedWithDelay()
     {
         await using var worker = await RunningWorker.StartAsync();
-        worker.Edge.Answer = ClaimStatus.Later;
+        worker.Edge.FetchStatus = ClaimStatus.Later;
 
         var delay = await worker.Queue.Put(worker.Ticket(Good)).End;
 
@@ -183,7 +183,7 @@ public sealed class LeaseLoopTests
         var outcome = await worker.ConvertAsync(worker.Ticket(Good));
 
         Assert.Null(outcome.Failure);
-        Assert.Empty(worker.Edge.GivenUp);
+        Assert.Empty(worker.Edge.ReleasedClaims);
     }
 
     [Fact]
@@ -211,7 +211,7 @@ public sealed class LeaseLoopTests
     public async Task Result_WhenClientDisconnected_IsDiscarded()
     {
         await using var worker = await RunningWorker.StartAsync();
-        worker.Edge.IsDeserted = true;
+        worker.Edge.IsClientDisconnected = true;
 
         Assert.Null(await worker.Queue.Put(worker.Ticket(Good)).End);
     }
@@ -231,7 +231,7 @@ public sealed class LeaseLoopTests
     public async Task InteractiveWork_IsNotBlockedByHeavyWork()
     {
         await using var worker = await RunningWorker.StartAsync(
-            Brief, new LeaseOptions { TurnPatience = TimeSpan.FromMinutes(1) });
+            ShortDrain, new LeaseOptions { TurnPatience = TimeSpan.FromMinutes(1) });
         var slow = Enumerable.Range(0, 8)
             .Select(_ => worker.Queue.Put(worker.Ticket(BadImage.Faulty("spin"), lane: Lane.Heavy))).ToList();
 
@@ -245,12 +245,12 @@ public sealed class LeaseLoopTests
     [Fact]
     public async Task Fetches_AreAtMostOneAheadOfKernels()
     {
-        await using var worker = await RunningWorker.StartAsync(Brief);
+        await using var worker = await RunningWorker.StartAsync(ShortDrain);
         var tickets = Enumerable.Range(0, 10).Select(_ => worker.Ticket(BadImage.Faulty("hang"))).ToList();
         foreach (var ticket in tickets) worker.Queue.Put(ticket);
 
         await UntilAsync(() => worker.Edge.Fetches.Count >= worker.Pool.Concurrency + 1);
-        await Task.WhenAll(worker.Edge.StartOf(tickets[0]), worker.Edge.StartOf(tickets[1]));
+        await Task.WhenAll(worker.Edge.WaitForStartAsync(tickets[0]), worker.Edge.WaitForStartAsync(tickets[1]));
 
         Assert.Equal(worker.Pool.Concurrency + 1, worker.Edge.Fetches.Count);
     }
@@ -261,7 +261,7 @@ public sealed class LeaseLoopTests
         await using var worker = await RunningWorker.StartAsync();
         var tickets = Enumerable.Range(0, 12).Select(_ => worker.Ticket(Good, Slow)).ToList();
         var leases = tickets.Select(ticket => worker.Queue.Put(ticket)).ToList();
-        await Task.WhenAll(worker.Edge.StartOf(tickets[0]), worker.Edge.StartOf(tickets[1]));
+        await Task.WhenAll(worker.Edge.WaitForStartAsync(tickets[0]), worker.Edge.WaitForStartAsync(tickets[1]));
 
         await worker.StopAsync();
         var ends = await Task.WhenAll(leases.Select(lease => lease.End));
@@ -276,15 +276,15 @@ public sealed class LeaseLoopTests
     [Fact]
     public async Task Stop_AfterDrainTimeout_RequeuesRunningConversions()
     {
-        await using var worker = await RunningWorker.StartAsync(Brief);
+        await using var worker = await RunningWorker.StartAsync(ShortDrain);
         var ticket = worker.Ticket(BadImage.Faulty("hang"));
         var lease = worker.Queue.Put(ticket);
-        await worker.Edge.StartOf(ticket);
+        await worker.Edge.WaitForStartAsync(ticket);
 
         await worker.StopAsync();
 
         Assert.Equal(TimeSpan.Zero, await lease.End);
-        Assert.Contains(ticket.Id, worker.Edge.GivenUp);
+        Assert.Contains(ticket.Id, worker.Edge.ReleasedClaims);
         Assert.Empty(worker.Ledger.Strikes);
     }
 
@@ -344,7 +344,7 @@ public sealed class LeaseLoopTests
 
     private static async Task UntilAsync(Func<bool> condition)
     {
-        using var impatient = new CancellationTokenSource(Doubles.Patience);
-        while (!condition()) await Task.Delay(Blink, TimeProvider.System, impatient.Token);
+        using var impatient = new CancellationTokenSource(Doubles.WaitTimeout);
+        while (!condition()) await Task.Delay(PollInterval, TimeProvider.System, impatient.Token);
     }
 }

@@ -11,7 +11,7 @@ internal sealed class MemoryEdge : IEdgeLink
 {
     private readonly ConcurrentDictionary<Guid, Waiting> _waiting = new();
 
-    public ClaimStatus Answer { get; set; } = ClaimStatus.Granted;
+    public ClaimStatus FetchStatus { get; set; } = ClaimStatus.Granted;
 
     /// <summary>The exception that a fetch throws, or null if fetches succeed.</summary>
     public Exception? Unreachable { get; set; }
@@ -23,13 +23,13 @@ internal sealed class MemoryEdge : IEdgeLink
     public int DeliveriesLost { get; set; }
 
     /// <summary>Whether clients have disconnected, so that results are not accepted.</summary>
-    public bool IsDeserted { get; set; }
+    public bool IsClientDisconnected { get; set; }
 
-    public TimeSpan Remaining { get; set; } = Doubles.Patience;
+    public TimeSpan Remaining { get; set; } = Doubles.WaitTimeout;
 
     public ConcurrentQueue<Guid> Fetches { get; } = [];
 
-    public ConcurrentQueue<Guid> GivenUp { get; } = [];
+    public ConcurrentQueue<Guid> ReleasedClaims { get; } = [];
 
     public ConcurrentQueue<Guid> Delivered { get; } = [];
 
@@ -39,12 +39,12 @@ internal sealed class MemoryEdge : IEdgeLink
     public void Hold(Ticket ticket, byte[] source, byte[]? watermark = null) =>
         _waiting[ticket.Id] = new Waiting(source, watermark);
 
-    public Task<ConversionOutcome> OutcomeOf(Ticket ticket) =>
-        _waiting[ticket.Id].Outcome.Task.WaitAsync(Doubles.Patience);
+    public Task<ConversionOutcome> WaitForOutcomeAsync(Ticket ticket) =>
+        _waiting[ticket.Id].Outcome.Task.WaitAsync(Doubles.WaitTimeout);
 
-    public Task StartOf(Ticket ticket) => _waiting[ticket.Id].Started.Task.WaitAsync(Doubles.Patience);
+    public Task WaitForStartAsync(Ticket ticket) => _waiting[ticket.Id].Started.Task.WaitAsync(Doubles.WaitTimeout);
 
-    public Task FetchOf(Ticket ticket) => _waiting[ticket.Id].Fetched.Task.WaitAsync(Doubles.Patience);
+    public Task WaitForFetchAsync(Ticket ticket) => _waiting[ticket.Id].Fetched.Task.WaitAsync(Doubles.WaitTimeout);
 
     public async Task<ClaimResult> FetchAsync(Ticket ticket, CancellationToken cancellationToken)
     {
@@ -53,9 +53,9 @@ internal sealed class MemoryEdge : IEdgeLink
         if (FetchTime > TimeSpan.Zero) await Task.Delay(FetchTime, TimeProvider.System, cancellationToken);
         var held = _waiting[ticket.Id];
         held.Fetched.TrySetResult();
-        return Answer == ClaimStatus.Granted
-            ? new ClaimResult(Answer, held.Source, held.Watermark ?? [], Remaining)
-            : new ClaimResult(Answer);
+        return FetchStatus == ClaimStatus.Granted
+            ? new ClaimResult(FetchStatus, held.Source, held.Watermark ?? [], Remaining)
+            : new ClaimResult(FetchStatus);
     }
 
     public ValueTask NotifyStartedAsync(Ticket ticket)
@@ -69,7 +69,7 @@ internal sealed class MemoryEdge : IEdgeLink
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (DeliveriesLost-- > 0) throw new IOException("The connection to the edge was interrupted.");
-        if (IsDeserted) return Task.FromResult(false);
+        if (IsClientDisconnected) return Task.FromResult(false);
         Delivered.Enqueue(ticket.Id);
         _waiting[ticket.Id].Outcome.TrySetResult(outcome);
         return Task.FromResult(true);
@@ -77,7 +77,7 @@ internal sealed class MemoryEdge : IEdgeLink
 
     public ValueTask ReleaseClaimAsync(Ticket ticket)
     {
-        GivenUp.Enqueue(ticket.Id);
+        ReleasedClaims.Enqueue(ticket.Id);
         return ValueTask.CompletedTask;
     }
 

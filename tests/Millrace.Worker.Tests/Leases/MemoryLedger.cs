@@ -15,10 +15,10 @@ internal sealed class MemoryLedger : IPoisonLedger
     public ConcurrentQueue<Guid> Acquitted { get; } = [];
 
     /// <summary>The exception that writes throw, or null if writes succeed.</summary>
-    public Exception? Away { get; set; }
+    public Exception? WriteError { get; set; }
 
     /// <summary>A tenant that is treated as having exceeded its crash budget.</summary>
-    public string? Overdrawn { get; set; }
+    public string? OverBudgetTenant { get; set; }
 
     /// <summary>Called when a strike is stored.</summary>
     public Action<Strike>? OnStrike { get; set; }
@@ -32,7 +32,7 @@ internal sealed class MemoryLedger : IPoisonLedger
 
     public Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
-        if (Away is not null) throw Away;
+        if (WriteError is not null) throw WriteError;
         lock (_lock) _state = _state.Apply(happened);
         if (happened is PoisonEvent.Acquitted { StrikeId: var lifted })
         {
@@ -50,7 +50,7 @@ internal sealed class MemoryLedger : IPoisonLedger
     public PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work)
     {
         var verdict = _state.GetVerdict(image, request, tenant, work, Now);
-        return verdict == PoisonVerdict.Clear && tenant == Overdrawn ? PoisonVerdict.Suspect : verdict;
+        return verdict == PoisonVerdict.Clear && tenant == OverBudgetTenant ? PoisonVerdict.Suspect : verdict;
     }
 
     public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request) =>

@@ -53,7 +53,7 @@ internal sealed class MemoryLease(Ticket ticket, int deliveries, ConcurrentQueue
 
     public int Deliveries => deliveries;
 
-    public Task<TimeSpan?> End => _end.Task.WaitAsync(Doubles.Patience);
+    public Task<TimeSpan?> End => _end.Task.WaitAsync(Doubles.WaitTimeout);
 
     public ValueTask<bool> CompleteAsync()
     {

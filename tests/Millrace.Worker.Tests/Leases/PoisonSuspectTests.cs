@@ -13,7 +13,7 @@ public sealed class PoisonSuspectTests
     private const int Fault = 11;
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
 
-    public static TheoryData<string, int, string, string> Deaths() => new()
+    public static TheoryData<string, int, string, string> Terminations() => new()
     {
         { "Signal", Fault, "width=100", "jpeg/jpeg" },
         { "Signal", Fault, "format=avif", "jpeg/avif" },
@@ -26,7 +26,7 @@ public sealed class PoisonSuspectTests
     };
 
     [Theory]
-    [MemberData(nameof(Deaths))]
+    [MemberData(nameof(Terminations))]
     public void GetChargedWorkKind_ChargesOnlyFailuresThatValidImageWouldNotCause(
         string cause, int signal, string transform, string expected)
     {

@@ -13,7 +13,7 @@ public sealed partial class PoisonTests
 {
     private const int SignalKill = 9;
     private static readonly byte[] Good = TestFiles.Photo("p16-fossa.jpg");
-    private static readonly byte[] Pill = BadImage.Faulty("crash");
+    private static readonly byte[] PoisonImage = BadImage.Faulty("crash");
 
     [Theory]
     [InlineData("crash", ConversionFailure.KernelCrashed, 1)]
@@ -70,14 +70,14 @@ public sealed partial class PoisonTests
         var end = await worker.Queue.Put(ticket).End;
 
         Assert.Equal(TimeSpan.Zero, end);
-        Assert.Contains(ticket.Id, worker.Edge.GivenUp);
+        Assert.Contains(ticket.Id, worker.Edge.ReleasedClaims);
         Assert.Empty(worker.Ledger.Strikes);
     }
 
     [Fact]
     public async Task Image_WhenKernelIsOomKilled_IsRequeuedWithoutStrike()
     {
-        using var memory = new GroupFolder();
+        using var memory = new FakeCgroup();
         await using var worker = await RunningWorker.StartAsync(RunningWorker.Faulty with { Group = memory.Group });
         var kernels = worker.Pool.ProcessIds.Select(id => new ProcessorTime(id)).ToList();
         var idle = kernels.Max(kernel => kernel.Read());
@@ -86,19 +86,19 @@ public sealed partial class PoisonTests
 
         // Only the kernel that is converting the image uses this much CPU time.
         Assert.True(SpinWait.SpinUntil(
-            () => kernels.Max(kernel => kernel.Read()) > idle + TimeSpan.FromSeconds(1), Doubles.Patience));
+            () => kernels.Max(kernel => kernel.Read()) > idle + TimeSpan.FromSeconds(1), Doubles.WaitTimeout));
         memory.Kills = 1;
         foreach (var kernel in worker.Pool.ProcessIds) Assert.Equal(0, kill(kernel, SignalKill));
 
         Assert.NotNull(await lease.End);
-        Assert.Contains(ticket.Id, worker.Edge.GivenUp);
+        Assert.Contains(ticket.Id, worker.Edge.ReleasedClaims);
         Assert.Empty(worker.Ledger.Strikes);
     }
 
     [Fact]
     public async Task Image_WhenContainerMemoryIsNearlyFull_IsRequeuedUpToDeliveryLimit()
     {
-        using var memory = new GroupFolder();
+        using var memory = new FakeCgroup();
         await using var worker = await RunningWorker.StartAsync(
             RunningWorker.Faulty with { Group = memory.Group }, new LeaseOptions { DeliveriesMax = 2 });
         memory.Write("memory.current", "999");
@@ -119,7 +119,7 @@ public sealed partial class PoisonTests
         await using var worker = await RunningWorker.StartAsync(RunningWorker.Faulty with { QuarantineQueueMax = 30 });
 
         var outcomes = await Task.WhenAll(
-            Enumerable.Range(0, 30).Select(_ => worker.ConvertAsync(worker.Ticket(Pill))));
+            Enumerable.Range(0, 30).Select(_ => worker.ConvertAsync(worker.Ticket(PoisonImage))));
 
         Assert.InRange(worker.Ledger.Strikes.Count, 2, worker.Pool.Concurrency + 1);
         Assert.All(outcomes, outcome => Assert.Contains(
@@ -132,7 +132,8 @@ public sealed partial class PoisonTests
     {
         await using var worker = await RunningWorker.StartAsync();
 
-        var work = Enumerable.Range(0, 40).Select(i => worker.ConvertAsync(worker.Ticket(i % 4 == 0 ? Pill : Good)));
+        var work = Enumerable.Range(0, 40).Select(
+            i => worker.ConvertAsync(worker.Ticket(i % 4 == 0 ? PoisonImage : Good)));
         var outcomes = await Task.WhenAll(work);
 
         Assert.Equal(30, outcomes.Count(outcome => outcome.Failure is null));
@@ -147,7 +148,7 @@ public sealed partial class PoisonTests
         var pills = Enumerable.Range(0, worker.Pool.Concurrency)
             .Select(number => worker.Ticket(BadImage.Faulty("hang"), $"width={100 + number}")).ToList();
         var hanging = pills.ConvertAll(pill => worker.ConvertAsync(pill));
-        await Task.WhenAll(pills.Select(worker.Edge.StartOf));
+        await Task.WhenAll(pills.Select(worker.Edge.WaitForStartAsync));
 
         // Queues more tickets than can be fetched concurrently. The wait limit must start when a ticket is leased. If
         // it started at the fetch, the last tickets would wait until the kernels are free again.
@@ -189,7 +190,7 @@ public sealed partial class PoisonTests
     {
         await using var worker = await RunningWorker.StartAsync();
         const string transform = "width=100&watermark=upload";
-        var marked = worker.Ticket(Pill, transform, Good);
+        var marked = worker.Ticket(PoisonImage, transform, Good);
 
         var outcome = await worker.ConvertAsync(marked);
 
@@ -215,7 +216,7 @@ public sealed partial class PoisonTests
     public async Task Suspect_ForAnyReason_RunsInQuarantineKernel(string tenant, int strikes, int deliveries)
     {
         await using var worker = await RunningWorker.StartAsync();
-        worker.Ledger.Overdrawn = "overdrawn";
+        worker.Ledger.OverBudgetTenant = "overdrawn";
         var ordinary = worker.Pool.ProcessIds.ToHashSet();
         var seen = new List<int>();
         worker.Edge.OnStarted = _ => seen.AddRange(worker.Pool.ProcessIds.Where(id => !ordinary.Contains(id)));
@@ -248,7 +249,7 @@ public sealed partial class PoisonTests
         await using var worker = await RunningWorker.StartAsync(
             RunningWorker.Faulty with { QuarantineQueueMax = 1 },
             new LeaseOptions { UnreachableDelay = TimeSpan.FromMinutes(1) });
-        worker.Ledger.Overdrawn = "overdrawn";
+        worker.Ledger.OverBudgetTenant = "overdrawn";
         var suspects = Enumerable.Range(0, 8)
             .Select(_ => worker.Queue.Put(worker.Ticket(Good, "width=800&format=avif&effort=4", tenant: "overdrawn")))
             .ToList();
@@ -264,18 +265,18 @@ public sealed partial class PoisonTests
     public async Task PoisonImage_WhileLedgerIsDown_IsQuarantinedAfterTwoCrashes()
     {
         await using var worker = await RunningWorker.StartAsync();
-        worker.Ledger.Away = new IOException("The ledger is unavailable.");
+        worker.Ledger.WriteError = new IOException("The ledger is unavailable.");
 
-        var first = await worker.ConvertAsync(worker.Ticket(Pill));
-        var second = await worker.ConvertAsync(worker.Ticket(Pill));
-        var third = await worker.ConvertAsync(worker.Ticket(Pill));
+        var first = await worker.ConvertAsync(worker.Ticket(PoisonImage));
+        var second = await worker.ConvertAsync(worker.Ticket(PoisonImage));
+        var third = await worker.ConvertAsync(worker.Ticket(PoisonImage));
         var stored = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         worker.Ledger.OnStrike = _ =>
         {
             if (worker.Ledger.Strikes.Count == 2) stored.TrySetResult();
         };
-        worker.Ledger.Away = null;
-        await stored.Task.WaitAsync(Doubles.Patience, TestContext.Current.CancellationToken);
+        worker.Ledger.WriteError = null;
+        await stored.Task.WaitAsync(Doubles.WaitTimeout, TestContext.Current.CancellationToken);
 
         Assert.Equal(
             [ConversionFailure.KernelCrashed, ConversionFailure.KernelCrashed, ConversionFailure.Quarantined],
@@ -289,7 +290,7 @@ public sealed partial class PoisonTests
     {
         await using var worker = await RunningWorker.StartAsync(
             RunningWorker.Faulty with { ConversionTimeout = TimeSpan.FromSeconds(1) });
-        worker.Ledger.Away = new IOException("The ledger is unavailable.");
+        worker.Ledger.WriteError = new IOException("The ledger is unavailable.");
         var hanging = BadImage.Faulty("hang");
 
         var first = await worker.ConvertAsync(worker.Ticket(hanging));
@@ -308,7 +309,7 @@ public sealed partial class PoisonTests
         await using var worker = await RunningWorker.StartAsync();
         for (byte variant = 0; variant < 3; variant++)
             await worker.ConvertAsync(worker.Ticket(BadImage.Faulty("crash", variant)));
-        await worker.WholeAsync();
+        await worker.WaitForFullPoolAsync();
         var ordinary = worker.Pool.ProcessIds.ToHashSet();
         var alone = new List<string>();
         worker.Edge.OnStarted = ticket =>
@@ -327,7 +328,7 @@ public sealed partial class PoisonTests
     public async Task Strike_IsStoredBeforeResultIsDelivered()
     {
         await using var worker = await RunningWorker.StartAsync();
-        var ticket = worker.Ticket(Pill);
+        var ticket = worker.Ticket(PoisonImage);
         var answeredBefore = new List<bool>();
         worker.Ledger.OnStrike = _ => answeredBefore.Add(worker.Edge.Delivered.Contains(ticket.Id));
 

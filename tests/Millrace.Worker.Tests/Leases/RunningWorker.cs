@@ -17,7 +17,7 @@ namespace Millrace.Worker.Tests.Leases;
 /// <summary>Settings shared by the test doubles.</summary>
 internal static class Doubles
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 }
 
 /// <summary>A worker with real kernels and an in-memory queue, edge and poison ledger.</summary>
@@ -47,10 +47,10 @@ internal sealed class RunningWorker : IAsyncDisposable
     public KernelPool Pool => _host.Services.GetRequiredService<KernelPool>();
 
     /// <summary>The worker's availability counts so far.</summary>
-    public ResponseCounts Answers =>
+    public ResponseCounts Counts =>
         _host.Services.GetRequiredService<ResponseCounters>().GetCounter(ServiceDefinition.Worker).Read()[^1].Counts;
 
-    public KernelSlots Places => _host.Services.GetRequiredService<KernelSlots>();
+    public KernelSlots Slots => _host.Services.GetRequiredService<KernelSlots>();
 
     public LeaseHealth Health => _host.Services.GetRequiredService<LeaseHealth>();
 
@@ -84,8 +84,8 @@ internal sealed class RunningWorker : IAsyncDisposable
             Source = Core.Tickets.Ticket.InProcessSource,
             ContentHash = Convert.ToHexStringLower(SHA256.HashData(source)),
             SourceBytes = source.Length,
-            Deadline = TimeProvider.System.GetUtcNow() + Doubles.Patience,
-            Remaining = Doubles.Patience,
+            Deadline = TimeProvider.System.GetUtcNow() + Doubles.WaitTimeout,
+            Remaining = Doubles.WaitTimeout,
         };
         Edge.Hold(ticket, source, watermark);
         return ticket;
@@ -95,15 +95,15 @@ internal sealed class RunningWorker : IAsyncDisposable
     public async Task<ConversionOutcome> ConvertAsync(Ticket ticket, int deliveries = 1)
     {
         var lease = Queue.Put(ticket, deliveries);
-        var outcome = await Edge.OutcomeOf(ticket);
+        var outcome = await Edge.WaitForOutcomeAsync(ticket);
         Assert.Null(await lease.End);
         return outcome;
     }
 
     /// <summary>Waits until every terminated regular kernel has been replaced.</summary>
-    public async Task WholeAsync()
+    public async Task WaitForFullPoolAsync()
     {
-        using var impatient = new CancellationTokenSource(Doubles.Patience);
+        using var impatient = new CancellationTokenSource(Doubles.WaitTimeout);
         while (Pool.ProcessIds.Count <= Pool.Concurrency)
             await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, impatient.Token);
     }

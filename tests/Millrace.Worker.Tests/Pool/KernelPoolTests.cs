@@ -10,8 +10,8 @@ namespace Millrace.Worker.Tests.Pool;
 public sealed partial class KernelPoolTests
 {
     private const int SignalKill = 9;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Blink = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
     private static readonly byte[] Good = TestFiles.Photo("p16-fossa.jpg");
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -29,7 +29,7 @@ public sealed partial class KernelPoolTests
     }
 
     [Fact]
-    public async Task Kill_AnyKernelUnderLoad_NobodyNotices()
+    public async Task Kill_AnyKernelUnderLoad_FailsNoConversion()
     {
         await using var running = await RunningPool.StartAsync(Faulty);
         var work = Enumerable.Range(0, 300).Select(_ => running.ConvertAsync(Good)).ToList();
@@ -56,7 +56,7 @@ public sealed partial class KernelPoolTests
         await UntilAsync(() => !running.Pool.ProcessIds.Any(killed.Contains));
 
         var outcomes = await Task.WhenAll(running.ConvertAsync(Good), running.ConvertAsync(Good))
-            .WaitAsync(Patience, Cancel);
+            .WaitAsync(WaitTimeout, Cancel);
 
         Assert.All(outcomes, outcome => Assert.Null(outcome.Failure));
     }
@@ -73,14 +73,14 @@ public sealed partial class KernelPoolTests
 
     [Theory]
     [MemberData(nameof(Deadly))]
-    public async Task Convert_WhenTheImageKills_ItFailsByNameAndBystandersDoNot(
+    public async Task Convert_PoisonImage_ReportsFailureWithoutAffectingOthers(
         string fault, ConversionFailure failure, int attempts)
     {
         var options = Faulty with { ConversionTimeout = TimeSpan.FromSeconds(3), MemoryBytesMax = 300L << 20 };
         await using var running = await RunningPool.StartAsync(options);
 
         var bystanders = Enumerable.Range(0, 20).Select(_ => running.ConvertAsync(Good)).ToList();
-        var deadly = await running.ConvertAsync(BadImage.Faulty(fault)).WaitAsync(Patience, Cancel);
+        var deadly = await running.ConvertAsync(BadImage.Faulty(fault)).WaitAsync(WaitTimeout, Cancel);
         bystanders.AddRange(Enumerable.Range(0, 20).Select(_ => running.ConvertAsync(Good)));
 
         Assert.Equal((failure, attempts), (deadly.Failure, deadly.Timing.Attempts));
@@ -186,7 +186,7 @@ public sealed partial class KernelPoolTests
 
         while (running.Pool.ProcessIds.Any(before.Contains))
         {
-            Assert.Null((await running.ConvertAsync(Good).WaitAsync(Patience, Cancel)).Failure);
+            Assert.Null((await running.ConvertAsync(Good).WaitAsync(WaitTimeout, Cancel)).Failure);
         }
     }
 
@@ -225,8 +225,8 @@ public sealed partial class KernelPoolTests
 
     private static async Task UntilAsync(Func<bool> condition)
     {
-        using var impatient = new CancellationTokenSource(Patience);
-        while (!condition()) await Task.Delay(Blink, TimeProvider.System, impatient.Token);
+        using var impatient = new CancellationTokenSource(WaitTimeout);
+        while (!condition()) await Task.Delay(PollInterval, TimeProvider.System, impatient.Token);
     }
 
     // Checks that the process is a zombie and that all of its threads have exited. The last thread closes the socket.

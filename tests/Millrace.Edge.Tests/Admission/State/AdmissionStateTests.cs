@@ -6,7 +6,7 @@ namespace Millrace.Edge.Tests.Admission.State;
 public sealed class AdmissionStateTests
 {
     private static readonly AdmissionLimits Limits = new(RequestsMax: 8, BytesMax: 1_000, Lanes: 2);
-    private static readonly TimeSpan Patient = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LongDeadline = TimeSpan.FromSeconds(30);
 
     private enum EventKind
     {
@@ -47,7 +47,7 @@ public sealed class AdmissionStateTests
     {
         var state = Filled(Limits.RequestsMax, bytes: 1);
 
-        var step = state.Arrive(Limits, TimeSpan.Zero, 1, Patient);
+        var step = state.Arrive(Limits, TimeSpan.Zero, 1, LongDeadline);
 
         Assert.Equal(AdmissionVerdict.RequestsFull, step.Verdict);
         Assert.Equal(state, step.State);
@@ -58,8 +58,8 @@ public sealed class AdmissionStateTests
     {
         var state = Filled(1, bytes: 600);
 
-        Assert.Equal(AdmissionVerdict.BytesFull, state.Arrive(Limits, TimeSpan.Zero, 401, Patient).Verdict);
-        Assert.Equal(AdmissionVerdict.Admitted, state.Arrive(Limits, TimeSpan.Zero, 400, Patient).Verdict);
+        Assert.Equal(AdmissionVerdict.BytesFull, state.Arrive(Limits, TimeSpan.Zero, 401, LongDeadline).Verdict);
+        Assert.Equal(AdmissionVerdict.Admitted, state.Arrive(Limits, TimeSpan.Zero, 400, LongDeadline).Verdict);
         Assert.Equal(AdmissionVerdict.BytesFull, state.Grow(Limits, TimeSpan.Zero, 401).Verdict);
         Assert.Equal(AdmissionVerdict.Admitted, state.Grow(Limits, TimeSpan.Zero, 400).Verdict);
     }
@@ -69,7 +69,7 @@ public sealed class AdmissionStateTests
     {
         var taught = Filled(1, 1).Finish(TimeSpan.Zero, 1, TimeSpan.FromSeconds(10));
         var state = taught;
-        for (var i = 0; i < 4; i++) state = state.Arrive(Limits, TimeSpan.Zero, 1, Patient).State;
+        for (var i = 0; i < 4; i++) state = state.Arrive(Limits, TimeSpan.Zero, 1, LongDeadline).State;
 
         Assert.Equal(TimeSpan.FromSeconds(20), state.ExpectedWait(Limits));
         Assert.Equal(AdmissionVerdict.WaitTooLong,
@@ -86,7 +86,7 @@ public sealed class AdmissionStateTests
         for (var i = 0; i < 200; i++)
         {
             now += TimeSpan.FromMilliseconds(500);
-            steady = steady.Finish(now, 1, TimeSpan.Zero).Arrive(Limits, now, 1, Patient).State;
+            steady = steady.Finish(now, 1, TimeSpan.Zero).Arrive(Limits, now, 1, LongDeadline).State;
         }
 
         // Eight requests are in flight, and two finish per second.
@@ -106,7 +106,7 @@ public sealed class AdmissionStateTests
     private static AdmissionState Filled(int requests, long bytes)
     {
         var state = default(AdmissionState);
-        for (var i = 0; i < requests; i++) state = state.Arrive(Limits, TimeSpan.Zero, bytes, Patient).State;
+        for (var i = 0; i < requests; i++) state = state.Arrive(Limits, TimeSpan.Zero, bytes, LongDeadline).State;
         return state;
     }
 
@@ -115,7 +115,7 @@ public sealed class AdmissionStateTests
         switch (e.Kind)
         {
             case EventKind.Arrive:
-                var arrival = state.Arrive(Limits, now, e.Bytes, Patient);
+                var arrival = state.Arrive(Limits, now, e.Bytes, LongDeadline);
                 CheckRetryAfter(arrival);
                 if (arrival.Verdict == AdmissionVerdict.Admitted) grants.Add(e.Bytes);
                 return arrival.State;

@@ -32,7 +32,7 @@ public sealed class IdempotencyTests
 
         await (await server.SubmitAsync("?width=21&format=webp", headers: Key))
             .ProblemAsync(422, "idempotency-mismatch");
-        await (await server.SubmitAsync(content: Pictures.Body(Pictures.Png(41)), headers: Key))
+        await (await server.SubmitAsync(content: FakeImages.Body(FakeImages.Png(41)), headers: Key))
             .ProblemAsync(422, "idempotency-mismatch");
     }
 

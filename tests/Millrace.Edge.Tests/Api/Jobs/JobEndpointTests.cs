@@ -277,7 +277,7 @@ public sealed class JobEndpointTests
     {
         await using var server = await JobServer.StartAsync();
 
-        var response = await server.SendAsync(HttpMethod.Post, "/v1/uploads", Pictures.Body(type: type));
+        var response = await server.SendAsync(HttpMethod.Post, "/v1/uploads", FakeImages.Body(type: type));
 
         await response.ProblemAsync(status, code);
     }
@@ -286,7 +286,7 @@ public sealed class JobEndpointTests
     public async Task Upload_AsMultipartForm_CanBeUsedAsSource()
     {
         await using var server = await JobServer.StartAsync();
-        using var file = new ByteArrayContent(Pictures.Png());
+        using var file = new ByteArrayContent(FakeImages.Png());
         using var form = new MultipartFormDataContent { { file, "file", "a.png" } };
 
         var upload = await (await server.SendAsync(HttpMethod.Post, "/v1/uploads", form)).JsonAsync();
@@ -296,15 +296,16 @@ public sealed class JobEndpointTests
 
         Assert.Equal(HttpStatusCode.Accepted, job.StatusCode);
         Assert.Equal(
-            System.Convert.ToHexStringLower(SHA256.HashData(Pictures.Png())), upload.GetProperty("sha256").GetString());
+            System.Convert.ToHexStringLower(SHA256.HashData(FakeImages.Png())),
+            upload.GetProperty("sha256").GetString());
     }
 
     [Fact]
     public async Task Upload_WithWatermark_IsRejected()
     {
         await using var server = await JobServer.StartAsync();
-        using var file = new ByteArrayContent(Pictures.Png());
-        using var mark = new ByteArrayContent(Pictures.Png());
+        using var file = new ByteArrayContent(FakeImages.Png());
+        using var mark = new ByteArrayContent(FakeImages.Png());
         using var form = new MultipartFormDataContent { { file, "file", "a.png" }, { mark, "watermark", "b.png" } };
 
         await (await server.SendAsync(HttpMethod.Post, "/v1/uploads", form)).ProblemAsync(400, "bad-job");
@@ -317,7 +318,7 @@ public sealed class JobEndpointTests
     {
         await using var server = await JobServer.StartAsync();
 
-        var response = await server.SendAsync(HttpMethod.Post, "/v1/uploads", Pictures.Chunked(Pictures.Png()));
+        var response = await server.SendAsync(HttpMethod.Post, "/v1/uploads", FakeImages.Chunked(FakeImages.Png()));
 
         await response.ProblemAsync(411, "length-required");
     }
@@ -352,7 +353,7 @@ public sealed class JobEndpointTests
 
     private static async Task<Ticket> SubmitManyAsync(JobServer server)
     {
-        var upload = await (await server.SendAsync(HttpMethod.Post, "/v1/uploads", Pictures.Body())).JsonAsync();
+        var upload = await (await server.SendAsync(HttpMethod.Post, "/v1/uploads", FakeImages.Body())).JsonAsync();
         var response = await server.SubmitJsonAsync(new
         {
             source = upload.GetProperty("source").GetString(),

@@ -38,7 +38,7 @@ internal sealed class JobServer : IAsyncDisposable
         Client = new HttpClient(new HttpClientHandler { AllowAutoRedirect = false })
         {
             BaseAddress = new Uri(app.Urls.First()),
-            Timeout = EdgeServer.Patience,
+            Timeout = EdgeServer.WaitTimeout,
         };
     }
 
@@ -106,7 +106,7 @@ internal sealed class JobServer : IAsyncDisposable
     public Task<HttpResponseMessage> SubmitAsync(
         string query = "?width=20&format=webp", HttpContent? content = null,
         params (string Name, string Value)[] headers) =>
-        SendAsync(HttpMethod.Post, Path + query, content ?? Pictures.Body(), headers);
+        SendAsync(HttpMethod.Post, Path + query, content ?? FakeImages.Body(), headers);
 
     /// <summary>Submits a job with a JSON body.</summary>
     public Task<HttpResponseMessage> SubmitJsonAsync(object json, params (string Name, string Value)[] headers)
@@ -182,7 +182,7 @@ internal sealed class JobServerParts
 }
 
 /// <summary>Helpers for reading the responses of the job endpoints.</summary>
-internal static class JobAnswers
+internal static class JobResponseExtensions
 {
     public static async Task<JsonElement> JsonAsync(this HttpResponseMessage response) =>
         JsonDocument.Parse(await response.TextAsync()).RootElement;

@@ -137,7 +137,7 @@ public sealed class JobSweepTests
     {
         await using var server = await JobServer.StartAsync(null, ("Edge:Jobs:SweepObjectsMax", "5"));
         for (var i = 0; i < 6; i++) await server.EndAsync(await SubmitAsync(server));
-        await server.SendAsync(HttpMethod.Post, "/v1/uploads", Pictures.Body());
+        await server.SendAsync(HttpMethod.Post, "/v1/uploads", FakeImages.Body());
         await server.SubmitAsync(headers: ("Idempotency-Key", "\"a\""));
 
         await SweepAfterAsync(server, TimeSpan.FromDays(20));
@@ -185,7 +185,7 @@ public sealed class JobSweepTests
     public async Task Sweep_ExpiredUpload_IsDeleted()
     {
         await using var server = await JobServer.StartAsync();
-        await server.SendAsync(HttpMethod.Post, "/v1/uploads", Pictures.Body());
+        await server.SendAsync(HttpMethod.Post, "/v1/uploads", FakeImages.Body());
 
         await SweepAfterAsync(server, TimeSpan.FromHours(23));
         var early = server.Store.Keys.Count;
@@ -204,7 +204,7 @@ public sealed class JobSweepTests
     private static async Task UntilEmptyAsync(JobServer server)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
-        patience.CancelAfter(EdgeServer.Patience);
+        patience.CancelAfter(EdgeServer.WaitTimeout);
         while (server.Store.Keys.Count > 0)
             await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, patience.Token);
     }

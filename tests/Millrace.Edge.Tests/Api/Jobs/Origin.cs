@@ -31,7 +31,7 @@ internal sealed class Origin : IAsyncDisposable
     }
 
     /// <summary>Replaces <c>{0}</c> in the text with the server's port.</summary>
-    public string Of(string text) =>
+    public string WithPort(string text) =>
         text.Replace("{0}", Port.ToString(CultureInfo.InvariantCulture), StringComparison.Ordinal);
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();

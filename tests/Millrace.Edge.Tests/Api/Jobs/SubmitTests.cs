@@ -30,7 +30,7 @@ public sealed class SubmitTests
         Assert.Equal(new JobTransform("result", "width=20&format=webp"), Assert.Single(record.Transforms));
         Assert.Equal("https://example.org/end", record.Webhook);
         Assert.Equal(TimeSpan.FromHours(2), record.ExpiresAt - record.AcceptedAt);
-        Assert.Equal(Pictures.Png(), server.Store.Bytes(record.Source.Key));
+        Assert.Equal(FakeImages.Png(), server.Store.Bytes(record.Source.Key));
     }
 
     [Theory]
@@ -85,7 +85,8 @@ public sealed class SubmitTests
         await using var server = await JobServer.StartAsync();
 
         var response = await server.SubmitAsync(
-            "?width=20&watermark=upload", Pictures.Form(("file", Pictures.Png()), ("watermrk", Pictures.Png(8, 8))));
+            "?width=20&watermark=upload",
+            FakeImages.Form(("file", FakeImages.Png()), ("watermrk", FakeImages.Png(8, 8))));
 
         var problem = await response.ProblemAsync(400, "bad-multipart");
         Assert.Contains("Did you mean 'watermark'?", problem.Detail(), StringComparison.Ordinal);
@@ -120,9 +121,9 @@ public sealed class SubmitTests
     {
         await using var server = await JobServer.StartAsync();
 
-        await (await server.SubmitAsync(content: Pictures.Body("no image"u8.ToArray())))
+        await (await server.SubmitAsync(content: FakeImages.Body("no image"u8.ToArray())))
             .ProblemAsync(415, "unsupported-format");
-        await (await server.SubmitAsync(content: Pictures.Body(Pictures.Png(30_000, 30_000))))
+        await (await server.SubmitAsync(content: FakeImages.Body(FakeImages.Png(30_000, 30_000))))
             .ProblemAsync(422, "too-many-pixels");
 
         Assert.Empty(server.Store.Keys);
@@ -135,12 +136,12 @@ public sealed class SubmitTests
         await using var server = await JobServer.StartAsync();
 
         var response = await server.SubmitAsync("?width=20&watermark=upload",
-            Pictures.Form(("file", Pictures.Png()), ("watermark", Pictures.Png(8, 8))));
+            FakeImages.Form(("file", FakeImages.Png()), ("watermark", FakeImages.Png(8, 8))));
 
         var ticket = await server.Queue.TakeAsync();
         var record = (await server.Objects.GetRecordAsync("open", ticket.Id, Cancel))!;
         Assert.Equal(HttpStatusCode.Accepted, response.StatusCode);
-        Assert.Equal(Pictures.Png(8, 8), server.Store.Bytes(record.Watermark!.Key));
+        Assert.Equal(FakeImages.Png(8, 8), server.Store.Bytes(record.Watermark!.Key));
         var name = "sha256:" + record.Watermark.ContentHash;
         Assert.Contains(name, record.Transforms[0].Transform, StringComparison.Ordinal);
     }
@@ -164,7 +165,7 @@ public sealed class SubmitTests
         Assert.Equal(
             [new("thumb", "width=10&format=webp"), new("card", "width=20&progressive=true")], record.Transforms);
         Assert.Equal(JobKeys.Source("open", ticket.Id), record.Source.Key);
-        Assert.Equal(Pictures.Png(), server.Store.Bytes(record.Source.Key));
+        Assert.Equal(FakeImages.Png(), server.Store.Bytes(record.Source.Key));
     }
 
     [Theory]
@@ -229,7 +230,7 @@ public sealed class SubmitTests
     public async Task Post_WithSourceInTenantsDirectory_IsAccepted()
     {
         await using var server = await JobServer.StartAsync(null, ("Edge:Jobs:SourceBucket", "mine"));
-        server.Store.Set(Core.Objects.ObjectKey.Parse("sources/open/a/b.png"), Pictures.Png());
+        server.Store.Set(Core.Objects.ObjectKey.Parse("sources/open/a/b.png"), FakeImages.Png());
 
         var response = await server.SubmitJsonAsync(
             new { source = "s3://mine/sources/open/a/b.png", transform = "width=10" });
@@ -279,7 +280,7 @@ public sealed class SubmitTests
         await using var server = await JobServer.StartAsync();
 
         var response = await server.SendAsync(
-            HttpMethod.Post, EdgeServer.ConvertPath + "?width=20", Pictures.Body(), ("Prefer", "respond-async"));
+            HttpMethod.Post, EdgeServer.ConvertPath + "?width=20", FakeImages.Body(), ("Prefer", "respond-async"));
 
         Assert.Equal(HttpStatusCode.Accepted, response.StatusCode);
         Assert.Equal("respond-async", response.Headers.GetValues("Preference-Applied").Single());
@@ -327,7 +328,7 @@ public sealed class SubmitTests
     public async Task Post_QuarantinedImage_IsRejectedImmediately()
     {
         var parts = new JobServerParts();
-        var hash = System.Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(Pictures.Png()));
+        var hash = System.Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(FakeImages.Png()));
         parts.Ledger.Quarantine(Fingerprint.ForImage(hash, "kernel 1"));
         await using var server = await JobServer.StartAsync(parts);
         var fleet = (Edge.Dispatch.Fleet)server.App.Services.GetService(typeof(Edge.Dispatch.Fleet))!;
@@ -340,7 +341,7 @@ public sealed class SubmitTests
 
     private static async Task<string> UploadAsync(JobServer server)
     {
-        var response = await server.SendAsync(HttpMethod.Post, "/v1/uploads", Pictures.Body());
+        var response = await server.SendAsync(HttpMethod.Post, "/v1/uploads", FakeImages.Body());
         Assert.Equal(HttpStatusCode.Created, response.StatusCode);
         return (await response.JsonAsync()).GetProperty("source").GetString()!;
     }

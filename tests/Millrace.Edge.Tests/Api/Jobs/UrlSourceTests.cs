@@ -14,7 +14,7 @@ public sealed class UrlSourceTests
     [Fact]
     public async Task Post_AllowedUrl_CopiesImageAtAcceptance()
     {
-        await using var origin = await Origin.StartAsync(context => SendAsync(context, Pictures.Png()));
+        await using var origin = await Origin.StartAsync(context => SendAsync(context, FakeImages.Png()));
         await using var server = await StartAsync(origin);
 
         using var response = await SubmitAsync(server, origin, "/a.png?size=large");
@@ -22,7 +22,7 @@ public sealed class UrlSourceTests
         Assert.Equal(HttpStatusCode.Accepted, response.StatusCode);
         var ticket = await server.Queue.TakeAsync();
         var record = (await server.Objects.GetRecordAsync("open", ticket.Id, Cancel))!;
-        Assert.Equal(Pictures.Png(), server.Store.Bytes(record.Source.Key));
+        Assert.Equal(FakeImages.Png(), server.Store.Bytes(record.Source.Key));
     }
 
     [Theory]
@@ -59,11 +59,11 @@ public sealed class UrlSourceTests
         await using var origin = await Origin.StartAsync(context =>
         {
             asked++;
-            return SendAsync(context, Pictures.Png());
+            return SendAsync(context, FakeImages.Png());
         });
         await using var server = await StartAsync(origin);
 
-        using var direct = await server.SubmitJsonAsync(new { source = origin.Of(url), transform = "width=10" });
+        using var direct = await server.SubmitJsonAsync(new { source = origin.WithPort(url), transform = "width=10" });
 
         var problem = await direct.ProblemAsync(403, "source-refused");
         Assert.Equal("source", problem.GetProperty("parameter").GetString());
@@ -76,7 +76,7 @@ public sealed class UrlSourceTests
         await using var origin = await Origin.StartAsync(context =>
         {
             var path = context.Request.Path.Value;
-            if (path == "/there.png") return SendAsync(context, Pictures.Png());
+            if (path == "/there.png") return SendAsync(context, FakeImages.Png());
             context.Response.Redirect(path == "/in" ? "/there.png" : $"http://localhost:{context.Request.Host.Port}/x");
             return Task.CompletedTask;
         });
@@ -97,10 +97,10 @@ public sealed class UrlSourceTests
         await using var origin = await Origin.StartAsync(async context =>
         {
             if (says) context.Response.ContentLength = 1_000_000;
-            await context.Response.Body.WriteAsync(Pictures.Png(bytes: 1_000_000), context.RequestAborted);
+            await context.Response.Body.WriteAsync(FakeImages.Png(bytes: 1_000_000), context.RequestAborted);
         });
         await using var server = await StartAsync(
-            new JobServerParts { Services = Small }, origin);
+            new JobServerParts { Services = AddSmallLimits }, origin);
 
         using var response = await SubmitAsync(server, origin);
 
@@ -114,7 +114,7 @@ public sealed class UrlSourceTests
     {
         await using var origin = await Origin.StartAsync(async context =>
         {
-            if (afterItsHead) await context.Response.Body.WriteAsync(Pictures.Png().AsMemory(0, 50));
+            if (afterItsHead) await context.Response.Body.WriteAsync(FakeImages.Png().AsMemory(0, 50));
             if (afterItsHead) await context.Response.Body.FlushAsync();
             await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
         });
@@ -131,7 +131,7 @@ public sealed class UrlSourceTests
         await using var origin = await Origin.StartAsync(async context =>
         {
             context.Response.ContentLength = 200;
-            await context.Response.Body.WriteAsync(Pictures.Png().AsMemory(0, 50));
+            await context.Response.Body.WriteAsync(FakeImages.Png().AsMemory(0, 50));
             await context.Response.Body.FlushAsync();
             context.Abort();
         });
@@ -147,7 +147,7 @@ public sealed class UrlSourceTests
     public async Task Post_SameUrlAndKey_ReturnsSameJobEvenIfImageChanged()
     {
         var sides = 40;
-        await using var origin = await Origin.StartAsync(context => SendAsync(context, Pictures.Png(sides++)));
+        await using var origin = await Origin.StartAsync(context => SendAsync(context, FakeImages.Png(sides++)));
         await using var server = await StartAsync(origin);
 
         using var first = await SubmitAsync(server, origin, "/a.png", ("Idempotency-Key", "\"one\""));
@@ -170,7 +170,7 @@ public sealed class UrlSourceTests
         Assert.Contains("UrlSources", refusal.Message, StringComparison.Ordinal);
     }
 
-    private static void Small(IServiceCollection services) =>
+    private static void AddSmallLimits(IServiceCollection services) =>
         services.AddSingleton(new ImageLimits { BytesMax = 500_000 });
 
     private static Task<JobServer> StartAsync(Origin origin, params (string Key, string Value)[] settings) =>
@@ -180,13 +180,13 @@ public sealed class UrlSourceTests
         JobServerParts? parts, Origin origin, params (string Key, string Value)[] settings) =>
         JobServer.StartAsync(parts, [
             .. Origin.Loopback, ("Edge:Jobs:UrlSources:0:Scheme", "http"),
-            ("Edge:Jobs:UrlSources:0:HostSuffix", "127.0.0.1"), ("Edge:Jobs:UrlSources:0:Port", origin.Of("{0}")),
+            ("Edge:Jobs:UrlSources:0:HostSuffix", "127.0.0.1"), ("Edge:Jobs:UrlSources:0:Port", origin.WithPort("{0}")),
             .. settings]);
 
     private static Task<HttpResponseMessage> SubmitAsync(
         JobServer server, Origin origin, string path = "/a.png", params (string, string)[] headers) =>
         server.SubmitJsonAsync(
-            new { source = origin.Of("http://127.0.0.1:{0}" + path), transform = "width=10" }, headers);
+            new { source = origin.WithPort("http://127.0.0.1:{0}" + path), transform = "width=10" }, headers);
 
     private static async Task SendAsync(HttpContext context, byte[] picture) =>
         await context.Response.Body.WriteAsync(picture, context.RequestAborted);

@@ -147,9 +147,9 @@ public sealed class UsageEndpointTests : IAsyncDisposable
         var freshness = (await JsonAsync(Day)).GetProperty("freshness");
 
         var behind = Assert.Single(freshness.GetProperty("behind").EnumerateArray());
-        Assert.Equal(now.AddHours(-2), Whole(behind.GetProperty("completeUntil")), TimeSpan.FromSeconds(1));
+        Assert.Equal(now.AddHours(-2), ReadTime(behind.GetProperty("completeUntil")), TimeSpan.FromSeconds(1));
         Assert.DoesNotContain("edge-", freshness.GetRawText(), StringComparison.Ordinal);
-        Assert.Equal(now.AddHours(-2), Whole(freshness.GetProperty("completeUntil")), TimeSpan.FromSeconds(1));
+        Assert.Equal(now.AddHours(-2), ReadTime(freshness.GetProperty("completeUntil")), TimeSpan.FromSeconds(1));
         Assert.Equal(2, freshness.GetProperty("recorders").GetInt32());
     }
 
@@ -219,7 +219,7 @@ public sealed class UsageEndpointTests : IAsyncDisposable
         var server = await StartAsync(("Edge:Usage:ReadsMax", "1"));
         using var hangUp = new CancellationTokenSource();
         var first = server.Client.GetAsync(Path, hangUp.Token);
-        await Usage.Begun.WaitAsync(EdgeServer.Patience, TestContext.Current.CancellationToken);
+        await Usage.Begun.WaitAsync(EdgeServer.WaitTimeout, TestContext.Current.CancellationToken);
 
         using var second = await GetAsync("");
         await hangUp.CancelAsync();
@@ -256,7 +256,7 @@ public sealed class UsageEndpointTests : IAsyncDisposable
     private static UsageEpoch Epoch(string recorder, DateTimeOffset reaches) =>
         new(recorder, 1, Start, 0, reaches, HasEnded: false);
 
-    private static DateTimeOffset Whole(JsonElement time) => time.GetDateTimeOffset();
+    private static DateTimeOffset ReadTime(JsonElement time) => time.GetDateTimeOffset();
 
     private static string Line(JsonElement sum) =>
         string.Join(' ', sum.EnumerateObject().Select(property => property.Value.ToString()));

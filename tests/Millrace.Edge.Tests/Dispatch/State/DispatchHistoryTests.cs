@@ -15,8 +15,8 @@ public sealed class DispatchHistoryTests
     public void AnyHistory_EndsAtMostOnceWithAtMostThreeTicketsAndOneHedge() =>
         Gen.Select(Gen.Int[0, EventKinds - 1], Gen.Int[1, 4]).Array[0, 60].Sample(events =>
         {
-            var life = new Life();
-            foreach (var (kind, worker) in events) life.Happen(kind, new Guid(worker, 0, 0, new byte[8]));
+            var life = new Model();
+            foreach (var (kind, worker) in events) life.Apply(kind, new Guid(worker, 0, 0, new byte[8]));
 
             Assert.InRange(life.Tickets, 1, DispatchState.AttemptsMax);
             Assert.InRange(life.Hedges, 0, 1);
@@ -28,8 +28,8 @@ public sealed class DispatchHistoryTests
     public void AnyUnfinishedHistory_CanBeFinishedByHealthyWorker() =>
         Gen.Select(Gen.Int[0, EventKinds - 1], Gen.Int[1, 4]).Array[0, 60].Sample(events =>
         {
-            var life = new Life();
-            foreach (var (kind, worker) in events) life.Happen(kind, new Guid(worker, 0, 0, new byte[8]));
+            var life = new Model();
+            foreach (var (kind, worker) in events) life.Apply(kind, new Guid(worker, 0, 0, new byte[8]));
             for (var worker = 1; worker <= 4; worker++) life.Lose(new Guid(worker, 0, 0, new byte[8]));
             if (life.State.HasEnded) return;
 
@@ -39,9 +39,9 @@ public sealed class DispatchHistoryTests
         });
 
     /// <summary>Applies events to one conversion and checks the invariants after each step.</summary>
-    private sealed class Life
+    private sealed class Model
     {
-        public Life() => Take(DispatchState.Begin(strikes: 0));
+        public Model() => ApplyStep(DispatchState.Begin(strikes: 0));
 
         public DispatchState State { get; private set; }
 
@@ -51,21 +51,21 @@ public sealed class DispatchHistoryTests
 
         public int Ends { get; private set; }
 
-        public void Happen(int kind, Guid worker)
+        public void Apply(int kind, Guid worker)
         {
-            if (kind < 5) WorkerDoes(kind, worker);
-            else if (kind < 11 || IsRare(worker)) EdgeSees(kind, worker);
+            if (kind < 5) ApplyWorkerEvent(kind, worker);
+            else if (kind < 11 || IsRare(worker)) ApplyEdgeEvent(kind, worker);
         }
 
         public void Lose(Guid worker)
         {
-            Take(State.WorkerLost(worker));
+            ApplyStep(State.WorkerLost(worker));
             while (State.PendingStrikes > 0) Strike(PoisonVerdict.Suspect);
         }
 
         private static bool IsRare(Guid worker) => worker.ToByteArray()[0] == 1;
 
-        private void WorkerDoes(int kind, Guid worker)
+        private void ApplyWorkerEvent(int kind, Guid worker)
         {
             switch (kind)
             {
@@ -77,27 +77,27 @@ public sealed class DispatchHistoryTests
         }
 
         // Events that end a conversion are rare, so that most histories are long.
-        private void EdgeSees(int kind, Guid worker)
+        private void ApplyEdgeEvent(int kind, Guid worker)
         {
             var latest = new TicketCopy(State.Attempt, State.Strikes, IsHedge: false);
             switch (kind)
             {
-                case 5: Take(State.WorkerLost(worker)); break;
-                case 6: Take(State.Abandoned(worker)); break;
+                case 5: ApplyStep(State.WorkerLost(worker)); break;
+                case 6: ApplyStep(State.Abandoned(worker)); break;
                 case 7: Strike(IsRare(worker) ? PoisonVerdict.Quarantined : PoisonVerdict.Suspect); break;
                 case 8: Hedge(); break;
                 case 9: State = State.Stored(latest); break;
-                case 10: Take(State.Unclaimed()); break;
-                case 11: Take(State.Rejected(latest)); break;
-                default: Take(State.DeadlinePassed()); break;
+                case 10: ApplyStep(State.Unclaimed()); break;
+                case 11: ApplyStep(State.Rejected(latest)); break;
+                default: ApplyStep(State.DeadlinePassed()); break;
             }
         }
 
-        private void Hedge() => Take(State.MayRepeat ? State.Overtaken() : State.HedgeDue());
+        private void Hedge() => ApplyStep(State.MayRepeat ? State.Overtaken() : State.HedgeDue());
 
         private void Strike(PoisonVerdict verdict)
         {
-            if (State.PendingStrikes > 0) Take(State.StrikeCounted(verdict));
+            if (State.PendingStrikes > 0) ApplyStep(State.StrikeCounted(verdict));
         }
 
         private void Deliver(Guid worker)
@@ -122,7 +122,7 @@ public sealed class DispatchHistoryTests
             }
         }
 
-        private void Take(DispatchStep step)
+        private void ApplyStep(DispatchStep step)
         {
             var hadEnded = State.HasEnded;
             State = step.State;

@@ -12,9 +12,9 @@ public sealed class WorkerSpeedTableTests
     public void GetRatio_WhenWorkerIsThreeTimesSlower_IsThree()
     {
         var table = Fleet(3);
-        Learn(table, 0, ImageFormat.Jpeg, 30);
-        Learn(table, 1, ImageFormat.Jpeg, 10);
-        Learn(table, 2, ImageFormat.Jpeg, 10);
+        RecordSamples(table, 0, ImageFormat.Jpeg, 30);
+        RecordSamples(table, 1, ImageFormat.Jpeg, 10);
+        RecordSamples(table, 2, ImageFormat.Jpeg, 10);
 
         Assert.Equal(3, table.GetRatio(Worker(0), Now)!.Value, 3);
         Assert.Equal(1, table.GetRatio(Worker(1), Now)!.Value, 3);
@@ -27,11 +27,11 @@ public sealed class WorkerSpeedTableTests
         var table = Fleet(3);
         foreach (var format in new[] { ImageFormat.Jpeg, ImageFormat.Avif })
         {
-            Learn(table, 1, format, 10);
-            Learn(table, 2, format, 10);
+            RecordSamples(table, 1, format, 10);
+            RecordSamples(table, 2, format, 10);
         }
-        Learn(table, 0, ImageFormat.Jpeg, 40);
-        Learn(table, 0, ImageFormat.Avif, 10);
+        RecordSamples(table, 0, ImageFormat.Jpeg, 40);
+        RecordSamples(table, 0, ImageFormat.Avif, 10);
 
         Assert.Equal(2, table.GetRatio(Worker(0), Now)!.Value, 3);
     }
@@ -40,7 +40,7 @@ public sealed class WorkerSpeedTableTests
     public void GetRatio_WithOneWorker_IsNull()
     {
         var table = Fleet(1);
-        Learn(table, 0, ImageFormat.Jpeg, 30);
+        RecordSamples(table, 0, ImageFormat.Jpeg, 30);
 
         Assert.Null(table.GetRatio(Worker(0), Now));
         Assert.True(table.TryAdmit(Worker(0), Now));
@@ -50,8 +50,8 @@ public sealed class WorkerSpeedTableTests
     public void IsSkipped_WithTwoWorkers_IsFalse()
     {
         var table = Fleet(2);
-        Learn(table, 0, ImageFormat.Jpeg, 90);
-        Learn(table, 1, ImageFormat.Jpeg, 10);
+        RecordSamples(table, 0, ImageFormat.Jpeg, 90);
+        RecordSamples(table, 1, ImageFormat.Jpeg, 10);
 
         Assert.Equal(9, table.GetRatio(Worker(0), Now)!.Value, 3);
         Assert.False(table.IsSkipped(Worker(0), Now));
@@ -62,7 +62,7 @@ public sealed class WorkerSpeedTableTests
     public void GetReportedRatio_ForSkippedWorker_IsNotCapped()
     {
         var table = Fleet(3);
-        foreach (var worker in new[] { 0, 1, 2 }) Learn(table, worker, ImageFormat.Jpeg, worker == 0 ? 90 : 10);
+        foreach (var worker in new[] { 0, 1, 2 }) RecordSamples(table, worker, ImageFormat.Jpeg, worker == 0 ? 90 : 10);
 
         Assert.Equal(9, table.GetReportedRatio(Worker(0), Now)!.Value, 3);
     }
@@ -128,7 +128,7 @@ public sealed class WorkerSpeedTableTests
                 if (kind == 0 && living.Add(worker)) table.Join(worker);
                 if (kind == 1 && amount > 900 && living.Remove(worker)) table.Leave(worker);
                 if (kind == 2) table.RecordFailure(worker, now);
-                if (kind == 3) Learn(table, number, ImageFormat.Webp, amount);
+                if (kind == 3) RecordSamples(table, number, ImageFormat.Webp, amount);
                 Assert.True(living.Count(member => table.IsSkipped(member, now)) <= living.Count / 3);
             }
         });
@@ -140,7 +140,7 @@ public sealed class WorkerSpeedTableTests
         return table;
     }
 
-    private static void Learn(WorkerSpeedTable table, int worker, ImageFormat format, double msPerMegapixel)
+    private static void RecordSamples(WorkerSpeedTable table, int worker, ImageFormat format, double msPerMegapixel)
     {
         for (var i = 0; i < 50; i++)
             table.RecordConversion(Worker(worker), format, TimeSpan.FromMilliseconds(msPerMegapixel * 2), 2_000_000);

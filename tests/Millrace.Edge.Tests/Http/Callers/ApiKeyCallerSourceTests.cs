@@ -37,7 +37,7 @@ public sealed class ApiKeyCallerSourceTests
 
         using var answer = await server.SendAsync(
             HttpMethod.Post, EdgeServer.ConvertPath, header?.Replace("{mistyped}", mistyped, StringComparison.Ordinal),
-            Pictures.Body());
+            FakeImages.Body());
 
         await answer.ProblemAsync(401, code);
         Assert.Equal("Bearer", answer.Headers.WwwAuthenticate.Single().Scheme);
@@ -49,7 +49,7 @@ public sealed class ApiKeyCallerSourceTests
     {
         await using var server = await KeyServer.StartAsync();
         await server.FillAsync();
-        int[] keys = [KeyServer.Own, KeyServer.Own, KeyServer.Other, KeyServer.Other, KeyServer.Own, KeyServer.Nobodys];
+        int[] keys = [KeyServer.Own, KeyServer.Own, KeyServer.Other, KeyServer.Other, KeyServer.Own, KeyServer.Unknown];
 
         using var raw = await RawClient.ConnectAsync(server.Server.Client.BaseAddress!);
         foreach (var key in keys.Select(Accounts.KeyText))
@@ -94,7 +94,7 @@ public sealed class ApiKeyCallerSourceTests
     public async Task Convert_WithKeyNotYetReplicated_LooksUpKey()
     {
         await using var server = await KeyServer.StartAsync();
-        server.Feed.TellsChanges = false;
+        server.Feed.DeliversChanges = false;
         server.Feed.Put(Accounts.Key(50, "tenant-b"));
 
         using var answer = await server.ConvertAsync(50);
@@ -109,7 +109,7 @@ public sealed class ApiKeyCallerSourceTests
         await using var server = await KeyServer.StartAsync();
         server.Feed.IsDown = true;
 
-        using var unknown = await server.ConvertAsync(KeyServer.Nobodys);
+        using var unknown = await server.ConvertAsync(KeyServer.Unknown);
         using var known = await server.ConvertAsync(KeyServer.Own);
 
         await unknown.ProblemAsync(401, "key-unknown");
@@ -141,7 +141,7 @@ public sealed class ApiKeyCallerSourceTests
     [Fact]
     public async Task Start_WithoutTenantData_IsNotReadyUntilDataIsLoaded()
     {
-        var feed = KeyServer.Filled();
+        var feed = KeyServer.CreateFeed();
         feed.IsDown = true;
         await using var server = await KeyServer.StartAsync(feed);
 
@@ -215,7 +215,7 @@ public sealed class ApiKeyCallerSourceTests
     public async Task Keys_NeverAppearInLogsOrResponses()
     {
         await using var server = await KeyServer.StartAsync();
-        int[] keys = [KeyServer.Own, KeyServer.Nobodys, KeyServer.Revoked, KeyServer.OfSuspended];
+        int[] keys = [KeyServer.Own, KeyServer.Unknown, KeyServer.Revoked, KeyServer.OfSuspended];
 
         foreach (var key in keys)
         {

@@ -18,11 +18,11 @@ internal sealed class KeyServer : IAsyncDisposable
     public const int Other = 2;
     public const int OfSuspended = 3;
     public const int Revoked = 4;
-    public const int Ended = 5;
+    public const int Expired = 5;
     public const int OfDeleted = 6;
     public const int ConvertOnly = 7;
     public const int JobsOnly = 8;
-    public const int Nobodys = 99;
+    public const int Unknown = 99;
 
     public const string Tenant = "tenant-a";
 
@@ -32,7 +32,7 @@ internal sealed class KeyServer : IAsyncDisposable
 
     public MemoryFeed Feed { get; }
 
-    public IdentityCache Known => Server.App.Services.GetRequiredService<IdentityCache>();
+    public IdentityCache Cache => Server.App.Services.GetRequiredService<IdentityCache>();
 
     /// <summary>A finished job of <see cref="Tenant"/>.</summary>
     public string Job { get; private set; } = "";
@@ -46,7 +46,7 @@ internal sealed class KeyServer : IAsyncDisposable
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     public static Task<KeyServer> StartAsync(params (string Key, string Value)[] settings) =>
-        StartAsync(Filled(), settings);
+        StartAsync(CreateFeed(), settings);
 
     public static Task<KeyServer> StartAsync(MemoryFeed feed, params (string Key, string Value)[] settings) =>
         StartAsync(feed, _ => { }, settings);
@@ -57,20 +57,20 @@ internal sealed class KeyServer : IAsyncDisposable
         var server = await JobServer.StartAsync(new JobServerParts { Feed = feed, Services = services }, [
             ("Identity:Pause", "00:00:00"), ("Identity:BackoffMax", "00:00:00.100"), .. settings]);
         var keys = new KeyServer(server, feed);
-        if (!feed.IsDown) await UntilAsync(() => keys.Known.Table is not null, "the identity table is loaded");
+        if (!feed.IsDown) await UntilAsync(() => keys.Cache.Table is not null, "the identity table is loaded");
         return keys;
     }
 
     /// <summary>Creates a job, an upload and a webhook delivery for <see cref="Tenant"/>.</summary>
     public async Task FillAsync()
     {
-        using var accepted = await SendAsync(HttpMethod.Post, "/v1/jobs?width=20&format=webp", Own, Pictures.Body());
+        using var accepted = await SendAsync(HttpMethod.Post, "/v1/jobs?width=20&format=webp", Own, FakeImages.Body());
         Assert.Equal(HttpStatusCode.Accepted, accepted.StatusCode);
         Job = accepted.Headers.Location!.ToString()["/v1/jobs/".Length..];
         var ticket = await Server.Queue.TakeAsync();
         await Server.ClaimAsync(ticket);
         await Server.EndAsync(ticket);
-        using var uploaded = await SendAsync(HttpMethod.Post, "/v1/uploads", Own, Pictures.Body());
+        using var uploaded = await SendAsync(HttpMethod.Post, "/v1/uploads", Own, FakeImages.Body());
         Upload = (await uploaded.JsonAsync()).GetProperty("id").GetString()!;
         Delivery = await StoreDeliveryAsync();
     }
@@ -86,7 +86,7 @@ internal sealed class KeyServer : IAsyncDisposable
             : Server.SendAsync(method, address, content, ("Authorization", authorization));
 
     public Task<HttpResponseMessage> ConvertAsync(int key) =>
-        SendAsync(HttpMethod.Post, EdgeServer.ConvertPath + "?width=20", key, Pictures.Body());
+        SendAsync(HttpMethod.Post, EdgeServer.ConvertPath + "?width=20", key, FakeImages.Body());
 
     /// <summary>Repeats a conversion request until the response has the given status.</summary>
     public async Task UntilAsync(int key, HttpStatusCode status)
@@ -105,21 +105,22 @@ internal sealed class KeyServer : IAsyncDisposable
     public ValueTask DisposeAsync() => Server.DisposeAsync();
 
     /// <summary>Creates tenant settings with one webhook endpoint, as the feed sends them to edges.</summary>
-    public static TenantExtras Told(string name) => new()
+    public static TenantExtras CreateWebhookExtras(string name) => new()
     {
         Endpoints = [new TenantEndpoint(name, "https://example.org/end", [], [])],
     };
 
-    public static MemoryFeed Filled()
+    public static MemoryFeed CreateFeed()
     {
         var feed = new MemoryFeed();
         feed.Put(
-            Accounts.Plan, Accounts.Tenant(Tenant) with { Extras = Told("here") }, Accounts.Tenant("tenant-b"),
+            Accounts.Plan, Accounts.Tenant(Tenant) with { Extras = CreateWebhookExtras("here") },
+            Accounts.Tenant("tenant-b"),
             Accounts.Tenant("tenant-s", TenantState.Suspended), Accounts.Tenant("tenant-d", TenantState.Deleted));
         feed.Put(
             Accounts.Key(Own, Tenant), Accounts.Key(Other, "tenant-b"), Accounts.Key(OfSuspended, "tenant-s"),
             Accounts.Key(Revoked, Tenant) with { IsRemoved = true },
-            Accounts.Key(Ended, Tenant) with { ExpiresAt = DateTimeOffset.UnixEpoch },
+            Accounts.Key(Expired, Tenant) with { ExpiresAt = DateTimeOffset.UnixEpoch },
             Accounts.Key(OfDeleted, "tenant-d"), Accounts.Key(ConvertOnly, Tenant, KeyScopes.Convert),
             Accounts.Key(JobsOnly, Tenant, KeyScopes.Jobs));
         return feed;
@@ -131,7 +132,8 @@ internal sealed class KeyServer : IAsyncDisposable
         while (!await holds())
         {
             Assert.True(
-                TimeProvider.System.GetElapsedTime(start) < EdgeServer.Patience, $"Timed out waiting until {what()}.");
+                TimeProvider.System.GetElapsedTime(start) < EdgeServer.WaitTimeout,
+                $"Timed out waiting until {what()}.");
             await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, Cancel);
         }
     }

@@ -33,9 +33,9 @@ public sealed class ManagedWebhookTests
     {
         await using var server = await KeyServer.StartAsync();
 
-        server.Feed.Put(Accounts.Tenant(KeyServer.Tenant) with { Extras = KeyServer.Told("there") });
+        server.Feed.Put(Accounts.Tenant(KeyServer.Tenant) with { Extras = KeyServer.CreateWebhookExtras("there") });
         await KeyServer.UntilAsync(
-            () => server.Known.GetExtras(KeyServer.Tenant)?.Endpoints.Single().Name == "there", "the change arrives");
+            () => server.Cache.GetExtras(KeyServer.Tenant)?.Endpoints.Single().Name == "there", "the change arrives");
         using var before = await SubmitAsync(server, KeyServer.Own, "here");
         using var after = await SubmitAsync(server, KeyServer.Own, "there");
 
@@ -44,5 +44,5 @@ public sealed class ManagedWebhookTests
     }
 
     private static Task<HttpResponseMessage> SubmitAsync(KeyServer server, int key, string webhook) =>
-        server.SendAsync(HttpMethod.Post, $"/v1/jobs?width=20&webhook={webhook}", key, Pictures.Body());
+        server.SendAsync(HttpMethod.Post, $"/v1/jobs?width=20&webhook={webhook}", key, FakeImages.Body());
 }

@@ -14,12 +14,12 @@ public sealed class TenantSourcesTests
     public async Task Post_UrlWithApiKey_UsesTenantsAllowedSources()
     {
         await using var origin = await Origin.StartAsync(
-            context => context.Response.Body.WriteAsync(Pictures.Png()).AsTask());
-        var feed = KeyServer.Filled();
+            context => context.Response.Body.WriteAsync(FakeImages.Png()).AsTask());
+        var feed = KeyServer.CreateFeed();
         var source = new AllowedSource("http", "127.0.0.1", origin.Port);
         feed.Put(Accounts.Tenant(KeyServer.Tenant) with { Extras = new TenantExtras { Sources = [source] } });
         await using var server = await KeyServer.StartAsync(feed, Origin.Loopback);
-        var json = $$"""{"source": "{{origin.Of("http://127.0.0.1:{0}/a.png")}}", "transform": "width=10"}""";
+        var json = $$"""{"source": "{{origin.WithPort("http://127.0.0.1:{0}/a.png")}}", "transform": "width=10"}""";
 
         using var own = await server.SendAsync(HttpMethod.Post, JobServer.Path, KeyServer.Own, Json(json));
         using var others = await server.SendAsync(HttpMethod.Post, JobServer.Path, KeyServer.Other, Json(json));

@@ -59,7 +59,7 @@ public sealed class HealthTests
     [Fact]
     public async Task Ready_WhenTestConversionHangs_Returns503AfterTimeout()
     {
-        var held = new HeldConverter();
+        var held = new BlockingConverter();
         await using var server = await EdgeServer.StartAsync(
             held.ConvertAsync, settings: ("Edge:Health:TrialTimeout", "00:00:00.100"));
 
@@ -71,7 +71,7 @@ public sealed class HealthTests
     [Fact]
     public async Task Ready_WithConcurrentRequests_RunsOneTestConversion()
     {
-        var held = new HeldConverter();
+        var held = new BlockingConverter();
         var conversions = 0;
         await using var server = await EdgeServer.StartAsync((request, cancellationToken) =>
         {
@@ -80,7 +80,7 @@ public sealed class HealthTests
         });
 
         var asking = Enumerable.Range(0, 10).Select(_ => GetAsync(server, "/health/ready")).ToArray();
-        await held.CameAsync();
+        await held.WaitForCallAsync();
         held.Release();
         var answers = await Task.WhenAll(asking);
 
@@ -109,10 +109,10 @@ public sealed class HealthTests
     [Fact]
     public async Task Ready_WhenConversionsAreStalled_Returns503()
     {
-        var held = new HeldConverter();
+        var held = new BlockingConverter();
         await using var server = await EdgeServer.StartAsync(held.ConvertAsync, _time);
         var stuck = server.ConvertAsync();
-        await held.CameAsync();
+        await held.WaitForCallAsync();
 
         _time.Advance(TimeSpan.FromSeconds(16));
         var response = await GetAsync(server, "/health/ready");

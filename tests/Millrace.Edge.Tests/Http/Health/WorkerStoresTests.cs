@@ -6,20 +6,20 @@ namespace Millrace.Edge.Tests.Http.Health;
 
 public sealed class WorkerStoresTests
 {
-    private const string Mine = "0af7651916cd43dd8448eb211c80319c";
+    private const string EdgeStoreId = "0af7651916cd43dd8448eb211c80319c";
 
     [Theory]
     [InlineData("same", false)]
-    [InlineData("same", false, Mine, Mine)]
-    [InlineData("unverified", false, Mine, null)]
+    [InlineData("same", false, EdgeStoreId, EdgeStoreId)]
+    [InlineData("unverified", false, EdgeStoreId, null)]
     [InlineData("unverified", false, StoreIdentity.Unread)]
-    [InlineData("differs", false, Mine, "4567")]
+    [InlineData("differs", false, EdgeStoreId, "4567")]
     [InlineData("differs", false, null, StoreIdentity.None)]
     [InlineData("differs", true, "4567", StoreIdentity.None)]
     public async Task State_DependsOnStoresReportedByWorkers(
         string state, bool isRefused, params string?[] told)
     {
-        var stores = new WorkerStores(await MineAsync(), () => told);
+        var stores = new WorkerStores(await CreateEdgeIdentityAsync(), () => told);
 
         Assert.Equal(state, stores.State);
         Assert.Equal(isRefused, stores.MismatchError is not null);
@@ -33,10 +33,10 @@ public sealed class WorkerStoresTests
         Assert.Null(stores.MismatchError);
     }
 
-    private static async Task<StoreIdentity> MineAsync()
+    private static async Task<StoreIdentity> CreateEdgeIdentityAsync()
     {
         var identity = StoreIdentity.CreateUnread();
-        await identity.ReadAsync(new MemoryObjectStore(), new Guid(Mine), TestContext.Current.CancellationToken);
+        await identity.ReadAsync(new MemoryObjectStore(), new Guid(EdgeStoreId), TestContext.Current.CancellationToken);
         return identity;
     }
 }

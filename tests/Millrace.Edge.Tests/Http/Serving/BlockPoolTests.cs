@@ -7,7 +7,7 @@ namespace Millrace.Edge.Tests.Http.Serving;
 public sealed class BlockPoolTests : IDisposable
 {
     private const int BlockBytes = 32 * 1024;
-    private const int BlocksKeptMax = 512;
+    private const int FreeBlocksMax = 512;
 
     private readonly ServiceProvider _services = new ServiceCollection().AddEdge().BuildServiceProvider();
 
@@ -35,10 +35,10 @@ public sealed class BlockPoolTests : IDisposable
 
         var second = RentMany();
 
-        Assert.Equal(BlocksKeptMax, second.Intersect(first).Count());
+        Assert.Equal(FreeBlocksMax, second.Intersect(first).Count());
         Assert.Equal(second.Count, second.Distinct().Count());
     }
 
     private List<IMemoryOwner<byte>> RentMany() =>
-        [.. Enumerable.Range(0, BlocksKeptMax + 3).Select(_ => Pool.Rent())];
+        [.. Enumerable.Range(0, FreeBlocksMax + 3).Select(_ => Pool.Rent())];
 }

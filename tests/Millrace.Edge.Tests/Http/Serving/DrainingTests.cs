@@ -10,10 +10,10 @@ public sealed class DrainingTests
     [Fact]
     public async Task Stop_DuringDrainDelay_ServesRequestsButFailsReadiness()
     {
-        var held = new HeldConverter();
+        var held = new BlockingConverter();
         await using var server = await EdgeServer.StartAsync(held.ConvertAsync);
         var inFlight = server.ConvertAsync();
-        await held.CameAsync();
+        await held.WaitForCallAsync();
 
         // Only raises the stop signal. The host code that would then close the listener does not run in this test.
         server.App.Lifetime.StopApplication();
@@ -40,7 +40,7 @@ public sealed class DrainingTests
         var stopping = server.App.StopAsync(hurry.Token);
         var served = await server.ConvertAsync();
         await hurry.CancelAsync();
-        await stopping.WaitAsync(EdgeServer.Patience, TestContext.Current.CancellationToken);
+        await stopping.WaitAsync(EdgeServer.WaitTimeout, TestContext.Current.CancellationToken);
 
         Assert.Equal(HttpStatusCode.OK, served.StatusCode);
         await Assert.ThrowsAsync<HttpRequestException>(() => server.ConvertAsync());
@@ -49,14 +49,14 @@ public sealed class DrainingTests
     [Fact]
     public async Task Stop_WithoutDelay_FinishesRequestInFlight()
     {
-        var held = new HeldConverter();
+        var held = new BlockingConverter();
         await using var server = await EdgeServer.StartAsync(held.ConvertAsync);
         var inFlight = server.ConvertAsync();
-        await held.CameAsync();
+        await held.WaitForCallAsync();
 
         var stopping = server.App.StopAsync(TestContext.Current.CancellationToken);
         held.Release();
-        await stopping.WaitAsync(EdgeServer.Patience, TestContext.Current.CancellationToken);
+        await stopping.WaitAsync(EdgeServer.WaitTimeout, TestContext.Current.CancellationToken);
 
         Assert.Equal(HttpStatusCode.OK, (await inFlight).StatusCode);
     }
@@ -64,14 +64,14 @@ public sealed class DrainingTests
     [Fact]
     public async Task Stop_AfterDrainTimeout_AbortsRequests()
     {
-        var held = new HeldConverter();
+        var held = new BlockingConverter();
         await using var server = await EdgeServer.StartAsync(
             held.ConvertAsync, settings: ("Edge:Serving:DrainTimeout", "00:00:00.200"));
         var inFlight = server.ConvertAsync();
-        await held.CameAsync();
+        await held.WaitForCallAsync();
 
         await server.App.StopAsync(TestContext.Current.CancellationToken)
-            .WaitAsync(EdgeServer.Patience, TestContext.Current.CancellationToken);
+            .WaitAsync(EdgeServer.WaitTimeout, TestContext.Current.CancellationToken);
 
         await Assert.ThrowsAsync<HttpRequestException>(() => inFlight);
     }

@@ -43,7 +43,7 @@ public sealed class KnownQueryTests
         string method, string address, string name, string? nearest)
     {
         await using var server = await JobServer.StartAsync();
-        var body = method == "POST" ? Pictures.Body() : null;
+        var body = method == "POST" ? FakeImages.Body() : null;
 
         var response = await server.SendAsync(new HttpMethod(method), address, body);
 

@@ -77,7 +77,7 @@ public sealed class RequestLogTests
     {
         // The client can receive the response before the server finishes the request.
         var start = TimeProvider.System.GetTimestamp();
-        while (Find(server, answer) is null && TimeProvider.System.GetElapsedTime(start) < EdgeServer.Patience)
+        while (Find(server, answer) is null && TimeProvider.System.GetElapsedTime(start) < EdgeServer.WaitTimeout)
             await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, TestContext.Current.CancellationToken);
         return Find(server, answer) ?? throw new TimeoutException("The request was not logged.");
     }

@@ -8,8 +8,8 @@ namespace Millrace.Edge.Tests.Http.Uploads;
 
 public sealed class MultipartTests
 {
-    private static readonly byte[] Picture = Pictures.Png();
-    private static readonly byte[] Mark = Pictures.Png(8, 8);
+    private static readonly byte[] Picture = FakeImages.Png();
+    private static readonly byte[] Mark = FakeImages.Png(8, 8);
 
     [Theory]
     [InlineData(false)]
@@ -21,12 +21,12 @@ public sealed class MultipartTests
         (string, byte[])[] fields = [("file", Picture), ("watermark", Mark)];
 
         var response = await server.ConvertAsync(
-            "?width=20&watermark=upload", Pictures.Form(watermarkFirst ? [.. fields.Reverse()] : fields));
+            "?width=20&watermark=upload", FakeImages.Form(watermarkFirst ? [.. fields.Reverse()] : fields));
 
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
         Assert.Equal(Picture, source);
         Assert.Equal(Mark, mark);
-        Assert.Contains("sha256:" + HexOf(Mark), Uri.UnescapeDataString(transform), StringComparison.Ordinal);
+        Assert.Contains("sha256:" + ComputeHash(Mark), Uri.UnescapeDataString(transform), StringComparison.Ordinal);
 
         Task<ConversionOutcome> Look(ConversionRequest request, CancellationToken cancellationToken)
         {
@@ -42,7 +42,7 @@ public sealed class MultipartTests
     {
         await using var server = await EdgeServer.StartAsync();
 
-        var response = await server.ConvertAsync("?width=20", Pictures.Form(("file", Picture)));
+        var response = await server.ConvertAsync("?width=20", FakeImages.Form(("file", Picture)));
 
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
     }
@@ -57,7 +57,7 @@ public sealed class MultipartTests
             return Task.FromResult(Converters.Success(request));
         });
 
-        await server.ConvertAsync("", Pictures.Form(("file", Pictures.Png(bytes: 4_000_000))));
+        await server.ConvertAsync("", FakeImages.Form(("file", FakeImages.Png(bytes: 4_000_000))));
 
         Assert.Equal(4_000_000, length);
     }
@@ -70,7 +70,7 @@ public sealed class MultipartTests
     public async Task Form_WithInvalidFields_Returns400WithFieldName(string found, params string[] fields)
     {
         await using var server = await EdgeServer.StartAsync();
-        var form = Pictures.Form([.. fields.Select(f => (f, Picture))]);
+        var form = FakeImages.Form([.. fields.Select(f => (f, Picture))]);
 
         var response = await server.ConvertAsync("", form);
 
@@ -88,7 +88,7 @@ public sealed class MultipartTests
     {
         await using var server = await EdgeServer.StartAsync();
 
-        var response = await server.ConvertAsync("", Pictures.Body(Encoding.ASCII.GetBytes(body), type));
+        var response = await server.ConvertAsync("", FakeImages.Body(Encoding.ASCII.GetBytes(body), type));
 
         await response.ProblemAsync(400, "bad-multipart");
     }
@@ -98,7 +98,7 @@ public sealed class MultipartTests
     {
         await using var server = await EdgeServer.StartAsync(limits: new ImageLimits { BytesMax = 100_000 });
 
-        var response = await server.ConvertAsync("", Pictures.Form(("file", Pictures.Png(bytes: 100_001))));
+        var response = await server.ConvertAsync("", FakeImages.Form(("file", FakeImages.Png(bytes: 100_001))));
 
         await response.ProblemAsync(413, "too-many-bytes");
     }
@@ -107,10 +107,10 @@ public sealed class MultipartTests
     public async Task Watermark_WhenSpecifiedByHash_MustMatchUpload()
     {
         await using var server = await EdgeServer.StartAsync();
-        var form = () => Pictures.Form(("file", Picture), ("watermark", Mark));
+        var form = () => FakeImages.Form(("file", Picture), ("watermark", Mark));
 
-        var right = await server.ConvertAsync($"?watermark=sha256:{HexOf(Mark)}", form());
-        var wrong = await server.ConvertAsync($"?watermark=sha256:{HexOf(Picture)}", form());
+        var right = await server.ConvertAsync($"?watermark=sha256:{ComputeHash(Mark)}", form());
+        var wrong = await server.ConvertAsync($"?watermark=sha256:{ComputeHash(Picture)}", form());
 
         Assert.Equal(HttpStatusCode.OK, right.StatusCode);
         await wrong.ProblemAsync(400, "watermark-mismatch");
@@ -122,8 +122,8 @@ public sealed class MultipartTests
         await using var server = await EdgeServer.StartAsync();
 
         var raw = await server.ConvertAsync("?watermark=upload");
-        var missing = await server.ConvertAsync("?watermark=upload", Pictures.Form(("file", Picture)));
-        var unasked = await server.ConvertAsync("", Pictures.Form(("file", Picture), ("watermark", Mark)));
+        var missing = await server.ConvertAsync("?watermark=upload", FakeImages.Form(("file", Picture)));
+        var unasked = await server.ConvertAsync("", FakeImages.Form(("file", Picture), ("watermark", Mark)));
 
         Assert.Contains("multipart field named watermark",
             (await raw.ProblemAsync(400, "watermark-mismatch")).Detail(), StringComparison.Ordinal);
@@ -137,10 +137,10 @@ public sealed class MultipartTests
         await using var server = await EdgeServer.StartAsync();
 
         var response = await server.ConvertAsync(
-            "?watermark=upload", Pictures.Form(("file", Picture), ("watermark", Pictures.Png(60_000, 60_000))));
+            "?watermark=upload", FakeImages.Form(("file", Picture), ("watermark", FakeImages.Png(60_000, 60_000))));
 
         await response.ProblemAsync(422, "watermark-unreadable");
     }
 
-    private static string HexOf(byte[] bytes) => System.Convert.ToHexStringLower(SHA256.HashData(bytes));
+    private static string ComputeHash(byte[] bytes) => System.Convert.ToHexStringLower(SHA256.HashData(bytes));
 }

@@ -20,7 +20,7 @@ public sealed class UploadTests
     {
         await using var server = await EdgeServer.StartAsync();
 
-        var response = await server.ConvertAsync(content: Pictures.Body(type: type));
+        var response = await server.ConvertAsync(content: FakeImages.Body(type: type));
 
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
     }
@@ -33,7 +33,7 @@ public sealed class UploadTests
     {
         await using var server = await EdgeServer.StartAsync();
 
-        var response = await server.ConvertAsync(content: Pictures.Body(type: type));
+        var response = await server.ConvertAsync(content: FakeImages.Body(type: type));
 
         await response.ProblemAsync(415, "unsupported-media-type");
     }
@@ -42,7 +42,7 @@ public sealed class UploadTests
     public async Task Raw_WithContentEncoding_Returns415()
     {
         await using var server = await EdgeServer.StartAsync();
-        var body = Pictures.Body();
+        var body = FakeImages.Body();
         body.Headers.ContentEncoding.Add("gzip");
 
         var response = await server.ConvertAsync(content: body);
@@ -55,8 +55,8 @@ public sealed class UploadTests
     {
         await using var server = await EdgeServer.StartAsync();
 
-        var declared = await server.ConvertAsync(content: Pictures.Body([]));
-        var chunked = await server.ConvertAsync(content: Pictures.Chunked([]));
+        var declared = await server.ConvertAsync(content: FakeImages.Body([]));
+        var chunked = await server.ConvertAsync(content: FakeImages.Chunked([]));
 
         await declared.ProblemAsync(400, "empty-body");
         await chunked.ProblemAsync(400, "empty-body");
@@ -72,10 +72,10 @@ public sealed class UploadTests
     public async Task Raw_AtByteLimit_EnforcesLimitExactly(bool declared, int bytes, int status)
     {
         await using var server = await EdgeServer.StartAsync(limits: Small);
-        var picture = Pictures.Png(bytes: bytes);
+        var picture = FakeImages.Png(bytes: bytes);
 
         var response = await server.ConvertAsync(
-            content: declared ? Pictures.Body(picture) : Pictures.Chunked(picture));
+            content: declared ? FakeImages.Body(picture) : FakeImages.Chunked(picture));
 
         Assert.Equal((HttpStatusCode)status, response.StatusCode);
         if (status == 413) await response.ProblemAsync(413, "too-many-bytes");
@@ -92,7 +92,7 @@ public sealed class UploadTests
         var answer = client.ReadToEndAsync();
         try
         {
-            await client.SendAsync(Encoding.Latin1.GetString(Pictures.Png(bytes: 3_000_000)));
+            await client.SendAsync(Encoding.Latin1.GetString(FakeImages.Png(bytes: 3_000_000)));
         }
         catch (IOException)
         {
@@ -127,10 +127,10 @@ public sealed class UploadTests
             (seen, copy) = (request, request.Source.ToArray());
             return Task.FromResult(Converters.Success(request));
         });
-        var picture = Pictures.Png(bytes: 5_000_000);
+        var picture = FakeImages.Png(bytes: 5_000_000);
         new Random(1).NextBytes(picture.AsSpan(41));
 
-        await server.ConvertAsync(content: declared ? Pictures.Body(picture) : Pictures.Chunked(picture));
+        await server.ConvertAsync(content: declared ? FakeImages.Body(picture) : FakeImages.Chunked(picture));
 
         Assert.Equal(picture, copy);
         Assert.True(seen!.Watermark.IsEmpty);

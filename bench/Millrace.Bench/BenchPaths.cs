@@ -1,0 +1,29 @@
+using Millrace.Worker.Kernels;
+
+namespace Millrace.Bench;
+
+/// <summary>Paths of the programs that bench/run publishes, and of the test corpus.</summary>
+internal sealed record BenchPaths(string Root)
+{
+    public string Service => Published("millrace", "millrace");
+
+    public string NativeKernel => KernelProgram.SelectBuildForCpu(Published("millrace", "kernel", "Millrace.Kernel"));
+
+    public string BareServer => Published("bare", "BareServer");
+
+    public string SharpServer => Existing(Path.Combine(Root, "bench", "sharp", "server.mjs"));
+
+    public string IpxServer => Existing(Path.Combine(Root, "bench", "sharp", "ipx.mjs"));
+
+    /// <summary>The JIT-compiled kernel, which the build copies next to this program.</summary>
+    public static string ManagedKernel =>
+        Existing(Path.Combine(AppContext.BaseDirectory, "kernel", "Millrace.Kernel.dll"));
+
+    public string Corpus => Path.Combine(Root, "tests", "corpus");
+
+    private string Published(params string[] parts) => Existing(Path.Combine([Root, "artifacts", "bench", .. parts]));
+
+    private static string Existing(string path) => File.Exists(path)
+        ? path
+        : throw new FileNotFoundException($"'{path}' is missing. Run bench/run to create it.", path);
+}

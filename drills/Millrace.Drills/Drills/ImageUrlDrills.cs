@@ -1,0 +1,135 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Millrace.Drills.Faults;
+using Millrace.Drills.History;
+using Millrace.Drills.Hosts;
+using Millrace.Drills.Judging;
+using Millrace.Drills.Loading;
+using Millrace.Drills.Running;
+
+namespace Millrace.Drills.Drills;
+
+/// <summary>A drill for image URLs: faults in source servers and in the cache must not affect other requests.</summary>
+internal static class ImageUrlDrills
+{
+    private const string HealthyOperation = "picture";
+    private const string StuckOperation = "stuck picture";
+    private const string Sources = "source servers hang and fail";
+    private const double FailedShareMax = 0.02;
+
+    public static IReadOnlyList<Drill> All { get; } =
+    [
+        new("pictures", "When source servers hang or fail, an edge's cache disk is full, or an edge is killed while "
+            + "writing to its cache, other requests still succeed and no URL returns the wrong image.",
+            ActAsync)
+        {
+            Limits = new() { FailureRateMax = FailedShareMax },
+            Checks = static (
+                _, facts) => [BystanderChecker.Check(facts, 1.5), CheckResponses(facts), CheckBytes(facts)],
+        },
+    ];
+
+    private static async Task ActAsync(DrillContext context, CancellationToken cancellationToken)
+    {
+        const double perSecond = 4;
+        const int underWayMax = 100;
+        await using var sources = await SourceServers.StartAsync(
+            HostNetwork.ClientAddress, context.Region.Images, cancellationToken);
+        var callers = await CallersAsync(context, sources, cancellationToken);
+        using var client = new ApiClient(() => context.Region.EdgeAddresses);
+        var pictures = new ImageUrlRequests(client, context.History, cancellationToken);
+        var pump = new Pump(underWayMax, context.Time);
+        await BackgroundActivity.RunAsync(
+            // The URLs vary enough that the cache is written continuously, and repeat enough to produce cache hits.
+            stop => pump.RunAsync(
+                () => perSecond,
+                number => pictures.GetAsync(callers[0], GetImagePath(sources.Ports[0], number), HealthyOperation),
+                stop),
+            async () =>
+            {
+                await HangAsync(context, sources, pictures, callers[1], cancellationToken);
+                var edge = context.Region.Role(AnyEdge(context));
+                await context.InjectAsync(
+                    new FullDiskFault(edge, context.Region.Disks[edge.Name]), 15, cancellationToken);
+                await context.InjectAsync(
+                    new KillFault(context.Region.Role(AnyEdge(context))), 5, cancellationToken);
+                await context.WaitAsync(10, cancellationToken);
+            },
+            cancellationToken);
+    }
+
+    // Sends enough requests to exhaust an edge's fetch slots if each request held one while its source hangs.
+    private static async Task HangAsync(
+        DrillContext context, SourceServers sources, ImageUrlRequests pictures, Caller culprit,
+        CancellationToken cancellationToken)
+    {
+        const double perSecond = 30;
+        const int underWayMax = 1_000;
+        context.Faults.Record(Sources, EntryType.Invoke, "");
+        var pump = new Pump(underWayMax, context.Time);
+        using var client = new ApiClient(() => context.Region.EdgeAddresses);
+        await BackgroundActivity.RunAsync(
+            stop => pump.RunAsync(
+                () => perSecond,
+                number => pictures.GetAsync(
+                    culprit, GetImagePath(sources.Ports[1 + (number % 2)], number), StuckOperation), stop),
+            () => context.WaitAsync(20, cancellationToken), cancellationToken);
+        var trace = string.Create(
+            CultureInfo.InvariantCulture, $"{sources.Hung} source fetches hung, {sources.Failed} failed");
+        context.Faults.Record(Sources, sources is { Hung: > 0, Failed: > 0 } ? EntryType.Ok : EntryType.Info, trace);
+        context.Faults.Record(Sources, EntryType.Ok, "", Operation.Heal);
+    }
+
+    // Creates two tenants that may use unsigned URLs for all three sources. An edge that accepts their keys also has
+    // these settings.
+    private static async Task<IReadOnlyList<Caller>> CallersAsync(
+        DrillContext context, SourceServers sources, CancellationToken cancellationToken)
+    {
+        var management = context.Region.Region.Management!;
+        return await context.Region.CreateCallersAsync(
+            $"pictures {context.Random.Next()}", 2, cancellationToken, async name =>
+            {
+                var tenant = await management.CreateTenantAsync(name, cancellationToken);
+                var listed = new JsonArray([.. sources.Ports.Select(port => new JsonObject
+                {
+                    ["scheme"] = "http",
+                    ["host"] = HostNetwork.ClientName,
+                    ["port"] = port,
+                })]);
+                var path = $"/admin/v1/tenants/{tenant}/";
+                await management.PutAsync(path + "sources", new JsonObject { ["sources"] = listed }, cancellationToken);
+                await management.PutAsync(path + "pictures", new JsonObject { ["unsigned"] = true }, cancellationToken);
+                return tenant;
+            });
+    }
+
+    private static string GetImagePath(int port, int number) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"w:{100 + (number % 40)}/plain/http://{HostNetwork.ClientName}:{port}/{number % 3}.jpg");
+
+    private static CheckResult CheckResponses(HistoryIndex facts)
+    {
+        var ends = facts.GetEntries(HealthyOperation).Where(entry => entry.Type is not EntryType.Invoke).ToList();
+        var failed = ends.Where(entry => !HistoryIndex.IsOk(entry)).ToList();
+        var phases = Phase.From(facts, HealthyOperation);
+        return CheckResult.Expect(
+            "images", ends.Count > 0 && failed.Count <= ends.Count * FailedShareMax, string.Create(
+                CultureInfo.InvariantCulture,
+                $"{failed.Count} of {ends.Count} requests for healthy sources failed (limit "
+                + $"{FailedShareMax:0.0 %}); p99 {phases[1].P99Ms:0} ms"));
+    }
+
+    // A cache entry that was partially written when its edge was killed must never be served.
+    private static CheckResult CheckBytes(HistoryIndex facts)
+    {
+        var urls = facts.GetEntries(HealthyOperation).Where(entry => entry.Type is EntryType.Ok).GroupBy(
+            entry => entry.Key).ToList();
+        var wrong = urls.Where(url => url.Select(entry => entry.Sha256).Distinct().Count() > 1)
+            .Select(url => $"{url.Key}: {url.Select(entry => entry.Sha256).Distinct().Count()} images").ToList();
+        return CheckResult.From(
+            "bytes", urls.Count, $"{urls.Count - wrong.Count} of {urls.Count} URLs always had the same image", wrong);
+    }
+
+    private static string AnyEdge(DrillContext context) =>
+        FormattableString.Invariant($"edge-{context.Random.Next(DrillRegion.Edges) + 1}");
+}

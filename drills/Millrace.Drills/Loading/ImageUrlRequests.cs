@@ -1,0 +1,36 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using Millrace.Drills.History;
+
+namespace Millrace.Drills.Loading;
+
+/// <summary>Requests images by URL and records the start and end of each request in the history.</summary>
+internal sealed class ImageUrlRequests(ApiClient client, HistoryRecorder history, CancellationToken cancellationToken)
+{
+    private int _processes;
+
+    /// <summary>Requests one image.</summary>
+    /// <param name="picture">The path after <c>/unsafe/</c>.</param>
+    /// <param name="operation">The operation name in the history.</param>
+    public async Task GetAsync(Caller caller, string picture, string operation)
+    {
+        var number = Interlocked.Increment(ref _processes).ToString(CultureInfo.InvariantCulture);
+        var entry = new HistoryEntry
+        {
+            Process = $"{operation}-{number}",
+            F = operation,
+            Key = picture,
+            Tenant = caller.Tenant,
+        };
+        history.Append(entry);
+        var reply = await client.SendAsync(
+            HttpMethod.Get, $"/t/{caller.Tenant}/unsafe/{picture}", caller.Key, null, null, cancellationToken);
+        history.Append(entry with
+        {
+            Type = reply.Type,
+            Status = reply.Status.ToString(CultureInfo.InvariantCulture),
+            Error = reply.Code,
+            Sha256 = reply.Status == 200 ? Convert.ToHexStringLower(SHA256.HashData(reply.Body)) : "",
+        });
+    }
+}

@@ -1,0 +1,79 @@
+using System.Globalization;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+
+namespace Millrace.Drills.Loading;
+
+/// <summary>
+/// Three source servers from which edges fetch images: one is healthy, one never responds and one returns errors.
+/// Thread-safe.
+/// </summary>
+internal sealed class SourceServers : IAsyncDisposable
+{
+    private readonly IReadOnlyList<TestImage> _images;
+    private readonly List<WebApplication> _servers = [];
+    private int _hung;
+    private int _failed;
+
+    private SourceServers(IReadOnlyList<TestImage> images) => _images = images;
+
+    /// <summary>Number of requests that got no response.</summary>
+    public int Hung => Volatile.Read(ref _hung);
+
+    /// <summary>Number of requests that got an error response.</summary>
+    public int Failed => Volatile.Read(ref _failed);
+
+    /// <summary>Ports of the healthy, hanging and failing servers, in that order.</summary>
+    public IReadOnlyList<int> Ports => [.. _servers.Select(server => new Uri(server.Urls.Single()).Port)];
+
+    /// <summary>Starts the servers.</summary>
+    /// <param name="host">The local address to listen on.</param>
+    /// <param name="images">Images that the healthy server serves as <c>/0.jpg</c>, <c>/1.jpg</c> and so on.</param>
+    public static async Task<SourceServers> StartAsync(
+        string host, IReadOnlyList<TestImage> images, CancellationToken cancellationToken)
+    {
+        var sources = new SourceServers(images);
+        foreach (var answer in new RequestDelegate[] { sources.ServeAsync, sources.HangAsync, sources.FailAsync })
+        {
+            var builder = WebApplication.CreateEmptyBuilder(new());
+            builder.WebHost.UseKestrelCore().UseUrls($"http://{host}:0");
+            var server = builder.Build();
+            server.Run(answer);
+            await server.StartAsync(cancellationToken);
+            sources._servers.Add(server);
+        }
+        return sources;
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var server in _servers) await server.DisposeAsync();
+    }
+
+    // The short max-age lets edges serve some requests from the cache without revalidation.
+    private async Task ServeAsync(HttpContext context)
+    {
+        var name = Path.GetFileNameWithoutExtension(context.Request.Path.Value);
+        var number = int.Parse(name!, NumberStyles.None, CultureInfo.InvariantCulture);
+        context.Response.Headers.CacheControl = "max-age=5";
+        context.Response.Headers.ETag = $"\"{name}\"";
+        await context.Response.Body.WriteAsync(_images[number % _images.Count].Bytes, context.RequestAborted);
+    }
+
+    private async Task HangAsync(HttpContext context)
+    {
+        Interlocked.Increment(ref _hung);
+        var gone = new TaskCompletionSource();
+        await using var told = context.RequestAborted.Register(gone.SetResult);
+        await gone.Task;
+    }
+
+    private Task FailAsync(HttpContext context)
+    {
+        Interlocked.Increment(ref _failed);
+        context.Response.StatusCode = StatusCodes.Status500InternalServerError;
+        return Task.CompletedTask;
+    }
+}

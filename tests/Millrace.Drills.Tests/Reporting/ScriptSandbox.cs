@@ -1,0 +1,55 @@
+using System.Diagnostics;
+
+namespace Millrace.Drills.Tests.Reporting;
+
+/// <summary>
+/// A temporary repository with selected scripts from this one. Stubs in its bin directory replace the programs that the
+/// scripts call.
+/// </summary>
+internal sealed class ScriptSandbox : IDisposable
+{
+    private static readonly TimeSpan ScriptTimeout = TimeSpan.FromMinutes(1);
+
+    private readonly string _root = Directory.CreateTempSubdirectory("millrace-scripts-").FullName;
+
+    /// <param name="scripts">Paths of the scripts to copy from this repository.</param>
+    public ScriptSandbox(params string[] scripts)
+    {
+        foreach (var script in scripts) Write(script, File.ReadAllText(Path.Combine(Repository(), script)));
+    }
+
+    public void Dispose() => Directory.Delete(_root, recursive: true);
+
+    /// <summary>Writes an executable file.</summary>
+    public void Write(string name, string text)
+    {
+        var path = Path.Combine(_root, name);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.WriteAllText(path, text);
+        if (!OperatingSystem.IsWindows())
+            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+    }
+
+    /// <summary>Runs a script and returns its exit code and combined stdout and stderr.</summary>
+    public async Task<(int ExitCode, string Output)> RunAsync(string script, params string[] arguments)
+    {
+        var start = new ProcessStartInfo("bash", ["-c", "exec \"$@\" 2>&1", "run", script, .. arguments])
+        {
+            WorkingDirectory = _root,
+            RedirectStandardOutput = true,
+        };
+        start.Environment["PATH"] = $"{_root}/bin:{Environment.GetEnvironmentVariable("PATH")}";
+        using var process = Process.Start(start)!;
+        var cancel = TestContext.Current.CancellationToken;
+        var output = await process.StandardOutput.ReadToEndAsync(cancel).WaitAsync(ScriptTimeout, cancel);
+        await process.WaitForExitAsync(cancel).WaitAsync(ScriptTimeout, cancel);
+        return (process.ExitCode, output);
+    }
+
+    private static string Repository()
+    {
+        var folder = AppContext.BaseDirectory;
+        while (!File.Exists(Path.Combine(folder, "Millrace.slnx"))) folder = Path.GetDirectoryName(folder)!;
+        return folder;
+    }
+}

@@ -1,0 +1,89 @@
+using System.Diagnostics;
+using System.Globalization;
+using Millrace.Edge.Victim;
+
+namespace Millrace.Edge.Tests.Delivery;
+
+/// <summary>
+/// Runs the image cache in a child process and checks that stored entries survive kills and a full disk.
+/// </summary>
+public sealed class ImageCacheKillTests : IDisposable
+{
+    private const int Kills = 12;
+    private const int NumbersEach = 10_000;
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    private static readonly string Victim = Path.Combine(
+        AppContext.BaseDirectory.Replace("Edge.Tests", "Edge.Victim", StringComparison.Ordinal),
+        "Millrace.Edge.Victim.dll");
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("millrace-pictures-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task Store_WhenKilledAtAnyTime_LosesNothingAndLeavesNoPartialFiles()
+    {
+        var (chance, kept) = (new Random(20261221), new List<int>());
+        for (var kill = 0; kill < Kills; kill++)
+            kept.AddRange(await RunUntilKilledAsync(kill * NumbersEach, chance.Next(1, 200)));
+
+        using var pictures = new NumberedImageCache(NumberedImageCache.CreateOptions(_folder));
+        Assert.Equal(0, await pictures.Cache.PurgeAsync("nobody", null, null));
+
+        // HasAsync also compares the content of each image byte for byte.
+        foreach (var number in kept) Assert.True(await pictures.HasAsync(number), $"Image {number} was lost.");
+        Assert.DoesNotContain(
+            Directory.GetFiles(_folder, "*", SearchOption.AllDirectories),
+            file => file.EndsWith(".new", StringComparison.Ordinal));
+        Assert.InRange(kept.Count, Kills, int.MaxValue);
+    }
+
+    [Fact]
+    public async Task Store_WhenDiskIsTemporarilyFull_KeepsServingAndLogsOnce()
+    {
+        using var victim = Start("full", 0);
+        var lines = new List<string>();
+        await foreach (var line in LinesAsync(victim))
+        {
+            if (line == "done") break;
+            lines.Add(line);
+        }
+        victim.Kill();
+        await victim.WaitForExitAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(
+            ["full True False", "lifted True True", "logged 3104", "logged 3105"],
+            lines.Order(StringComparer.Ordinal));
+    }
+
+    // The child process keeps writing after the line that triggers the kill, so the kill hits an arbitrary point.
+    private async Task<List<int>> RunUntilKilledAsync(int first, int linesUntilKill)
+    {
+        using var victim = Start("keep", first);
+        var kept = new List<int>();
+        await foreach (var line in LinesAsync(victim))
+        {
+            kept.Add(int.Parse(line, CultureInfo.InvariantCulture));
+            if (kept.Count == linesUntilKill) victim.Kill();
+        }
+        await victim.WaitForExitAsync(TestContext.Current.CancellationToken);
+        return kept;
+    }
+
+    private static async IAsyncEnumerable<string> LinesAsync(Process victim)
+    {
+        using var deadline = new CancellationTokenSource(Patience, TimeProvider.System);
+        while (await victim.StandardOutput.ReadLineAsync(deadline.Token) is { } line) yield return line;
+    }
+
+    private Process Start(string what, int first)
+    {
+        var start = new ProcessStartInfo("dotnet") { RedirectStandardInput = true, RedirectStandardOutput = true };
+        start.ArgumentList.Add(Victim);
+        start.ArgumentList.Add(what);
+        start.ArgumentList.Add(_folder);
+        start.ArgumentList.Add(first.ToString(CultureInfo.InvariantCulture));
+        return Process.Start(start)!;
+    }
+}

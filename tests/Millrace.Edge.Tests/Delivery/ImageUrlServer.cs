@@ -1,0 +1,57 @@
+using Microsoft.Extensions.DependencyInjection;
+using Millrace.Core.Objects;
+using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Imaging.Conversions;
+using Millrace.Urls;
+
+namespace Millrace.Edge.Tests.Delivery;
+
+/// <summary>An edge without authentication that serves image URLs from in-memory source images.</summary>
+internal sealed class ImageUrlServer : IAsyncDisposable
+{
+    private ImageUrlServer(EdgeServer edge, MemoryOriginals originals) => (Edge, Originals) = (edge, originals);
+
+    public EdgeServer Edge { get; }
+
+    public MemoryOriginals Originals { get; }
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public static Task<ImageUrlServer> StartAsync(params (string Key, string Value)[] settings) =>
+        StartAsync(Converters.Echo, _ => { }, settings);
+
+    public static Task<ImageUrlServer> StartAsync(
+        ConvertImage convert, params (string Key, string Value)[] settings) =>
+        StartAsync(convert, _ => { }, settings);
+
+    public static async Task<ImageUrlServer> StartAsync(
+        ConvertImage convert, Action<IServiceCollection> services, params (string Key, string Value)[] settings)
+    {
+        var originals = new MemoryOriginals();
+        var edge = await EdgeServer.StartAsync(
+            added =>
+            {
+                added.AddSingleton<IOriginalStore>(originals);
+                services(added);
+            },
+            convert, null, null, [.. Origin.Loopback, .. settings]);
+        return new ImageUrlServer(edge, originals);
+    }
+
+    /// <summary>Returns a callback that registers the given image URL rules.</summary>
+    public static Action<IServiceCollection> With(ImageUrlRules rules) => services => services.AddSingleton(rules);
+
+    public Task<HttpResponseMessage> GetAsync(string path, params (string Name, string Value)[] headers) =>
+        SendAsync(HttpMethod.Get, path, Cancel, headers);
+
+    public Task<HttpResponseMessage> SendAsync(
+        HttpMethod method, string path, CancellationToken cancellationToken,
+        params (string Name, string Value)[] headers)
+    {
+        var request = new HttpRequestMessage(method, path);
+        foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
+        return Edge.Client.SendAsync(request, cancellationToken);
+    }
+
+    public ValueTask DisposeAsync() => Edge.DisposeAsync();
+}

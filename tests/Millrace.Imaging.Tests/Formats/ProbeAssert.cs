@@ -1,0 +1,23 @@
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Imaging.Tests.Formats;
+
+/// <summary>Asserts the invariants that every probe outcome must satisfy, for any input.</summary>
+internal static class ProbeAssert
+{
+    /// <summary>Asserts that the outcome has either a header with values in range or a failure with a reason.</summary>
+    public static void Valid(ProbeOutcome outcome)
+    {
+        if (outcome.Header is not { } header)
+        {
+            Assert.NotNull(outcome.Failure);
+            Assert.EndsWith(".", outcome.Reason, StringComparison.Ordinal);
+            return;
+        }
+        Assert.Null(outcome.Failure);
+        Assert.Equal("", outcome.Reason);
+        Assert.True(header.Width > 0 && header.Height > 0);
+        Assert.InRange(header.Frames, 1, HeaderProbe.FramesCap);
+        Assert.InRange(header.Scans, 1, HeaderProbe.ScansCap);
+    }
+}
