@@ -1,8 +1,9 @@
 using System.CommandLine;
 using Millrace.Bench;
 using Millrace.Bench.Billing;
-using Millrace.Bench.Deaths;
+using Millrace.Bench.Crashes;
 using Millrace.Bench.Decodes;
+using Millrace.Bench.Delivery;
 using Millrace.Bench.Encoders;
 using Millrace.Bench.Fairness;
 using Millrace.Bench.Identity;
@@ -12,7 +13,6 @@ using Millrace.Bench.Memory;
 using Millrace.Bench.Metering;
 using Millrace.Bench.Micro;
 using Millrace.Bench.Objects;
-using Millrace.Bench.Pictures;
 using Millrace.Bench.Queues;
 using Millrace.Bench.Scale;
 using Millrace.Bench.SideBySide;

@@ -1,6 +1,6 @@
 using ImageMagick;
 using Millrace.Imaging.Formats;
-using Millrace.Kernel.Tests.Pictures;
+using Millrace.Kernel.Tests.Samples;
 using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests;

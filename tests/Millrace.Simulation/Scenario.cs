@@ -1,10 +1,10 @@
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Simulation.Bugs;
-using Millrace.Simulation.Clockwork;
-using Millrace.Simulation.Judging;
+using Millrace.Simulation.Checkers;
 using Millrace.Simulation.Ports;
 using Millrace.Simulation.Processes;
+using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation;
 

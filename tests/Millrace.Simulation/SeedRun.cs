@@ -1,6 +1,6 @@
 using Millrace.Simulation.Bugs;
-using Millrace.Simulation.Clockwork;
 using Millrace.Simulation.Usage;
+using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
+using Millrace.Drills.Checkers;
 using Millrace.Drills.Faults;
 using Millrace.Drills.History;
 using Millrace.Drills.Hosts;
-using Millrace.Drills.Judging;
 using Millrace.Drills.Running;
 using Millrace.Engines;
 using Millrace.Region.Watch;

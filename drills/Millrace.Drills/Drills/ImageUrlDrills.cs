@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Millrace.Drills.Checkers;
 using Millrace.Drills.Faults;
 using Millrace.Drills.History;
 using Millrace.Drills.Hosts;
-using Millrace.Drills.Judging;
 using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
 

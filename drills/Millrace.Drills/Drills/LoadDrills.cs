@@ -1,6 +1,6 @@
 using System.Globalization;
+using Millrace.Drills.Checkers;
 using Millrace.Drills.History;
-using Millrace.Drills.Judging;
 using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
+using Millrace.Drills.Checkers;
 using Millrace.Drills.Faults;
 using Millrace.Drills.History;
-using Millrace.Drills.Judging;
 using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
 using Millrace.Region.Watch;

@@ -1,6 +1,6 @@
+using Millrace.Drills.Checkers;
 using Millrace.Drills.Faults;
 using Millrace.Drills.History;
-using Millrace.Drills.Judging;
 using Millrace.Drills.Running;
 
 namespace Millrace.Drills.Drills;

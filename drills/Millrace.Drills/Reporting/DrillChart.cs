@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
+using Millrace.Drills.Checkers;
 using Millrace.Drills.History;
-using Millrace.Drills.Judging;
 
 namespace Millrace.Drills.Reporting;
 

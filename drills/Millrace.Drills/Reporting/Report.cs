@@ -1,5 +1,5 @@
 using System.Globalization;
-using Millrace.Drills.Judging;
+using Millrace.Drills.Checkers;
 using Millrace.Drills.Running;
 
 namespace Millrace.Drills.Reporting;

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Millrace.Drills.Judging;
+using Millrace.Drills.Checkers;
 using Millrace.Drills.Running;
 
 namespace Millrace.Drills.Reporting;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
-using Millrace.Drills.Judging;
+using Millrace.Drills.Checkers;
 
 namespace Millrace.Drills.Running;
 

@@ -1,9 +1,9 @@
+using Millrace.Drills.Checkers;
 using Millrace.Drills.Drills;
 using Millrace.Drills.History;
-using Millrace.Drills.Judging;
 using Millrace.Drills.Reporting;
 using Millrace.Drills.Running;
-using Millrace.Drills.Tests.Judging;
+using Millrace.Drills.Tests.Checkers;
 
 namespace Millrace.Drills.Tests.Reporting;
 

@@ -1,4 +1,4 @@
-using Millrace.Drills.Judging;
+using Millrace.Drills.Checkers;
 using Millrace.Drills.Reporting;
 using Millrace.Drills.Running;
 

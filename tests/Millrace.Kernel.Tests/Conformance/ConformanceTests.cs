@@ -1,6 +1,6 @@
 using System.Globalization;
 using Millrace.Imaging.Transforms;
-using Millrace.Kernel.Tests.Pictures;
+using Millrace.Kernel.Tests.Samples;
 using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Conformance;

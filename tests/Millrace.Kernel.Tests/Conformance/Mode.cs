@@ -1,5 +1,5 @@
 using ImageMagick;
-using Millrace.Kernel.Tests.Pictures;
+using Millrace.Kernel.Tests.Samples;
 
 namespace Millrace.Kernel.Tests.Conformance;
 

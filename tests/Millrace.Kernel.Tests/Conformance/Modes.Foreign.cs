@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using ImageMagick;
-using Millrace.Kernel.Tests.Pictures;
+using Millrace.Kernel.Tests.Samples;
 
 namespace Millrace.Kernel.Tests.Conformance;
 

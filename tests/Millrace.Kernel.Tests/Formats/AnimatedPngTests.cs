@@ -2,7 +2,7 @@ using ImageMagick;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
-using Millrace.Kernel.Tests.Pictures;
+using Millrace.Kernel.Tests.Samples;
 
 namespace Millrace.Kernel.Tests.Formats;
 

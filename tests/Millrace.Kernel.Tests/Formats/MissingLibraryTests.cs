@@ -2,7 +2,7 @@ using System.Runtime.Versioning;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
-using Millrace.Kernel.Tests.Pictures;
+using Millrace.Kernel.Tests.Samples;
 using Millrace.Testing;
 using Millrace.Worker.Kernels;
 using Millrace.Worker.Pool;

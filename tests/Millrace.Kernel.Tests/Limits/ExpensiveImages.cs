@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using ImageMagick;
-using Millrace.Kernel.Tests.Pictures;
+using Millrace.Kernel.Tests.Samples;
 using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Limits;

@@ -1,5 +1,5 @@
 using Millrace.Imaging.Conversions;
-using Millrace.Kernel.Tests.Pictures;
+using Millrace.Kernel.Tests.Samples;
 using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Limits;

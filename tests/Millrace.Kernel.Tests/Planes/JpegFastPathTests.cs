@@ -1,7 +1,7 @@
 using System.Globalization;
 using ImageMagick;
 using Millrace.Imaging.Transforms;
-using Millrace.Kernel.Tests.Pictures;
+using Millrace.Kernel.Tests.Samples;
 using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Planes;

@@ -2,7 +2,7 @@ using CsCheck;
 using ImageMagick;
 using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
-using Millrace.Kernel.Tests.Pictures;
+using Millrace.Kernel.Tests.Samples;
 
 namespace Millrace.Kernel.Tests.Planes;
 

@@ -1,6 +1,6 @@
 using Millrace.Core.Tickets;
 using Millrace.Queue.Sqlite;
-using Millrace.Simulation.Clockwork;
+using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Ports;
 

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Millrace.Core.Identity;
-using Millrace.Simulation.Clockwork;
+using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Ports;
 

@@ -1,7 +1,7 @@
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
-using Millrace.Simulation.Clockwork;
-using Millrace.Simulation.Judging;
+using Millrace.Simulation.Checkers;
+using Millrace.Simulation.VirtualTime;
 using Millrace.Worker.Kernels;
 using Millrace.Worker.Pool;
 

@@ -1,7 +1,7 @@
 using Millrace.Core.Poison;
 using Millrace.Simulation.Bugs;
-using Millrace.Simulation.Clockwork;
-using Millrace.Simulation.Judging;
+using Millrace.Simulation.Checkers;
+using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Ports;
 

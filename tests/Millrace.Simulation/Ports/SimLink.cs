@@ -3,7 +3,7 @@ using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
 using Millrace.Imaging.Conversions;
 using Millrace.Simulation.Bugs;
-using Millrace.Simulation.Clockwork;
+using Millrace.Simulation.VirtualTime;
 using Millrace.Worker.Edges;
 
 namespace Millrace.Simulation.Ports;

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Millrace.Core.Tickets;
 using Millrace.Simulation.Bugs;
-using Millrace.Simulation.Clockwork;
+using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Ports;
 

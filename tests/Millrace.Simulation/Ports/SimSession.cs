@@ -1,7 +1,7 @@
 using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
 using Millrace.Simulation.Bugs;
-using Millrace.Simulation.Clockwork;
+using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Ports;
 

@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Simulation.Bugs;
-using Millrace.Simulation.Clockwork;
-using Millrace.Simulation.Judging;
+using Millrace.Simulation.Checkers;
+using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Ports;
 

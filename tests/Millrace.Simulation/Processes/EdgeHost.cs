@@ -9,8 +9,8 @@ using Millrace.Edge.Dispatch;
 using Millrace.Identity.Following;
 using Millrace.Imaging.Formats;
 using Millrace.Simulation.Bugs;
-using Millrace.Simulation.Clockwork;
 using Millrace.Simulation.Ports;
+using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Processes;
 

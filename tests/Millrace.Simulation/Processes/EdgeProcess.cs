@@ -6,8 +6,8 @@ using Millrace.Edge.Api.Jobs;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Transforms;
 using Millrace.Simulation.Bugs;
-using Millrace.Simulation.Clockwork;
 using Millrace.Simulation.Ports;
+using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Processes;
 

@@ -1,5 +1,5 @@
 using Millrace.Core.Identity;
-using Millrace.Simulation.Judging;
+using Millrace.Simulation.Checkers;
 using Millrace.Simulation.Ports;
 
 namespace Millrace.Simulation.Processes;

@@ -1,9 +1,9 @@
 using System.Diagnostics.Metrics;
 using Millrace.Core.Tickets;
 using Millrace.Simulation.Bugs;
-using Millrace.Simulation.Clockwork;
-using Millrace.Simulation.Judging;
+using Millrace.Simulation.Checkers;
 using Millrace.Simulation.Ports;
+using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Processes;
 

@@ -5,8 +5,8 @@ using Millrace.Imaging.Formats;
 using Millrace.Metering;
 using Millrace.Metering.Shipping;
 using Millrace.Simulation.Bugs;
-using Millrace.Simulation.Clockwork;
 using Millrace.Simulation.Ports;
+using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Usage;
 

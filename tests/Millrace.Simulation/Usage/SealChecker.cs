@@ -4,7 +4,7 @@ using Millrace.Billing;
 using Millrace.Billing.Sealing;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
-using Millrace.Simulation.Judging;
+using Millrace.Simulation.Checkers;
 using Millrace.Simulation.Ports;
 
 namespace Millrace.Simulation.Usage;

@@ -5,8 +5,8 @@ using Millrace.Billing.Sealing;
 using Millrace.Core.Objects;
 using Millrace.Core.Usage;
 using Millrace.Simulation.Bugs;
-using Millrace.Simulation.Clockwork;
 using Millrace.Simulation.Ports;
+using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Usage;
 

@@ -1,8 +1,8 @@
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
 using Millrace.Simulation.Bugs;
-using Millrace.Simulation.Clockwork;
-using Millrace.Simulation.Judging;
+using Millrace.Simulation.Checkers;
+using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Usage;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
 using Millrace.Simulation.Bugs;
-using Millrace.Simulation.Clockwork;
-using Millrace.Simulation.Judging;
+using Millrace.Simulation.Checkers;
 using Millrace.Simulation.Ports;
+using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Usage;
 

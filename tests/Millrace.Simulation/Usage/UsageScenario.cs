@@ -1,5 +1,5 @@
 using Millrace.Simulation.Bugs;
-using Millrace.Simulation.Clockwork;
+using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Usage;
 
