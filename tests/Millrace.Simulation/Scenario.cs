@@ -206,7 +206,10 @@ internal sealed class Scenario : IDisposable
         }
         foreach (var transform in outcome.Transforms)
         {
-            if (transform.Result is { } result) CheckResult(id, request, result.Key);
+            if (transform.Result is { } result)
+            {
+                CheckResult(id, request, result.Key);
+            }
             else if (request.Picture.Kind == SimImageKind.Harmless && !_region.IsBlamed(request.Picture))
             {
                 _region.Checker.ReportViolation(

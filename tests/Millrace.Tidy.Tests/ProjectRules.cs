@@ -29,7 +29,10 @@ internal static class ProjectRules
         foreach (var package in Items(project, "PackageReference"))
         {
             var wanted = Include(package);
-            if (!any) yield return At(project, package, $"{name} must not reference packages. Remove {wanted}.");
+            if (!any)
+            {
+                yield return At(project, package, $"{name} must not reference packages. Remove {wanted}.");
+            }
             else if (wanted.StartsWith(Conventions.PixelPackages, StringComparison.Ordinal)
                 && name != Conventions.PixelProject)
             {

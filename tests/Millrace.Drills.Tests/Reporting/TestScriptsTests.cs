@@ -40,7 +40,7 @@ public sealed class TestScriptsTests : IDisposable
         Assert.True(exitCode == 1, output);
         Assert.Matches(@"\n? +\d+ s  Millrace.Good.Tests: 3 passed, 0 failed\n", output);
         Assert.Contains("failed A.B (1ms)\n  why\n", output, StringComparison.Ordinal);
-        Assert.Contains("Millrace.Lost.Tests: it ended with status 134", output, StringComparison.Ordinal);
+        Assert.Contains("Millrace.Lost.Tests: exited with status 134", output, StringComparison.Ordinal);
         Assert.Contains("its last word", output, StringComparison.Ordinal);
         Assert.DoesNotContain("Millrace.Other.Tests", output, StringComparison.Ordinal);
         Assert.EndsWith("5 passed, 2 failed\n", output, StringComparison.Ordinal);
@@ -53,8 +53,8 @@ public sealed class TestScriptsTests : IDisposable
         var known = await _folder.RunAsync("./dev", "t", "good", "Thnig");
 
         Assert.Equal((2, 2), (project.ExitCode, known.ExitCode));
-        Assert.Contains("there are: Lost ", project.Output, StringComparison.Ordinal);
-        Assert.Contains("there are: ThingTests", known.Output, StringComparison.Ordinal);
+        Assert.Contains("Available projects: Lost ", project.Output, StringComparison.Ordinal);
+        Assert.Contains("Available classes: ThingTests", known.Output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -132,7 +132,7 @@ public sealed class DoctorTests
         var (code, said) = await RunAsync("--settings", file);
 
         Assert.True(code == 0, said);
-        Assert.Contains($"{grade} room of ledger: ", said, StringComparison.Ordinal);
+        Assert.Contains($"{grade} ledger space: ", said, StringComparison.Ordinal);
     }
 
     [Fact]

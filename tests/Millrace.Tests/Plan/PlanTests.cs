@@ -64,7 +64,7 @@ public sealed class PlanTests
         Assert.True(code == 0, errors);
         Assert.Contains("workers              10  80 cores, 20.48 Gbit/s", text, StringComparison.Ordinal);
         Assert.EndsWith(
-            "First to break: API servers, by Gbit/s, at 16,667 requests/s with one server down\n", text,
+            "First bottleneck: API servers, by Gbit/s, at 16,667 requests/s with one server down\n", text,
             StringComparison.Ordinal);
     }
 

@@ -89,7 +89,7 @@ public sealed partial class FirstStartTests
         await WaitUntilReadyAsync(next);
 
         Assert.True(exitCode != 0 && said.Length == 0, errors);
-        Assert.Matches(@"token, shown this once: mo_[\w-]{43}\n", next.OutputText);
+        Assert.Matches(@"token, shown only once: mo_[\w-]{43}\n", next.OutputText);
         await Wait.UntilAsync(() => !File.Exists(data["first-owner.token"]), "the token file is deleted");
     }
 

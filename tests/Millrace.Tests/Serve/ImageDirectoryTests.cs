@@ -38,7 +38,7 @@ public sealed partial class ImageDirectoryTests
             ("Pictures__SigningPairs__0__Key", "ab"), ("Pictures__SigningPairs__0__Salt", "cd"));
         await Wait.UntilAsync(
             () => server.HasExited || server.OutputText.Split('\n').Length > 2, "the example URL is printed");
-        var url = server.OutputText.Split("see a picture: ")[1].Split('\n')[0];
+        var url = server.OutputText.Split("example image URL: ")[1].Split('\n')[0];
         using var browser = new HttpClient();
 
         using var before = await browser.GetAsync(url, Cancel);
@@ -97,6 +97,6 @@ public sealed partial class ImageDirectoryTests
         return match.Groups[1].Value;
     }
 
-    [GeneratedRegex(@"^see a picture: (http://127\.0\.0\.1:\d+/unsafe/\S+)$")]
+    [GeneratedRegex(@"^example image URL: (http://127\.0\.0\.1:\d+/unsafe/\S+)$")]
     private static partial Regex ExampleUrlLine();
 }

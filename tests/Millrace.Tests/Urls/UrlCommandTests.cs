@@ -76,8 +76,8 @@ public sealed class UrlCommandTests
 
         Assert.Equal(1, code);
         Assert.Contains("signature, invalid", said, StringComparison.Ordinal);
-        Assert.Contains("refused: w: 'many'", said, StringComparison.Ordinal);
-        Assert.Contains("refused: bd: '7'", said, StringComparison.Ordinal);
+        Assert.Contains("rejected: w: 'many'", said, StringComparison.Ordinal);
+        Assert.Contains("rejected: bd: '7'", said, StringComparison.Ordinal);
         Assert.Contains("quality: ", said, StringComparison.Ordinal);
     }
 

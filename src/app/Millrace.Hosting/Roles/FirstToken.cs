@@ -36,7 +36,7 @@ internal sealed class FirstToken(OwnerBootstrapService maker, FirstSecret file) 
     public string? GetStartupMessage() => (file.Text ?? maker.Token, OutputLog.CapturesStdout()) switch
     {
         (null, _) => null,
-        (var token, false) => $"the first owner's token, shown this once: {token}",
+        (var token, false) => $"the first owner's token, shown only once: {token}",
         _ when file.Text is not null =>
             $"the first owner's token is in '{file.Path}': save the token securely and delete the file",
         _ => "the first owner's token is not written to logs: run this command with --reset-token to print a new one",

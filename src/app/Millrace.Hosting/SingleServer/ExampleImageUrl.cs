@@ -44,7 +44,7 @@ internal static class ExampleImageUrl
         if (signature is null)
             return "image URLs must be signed: set Pictures:SigningPairs:0:Key and :Salt, or start with --open";
         return (found is null ? $"no images found in '{folder.FullName}'. Add {PlaceholderName} there to " : "")
-            + $"see a picture: {address}{prefix}{signature}{path}";
+            + $"example image URL: {address}{prefix}{signature}{path}";
     }
 
     private static string Sign(string path, SigningPairOptions pair, int size) =>

@@ -158,7 +158,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         if (services.GetService<IUsageLedger>() is { } ledger)
             yield return ("ledger", token => CheckLedgerAsync(ledger, token));
         if (services.GetService<SqliteLedger>() is { } file)
-            yield return ("room of ledger", _ => Task.FromResult(LedgerDiagnostics.Run(file)));
+            yield return ("ledger space", _ => Task.FromResult(LedgerDiagnostics.Run(file)));
         foreach (var engine in EngineDiagnostics.GetChecks(services)) yield return engine;
         if (services.GetService<RabbitDiagnostics>() is { } brokers)
             yield return ("queue", token => EngineDiagnostics.CheckQueueAsync(brokers, token));

@@ -32,9 +32,9 @@ internal static class LedgerDiagnostics
             CultureInfo.InvariantCulture,
             $"{room.BytesUsed / Mebibyte} of {room.BytesMax / Mebibyte} MiB used ({percent}%)");
         return percent < WarningPercent
-            ? Finding.Ok("room of ledger", seen)
+            ? Finding.Ok("ledger space", seen)
             : Finding.Warning(
-                "room of ledger", seen + ". When the ledger is full, new usage cannot be queried. Increase "
+                "ledger space", seen + ". When the ledger is full, new usage cannot be queried. Increase "
                 + "Ledger:Sqlite:FileBytesMax or reduce Ledger:Sqlite:Keep");
     }
 }

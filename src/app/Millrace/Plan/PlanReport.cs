@@ -31,7 +31,7 @@ internal static class PlanReport
             + Invariant($"server of each type down, the others are at most {figures.BusyPercent:0.#} % busy."));
         text.AppendLine(Invariant($"Storage, a day: {plan.KeptBytes / Gigabyte:N0} GB for durable jobs, ")
             + Invariant($"{plan.RecordBytes / Gigabyte:N1} GB for usage records."));
-        text.Append("First to break: " + DescribeBottleneck(plan.Bottleneck));
+        text.Append("First bottleneck: " + DescribeBottleneck(plan.Bottleneck));
         return text.ToString();
     }
 

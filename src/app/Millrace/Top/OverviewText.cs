@@ -25,7 +25,7 @@ internal static class OverviewText
             "",
             Row("requests/s", overview.Requests is { } requests ? PerStatus(requests) : "- (after the next refresh)"),
             Row("answered in", Invariant($"p50 {FormatDuration(overview.P50)}, p99 {FormatDuration(overview.P99)}")),
-            Row("kernels died", overview.Crashes.Count == 0 ? "0" : Counts(overview.Crashes, "0")),
+            Row("kernel crashes", overview.Crashes.Count == 0 ? "0" : Counts(overview.Crashes, "0")),
         };
         if (overview.Queue.Count > 0)
         {
@@ -57,7 +57,7 @@ internal static class OverviewText
             + Sanitize(member.Address.GetLeftPart(UriPartial.Authority), AddressMax)).ToList();
         var width = Math.Max(MemberWidthMin, names.Max(name => name.Length) + 1);
         yield return Columns(
-            "member", width, "requests/s", "in hand", "kernels", "died", "processors", "memory");
+            "member", width, "requests/s", "in flight", "kernels", "crashes", "processors", "memory");
         foreach (var (name, member) in names.Zip(members))
         {
             yield return member.Failure is { } failure

@@ -48,7 +48,7 @@ internal static class UrlExplanation
     private static UrlPart ExplainOption(string text, ImageUrlParts address, ImageUrlRules rules)
     {
         var alone = address with { Signature = null, Path = "/" + text + Example };
-        if (alone.Validate(rules) is { } refusal) return new(text, $"refused: {refusal}", IsRefused: true);
+        if (alone.Validate(rules) is { } refusal) return new(text, $"rejected: {refusal}", IsRefused: true);
         if (rules.OnlyPresets) return new(text, "presets: " + DescribePresets(text, rules));
         var name = text.Split(':')[0];
         var option = address.Info.Length > 0 ? InfoOptions.Find(name)! : UrlOptionCatalogue.Find(name)!;
@@ -75,7 +75,7 @@ internal static class UrlExplanation
             new("source", url.Source),
             .. ExplainExpiry(url.ExpiresAt, time),
             new("format", url.IsRaw ? "the unprocessed source" : format),
-            .. url.IsRaw ? Array.Empty<UrlPart>() : [new("by POST", $"/v1/images:convert?{transform}")],
+            .. url.IsRaw ? Array.Empty<UrlPart>() : [new("as POST", $"/v1/images:convert?{transform}")],
         ];
     }
 
@@ -88,7 +88,7 @@ internal static class UrlExplanation
             : [ExplainError(reading.Refusal!)];
     }
 
-    private static UrlPart ExplainError(ImageUrlError refusal) => new(refusal.Option, $"refused: {refusal}", true);
+    private static UrlPart ExplainError(ImageUrlError refusal) => new(refusal.Option, $"rejected: {refusal}", true);
 
     private static IEnumerable<UrlPart> ExplainExpiry(DateTimeOffset? expires, TimeProvider time)
     {
