@@ -6,7 +6,7 @@ namespace Millrace.Top;
 /// <summary>Formats an overview as text. Control characters in server-provided text are replaced.</summary>
 internal static class OverviewText
 {
-    private const int LabelWidth = 13;
+    private const int LabelWidth = 16;
     private const int NumberWidth = 11;
     private const int RoleWidth = 9;
     private const int MemberWidthMin = 32;
@@ -24,7 +24,7 @@ internal static class OverviewText
                 + (away == 0 ? "all responding" : Invariant($"{away} not responding")),
             "",
             Row("requests/s", overview.Requests is { } requests ? PerStatus(requests) : "- (after the next refresh)"),
-            Row("answered in", Invariant($"p50 {FormatDuration(overview.P50)}, p99 {FormatDuration(overview.P99)}")),
+            Row("latency", Invariant($"p50 {FormatDuration(overview.P50)}, p99 {FormatDuration(overview.P99)}")),
             Row("kernel crashes", overview.Crashes.Count == 0 ? "0" : Counts(overview.Crashes, "0")),
         };
         if (overview.Queue.Count > 0)
