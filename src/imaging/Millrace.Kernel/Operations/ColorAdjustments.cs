@@ -22,7 +22,8 @@ internal static class ColorAdjustments
             picture.ApplyToFrames(
                 image => ApplyToColorBands(image, colors => Saturate(colors, (double)tones.Saturation)));
         }
-        if (tones is { Monochrome: null, Duotone: null, Colorize: null, Gradient: null }) return;
+        // Every other adjustment, including any new one, is applied below and needs RGB.
+        if (tones with { Brightness = 0, Contrast = 1, Saturation = 1 } == Tones.None) return;
         picture.Apply(Colors.ToRgb);
         if (tones.Monochrome is { } monochrome)
             picture.ApplyToFrames(image => ApplyToColorBands(image, colors => Tint(colors, monochrome)));

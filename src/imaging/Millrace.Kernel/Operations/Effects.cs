@@ -15,22 +15,24 @@ internal static class Effects
 
     public static void Apply(WorkingImage picture, Transform transform)
     {
-        var unsharp = GetUnsharpMask(picture, transform);
-        var isPlain = transform is
-        {
-            Grayscale: false, Blur: 0, Sharpen: 0, Pixelate: 0, Tones: null, BlurAreas: null, ProgressiveBlur: null,
-        };
-        if (isPlain && unsharp is null) return;
+        // The filters themselves determine whether there is work to do, so no separate list of options can omit one.
+        var filters = GetFilters(picture, transform).ToList();
+        if (filters.Count == 0) return;
         picture.Materialize();
-        if (transform.Grayscale) picture.Apply(image => image.Colourspace(Enums.Interpretation.Bw));
-        if (transform.BlurAreas is { } areas) Blurring.Apply(picture, areas);
-        if (transform.Blur > 0)
-            picture.ApplyToFrames(image => WithPremultipliedAlpha(image, x => x.Gaussblur((double)transform.Blur)));
-        if (transform.ProgressiveBlur is { } blur) picture.ApplyToFrames(image => Blurring.Apply(image, blur));
-        Sharpen(picture, (double)transform.Sharpen, unsharp);
-        if (transform.Tones is { } tones) ColorAdjustments.Apply(picture, tones);
-        if (transform.Pixelate > 0)
-            picture.ApplyToFrames(image => WithPremultipliedAlpha(image, x => Pixelate(x, transform.Pixelate)));
+        foreach (var filter in filters) filter();
+    }
+
+    private static IEnumerable<Action> GetFilters(WorkingImage picture, Transform transform)
+    {
+        if (transform.Grayscale) yield return () => picture.Apply(image => image.Colourspace(Enums.Interpretation.Bw));
+        if (transform.BlurAreas is { } areas) yield return () => Blurring.Apply(picture, areas);
+        if (transform.Blur > 0) yield return () => Blur(picture, (double)transform.Blur);
+        if (transform.ProgressiveBlur is { } blur)
+            yield return () => picture.ApplyToFrames(image => Blurring.Apply(image, blur));
+        if (transform.Sharpen > 0) yield return () => Sharpen(picture, (double)transform.Sharpen);
+        if (GetUnsharpMask(picture, transform) is { } mask) yield return () => Sharpen(picture, mask);
+        if (transform.Tones is { } tones) yield return () => ColorAdjustments.Apply(picture, tones);
+        if (transform.Pixelate > 0) yield return () => Pixelate(picture, transform.Pixelate);
     }
 
     private static Unsharp? GetUnsharpMask(WorkingImage picture, Transform transform) =>
@@ -38,13 +40,17 @@ internal static class Effects
             ? mask
             : null;
 
-    private static void Sharpen(WorkingImage picture, double sigma, Unsharp? unsharp)
-    {
-        if (sigma > 0)
-            picture.ApplyToFrames(image => Sharpen(image, sigma, colors => SharpenOpaque(colors, sigma)));
-        if (unsharp is not null)
-            picture.ApplyToFrames(image => Sharpen(image, 1, colors => SharpenOpaque(colors, unsharp)));
-    }
+    private static void Blur(WorkingImage picture, double sigma) =>
+        picture.ApplyToFrames(image => WithPremultipliedAlpha(image, x => x.Gaussblur(sigma)));
+
+    private static void Pixelate(WorkingImage picture, int side) =>
+        picture.ApplyToFrames(image => WithPremultipliedAlpha(image, x => Pixelate(x, side)));
+
+    private static void Sharpen(WorkingImage picture, double sigma) =>
+        picture.ApplyToFrames(image => Sharpen(image, sigma, colors => SharpenOpaque(colors, sigma)));
+
+    private static void Sharpen(WorkingImage picture, Unsharp mask) =>
+        picture.ApplyToFrames(image => Sharpen(image, 1, colors => SharpenOpaque(colors, mask)));
 
     // Sharpening reads neighboring pixels, so transparent pixels are first filled with nearby visible colors.
     private static Image Sharpen(Image image, double sigma, Func<Image, Image> sharpen)

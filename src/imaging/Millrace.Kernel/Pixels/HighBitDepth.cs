@@ -26,12 +26,53 @@ internal static class HighBitDepth
         ? image.IccTransform(Colors.SrgbProfile, embedded: true, depth: Bits)
         : image;
 
-    // Operations that analyze or add colors work only with 8-bit samples.
-    private static bool IsGeometryOnly(Transform transform) => transform is
+    // Operations that analyze or add colors work only with 8-bit samples. The check clears the options that are known
+    // to support 16 bits, so a new option uses 8 bits until it is listed here.
+    private static bool IsGeometryOnly(Transform transform) =>
+        transform is { Fit: not Fit.Contain, Palette: not PaletteUse.Always }
+        && ClearEncoding(ClearGeometry(transform)) == Transform.None;
+
+    private static Transform ClearGeometry(Transform transform) => transform with
     {
-        Trim: null, Grayscale: false, Blur: 0, Sharpen: 0, Pixelate: 0, Tones: null, Unsharp: null, BlurAreas: null,
-        ProgressiveBlur: null, Watermark: null, Background: null, Extend: false, ExtendRatio: false,
-        Fit: not Fit.Contain, OrFormats: FormatSet.None, AutoQuality: null, Colors: null,
-        Palette: not PaletteUse.Always,
-    } && transform.Padding == default;
+        Width = null,
+        Height = null,
+        Fit = Fit.Inside,
+        MinWidth = null,
+        MinHeight = null,
+        SideLimit = null,
+        Zoom = null,
+        Density = 1,
+        Enlarge = false,
+        Interpolation = Interpolation.Lanczos3,
+        Page = 0,
+        Pages = 1,
+        Thumbnail = false,
+        Crop = null,
+        CropRatio = null,
+        CropGravity = null,
+        Gravity = Gravity.Center,
+        AutoOrient = true,
+        Rotate = 0,
+        Flip = Flip.None,
+    };
+
+    private static Transform ClearEncoding(Transform transform) => transform with
+    {
+        Format = OutputFormat.Source,
+        Quality = null,
+        BytesMax = null,
+        Dpi = null,
+        Progressive = false,
+        Lossless = false,
+        NearLossless = false,
+        Subsampling = Subsampling.Auto,
+        Jpeg = null,
+        Effort = null,
+        Metadata = MetadataPolicy.Strip,
+        Color = ColorPolicy.Srgb,
+        KeepsDepth = false,
+        FramesMax = null,
+        KeepsDamaged = false,
+        Palette = PaletteUse.Auto,
+    };
 }
