@@ -14,9 +14,12 @@ public static class CanonicalTransform
     /// <summary>
     /// Returns the canonical form of a transform whose values are in range. The operation is idempotent.
     /// </summary>
-    public static Transform Normalize(Transform t) =>
-        NormalizeEncoding(NormalizeWatermark(NormalizeColors(
-            Placement.Normalize(NormalizeSize(NormalizeOrientation(NormalizeCrop(NormalizeTrim(t))))))));
+    public static Transform Normalize(Transform t)
+    {
+        t = NormalizeOrientation(NormalizeCrop(NormalizeTrim(t)));
+        t = Placement.Normalize(NormalizeSize(t));
+        return NormalizeEncoding(NormalizeWatermark(NormalizeColors(t)));
+    }
 
     /// <summary>
     /// Sets the output format and removes the options that the format does not support. The edge uses this method to
@@ -41,8 +44,8 @@ public static class CanonicalTransform
     };
 
     /// <summary>Returns whether a watermark gravity is anchored to an edge, so that a margin has an effect.</summary>
-    internal static bool IsEdgeAnchored(Gravity gravity) => !Placement.NormalizeGravity(gravity).Focus
-        && (gravity.X, gravity.Y) != (Gravity.Center.X, Gravity.Center.Y);
+    internal static bool IsEdgeAnchored(Gravity gravity) =>
+        !Placement.NormalizeGravity(gravity).Focus && (gravity.X, gravity.Y) != (Gravity.Center.X, Gravity.Center.Y);
 
     /// <summary>Returns whether the format is explicit and cannot produce an animation from any source.</summary>
     internal static bool IsStill(OutputFormat format) =>
@@ -105,8 +108,8 @@ public static class CanonicalTransform
 
     private static Transform NormalizeSingleDimension(Transform t) =>
         t is { Fit: Fit.Stretch or Fit.Inside, ExtendRatio: false }
-        ? t
-        : t with { Fit = t.Fit == Fit.Stretch ? Fit.Stretch : Fit.Inside, ExtendRatio = false };
+            ? t
+            : t with { Fit = t.Fit == Fit.Stretch ? Fit.Stretch : Fit.Inside, ExtendRatio = false };
 
     // Fit.Contain already extends the canvas, and a canvas of the target size already has the target aspect ratio.
     private static Transform NormalizeExtend(Transform t) => t switch
@@ -139,17 +142,11 @@ public static class CanonicalTransform
     {
         var density = t is { Enlarge: false, Zoom: null, Density: > 1 } ? 1 : t.Density;
         var enlarge = t.Enlarge && (t.Zoom is not null || density != 1);
-        return t is { Fit: Fit.Inside, Extend: false, ExtendRatio: false }
-            && (t.Density, t.Enlarge) == (density, enlarge)
-                ? t
-                : t with
-                {
-                    Fit = Fit.Inside,
-                    Density = density,
-                    Enlarge = enlarge,
-                    Extend = false,
-                    ExtendRatio = false,
-                };
+        var isNormalized = t is { Fit: Fit.Inside, Extend: false, ExtendRatio: false }
+            && (t.Density, t.Enlarge) == (density, enlarge);
+        return isNormalized
+            ? t
+            : t with { Fit = Fit.Inside, Density = density, Enlarge = enlarge, Extend = false, ExtendRatio = false };
     }
 
     // An enlarged image already reaches the target size, so extend has no effect. Fit.Auto can still leave a gap.
@@ -172,11 +169,8 @@ public static class CanonicalTransform
     {
         if (t.Watermark is not { } mark) return t;
         var gravity = Placement.NormalizeGravity(mark.Gravity);
-        return t with
-        {
-            Watermark =
-            mark with { Gravity = gravity, Margin = IsEdgeAnchored(gravity) ? mark.Margin : 0 }
-        };
+        var margin = IsEdgeAnchored(gravity) ? mark.Margin : 0;
+        return t with { Watermark = mark with { Gravity = gravity, Margin = margin } };
     }
 
     private static Transform NormalizeEncoding(Transform t)
@@ -191,20 +185,19 @@ public static class CanonicalTransform
         var progressive = t.Progressive && has.Progressive;
         var frames = IsStill(t.Format) ? null : t.FramesMax;
         var palette = PaletteFor(t, format);
-        var isSo = (quality, bytesMax, effort, progressive, lossless, frames, palette)
+        var isNormalized = (quality, bytesMax, effort, progressive, lossless, frames, palette)
             == (t.Quality, t.BytesMax, t.Effort, t.Progressive, t.Lossless, t.FramesMax, t.Palette);
-        return NormalizeEncoderOptions(
-            isSo ? t : t with
-            {
-                Quality = quality,
-                BytesMax = bytesMax,
-                Effort = effort,
-                Progressive = progressive,
-                Lossless = lossless,
-                FramesMax = frames,
-                Palette = palette,
-            },
-            format);
+        var normalized = isNormalized ? t : t with
+        {
+            Quality = quality,
+            BytesMax = bytesMax,
+            Effort = effort,
+            Progressive = progressive,
+            Lossless = lossless,
+            FramesMax = frames,
+            Palette = palette,
+        };
+        return NormalizeEncoderOptions(normalized, format);
     }
 
     private static PaletteUse PaletteFor(Transform t, ImageFormat format) =>

@@ -9,6 +9,11 @@ namespace Millrace.Imaging.Transforms;
 /// Two canonical transforms are equal if and only if <see cref="ToString"/> returns the same text, which is used in
 /// cache keys and fingerprints. <see cref="TransformParser"/> validates all ranges and returns canonical transforms.
 /// Normalize any other instance with <see cref="CanonicalTransform"/>.
+/// <para>
+/// To add an option, add a property here, add a parameter to <see cref="TransformParameters"/>, and implement the
+/// option in the kernel. Tests fail if the parameter or the implementation is missing. Presets need no change. An
+/// imgproxy-style URL option is one more entry in <c>UrlOptionCatalogue</c>.
+/// </para>
 /// </remarks>
 public sealed record Transform
 {

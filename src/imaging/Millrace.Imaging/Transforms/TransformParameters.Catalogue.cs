@@ -2,8 +2,6 @@ using Values = Millrace.Imaging.Transforms.TransformValues;
 
 namespace Millrace.Imaging.Transforms;
 
-// This alias must be inside the namespace to take precedence over the Millrace.Core.Text namespace.
-
 public static partial class TransformParameters
 {
     private static TransformParameter[] CreateSizeParameters() =>
@@ -149,12 +147,12 @@ public static partial class TransformParameters
             "no limit", "50000", Set<int>((t, v) => t with { BytesMax = v }),
             t => TransformSerializer.Number(t.BytesMax)),
         Create("auto-quality", AutoQualityValue.Value,
-            "Selects the quality automatically to reach a target file size or a target DSSIM, calculated as (1 - SSIM) "
-            + "/ 2. Encoding can take up to 8 times as long.",
+            "Selects the quality automatically to reach a target file size or a target DSSIM, calculated as "
+            + "(1 - SSIM) / 2. Encoding can take up to 8 times as long.",
             "none", "dssim,0.02,70,80", Set<AutoQuality>((t, v) => t with { AutoQuality = v }),
             t => AutoQualityValue.Format(t.AutoQuality)),
-        Create(
-            "dpi", Values.Integer(1, ushort.MaxValue), "Resolution to record in the output metadata, in dots per inch.",
+        Create("dpi", Values.Integer(1, ushort.MaxValue),
+            "Resolution to record in the output metadata, in dots per inch.",
             "the format's default", "300", Set<int>((t, v) => t with { Dpi = v }),
             t => TransformSerializer.Number(t.Dpi)),
         Create("progressive", Values.Flag, "Writes a progressive JPEG, or an interlaced PNG or GIF.",

@@ -2,8 +2,6 @@ using Values = Millrace.Imaging.Transforms.TransformValues;
 
 namespace Millrace.Imaging.Transforms;
 
-// This alias must be inside the namespace to take precedence over the Millrace.Core.Text namespace.
-
 public static partial class TransformParameters
 {
     private static TransformParameter[] CreateSourceParameters() =>
@@ -14,9 +12,8 @@ public static partial class TransformParameters
             "0", "2", Set<int>((t, v) => t with { Page = v }), t => TransformSerializer.NumberUnlessZero(t.Page)),
         Create("pages", Values.Integer(1, 100),
             "Number of pages or frames to use, starting at page. The pages are stacked vertically.",
-            "1", "3", Set<int>((t, v) => t with { Pages = v }), t => t.Pages == 1
-                ? null
-                : TransformSerializer.Number(t.Pages)),
+            "1", "3", Set<int>((t, v) => t with { Pages = v }),
+            t => t.Pages == 1 ? null : TransformSerializer.Number(t.Pages)),
         Create("thumbnail", Values.Flag,
             "Uses the embedded thumbnail of an AVIF image, if present, instead of the main image.",
             "false", "true", Set<bool>((t, v) => t with { Thumbnail = v }),
@@ -38,8 +35,8 @@ public static partial class TransformParameters
             "Applies a Gaussian blur that increases from zero at START to SIGMA at STOP.",
             "none", "10,down,0.5,1", Set<ProgressiveBlur>((t, v) => t with { ProgressiveBlur = v }),
             t => FilterValues.Format(t.ProgressiveBlur)),
-        Create(
-            "brightness", Values.SignedInteger(255), "Adjusts brightness by adding this value to each color channel.",
+        Create("brightness", Values.SignedInteger(255),
+            "Adjusts brightness by adding this value to each color channel.",
             "0", "-20", SetTone<int>((t, v) => t with { Brightness = v }),
             t => TransformSerializer.NumberUnlessZero(t.Tones?.Brightness ?? 0)),
         Create("contrast", Values.TenThousandths(0, 10),

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Diagnostics;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Imaging.Transforms;
@@ -67,10 +68,28 @@ public static partial class TransformParameters
     /// <summary>Finds a parameter by its case-sensitive name. Returns null if the name is unknown.</summary>
     public static TransformParameter? Find(string name) => ByName.GetValueOrDefault(name);
 
+    /// <summary>
+    /// Returns a transform with every non-default parameter of <paramref name="overrides"/> applied. The result is
+    /// not normalized.
+    /// </summary>
+    /// <param name="overrides">A canonical transform without a watermark.</param>
+    internal static Transform Overlay(Transform transform, Transform overrides)
+    {
+        if (ReferenceEquals(transform, Transform.None)) return overrides;
+        var draft = TransformDraft.Empty with { Transform = transform };
+        foreach (var parameter in All)
+        {
+            if (parameter.Write(overrides) is not { } value) continue;
+            draft = parameter.Read(draft, value)
+                ?? throw new UnreachableException($"The canonical value {parameter.Name}={value} cannot be parsed.");
+        }
+        return draft.Transform;
+    }
+
     private static string DescribeDefaultsByFormat(Func<EncoderCapabilities, int?> ability) =>
         string.Join(", ", ImageFormats.OutputFormats
-        .Where(format => ability(EncodingDefaults.GetCapabilities(format)) is not null)
-        .Select(format => $"{format.Name()} {ability(EncodingDefaults.GetCapabilities(format))}"));
+            .Where(format => ability(EncodingDefaults.GetCapabilities(format)) is not null)
+            .Select(format => $"{format.Name()} {ability(EncodingDefaults.GetCapabilities(format))}"));
 
     private static TransformParameter Create<T>(
         string name, ParameterValue<T> value, string description, string fallback, string example,

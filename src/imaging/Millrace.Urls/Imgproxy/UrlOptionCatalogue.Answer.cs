@@ -1,6 +1,7 @@
 using System.Globalization;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
+using static Millrace.Urls.Imgproxy.TransformSetters;
 using static Millrace.Urls.Imgproxy.UrlOption;
 
 namespace Millrace.Urls.Imgproxy;
@@ -15,8 +16,8 @@ public static partial class UrlOptionCatalogue
     private static UrlOption[] CreateResponseOptions() =>
     [
         Create("skip_processing", ["skp", "sp"], "a colon-separated list of formats",
-            "Returns the source image unprocessed if its format is in the list and the output format is the "
-            + "same.", ReadSkipFormats),
+            "Returns the source image unprocessed if its format is in the list and the output format is the same.",
+            ReadSkipFormats),
         Create("raw", [], BooleanSyntax, "Returns the source file unprocessed. Default: false.",
             (ref d, ref a) => a.ReadBoolean(ref d.IsRaw)),
         Create("cachebuster", ["cb"], "any text",
@@ -33,8 +34,8 @@ public static partial class UrlOptionCatalogue
         Create("fallback_image_url", ["fiu"], $"a URL in {Base64}",
             "URL of the image to return if the source image cannot be fetched or processed.",
             ReadFallback, mayBeEmpty: true),
-        Create(
-            "bypass_cache", ["bc"], BooleanSyntax, "Neither reads from nor writes to the result cache. Default: false.",
+        Create("bypass_cache", ["bc"], BooleanSyntax,
+            "Neither reads from nor writes to the result cache. Default: false.",
             (ref d, ref a) => a.ReadBoolean(ref d.BypassesCache)),
         Create("cache_tags", ["ct"], "a colon-separated list of tags",
             "Tags that can be used to purge the result from the cache.",
@@ -46,21 +47,15 @@ public static partial class UrlOptionCatalogue
 
     private static UrlOption[] CreateLimitOptions() =>
     [
-        CreateLimitOption(
-            "max_src_resolution", "msr", MegapixelSyntax, "Maximum resolution of the source image, in megapixels.",
+        CreateLimitOption("max_src_resolution", "msr", MegapixelSyntax,
+            "Maximum resolution of the source image, in megapixels.",
             (ref d, ref a) => ReadMegapixels(ref d.PixelsMax, ref a)),
         CreateLimitOption("max_src_file_size", "msfs", "a non-negative integer, where 0 selects the server's limit",
             "Maximum size of the source file, in bytes.",
             (ref d, ref a) => a.ReadInteger(ref d.SourceBytesMax, 0, int.MaxValue)),
-        CreateLimitOption(
-            "max_animation_frames", "maf", "an integer of 1 or more", "Maximum number of animation frames to keep.",
-            (ref d, ref a) =>
-        {
-            var frames = 0;
-            if (!a.ReadInteger(ref frames, 1, int.MaxValue)) return false;
-            d.FramesMax = Math.Min(frames, TransformValues.FramesMax);
-            return true;
-        }),
+        CreateLimitOption("max_animation_frames", "maf", "an integer of 1 or more",
+            "Maximum number of animation frames to keep.",
+            SetInteger(1, int.MaxValue, (t, v) => t with { FramesMax = Math.Min(v, TransformValues.FramesMax) })),
         CreateLimitOption("max_animation_frame_resolution", "mafr", MegapixelSyntax,
             "Maximum resolution of each animation frame, in megapixels. For animations, this option replaces "
             + "max_src_resolution, which limits the total of all frames.",
@@ -142,8 +137,8 @@ public static partial class UrlOptionCatalogue
         var text = arguments.ReadNext();
         var isEncoded = false;
         arguments.ReadBoolean(ref isEncoded);
-        draft.FileName = text.IsEmpty ? null : isEncoded
-            ? SourceDecoder.FromBase64(text)
+        draft.FileName = text.IsEmpty ? null
+            : isEncoded ? SourceDecoder.FromBase64(text)
             : SourceDecoder.Unescape(text);
         return text.IsEmpty || draft.FileName is { } name && !name.Any(char.IsControl);
     }

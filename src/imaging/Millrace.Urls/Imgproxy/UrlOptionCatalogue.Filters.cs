@@ -36,7 +36,8 @@ public static partial class UrlOptionCatalogue
         var (weight, divider) = (1m, 24m);
         if (!ReadDecimal(ref weight, ref arguments, 1_000) || !ReadDecimal(ref divider, ref arguments, 1_000))
             return false;
-        draft.Unsharp = mode is "none" ? null : new Unsharp(weight, divider, mode is "always");
+        var mask = mode is "none" ? null : new Unsharp(weight, divider, mode is "always");
+        draft.Transform = draft.Transform with { Unsharp = mask };
         return weight > 0 && divider > 0;
     }
 
@@ -51,7 +52,8 @@ public static partial class UrlOptionCatalogue
             // Skip empty areas, which have no effect.
             if (area.Width > 0 && area.Height > 0) areas.Add(area);
         }
-        draft.BlurAreas = sigma == 0 || areas.Count == 0 ? null : new BlurAreas(sigma, areas);
+        var blur = sigma == 0 || areas.Count == 0 ? null : new BlurAreas(sigma, areas);
+        draft.Transform = draft.Transform with { BlurAreas = blur };
         return true;
     }
 
@@ -68,7 +70,8 @@ public static partial class UrlOptionCatalogue
     {
         var sigma = 0m;
         if (!arguments.ReadSigma(ref sigma, 0.3, 100) || !ReadFade(ref arguments, out var fade)) return false;
-        draft.ProgressiveBlur = sigma == 0 ? null : new ProgressiveBlur(sigma, fade);
+        var blur = sigma == 0 ? null : new ProgressiveBlur(sigma, fade);
+        draft.Transform = draft.Transform with { ProgressiveBlur = blur };
         return true;
     }
 

@@ -35,39 +35,36 @@ public static partial class UrlOptionCatalogue
         Create("colorize", ["col"],
             "OPACITY:COLOR:KEEP_ALPHA, where OPACITY is from 0 to 1, COLOR is 3 or 6 hex digits, and KEEP_ALPHA is 1 "
             + "or 0",
-            "Overlays the image with a color (default 000000). KEEP_ALPHA preserves the original "
-            + "transparency.", ReadColorize),
+            "Overlays the image with a color (default 000000). KEEP_ALPHA preserves the original transparency.",
+            ReadColorize),
         Create("gradient", ["gr"],
-            $"OPACITY:COLOR:DIRECTION:START:STOP, where OPACITY is from 0 to 1, COLOR is 3 or 6 hex digits, "
-                + $"{FadeSyntax}",
+            "OPACITY:COLOR:DIRECTION:START:STOP, where OPACITY is from 0 to 1, COLOR is 3 or 6 hex digits, "
+            + FadeSyntax,
             "Overlays a gradient from transparent at START to COLOR (default 000000) at STOP. By default, the gradient "
             + "runs from the top edge to the bottom edge.", ReadGradient),
     ];
 
     private static bool ReadBrightness(ref UrlDraft draft, ref OptionArguments arguments)
     {
-        var tones = draft.Tones ?? Tones.None;
-        var value = tones.Brightness;
+        var value = draft.Tones.Brightness;
         var read = arguments.ReadInteger(ref value, -255, 255);
-        draft.Tones = tones with { Brightness = value };
+        draft.Tones = draft.Tones with { Brightness = value };
         return read;
     }
 
     private static bool ReadContrast(ref UrlDraft draft, ref OptionArguments arguments)
     {
-        var tones = draft.Tones ?? Tones.None;
-        var value = tones.Contrast;
+        var value = draft.Tones.Contrast;
         var read = ReadDecimal(ref value, ref arguments, 10);
-        draft.Tones = tones with { Contrast = value };
+        draft.Tones = draft.Tones with { Contrast = value };
         return read;
     }
 
     private static bool ReadSaturation(ref UrlDraft draft, ref OptionArguments arguments)
     {
-        var tones = draft.Tones ?? Tones.None;
-        var value = tones.Saturation;
+        var value = draft.Tones.Saturation;
         var read = ReadDecimal(ref value, ref arguments, 10);
-        draft.Tones = tones with { Saturation = value };
+        draft.Tones = draft.Tones with { Saturation = value };
         return read;
     }
 
@@ -76,7 +73,7 @@ public static partial class UrlOptionCatalogue
         var (intensity, color) = (0m, LightGray);
         if (!ReadDecimal(ref intensity, ref arguments, 1) || !ReadOpaqueColor(ref color, ref arguments)) return false;
         var tone = intensity == 0 ? (Monochrome?)null : new Monochrome(intensity, color);
-        draft.Tones = (draft.Tones ?? Tones.None) with { Monochrome = tone };
+        draft.Tones = draft.Tones with { Monochrome = tone };
         return true;
     }
 
@@ -86,7 +83,7 @@ public static partial class UrlOptionCatalogue
         if (!ReadDecimal(ref intensity, ref arguments, 1)) return false;
         if (!ReadOpaqueColor(ref dark, ref arguments) || !ReadOpaqueColor(ref light, ref arguments)) return false;
         var tone = intensity == 0 ? (Duotone?)null : new Duotone(intensity, dark, light);
-        draft.Tones = (draft.Tones ?? Tones.None) with { Duotone = tone };
+        draft.Tones = draft.Tones with { Duotone = tone };
         return true;
     }
 
@@ -96,7 +93,7 @@ public static partial class UrlOptionCatalogue
         if (!ReadDecimal(ref opacity, ref arguments, 1) || !ReadOpaqueColor(ref color, ref arguments)) return false;
         arguments.ReadBoolean(ref keepsAlpha);
         var tone = opacity == 0 ? (Colorize?)null : new Colorize(opacity, color, keepsAlpha);
-        draft.Tones = (draft.Tones ?? Tones.None) with { Colorize = tone };
+        draft.Tones = draft.Tones with { Colorize = tone };
         return true;
     }
 
@@ -106,7 +103,7 @@ public static partial class UrlOptionCatalogue
         if (!ReadDecimal(ref opacity, ref arguments, 1) || !ReadOpaqueColor(ref color, ref arguments)) return false;
         if (!ReadFade(ref arguments, out var fade)) return false;
         var tone = opacity == 0 ? (Gradient?)null : new Gradient(opacity, color, fade);
-        draft.Tones = (draft.Tones ?? Tones.None) with { Gradient = tone };
+        draft.Tones = draft.Tones with { Gradient = tone };
         return true;
     }
 

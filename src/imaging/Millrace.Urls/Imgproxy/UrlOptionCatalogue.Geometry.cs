@@ -1,0 +1,147 @@
+using Millrace.Imaging.Transforms;
+using static Millrace.Urls.Imgproxy.TransformSetters;
+using static Millrace.Urls.Imgproxy.UrlOption;
+
+namespace Millrace.Urls.Imgproxy;
+
+public static partial class UrlOptionCatalogue
+{
+    private static readonly Color Magenta = new(255, 0, 255);
+
+    private static UrlOption[] CreateGeometryOptions() =>
+    [
+        Create("page", ["pg"], "an integer from 0 to 99999",
+            "Zero-based index of the PDF or TIFF page to use. For an animation with still output, selects the frame. "
+            + "Default: 0.",
+            SetInteger(0, 99_999, (t, v) => t with { Page = v }),
+            "Animated PNG images always use the first frame."),
+        Create("pages", ["pgs"], "an integer from 1 to 100",
+            "Number of pages or frames to use, starting at page. The pages are stacked vertically. Default: 1.",
+            SetInteger(1, 100, (t, v) => t with { Pages = v }), "Only one page of a PDF is used."),
+        Create("enforce_thumbnail", ["eth"], BooleanSyntax,
+            "Uses the embedded thumbnail of an AVIF image, if present, instead of the main image. Default: false.",
+            SetBoolean((t, v) => t with { Thumbnail = v }), "HEIC thumbnails are not used."),
+        Create("gravity", ["g"], $"sm, {GravitySyntax}",
+            "Selects the part of the image to keep when cropping. sm (smart) detects the most interesting region. "
+            + "Default: ce (center).",
+            (ref d, ref a) => a.ReadGravity(ref d.Gravity)),
+        Create("crop", ["c"],
+            "WIDTH:HEIGHT:GRAVITY, where sizes of 1 or more are pixels, smaller sizes are a fraction of the source "
+            + "size, and 0 is the full width or height",
+            "Crops the source image before resizing. GRAVITY defaults to the value of the gravity option.", ReadCrop),
+        Create("crop_aspect_ratio", ["crop_ar", "car"],
+            "RATIO:ENLARGE, where RATIO is 0 (disabled) or a number from 0.01 to 100, and ENLARGE is 1 or 0",
+            "Adjusts the crop area to an aspect ratio (width divided by height). The area shrinks by default. If "
+            + "ENLARGE is 1, the area grows as far as the source image allows.",
+            ReadCropRatio),
+        Create("trim", ["t"],
+            "THRESHOLD:COLOR:EQUAL_HOR:EQUAL_VER, where THRESHOLD is an integer from 1 to 255, COLOR is 3 or 6 hex "
+            + "digits, and EQUAL_HOR and EQUAL_VER are 1 or 0",
+            "Removes borders whose color differs from COLOR by at most THRESHOLD. COLOR defaults to the color of the "
+            + "top-left pixel. EQUAL_HOR and EQUAL_VER remove the same amount from opposite edges. Animations are not "
+            + "trimmed.",
+            ReadTrim, "The color ff00ff matches only transparent pixels."),
+        Create("padding", ["pd"], "TOP:RIGHT:BOTTOM:LEFT, each an integer from 0 to 10000",
+            "Adds padding around the output, in pixels. Omitted values follow the CSS shorthand rules. Default: 0.",
+            ReadPadding),
+        Create("auto_rotate", ["ar"], BooleanSyntax,
+            "Rotates the image according to its EXIF orientation. Default: true.",
+            SetBoolean((t, v) => t with { AutoOrient = v })),
+        Create("rotate", ["rot"], "a multiple of 90", "Rotates the image clockwise by this many degrees. Default: 0.",
+            ReadRotate),
+        Create("flip", ["fl"], "HORIZONTAL:VERTICAL, each 1 or 0",
+            "Flips the image horizontally, vertically or both. Default: 0:0.",
+            (ref d, ref a) => a.ReadBoolean(ref d.FlipHorizontal) && a.ReadBoolean(ref d.FlipVertical)),
+        Create("background", ["bg"],
+            "R:G:B with values from 0 to 255, 3 or 6 hex digits, or an empty value for no background",
+            "Background color for transparent pixels, the extended canvas and padding. Default: transparent, or white "
+            + "if the output format does not support transparency.",
+            ReadBackground, mayBeEmpty: true),
+        Create("background_alpha", ["bga"], "a number from 0 to 1", "Opacity of the background color. Default: 1.",
+            (ref d, ref a) => a.ReadNumber(ref d.BackgroundAlpha, 0, 1)),
+    ];
+
+    private static bool ReadRotate(ref UrlDraft draft, ref OptionArguments arguments)
+    {
+        var degrees = 0;
+        if (!arguments.ReadInteger(ref degrees, -36_000, 36_000) || degrees % 90 != 0) return false;
+        draft.Transform = draft.Transform with { Rotate = ((degrees % 360) + 360) % 360 };
+        return true;
+    }
+
+    private static bool ReadBackground(ref UrlDraft draft, ref OptionArguments arguments)
+    {
+        Color? color = null;
+        if (!arguments.ReadColor(ref color)) return false;
+        draft.Transform = draft.Transform with { Background = color };
+        return true;
+    }
+
+    private static bool ReadCrop(ref UrlDraft draft, ref OptionArguments arguments)
+    {
+        var (width, height) = (0d, 0d);
+        if (!arguments.ReadNumber(ref width, 0, Transform.SideMax)) return false;
+        if (!arguments.ReadNumber(ref height, 0, Transform.SideMax)) return false;
+        var crop = width == 0 && height == 0 ? null : new Crop(null, null, ToCropExtent(width), ToCropExtent(height));
+        var (hasGravity, gravity) = (!arguments.IsAtEnd, draft.Gravity);
+        if (hasGravity && !arguments.ReadGravity(ref gravity)) return false;
+        draft.Transform = draft.Transform with { Crop = crop, CropGravity = hasGravity ? gravity : null };
+        return true;
+    }
+
+    private static bool ReadCropRatio(ref UrlDraft draft, ref OptionArguments arguments) =>
+        arguments.ReadNumber(ref draft.CropRatio, 0, 100) && draft.CropRatio is 0 or >= 0.01
+        && arguments.ReadBoolean(ref draft.CropGrows);
+
+    private static bool ReadTrim(ref UrlDraft draft, ref OptionArguments arguments)
+    {
+        var (threshold, color) = (draft.Transform.Trim ?? 0, draft.Transform.TrimColor);
+        if (!arguments.ReadInteger(ref threshold, 1, byte.MaxValue)) return false;
+        var digits = arguments.ReadNext();
+        if (!digits.IsEmpty && !OptionArguments.TryParseHexColor(digits, ref color)) return false;
+        draft.Transform = draft.Transform with
+        {
+            Trim = UrlTransformBuilder.NullIfZero(threshold),
+            TrimColor = color == Magenta ? default(Color) : color,
+            TrimEqual = ReadTrimAxes(draft.Transform.TrimEqual, ref arguments),
+            TrimAnimations = false,
+        };
+        return true;
+    }
+
+    private static TrimAxes ReadTrimAxes(TrimAxes current, ref OptionArguments arguments)
+    {
+        var (horizontal, vertical) = (current.HasFlag(TrimAxes.Horizontal), current.HasFlag(TrimAxes.Vertical));
+        arguments.ReadBoolean(ref horizontal);
+        arguments.ReadBoolean(ref vertical);
+        return (horizontal ? TrimAxes.Horizontal : 0) | (vertical ? TrimAxes.Vertical : 0);
+    }
+
+    private static Extent ToCropExtent(double length) => length switch
+    {
+        0 => new Extent(Geometry.FullScale, IsShare: true),
+        < 1 => new Extent(Math.Max(1, (int)Math.Round(length * Geometry.FullScale)), IsShare: true),
+        _ => new Extent((int)length),
+    };
+
+    // As in CSS, an omitted side takes the value of the opposite side, or of the top if only one value is given.
+    private static bool ReadPadding(ref UrlDraft draft, ref OptionArguments arguments)
+    {
+        var padding = draft.Transform.Padding;
+        for (var index = 0; index < 4; index++)
+        {
+            var side = -1;
+            if (!arguments.ReadInteger(ref side, 0, TransformValues.BorderMax)) return false;
+            if (side < 0) continue;
+            padding = index switch
+            {
+                0 => new Padding(side, side, side, side),
+                1 => padding with { Right = side, Left = side },
+                2 => padding with { Bottom = side },
+                _ => padding with { Left = side },
+            };
+        }
+        draft.Transform = draft.Transform with { Padding = padding };
+        return true;
+    }
+}
