@@ -16,12 +16,11 @@ public static class WebComposition
     private const int HeadersMax = 64;
 
     /// <summary>Registers the common Kestrel limits, graceful shutdown and error responses.</summary>
-    public static void AddWebDefaults<TOptions>(
-        this IServiceCollection services, ProblemWriter problems, Func<TOptions, DrainTimes> drainTimes)
-        where TOptions : class, IServerLimits
+    public static void AddWebDefaults<TOptions>(this IServiceCollection services, ProblemWriter problems)
+        where TOptions : HttpServerOptions
     {
         services.TryAddSingleton<ResponseCounters>();
-        services.AddSingleton(provider => drainTimes(provider.GetRequiredService<IOptions<TOptions>>().Value));
+        services.AddSingleton(provider => provider.GetRequiredService<IOptions<TOptions>>().Value.GetDrainTimes());
         services.AddSingleton<Draining>();
         services.AddHostedService(provider => provider.GetRequiredService<Draining>());
         services.AddOptions<HostOptions>()
@@ -59,7 +58,7 @@ public static class WebComposition
         app.Use(next => context => DefaultDeny.HandleAsync(context, next));
     }
 
-    private static void ConfigureLimits(KestrelServerOptions server, IServerLimits options)
+    private static void ConfigureLimits(KestrelServerOptions server, HttpServerOptions options)
     {
         server.AddServerHeader = false;
         var limits = server.Limits;

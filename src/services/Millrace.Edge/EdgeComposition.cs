@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
@@ -25,6 +24,8 @@ using Millrace.Edge.Http.Telemetry;
 using Millrace.Identity.Following;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Web.Health;
+using Millrace.Web.OpenApi;
 
 namespace Millrace.Edge;
 
@@ -53,8 +54,8 @@ public static class EdgeComposition
         services.AddSingleton<RequestLog>();
         services.AddSingleton<ConversionProgress>();
         services.AddSingleton<ReadinessProbe>();
-        services.AddSingleton<HealthEndpoints>();
-        services.AddSingleton<ServiceEndpoint>();
+        services.AddSingleton<EdgeReadiness>();
+        services.AddSingleton<EdgeStatus>();
         services.AddSingleton<BodyReader>();
         services.AddSingleton<RequestMetering>();
         services.AddSingleton<ConvertErrorHandler>();
@@ -72,7 +73,7 @@ public static class EdgeComposition
     {
         var requests = app.Services.GetRequiredService<RequestLog>();
         app.Use(next => context => requests.HandleAsync(context, next));
-        app.UseWebDefaults(new EdgeResponseClassifier(), DescriptionRoutes.PagePath);
+        app.UseWebDefaults(new EdgeResponseClassifier(), ApiReferencePage.Path);
         ImageUrlComposition.Use(app);
         IdentityComposition.Use(app);
         var rates = app.Services.GetRequiredService<RateGate>();
@@ -93,19 +94,11 @@ public static class EdgeComposition
         WebhooksComposition.Map(routes, services);
         UsageComposition.Map(routes, services);
         var anonymous = routes.MapGroup("").AllowAnonymous();
-        anonymous.MapGet(ServiceDefinition.Path, services.GetRequiredService<ServiceEndpoint>().HandleAsync);
-        MapHealth(anonymous, services.GetRequiredService<HealthEndpoints>());
+        anonymous.MapService(ServiceDefinition.Edge, services.GetRequiredService<EdgeStatus>().Write);
+        // /health is the imgproxy health path, so existing health checks keep working after a migration. Some load
+        // balancers append a query string and would treat a 400 response as a failed check.
+        anonymous.MapApiHealth(services.GetRequiredService<EdgeReadiness>().HandleAsync, "/health").ValidatesOwnQuery();
         DescriptionRoutes.Map(anonymous);
-    }
-
-    private static void MapHealth(RouteGroupBuilder routes, HealthEndpoints health)
-    {
-        // Some load balancers use HEAD. Others append a query string and would treat a 400 response as a failed check.
-        string[] methods = [HttpMethods.Get, HttpMethods.Head];
-        routes.MapMethods("/health/live", methods, HealthEndpoints.LiveAsync).DisableHttpMetrics().ValidatesOwnQuery();
-        // This is the imgproxy health path, so existing health checks keep working after a migration.
-        routes.MapMethods("/health", methods, HealthEndpoints.LiveAsync).DisableHttpMetrics().ValidatesOwnQuery();
-        routes.MapMethods("/health/ready", methods, health.ReadyAsync).DisableHttpMetrics().ValidatesOwnQuery();
     }
 
     // Without API keys there is no feed that reports other edges, and tenants have no limits to divide.
@@ -121,8 +114,7 @@ public static class EdgeComposition
 
     private static void AddServing(IServiceCollection services)
     {
-        services.AddWebDefaults<ServingOptions>(
-            new ProblemWriter(ProblemKinds.FromStatus), serving => new(serving.DrainDelay, serving.DrainTimeout));
+        services.AddWebDefaults<ServingOptions>(new ProblemWriter(ProblemKinds.FromStatus));
         services.AddSingleton<IConfigureOptions<KestrelServerOptions>, KestrelLimits>();
         services.AddSingleton<IMemoryPoolFactory<byte>, BlockPool>();
     }

@@ -1,9 +1,11 @@
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
+using Millrace.Core.Availability;
 using Millrace.Management.Callers;
 using Millrace.Management.Edges;
 using Millrace.Management.OpenApi;
@@ -12,6 +14,8 @@ using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 using Millrace.Management.Serving;
 using Millrace.Management.Store;
+using Millrace.Web.Health;
+using Millrace.Web.OpenApi;
 
 namespace Millrace.Management;
 
@@ -36,9 +40,8 @@ public static class ManagementHttp
         services.AddSingleton<IValidateOptions<OidcOptions>, OidcIssuerValidator>();
         AddAuthenticators(services, seed);
         services.AddSingleton<FeedEndpoints>();
-        services.AddWebDefaults<ServingOptions>(
-            new ProblemWriter(ProblemKinds.FromStatus), serving => new(serving.DrainDelay, serving.StopTimeout));
-        services.AddSingleton<HealthEndpoints>();
+        services.AddWebDefaults<ServingOptions>(new ProblemWriter(ProblemKinds.FromStatus));
+        services.AddSingleton<ManagementReadiness>();
         services.AddSingleton<ManagementApi>();
         services.AddSingleton<IConfigureOptions<KestrelServerOptions>, KestrelLimits>();
         return services;
@@ -53,12 +56,12 @@ public static class ManagementHttp
             context.Response.Headers.CacheControl = "no-store";
             return next(context);
         });
-        app.UseWebDefaults(new ManagementResponseClassifier(), DescriptionRoutes.PagePath);
+        app.UseWebDefaults(new ManagementResponseClassifier(), ApiReferencePage.Path);
         app.Use(next => context => gate.HandleAsync(context, next));
         var routes = new RouteTable(app);
         app.Services.GetRequiredService<FeedEndpoints>().Map(routes);
         app.Services.GetRequiredService<ManagementApi>().Map(routes);
-        app.Services.GetRequiredService<HealthEndpoints>().Map(routes);
+        MapHealth(routes, app.Services);
         DescriptionRoutes.Map(routes);
         return app;
     }
@@ -92,6 +95,15 @@ public static class ManagementHttp
     /// <exception cref="ManagementStoreException">The database is unreachable or not writable.</exception>
     public static Task OpenManagementStoreAsync(this IServiceProvider services, CancellationToken cancellationToken) =>
         services.GetRequiredService<DatabaseMigrator>().RunAsync(cancellationToken);
+
+    private static void MapHealth(RouteTable routes, IServiceProvider services)
+    {
+        var readiness = services.GetRequiredService<ManagementReadiness>();
+        routes.MapExternal(AccessPolicy.Everybody, host => host.MapApiHealth(readiness.HandleAsync));
+        routes.Map(
+            [HttpMethods.Get], ServiceDefinition.Path, AccessPolicy.Everybody, QueryNames.None,
+            ServiceEndpoint.CreateHandler(services, ServiceDefinition.Management));
+    }
 
     private static void AddAuthenticators(IServiceCollection services, int seed)
     {

@@ -6,6 +6,7 @@ using Millrace.Hosting.Configuration;
 using Millrace.Identity;
 using Millrace.Identity.Following;
 using Millrace.Queue.Rabbit;
+using Millrace.Web.Health;
 using Millrace.Webhooks;
 
 namespace Millrace.Hosting.Roles;
@@ -41,11 +42,8 @@ internal static class WebhooksRole
     {
         app.MapMillraceTelemetry();
         app.MapService(ServiceDefinition.Webhooks);
-        app.MapGet("/health/live", () => Results.Text("ok\n"));
-        app.MapGet(
-            "/health/ready", (SenderHealth health) => (GetIdentityUnreadyReason(app) ?? health.Unready) is { } reason
-            ? Results.Text(reason + "\n", statusCode: StatusCodes.Status503ServiceUnavailable)
-            : Results.Text("ok\n"));
+        app.MapBackgroundHealth(
+            () => GetIdentityUnreadyReason(app) ?? app.Services.GetRequiredService<SenderHealth>().Unready);
     }
 
     private static string? GetIdentityUnreadyReason(WebApplication app) =>

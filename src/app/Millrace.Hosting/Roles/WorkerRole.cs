@@ -6,6 +6,7 @@ using Millrace.Edge.Http.Telemetry;
 using Millrace.Hosting.Configuration;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Queue.Rabbit;
+using Millrace.Web.Health;
 using Millrace.Worker;
 using Millrace.Worker.Leases;
 using Millrace.Worker.Pool;
@@ -41,17 +42,14 @@ internal static class WorkerRole
         app.MapMillraceTelemetry();
         var pool = app.Services.GetRequiredService<KernelPool>();
         app.MapService(ServiceDefinition.Worker, writer => KernelBuild.WriteFormats(writer, [pool.Build]));
-        app.MapGet("/health/live", () => Results.Text("ok\n"));
-        app.MapGet("/health/ready", (LeaseHealth health, IPoisonLedger ledger, IEnumerable<IReadinessCheck> parts) =>
-            GetUnreadyReason(health, ledger, parts) is { } reason
-                ? Results.Text(reason + "\n", statusCode: StatusCodes.Status503ServiceUnavailable)
-                : Results.Text("ok\n"));
+        app.MapBackgroundHealth(() => GetUnreadyReason(app.Services));
     }
 
-    private static string? GetUnreadyReason(
-        LeaseHealth health, IPoisonLedger ledger, IEnumerable<IReadinessCheck> parts) =>
-        health.NotReadyReason ?? ledger.LagReason
-        ?? parts.Select(part => part.NotReadyReason).FirstOrDefault(reason => reason is not null);
+    private static string? GetUnreadyReason(IServiceProvider services) =>
+        services.GetRequiredService<LeaseHealth>().NotReadyReason
+        ?? services.GetRequiredService<IPoisonLedger>().LagReason
+        ?? services.GetServices<IReadinessCheck>().Select(part => part.NotReadyReason)
+            .FirstOrDefault(reason => reason is not null);
 
     private static string GetReadyMessage(WebApplication app, string address) =>
         $"millrace worker is ready: health and metrics at {address}";

@@ -5,6 +5,7 @@ using Millrace.Core.Availability;
 using Millrace.Edge.Http.Telemetry;
 using Millrace.Hosting.Roles;
 using Millrace.Roles;
+using Millrace.Web.Health;
 
 namespace Millrace.Bills;
 
@@ -152,10 +153,7 @@ internal static class BillCommand
     {
         app.MapMillraceTelemetry();
         app.MapService(ServiceDefinition.Billing);
-        app.MapGet("/health/live", () => Results.Text("ok\n"));
-        app.MapGet("/health/ready", (BillingHealth health) => health.Unready is { } reason
-            ? Results.Text(reason + "\n", statusCode: StatusCodes.Status503ServiceUnavailable)
-            : Results.Text("ok\n"));
+        app.MapBackgroundHealth(() => app.Services.GetRequiredService<BillingHealth>().Unready);
     }
 
     private static string GetReadyMessage(WebApplication app, string address) =>

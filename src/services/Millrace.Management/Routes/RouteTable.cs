@@ -21,7 +21,7 @@ internal sealed class RouteTable(IEndpointRouteBuilder routes)
             ? ProblemWriter.WriteAsync(context, problem)
             : serve(context))).WithMetadata(access, query);
 
-    /// <summary>Maps endpoints from a third-party library, without validating their query parameters.</summary>
+    /// <summary>Maps endpoints from another library, without validating their query parameters.</summary>
     public void MapExternal(AccessPolicy access, Func<IEndpointRouteBuilder, IEndpointConventionBuilder> map) =>
         map(routes).WithMetadata(access, QueryNames.Any);
 }

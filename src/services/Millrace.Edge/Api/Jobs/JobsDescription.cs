@@ -3,9 +3,9 @@ using Microsoft.OpenApi;
 using Millrace.Core.Jobs;
 using Millrace.Edge.Api.OpenApi;
 using Millrace.Edge.Conversion;
-using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Formats;
-using static Millrace.Edge.Api.OpenApi.Schemas;
+using Millrace.Web.OpenApi;
+using static Millrace.Web.OpenApi.Schemas;
 
 namespace Millrace.Edge.Api.Jobs;
 
@@ -17,25 +17,18 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
     public Task TransformAsync(
         OpenApiDocument document, OpenApiDocumentTransformerContext context, CancellationToken cancellationToken)
     {
-        document.Components ??= new();
-        document.Components.Schemas ??= new Dictionary<string, IOpenApiSchema>();
-        document.Components.Schemas[JobSchema] = DescribeJob(document);
-        Add(document, JobResponse.Path, HttpMethod.Post, DescribeSubmit(document));
-        Add(document, JobResponse.Path, HttpMethod.Get, DescribeList(document));
-        Add(document, JobResponse.Path + "/{id}", HttpMethod.Get, DescribeGet(document));
-        Add(document, JobResponse.Path + "/{id}", HttpMethod.Delete, DescribeCancel(document));
-        Add(document, JobResponse.Path + "/{id}/result", HttpMethod.Get, DescribeResult(document, isNamed: false));
-        Add(document, JobResponse.Path + "/{id}/result/{name}", HttpMethod.Get,
+        document.AddSchema(JobSchema, DescribeJob(document));
+        document.AddOperation(JobResponse.Path, HttpMethod.Post, DescribeSubmit(document));
+        document.AddOperation(JobResponse.Path, HttpMethod.Get, DescribeList(document));
+        document.AddOperation(JobResponse.Path + "/{id}", HttpMethod.Get, DescribeGet(document));
+        document.AddOperation(JobResponse.Path + "/{id}", HttpMethod.Delete, DescribeCancel(document));
+        document.AddOperation(
+            JobResponse.Path + "/{id}/result", HttpMethod.Get, DescribeResult(document, isNamed: false));
+        document.AddOperation(JobResponse.Path + "/{id}/result/{name}", HttpMethod.Get,
             DescribeResult(document, isNamed: true));
-        Add(document, UploadEndpoint.Path, HttpMethod.Post, DescribeUpload(document));
+        document.AddOperation(UploadEndpoint.Path, HttpMethod.Post, DescribeUpload(document));
         AddPreference(document);
         return Task.CompletedTask;
-    }
-
-    private static void Add(OpenApiDocument document, string path, HttpMethod method, OpenApiOperation operation)
-    {
-        if (!document.Paths.TryGetValue(path, out var item)) document.Paths[path] = item = new OpenApiPathItem();
-        ((OpenApiPathItem)item).AddOperation(method, operation);
     }
 
     // Documents the Prefer header, which turns a conversion request into a job.
@@ -203,7 +196,7 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
         .. DescribeImageProperties(),
         ("damaged", Flag("True if the source image had missing or corrupt pixel data.")),
         ("etag", Text()),
-        ("problem", new OpenApiSchemaReference(ApiDescription.ProblemSchema, document)),
+        ("problem", new OpenApiSchemaReference(ProblemDescription.SchemaName, document)),
     ]).WithRequired("name", "transform");
 
     private static (string, IOpenApiSchema)[] DescribeImageProperties() =>
@@ -214,16 +207,11 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
     ];
 
     private static OpenApiResponses DescribeResponses(
-        OpenApiDocument document, int[] refusals, params (string Status, IOpenApiResponse Answer)[] answers)
+        OpenApiDocument document, int[] errorStatuses, params (string Status, IOpenApiResponse Answer)[] answers)
     {
         var responses = new OpenApiResponses();
         foreach (var (status, answer) in answers) responses[status] = answer;
-        foreach (var status in refusals)
-        {
-            var kinds = ProblemKinds.All.Where(kind => kind.Status == status).ToArray();
-            responses[$"{status}"] = ApiDescription.DescribeProblems(kinds, document);
-        }
-        return responses;
+        return responses.WithProblems(document, ApiDescription.GetProblems(errorStatuses));
     }
 
     private static OpenApiResponse Job(OpenApiDocument document, string description) =>

@@ -7,6 +7,7 @@ using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
+using Millrace.Web.OpenApi;
 
 namespace Millrace.Edge.Api.OpenApi;
 
@@ -17,11 +18,6 @@ namespace Millrace.Edge.Api.OpenApi;
 /// </summary>
 internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTransformer
 {
-    /// <summary>The name of the error response schema.</summary>
-    public const string ProblemSchema = "Problem";
-    private const string KeyScheme = "key";
-    private const string ProblemMediaType = "application/problem+json";
-
     /// <summary>The errors that the convert endpoint never returns.</summary>
     private static readonly ProblemKind[] ExcludedProblems =
         [
@@ -49,12 +45,11 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
         };
         // Remove the trailing slash, because paths already start with one.
         foreach (var server in document.Servers ?? []) server.Url = server.Url?.TrimEnd('/');
-        document.Components ??= new();
-        document.Components.Schemas ??= new Dictionary<string, IOpenApiSchema>();
-        document.Components.Schemas[ProblemSchema] = DescribeProblem();
+        document.AddProblemSchema(ProblemKinds.All);
         // An empty security requirement means that no authentication is required.
-        document.Security = [new()];
-        if (callers is ApiKeyCallerSource) DescribeKeys(document);
+        document.Security = callers is ApiKeyCallerSource
+            ? [document.AddBearerScheme("key", "An API key, which starts with mr_.")]
+            : [new()];
         document.Paths[ConvertEndpoint.Path] = new OpenApiPathItem
         {
             Operations = new() { [HttpMethod.Post] = DescribeConvert(document) },
@@ -62,17 +57,9 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
         return Task.CompletedTask;
     }
 
-    private static void DescribeKeys(OpenApiDocument document)
-    {
-        document.Components!.SecuritySchemes ??= new Dictionary<string, IOpenApiSecurityScheme>();
-        document.Components.SecuritySchemes[KeyScheme] = new OpenApiSecurityScheme
-        {
-            Type = SecuritySchemeType.Http,
-            Scheme = "bearer",
-            Description = "An API key, which starts with mr_.",
-        };
-        document.Security = [new() { [new OpenApiSecuritySchemeReference(KeyScheme, document)] = [] }];
-    }
+    /// <summary>Returns all of the edge's errors that have one of the given status codes.</summary>
+    public static IEnumerable<ProblemKind> GetProblems(params int[] statuses) =>
+        statuses.SelectMany(status => ProblemKinds.All.Where(kind => kind.Status == status));
 
     private static OpenApiOperation DescribeConvert(OpenApiDocument document) => new()
     {
@@ -153,11 +140,7 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
         // The 304 response is documented on the If-None-Match header instead. Listing it here makes generated clients
         // return no value.
         var responses = new OpenApiResponses { ["200"] = DescribeImage() };
-        foreach (var kinds in ProblemKinds.All.Except(ExcludedProblems).GroupBy(kind => kind.Status))
-        {
-            responses[$"{kinds.Key}"] = DescribeProblems([.. kinds], document);
-        }
-        return responses;
+        return responses.WithProblems(document, ProblemKinds.All.Except(ExcludedProblems));
     }
 
     private static OpenApiResponse DescribeImage() => new()
@@ -165,74 +148,21 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
         Description = "The converted image.",
         Headers = new Dictionary<string, IOpenApiHeader>
         {
-            ["ETag"] = Header("A strong ETag, which is the same for the same source image, transform and build."),
-            [RateHeaders.Policy] = Header(
+            ["ETag"] = Schemas.ResponseHeader(
+                "A strong ETag, which is the same for the same source image, transform and build."),
+            [RateHeaders.Policy] = Schemas.ResponseHeader(
                 "The tenant's rate limit: q requests per w seconds. Sent only to clients that use an API key."),
-            [RateHeaders.Remaining] = Header("The remaining quota: at most r requests in the next t seconds."),
-            ["Server-Timing"] = Header(
+            [RateHeaders.Remaining] = Schemas.ResponseHeader(
+                "The remaining quota: at most r requests in the next t seconds."),
+            ["Server-Timing"] = Schemas.ResponseHeader(
                 "The durations of auth, admit, read, queue, convert and total, in milliseconds."),
-            [ProblemWriter.JobHeader] = Header("The request ID, a version 7 UUID."),
-            ["Vary"] = Header("Set to Accept if the output format was selected from the Accept header."),
-            [ConvertEndpoint.DamagedHeader] = Header(
+            [ProblemWriter.JobHeader] = Schemas.ResponseHeader("The request ID, a version 7 UUID."),
+            ["Vary"] = Schemas.ResponseHeader(
+                "Set to Accept if the output format was selected from the Accept header."),
+            [ConvertEndpoint.DamagedHeader] = Schemas.ResponseHeader(
                 "Set to true if the source image had missing or corrupt pixel data."),
         },
         Content = ImageFormats.OutputFormats.ToDictionary(
             format => format.MediaType(), _ => new OpenApiMediaType { Schema = Schemas.Binary() }),
     };
-
-    /// <summary>Describes the error responses for one status code.</summary>
-    internal static OpenApiResponse DescribeProblems(ProblemKind[] kinds, OpenApiDocument document)
-    {
-        var response = new OpenApiResponse
-        {
-            Description = string.Join("\n", kinds.Select(kind => $"- `{kind.Code}`: {kind.Title}. {kind.Advice}")),
-            Content = new Dictionary<string, OpenApiMediaType>
-            {
-                [ProblemMediaType] = new OpenApiMediaType
-                {
-                    Schema = new OpenApiSchemaReference(ProblemSchema, document),
-                    Example = CreateExample(kinds[0]),
-                },
-            },
-        };
-        if (kinds[0].Status is 429 or 503)
-        {
-            response.Headers = new Dictionary<string, IOpenApiHeader>
-            {
-                ["Retry-After"] = Header(
-                    "The number of seconds to wait before retrying. At least the t value of the RateLimit header."),
-            };
-        }
-        return response;
-    }
-
-    private static JsonObject CreateExample(ProblemKind kind) => new()
-    {
-        ["type"] = kind.Type,
-        ["title"] = kind.Title,
-        ["status"] = kind.Status,
-        ["detail"] = kind.Advice,
-        ["job"] = "0192d3b0-6d3f-7c55-a1f4-3c9f4f0a7b11",
-    };
-
-    private static OpenApiSchema DescribeProblem() => new()
-    {
-        Type = JsonSchemaType.Object,
-        Description = "An error response in the RFC 9457 problem details format.",
-        Required = new HashSet<string> { "type", "title", "status", "detail", "job" },
-        Properties = new Dictionary<string, IOpenApiSchema>
-        {
-            ["type"] = Schemas.Text("A stable URI that identifies the error type.",
-                ProblemKinds.All.Select(kind => kind.Type)),
-            ["title"] = Schemas.Text("A human-readable summary of the error type."),
-            ["status"] = Schemas.Integer("The HTTP status code."),
-            ["detail"] = Schemas.Text("An explanation of this error and how to resolve it."),
-            ["parameter"] = Schemas.Text("The invalid query parameter, if any."),
-            ["allowed"] = Schemas.Text("The allowed values for that parameter."),
-            ["job"] = Schemas.Text("The request ID, which is also in the Millrace-Job header."),
-        },
-    };
-
-    private static OpenApiHeader Header(string description) =>
-        new() { Description = description, Schema = Schemas.Text() };
 }

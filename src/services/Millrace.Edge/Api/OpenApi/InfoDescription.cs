@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 using Millrace.Edge.Conversion;
 using Millrace.Urls.Imgproxy;
+using Millrace.Web.OpenApi;
 
 namespace Millrace.Edge.Api.OpenApi;
 
@@ -35,13 +36,8 @@ internal sealed class InfoDescription : IOpenApiDocumentTransformer
         return Task.CompletedTask;
     }
 
-    private static OpenApiParameter Describe(UrlOption option) => new()
-    {
-        Name = option.Name,
-        In = ParameterLocation.Query,
-        Description = $"{option.Description} Use {option.Arguments}.",
-        Schema = new OpenApiSchema { Type = JsonSchemaType.String },
-    };
+    private static OpenApiParameter Describe(UrlOption option) =>
+        Schemas.Query(option.Name, $"{option.Description} Use {option.Arguments}.");
 
     private static OpenApiResponse DescribeSuccess() => new()
     {

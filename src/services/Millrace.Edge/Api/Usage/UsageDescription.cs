@@ -1,16 +1,14 @@
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 using Millrace.Edge.Api.OpenApi;
-using Millrace.Edge.Http.Problems;
-using static Millrace.Edge.Api.OpenApi.Schemas;
+using Millrace.Web.OpenApi;
+using static Millrace.Web.OpenApi.Schemas;
 
 namespace Millrace.Edge.Api.Usage;
 
 /// <summary>Adds the usage endpoint to the OpenAPI document.</summary>
 internal sealed class UsageDescription : IOpenApiDocumentTransformer
 {
-    private static readonly int[] ErrorStatuses = [400, 401, 403, 503];
-
     public Task TransformAsync(
         OpenApiDocument document, OpenApiDocumentTransformerContext context, CancellationToken cancellationToken)
     {
@@ -22,16 +20,10 @@ internal sealed class UsageDescription : IOpenApiDocumentTransformer
                 + "freshness.completeUntil is the time up to which interactive and heavy usage is complete.",
             Tags = new HashSet<OpenApiTagReference>(),
             Parameters = Parameters(),
-            Responses = new OpenApiResponses { ["200"] = DescribeResponse() },
+            Responses = new OpenApiResponses { ["200"] = DescribeResponse() }
+                .WithProblems(document, ApiDescription.GetProblems(400, 401, 403, 503)),
         };
-        foreach (var refusal in ErrorStatuses)
-        {
-            var kinds = ProblemKinds.All.Where(kind => kind.Status == refusal).ToArray();
-            operation.Responses[$"{refusal}"] = ApiDescription.DescribeProblems(kinds, document);
-        }
-        var item = new OpenApiPathItem();
-        item.AddOperation(HttpMethod.Get, operation);
-        document.Paths[UsageEndpoint.Path] = item;
+        document.AddOperation(UsageEndpoint.Path, HttpMethod.Get, operation);
         return Task.CompletedTask;
     }
 

@@ -2,8 +2,8 @@ using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 using Millrace.Core.Webhooks;
 using Millrace.Edge.Api.OpenApi;
-using Millrace.Edge.Http.Problems;
-using static Millrace.Edge.Api.OpenApi.Schemas;
+using Millrace.Web.OpenApi;
+using static Millrace.Web.OpenApi.Schemas;
 
 namespace Millrace.Edge.Api.Webhooks;
 
@@ -15,10 +15,7 @@ internal sealed class WebhooksDescription : IOpenApiDocumentTransformer
     public Task TransformAsync(
         OpenApiDocument document, OpenApiDocumentTransformerContext context, CancellationToken cancellationToken)
     {
-        document.Components ??= new();
-        document.Components.Schemas ??= new Dictionary<string, IOpenApiSchema>();
-        document.Components.Schemas[DeliverySchema] = DescribeDelivery();
-        var delivery = new OpenApiSchemaReference(DeliverySchema, document);
+        var delivery = document.AddSchema(DeliverySchema, DescribeDelivery());
         Add(document, "", HttpMethod.Get, "listDeliveries", "List webhook deliveries, newest jobs first", 200,
             Object(("deliveries", List(delivery)), ("next", NextCursor())).WithRequired("deliveries", "next"),
             [Query("limit", "Maximum number of deliveries to return. Range: 1 to 100. Default: 20.", Integer()),
@@ -41,16 +38,10 @@ internal sealed class WebhooksDescription : IOpenApiDocumentTransformer
             Summary = summary,
             Tags = new HashSet<OpenApiTagReference>(),
             Parameters = parameters,
-            Responses = new OpenApiResponses { [$"{status}"] = Json("The current delivery status.", answer) },
+            Responses = new OpenApiResponses { [$"{status}"] = Json("The current delivery status.", answer) }
+                .WithProblems(document, ApiDescription.GetProblems(path.Length == 0 ? 400 : 404, 503)),
         };
-        foreach (var refusal in path.Length == 0 ? [400, 503] : new[] { 404, 503 })
-        {
-            var kinds = ProblemKinds.All.Where(kind => kind.Status == refusal).ToArray();
-            operation.Responses[$"{refusal}"] = ApiDescription.DescribeProblems(kinds, document);
-        }
-        var item = new OpenApiPathItem();
-        item.AddOperation(method, operation);
-        document.Paths[DeliveryEndpoint.Path + path] = item;
+        document.AddOperation(DeliveryEndpoint.Path + path, method, operation);
     }
 
     private static OpenApiSchema DescribeDelivery() => Object(

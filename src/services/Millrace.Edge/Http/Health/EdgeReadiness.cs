@@ -3,11 +3,12 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Edge.Http.Problems;
 using Millrace.Identity.Following;
+using Millrace.Web.Health;
 
 namespace Millrace.Edge.Http.Health;
 
-/// <summary>The liveness and readiness endpoints.</summary>
-internal sealed class HealthEndpoints(
+/// <summary>Checks whether the edge is ready to receive traffic.</summary>
+internal sealed class EdgeReadiness(
     ConversionProgress progress, ReadinessProbe trial, Draining draining, IEnumerable<IReadinessCheck> parts,
     IOptions<HealthOptions> options, IdentityCache? known = null)
 {
@@ -19,19 +20,11 @@ internal sealed class HealthEndpoints(
     };
 
     /// <summary>
-    /// Returns 200 whenever the process can respond. A process that fails this check should be restarted.
-    /// </summary>
-    public static Task LiveAsync(HttpContext context) => WriteOkAsync(context);
-
-    /// <summary>
     /// Returns 200 if identity data is available, all dependencies are ready and conversions succeed. Otherwise,
     /// returns 503 with the reason. An edge that fails this check should receive no traffic.
     /// </summary>
-    public async Task ReadyAsync(HttpContext context)
-    {
-        var problem = await FindProblemAsync(context.RequestAborted);
-        await (problem is null ? WriteOkAsync(context) : ProblemWriter.WriteAsync(context, problem));
-    }
+    public async Task HandleAsync(HttpContext context) =>
+        await HealthEndpoints.WriteReadinessAsync(context, await FindProblemAsync(context.RequestAborted));
 
     private async Task<Problem?> FindProblemAsync(CancellationToken cancellationToken)
     {
@@ -49,12 +42,5 @@ internal sealed class HealthEndpoints(
         if (progress.SucceededWithin(ReadinessProbe.Lifetime)) return null;
         var failure = await trial.RunAsync(cancellationToken);
         return failure is null ? null : Problem.Create(ProblemKinds.TrialFailed, failure);
-    }
-
-    private static Task WriteOkAsync(HttpContext context)
-    {
-        context.Response.ContentType = "text/plain";
-        context.Response.Headers.CacheControl = "no-store";
-        return context.Response.WriteAsync("ok\n", context.RequestAborted);
     }
 }

@@ -1,10 +1,12 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Nodes;
 using Microsoft.OpenApi;
 
-namespace Millrace.Edge.Api.OpenApi;
+namespace Millrace.Web.OpenApi;
 
 /// <summary>Factory methods for OpenAPI schemas, parameters and responses.</summary>
-internal static class Schemas
+[SuppressMessage("Naming", "CA1720", Justification = "The methods are named after JSON Schema types.")]
+public static class Schemas
 {
     private const JsonSchemaType Nothing = JsonSchemaType.Null;
 
@@ -59,21 +61,25 @@ internal static class Schemas
     public static OpenApiParameter Query(string name, string description, IOpenApiSchema? schema = null) =>
         Parameter(ParameterLocation.Query, name, description, schema);
 
-    public static OpenApiParameter Header(string name, string description) =>
-        Parameter(ParameterLocation.Header, name, description, null);
+    public static OpenApiParameter Header(string name, string description, bool isRequired = false)
+    {
+        var header = Parameter(ParameterLocation.Header, name, description, null);
+        header.Required = isRequired;
+        return header;
+    }
 
     public static OpenApiParameter InPath(string name, string description) =>
         Parameter(ParameterLocation.Path, name, description, null);
 
     /// <summary>Creates a JSON response.</summary>
-    public static OpenApiResponse Json(string description, IOpenApiSchema schema) => new()
-    {
-        Description = description,
-        Content = new Dictionary<string, OpenApiMediaType>
-        {
-            ["application/json"] = new OpenApiMediaType { Schema = schema },
-        },
-    };
+    public static OpenApiResponse Json(string description, IOpenApiSchema schema) =>
+        new() { Description = description, Content = JsonContent(schema) };
+
+    public static Dictionary<string, OpenApiMediaType> JsonContent(IOpenApiSchema schema) =>
+        new() { ["application/json"] = new OpenApiMediaType { Schema = schema } };
+
+    public static OpenApiHeader ResponseHeader(string description) =>
+        new() { Description = description, Schema = Text() };
 
     private static OpenApiParameter Parameter(
         ParameterLocation place, string name, string description, IOpenApiSchema? schema) => new()
