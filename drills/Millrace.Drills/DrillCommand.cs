@@ -27,7 +27,7 @@ internal static class DrillCommand
 
     private static readonly Option<bool> Reports = new("--report")
     {
-        Description = "Print the results of all recorded runs without running any drill.",
+        Description = "Print the latest result of each drill. Runs no drills.",
     };
 
     private static readonly Option<bool> Writes = new("--guarantees")

@@ -1,4 +1,5 @@
-// Reads {secret, headers, body} as JSON from stdin, and verifies the message as any receiver would.
+// Verifies one webhook signature with the Standard Webhooks library and prints the event type. The input is a JSON
+// object with the fields secret, headers and body (Base64). Exits with an error if verification fails.
 import { Webhook } from "standardwebhooks";
 import { readFileSync } from "node:fs";
 
