@@ -39,7 +39,7 @@ static async Task<bool> PassesAsync(Action<byte[]> run, string file)
         await Task.Run(() => run(bytes)).WaitAsync(TimeSpan.FromSeconds(10));
         return true;
     }
-#pragma warning disable CA1031 // A replay reports every exception and timeout as a failed input.
+#pragma warning disable CA1031 // Replaying reports every exception and timeout as a failed input.
     catch (Exception thrown)
 #pragma warning restore CA1031
     {
