@@ -1,48 +1,8 @@
 using System.CommandLine;
-using Millrace.Admin;
-using Millrace.Bills;
-using Millrace.Config;
-using Millrace.Convert;
-using Millrace.Doctor;
-using Millrace.Health;
+using Millrace;
 using Millrace.Hosting;
-using Millrace.Init;
-using Millrace.Jobs;
-using Millrace.Pictures;
-using Millrace.Plan;
-using Millrace.Poison;
-using Millrace.Roles;
-using Millrace.Top;
-using Millrace.Url;
-using Millrace.Usage;
 
-var root = new RootCommand("Millrace resizes and converts images, as a service or on the command line.")
-{
-    ServeCommand.Create(),
-    EdgeCommand.Create(),
-    WorkerCommand.Create(),
-    WebhooksCommand.Create(),
-    ManageCommand.Create(),
-    TenantsCommand.Create(),
-    KeysCommand.Create(),
-    PlansCommand.Create(),
-    PoisonCommand.Create(),
-    PicturesCommand.Create(),
-    ConvertCommand.Create(),
-    UrlCommand.Create(),
-    JobsCommand.Create(),
-    UsageCommand.Create(),
-    BillCommand.Create(),
-    ArchiveCommand.Create(),
-    DoctorCommand.Create(),
-    HealthCommand.Create(),
-    TopCommand.Create(),
-    ConfigCommand.Create(),
-    InitCommand.Create(),
-    PlanCommand.Create(),
-};
-
-var parsed = root.Parse(args);
+var parsed = MillraceCommand.Create().Parse(args);
 var exitCode = await parsed.InvokeAsync(new InvocationConfiguration
 {
     // The default of two seconds would interrupt a service's graceful shutdown, which has its own timeouts.

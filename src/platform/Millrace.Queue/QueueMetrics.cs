@@ -20,11 +20,16 @@ public sealed class QueueMetrics
     public QueueMetrics(IMeterFactory factory)
     {
         _meter = factory.Create("Millrace.Queue");
-        _enqueued = CreateCounter("enqueued", "Number of tickets enqueued.");
-        _refused = CreateCounter("refused", "Number of tickets rejected because their lane was full.");
-        _leased = CreateCounter("leased", "Number of tickets delivered to consumers.");
-        _completed = CreateCounter("completed", "Number of tickets completed and removed from the queue.");
-        _released = CreateCounter("released", "Number of tickets returned to the queue for redelivery.");
+        _enqueued = CreateCounter(
+            "millrace.queue.enqueued", "Number of tickets enqueued.");
+        _refused = CreateCounter(
+            "millrace.queue.refused", "Number of tickets rejected because their lane was full.");
+        _leased = CreateCounter(
+            "millrace.queue.leased", "Number of tickets delivered to consumers.");
+        _completed = CreateCounter(
+            "millrace.queue.completed", "Number of tickets completed and removed from the queue.");
+        _released = CreateCounter(
+            "millrace.queue.released", "Number of tickets returned to the queue for redelivery.");
     }
 
     /// <summary>Registers the gauges for queue depth and for the age of the oldest ticket.</summary>
@@ -52,7 +57,7 @@ public sealed class QueueMetrics
     public void RecordReleased(Lane lane) => _released.Add(1, LaneTags[(int)lane]);
 
     private Counter<long> CreateCounter(string name, string description) =>
-        _meter.CreateCounter<long>($"millrace.queue.{name}", "{ticket}", description)
+        _meter.CreateCounter<long>(name, "{ticket}", description)
             .InitializeToZero("lane", Lanes.All.Select(lane => lane.Name()));
 
     private static IEnumerable<Measurement<double>> MeasureByLane(

@@ -212,6 +212,9 @@ internal sealed record ImgproxyVariable(
     /// <summary>All supported variables.</summary>
     public static IReadOnlyList<ImgproxyVariable> All => Table;
 
+    /// <summary>The unsupported variables for which <see cref="GetHint"/> has advice.</summary>
+    public static IEnumerable<string> NamesWithHint => Hints.Keys;
+
     /// <summary>Determines whether a variable is supported.</summary>
     public static bool IsKnown(string name) => Array.Exists(Table, variable => variable.Name == name);
 

@@ -1,0 +1,52 @@
+using System.CommandLine;
+using System.Runtime.CompilerServices;
+using Millrace.Admin;
+using Millrace.Bills;
+using Millrace.Config;
+using Millrace.Convert;
+using Millrace.Doctor;
+using Millrace.Health;
+using Millrace.Init;
+using Millrace.Jobs;
+using Millrace.Pictures;
+using Millrace.Plan;
+using Millrace.Poison;
+using Millrace.Roles;
+using Millrace.Top;
+using Millrace.Url;
+using Millrace.Usage;
+
+[assembly: InternalsVisibleTo("Millrace.Reference.Tests")]
+
+namespace Millrace;
+
+/// <summary>The command tree, from which both the parser and docs/reference/cli.md are built.</summary>
+internal static class MillraceCommand
+{
+    public static RootCommand Create() =>
+        new("Millrace resizes and converts images, as a service or on the command line.")
+        {
+            ServeCommand.Create(),
+            EdgeCommand.Create(),
+            WorkerCommand.Create(),
+            WebhooksCommand.Create(),
+            ManageCommand.Create(),
+            TenantsCommand.Create(),
+            KeysCommand.Create(),
+            PlansCommand.Create(),
+            PoisonCommand.Create(),
+            PicturesCommand.Create(),
+            ConvertCommand.Create(),
+            UrlCommand.Create(),
+            JobsCommand.Create(),
+            UsageCommand.Create(),
+            BillCommand.Create(),
+            ArchiveCommand.Create(),
+            DoctorCommand.Create(),
+            HealthCommand.Create(),
+            TopCommand.Create(),
+            ConfigCommand.Create(),
+            InitCommand.Create(),
+            PlanCommand.Create(),
+        };
+}
