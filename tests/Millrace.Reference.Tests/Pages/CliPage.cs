@@ -1,0 +1,95 @@
+using System.CommandLine;
+using System.CommandLine.Completions;
+using System.CommandLine.Help;
+using Millrace.Imaging.Transforms;
+using static Millrace.Reference.Tests.Pages.Markdown;
+
+namespace Millrace.Reference.Tests.Pages;
+
+internal static class CliPage
+{
+    private const string Introduction = """
+        # Command line
+
+        `millrace COMMAND --help` prints the information on this page, and `millrace --version` prints the version.
+        An invalid command line exits with code 2.
+        """;
+
+    public static string Generate()
+    {
+        var root = MillraceCommand.Create();
+        return Blocks(
+        [
+            Introduction,
+            ListSubcommands(root, "millrace"),
+            .. root.Subcommands.SelectMany(command => Describe(command, "millrace", [])),
+        ]);
+    }
+
+    private static IEnumerable<string> Describe(Command command, string parent, IEnumerable<Option> inherited)
+    {
+        var name = $"{parent} {command.Name}";
+        var options = command.Options.Concat(inherited).Where(option => option is not HelpOption).ToList();
+        var isRunnable = command.Action is not null;
+        return
+        [
+            $"{(parent == "millrace" ? "##" : "###")} `{name}`",
+            Escape(command.Description ?? ""),
+            isRunnable ? DescribeUsage(command, name, options) : "",
+            ListSubcommands(command, name),
+            .. command.Subcommands.SelectMany(each => Describe(each, name, options.Where(option => option.Recursive))),
+        ];
+    }
+
+    private static string DescribeUsage(Command command, string name, List<Option> options)
+    {
+        var usage = string.Join(' ', [name, .. command.Arguments.Select(GetSyntax), "[options]"]);
+        var rows = command.Arguments
+            .Select(argument => new[] { $"`{GetSyntax(argument)}`", Escape(argument.Description ?? "") })
+            .Concat(options.Select(option => new[] { GetSyntax(option), Describe(option, name) }));
+        return Blocks($"```text\n{usage}\n```", Table(["Argument or option", "Description"], rows));
+    }
+
+    private static string ListSubcommands(Command command, string name) => Table(
+        ["Command", "Description"],
+        command.Subcommands.Select(each => new[]
+        {
+            $"[`{each.Name}`](#{name.Replace(' ', '-')}-{each.Name})", Escape(each.Description ?? ""),
+        }));
+
+    private static string GetSyntax(Argument argument)
+    {
+        var syntax = $"<{argument.Name}>{(argument.Arity.MaximumNumberOfValues > 1 ? "..." : "")}";
+        return argument.Arity.MinimumNumberOfValues == 0 ? $"[{syntax}]" : syntax;
+    }
+
+    private static string GetSyntax(Option option)
+    {
+        var names = string.Join(", ", option.Aliases.Order(StringComparer.Ordinal).Prepend(option.Name));
+        if (option.ValueType == typeof(bool)) return $"`{names}`";
+        var choices = string.Join('|', option.GetCompletions(CompletionContext.Empty).Select(item => item.Label));
+        return $"`{names} <{(choices.Length > 0 ? choices : option.HelpName ?? "value")}>`";
+    }
+
+    private static string Describe(Option option, string command)
+    {
+        var name = option.Name.TrimStart('-');
+        var description = Escape(option.Description ?? "");
+        if (command == "millrace convert" && TransformParameters.Find(name) is { } parameter
+            && description.StartsWith(Escape(parameter.Description), StringComparison.Ordinal))
+        {
+            return $"See the transform parameter [`{name}`](transform-parameters.md#{name}).";
+        }
+        return description + (option.Required ? " Required." : DescribeDefault(option));
+    }
+
+    // A default that depends on the machine, such as the user name, must be stated in the option's description.
+    private static string DescribeDefault(Option option)
+    {
+        if (!option.HasDefaultValue || option.Description?.Contains("Default:", StringComparison.Ordinal) == true)
+            return "";
+        var value = option.GetDefaultValue();
+        var text = value is object[] items ? string.Join(' ', items) : $"{value}";
+        return value is false || text.Length == 0 ? "" : $" Default: `{text}`.";
+    }
+}
