@@ -2,42 +2,41 @@ using System.Text.RegularExpressions;
 
 namespace Millrace.Tidy.Tests;
 
-/// <summary>What holds of the Markdown files.</summary>
+/// <summary>Rules for Markdown files.</summary>
 internal static partial class DocumentRules
 {
-    /// <summary>A decision record is named by its day and its subject.</summary>
+    /// <summary>Finds decision records that are not named after a topic, without a date.</summary>
     public static IEnumerable<Finding> RecordName(string path) =>
-        path.StartsWith("docs/adr/", StringComparison.Ordinal) && !RecordPattern().IsMatch(path)
-            ? [new(path, 1, "Name a decision record yyyy-mm-dd-short-name.md, in lower case.")]
+        path.StartsWith("docs/decisions/", StringComparison.Ordinal) && !RecordPattern().IsMatch(path)
+            ? [new(path, 1, "Name a decision record topic-name.md, in lowercase and without a date.")]
             : [];
 
-    /// <summary>Every relative link leads to a file or folder; code is not looked at.</summary>
-    /// <param name="file">A Markdown file.</param>
-    /// <param name="exists">Whether a path relative to the root exists.</param>
+    /// <summary>Finds relative links to missing files or directories. Links inside code are ignored.</summary>
+    /// <param name="exists">Determines whether a path, relative to the repository root, exists.</param>
     public static IEnumerable<Finding> Links(TextFile file, Func<string, bool> exists) =>
         from line in OutsideFences(file.Lines)
         from Match link in LinkPattern().Matches(InlineCode().Replace(line.Text, ""))
         let target = Resolve(file.Folder, link.Groups[1].Value)
         where target is not null && !exists(target)
-        select file.At(line.Number, $"{link.Groups[1].Value} does not exist; correct the link or add the file.");
+        select file.At(line.Number, $"{link.Groups[1].Value} does not exist. Correct the link or add the file.");
 
-    /// <summary>Every link to a part of a Markdown file leads to a heading that it has.</summary>
-    /// <param name="file">A Markdown file.</param>
-    /// <param name="all">All of them.</param>
-    public static IEnumerable<Finding> Parts(TextFile file, IReadOnlyCollection<TextFile> all) =>
+    /// <summary>Finds links to headings that do not exist in the target Markdown file.</summary>
+    /// <param name="all">All Markdown files in the repository.</param>
+    public static IEnumerable<Finding> Anchors(TextFile file, IReadOnlyCollection<TextFile> all) =>
         from line in OutsideFences(file.Lines)
         from Match link in LinkPattern().Matches(InlineCode().Replace(line.Text, ""))
         let text = link.Groups[1].Value
         where text.Contains('#', StringComparison.Ordinal) && !Scheme().IsMatch(text)
         let path = text[0] == '#' ? file.Path : Resolve(file.Folder, text)
         let target = all.FirstOrDefault(each => each.Path == path)
-        where target is not null && !HeadingsOf(target).Contains(text.Split('#')[1])
-        select file.At(line.Number, $"{text}: there is no such heading; correct the link.");
+        where target is not null && !GetAnchors(target).Contains(text.Split('#')[1])
+        select file.At(line.Number, $"The heading in {text} does not exist. Correct the link.");
 
-    // As GitHub makes them: lower case, without signs, hyphens for blanks.
-    private static IEnumerable<string> HeadingsOf(TextFile file) => OutsideFences(file.Lines)
+    // Follows GitHub's rules: convert to lowercase, remove punctuation, and replace spaces with hyphens.
+    private static IEnumerable<string> GetAnchors(TextFile file) => OutsideFences(file.Lines)
         .Where(line => line.Text.StartsWith('#'))
-        .Select(line => Signs().Replace(line.Text.TrimStart('#').Trim().ToLowerInvariant(), "").Replace(' ', '-'));
+        .Select(
+            line => Punctuation().Replace(line.Text.TrimStart('#').Trim().ToLowerInvariant(), "").Replace(' ', '-'));
 
     private static IEnumerable<(int Number, string Text)> OutsideFences(IReadOnlyList<string> lines)
     {
@@ -50,7 +49,7 @@ internal static partial class DocumentRules
         }
     }
 
-    /// <summary>The path that a link means, relative to the root; null when it leaves the repository's files.</summary>
+    /// <summary>Returns a link's target relative to the root, or null for an external or same-page link.</summary>
     private static string? Resolve(string folder, string link)
     {
         var path = Uri.UnescapeDataString(link.Split('#', '?')[0]);
@@ -59,14 +58,14 @@ internal static partial class DocumentRules
         return full.TrimStart('/');
     }
 
-    [GeneratedRegex(@"^docs/adr/\d{4}-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])-[a-z0-9]+(-[a-z0-9]+)*\.md$")]
+    [GeneratedRegex(@"^docs/decisions/(README|[a-z][a-z0-9]*(-[a-z][a-z0-9]*)*)\.md$")]
     private static partial Regex RecordPattern();
 
     [GeneratedRegex(@"\]\(<?([^)\s>]+)>?(?:\s+""[^""]*"")?\)")]
     private static partial Regex LinkPattern();
 
     [GeneratedRegex(@"[^\w\- ]")]
-    private static partial Regex Signs();
+    private static partial Regex Punctuation();
 
     [GeneratedRegex("`[^`]*`")]
     private static partial Regex InlineCode();

@@ -68,7 +68,7 @@ public sealed class TidyTests
         AssertNone(Repository.Code.Concat(Repository.Projects).SelectMany(MarkerRules.Markers));
 
     [Fact]
-    public void DecisionRecords_AreNamedByDayAndSubject() =>
+    public void DecisionRecords_AreNamedAfterTheirTopic() =>
         AssertNone(Repository.Paths.SelectMany(DocumentRules.RecordName));
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class TidyTests
 
     [Fact]
     public void Documents_LinkToHeadingsThatExist() =>
-        AssertNone(Repository.Documents.SelectMany(file => DocumentRules.Parts(file, [.. Repository.Documents])));
+        AssertNone(Repository.Documents.SelectMany(file => DocumentRules.Anchors(file, [.. Repository.Documents])));
 
     private static bool IsProduct(TextFile file) => file.Path.StartsWith("src/", StringComparison.Ordinal);
 

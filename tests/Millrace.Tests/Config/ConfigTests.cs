@@ -169,36 +169,18 @@ public sealed partial class ConfigTests
         var (_, output, _) = await MillraceProcess.RunAsync(["config", "show"]);
         var known = Encoding.UTF8.GetString(output).Split('\n').Select(line => line.Split(' ')[0]).ToHashSet();
 
-        var documented = Documents.Tables("settings.md", "operations.md", "api.md", "billing.md")
-            .SelectMany(row => Settings(row)).Where(IsSingle).ToList();
+        var documented = Documents.TableRows("reference/settings.md")
+            .Select(row => row.Split('`')[1]).Where(IsSingle).ToList();
 
-        Assert.True(documented.Count > 150, $"Only {documented.Count} settings were found in the documents.");
+        Assert.True(documented.Count > 150, $"Only {documented.Count} settings were found in the reference.");
         Assert.Empty(documented.Except(known));
         Assert.Empty(known.Where(key => key.Length > 0)
             .Select(key => key.Replace("Archive:Store:", "Storage:", StringComparison.Ordinal)).Except(documented));
     }
 
-    /// <summary>
-    /// Returns the setting names in a table row. An abbreviated name such as <c>:Max</c> belongs to the section of the
-    /// preceding name.
-    /// </summary>
-    private static IEnumerable<string> Settings(string row)
-    {
-        var section = "";
-        foreach (Match match in Name().Matches(row.Split('|')[1]))
-        {
-            var name = match.Groups[1].Value;
-            if (!name.StartsWith(':')) section = name[..name.LastIndexOf(':')];
-            if (section.Length > 0) yield return name.StartsWith(':') ? section + name : name;
-        }
-    }
-
     // List settings are shown only if the list has elements.
     private static bool IsSingle(string setting) => !List().IsMatch(setting);
 
-    [GeneratedRegex("`((?:[A-Z][A-Za-z0-9]*)?(?::[A-Za-z0-9]+)+)`")]
-    private static partial Regex Name();
-
-    [GeneratedRegex(":[0-9]+(:|$)|:(Endpoints|AllowedNetworks)$")]
+    [GeneratedRegex(":[0-9]+(:|$)")]
     private static partial Regex List();
 }

@@ -115,7 +115,7 @@ public sealed class InitRegionTests
     public void DocumentedCommands_MatchTheGeneratedSteps()
     {
         var steps = File.ReadAllText(Path.Combine(Documents.Root(), "packaging/region/steps.sh"));
-        var page = Documents.Blocks("region.md", "sh").ToList();
+        var page = Documents.Blocks("operate/regions.md", "sh").ToList();
 
         var parts = steps.Split("\n# ").Where(part => char.IsAsciiDigit(part[0]))
             .Select(part => part[(part.IndexOf('\n', StringComparison.Ordinal) + 1)..].Trim()).ToList();

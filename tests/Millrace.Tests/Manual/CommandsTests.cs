@@ -5,24 +5,24 @@ using Millrace.Testing;
 namespace Millrace.Tests.Manual;
 
 /// <summary>
-/// The commands of README.md and docs/install.md, word for word, one after the other, in a network of their own. Those
-/// of docs/region.md and docs/runbook.md are run by <c>drills/machines/run</c>, which <c>./dev checks</c> does.
+/// Runs the <c>sh</c> code blocks of the introductory pages verbatim and in order, in a separate network namespace.
+/// <c>./dev drill docs</c> runs the commands in docs/operate.
 /// </summary>
 [SupportedOSPlatform("linux")]
 public sealed class CommandsTests
 {
-    // Blocks that no test machine can run, by how they begin; all others are run.
-    private static readonly Dictionary<string, string> Left = new()
+    // The blocks that a test cannot run, by their first characters, with the reason.
+    private static readonly Dictionary<string, string> Skipped = new()
     {
-        ["./dev demo "] = "./dev test is what runs this test",
-        ["sudo systemctl enable --now millrace"] = "it wants the package and systemd",
-        ["docker compose "] = "it wants Docker",
+        ["./dev demo "] = "The block contains ./dev test, which runs this test.",
+        ["sudo systemctl enable --now millrace"] = "The block needs the installed package and systemd.",
+        ["docker compose "] = "The block needs Docker.",
     };
 
-    // A server is left running until the next one takes its address. Of what is told as NAME the answer before has it.
+    // A server keeps running in the background until the page starts the next server.
     private const string Prelude = """
         set -eo pipefail
-        exec >said 2>&1
+        exec >output.log 2>&1
         ip link set lo up
         mkdir photos && cp photo.jpg photos/
         echo fail-with-body >.curlrc
@@ -34,17 +34,18 @@ public sealed class CommandsTests
         stop() { [ -z "$server" ] || { kill -9 $server; wait $server || true; }; server=; }
         trap stop EXIT
         millrace convert photo.jpg logo.png --width 60
-        last() { grep -oE "$1" said | tail -n 1; }
 
         """;
 
-    // The longest that the commands of a page may take.
-    private const string Seconds = "300";
+    // The time limit for all commands of one page.
+    private const string TimeoutSeconds = "300";
 
     [Theory]
     [InlineData("README.md", "out.webp square marked.jpg thumbnails/photo.webp made/photo.small.webp")]
     [InlineData("docs/install.md", "small.webp")]
-    public async Task Commands_OfThePage_Work(string page, string made)
+    [InlineData("docs/getting-started.md", "card.jpg small.webp signed.jpg index.html")]
+    [InlineData("docs/guides/signing.md", "signed.jpg")]
+    public async Task Commands_OnPage_SucceedAndCreateFiles(string page, string expectedFiles)
     {
         using var folder = new TemporaryDirectory();
         File.Copy(TestFiles.PhotoPath("p10-wine.jpg"), folder["photo.jpg"]);
@@ -54,35 +55,35 @@ public sealed class CommandsTests
             folder["dev"], "#!/bin/sh\nshift\nexec millrace \"$@\"\n", TestContext.Current.CancellationToken);
         File.SetUnixFileMode(folder["dev"], UnixFileMode.UserRead | UnixFileMode.UserExecute);
 
-        var blocks = Blocks(page).Where(block => !Left.Keys.Any(beginning => Begins(block, beginning)));
-        var exitCode = await RunAsync(folder, Prelude + string.Join('\n', blocks.Select(Runnable)));
+        var blocks = Blocks(page).Where(block => !Skipped.Keys.Any(prefix => StartsWith(block, prefix)));
+        var exitCode = await RunAsync(folder, Prelude + string.Join('\n', blocks.Select(RunServersInBackground)));
 
-        Assert.True(exitCode == 0, await File.ReadAllTextAsync(folder["said"], TestContext.Current.CancellationToken));
-        foreach (var file in made.Split(' ')) Assert.True(new FileInfo(folder[file]).Length > 0, file);
+        var output = await File.ReadAllTextAsync(folder["output.log"], TestContext.Current.CancellationToken);
+        Assert.True(exitCode == 0, output);
+        foreach (var file in expectedFiles.Split(' ')) Assert.True(new FileInfo(folder[file]).Length > 0, file);
     }
 
     [Fact]
-    public void Blocks_ThatAreLeftOut_AreThere()
+    public void SkippedBlocks_StillExist()
     {
         var all = Blocks("README.md").Concat(Blocks("docs/install.md")).ToList();
 
-        foreach (var beginning in Left.Keys) Assert.Single(all, block => Begins(block, beginning));
+        foreach (var prefix in Skipped.Keys) Assert.Single(all, block => StartsWith(block, prefix));
     }
 
     private static IEnumerable<string> Blocks(string page) => Documents.Blocks("../" + page, "sh");
 
-    private static bool Begins(string block, string beginning) => block.StartsWith(beginning, StringComparison.Ordinal);
+    private static bool StartsWith(string block, string prefix) => block.StartsWith(prefix, StringComparison.Ordinal);
 
-    private static string Runnable(string block) => string.Join('\n', block.Split('\n').Select(
-            line => line.Contains(" serve ", StringComparison.Ordinal) ? "server " + line : line))
-        .Replace("/v1/jobs/ID", "$(last '/v1/jobs/[A-Za-z0-9-]+')", StringComparison.Ordinal)
-        .Replace("create TENANT", "create $(last 't-[a-z0-9]{22}')", StringComparison.Ordinal);
+    private static string RunServersInBackground(string block) => string.Join('\n', block.Split('\n').Select(
+        line => line.Contains(" serve ", StringComparison.Ordinal) ? "server " + line : line));
 
     private static async Task<int> RunAsync(TemporaryDirectory folder, string script)
     {
-        // Kernels give up root, which they cannot where it is the only user.
-        string[] rights = Environment.UserName == "root" ? [] : ["--user", "--map-current-user", "--keep-caps"];
-        var start = new ProcessStartInfo("timeout", [Seconds, "unshare", .. rights, "--net", "bash", "-c", script])
+        // Kernels drop root privileges, which is impossible in a user namespace where root is the only user.
+        string[] userOptions = Environment.UserName == "root" ? [] : ["--user", "--map-current-user", "--keep-caps"];
+        var start = new ProcessStartInfo(
+            "timeout", [TimeoutSeconds, "unshare", .. userOptions, "--net", "bash", "-c", script])
         {
             WorkingDirectory = folder.Path,
         };

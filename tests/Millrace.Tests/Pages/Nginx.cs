@@ -59,7 +59,7 @@ internal sealed class Nginx : IAsyncDisposable
 
     private static string Configuration(TemporaryDirectory folder, Uri service)
     {
-        var documented = Documents.Code("cdn.md", "nginx");
+        var documented = Documents.Blocks("guides/caching.md", "nginx").First();
         string Put(string from, string to)
         {
             Assert.Contains(from, documented, StringComparison.Ordinal);

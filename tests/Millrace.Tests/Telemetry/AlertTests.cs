@@ -13,7 +13,7 @@ public sealed partial class AlertTests
         var alerts = Names(Rule(), Path.Combine(Monitoring, "alerts.yml"));
 
         Assert.True(alerts.Count > 10, $"Only {alerts.Count} alerts were found.");
-        Assert.Equal(alerts, Names(Section(), Path.Combine(Documents.Root(), "docs", "runbook.md")));
+        Assert.Equal(alerts, Names(Section(), Path.Combine(Documents.Root(), "docs", "operate", "runbook.md")));
         Assert.Equal(alerts, Names(Case(), Path.Combine(Monitoring, "alerts.test.yml")));
     }
 

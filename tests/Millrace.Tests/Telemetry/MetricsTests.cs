@@ -11,7 +11,7 @@ public sealed partial class MetricsTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Metrics_OfNewProcesses_IncludeAllDocumentedMetrics()
+    public async Task Metrics_OfNewProcesses_MatchTheReference()
     {
         using var data = new TemporaryDirectory();
         var secret = data.Write("secret", "a-secret-of-the-whole-cluster-of-tests"u8.ToArray());
@@ -31,12 +31,9 @@ public sealed partial class MetricsTests
             ("Storage__Files__Folder", data["objects"]), ("Billing__WorkFolder", data["work"]));
         pages.Append(await ScrapeAsync(billing));
 
-        var documented = Documents.Tables("runbook.md", "operations.md", "api.md")
-            .SelectMany(Names).Distinct().ToList();
         var all = pages.ToString();
 
-        Assert.True(documented.Count > 60, $"Only {documented.Count} metrics were found in the documents.");
-        Assert.DoesNotContain(documented, name => !IsHistogram(name) && !IsExposed(name, all));
+        AssertMatchesReference(all);
         Assert.DoesNotContain(Monitored(), name => !all.Contains($"# TYPE {name} ", StringComparison.Ordinal));
         Assert.Matches("millrace_storage_duration_seconds_bucket{.*,le=\"0.01\"} ", all);
         Assert.Contains("cause=\"memory\"} 0", all, StringComparison.Ordinal);
@@ -81,20 +78,26 @@ public sealed partial class MetricsTests
         return new HttpClient(handler) { BaseAddress = new Uri(match.Value), Timeout = Wait.DefaultTimeout };
     }
 
-    /// <summary>
-    /// Returns the metric names in a table row. An abbreviated name such as <c>.lost</c> belongs to the component of
-    /// the preceding name.
-    /// </summary>
-    private static IEnumerable<string> Names(string row)
+    private static void AssertMatchesReference(string pages)
     {
-        var component = "";
-        foreach (Match match in Metric().Matches(row.Split('|')[1]))
-        {
-            var name = match.Groups[1].Value;
-            if (name[0] != '.') component = string.Join('.', name.Split('.').Take(2));
-            if (component.Length > 0) yield return name[0] == '.' ? component + name : name;
-        }
+        var documented = Documents.TableRows("reference/metrics.md")
+            .Where(row => row.StartsWith("| `millrace_", StringComparison.Ordinal))
+            .Select(row => row.Split('|', StringSplitOptions.TrimEntries))
+            .Select(cells => (Name: cells[1].Split('`')[1], Type: cells[2], Labels: JoinNames(Label(), cells[3])))
+            .ToList();
+        var exposed = Family().Matches(pages)
+            .Select(match => (Name: match.Groups[1].Value, Type: match.Groups[2].Value,
+                Labels: JoinNames(SampleLabel(), match.Groups[3].Value)))
+            .ToList();
+
+        Assert.True(documented.Count > 60, $"Only {documented.Count} metrics were found in the reference.");
+        Assert.Empty(exposed.Except(documented));
+        // The Prometheus text format omits a histogram until its first measurement.
+        Assert.Empty(documented.Where(metric => metric.Type != "histogram").Except(exposed));
     }
+
+    private static string JoinNames(Regex name, string text) =>
+        string.Join(' ', name.Matches(text).Select(match => match.Groups[1].Value).Order(StringComparer.Ordinal));
 
     // Returns the metrics used by alert rules and dashboards. An alert on a metric that no process exposes would never
     // fire.
@@ -104,20 +107,18 @@ public sealed partial class MetricsTests
         .SelectMany(file => Series().Matches(File.ReadAllText(file))).Select(match => match.Value).Distinct()
         .Where(name => !name.EndsWith("_bucket", StringComparison.Ordinal));
 
-    // The Prometheus text format omits a histogram until its first measurement.
-    private static bool IsHistogram(string name) => Times().IsMatch(name);
+    // Matches the name and type of a metric, and the labels of its first sample.
+    [GeneratedRegex(@"# TYPE (millrace_\w+) (\w+)\n(?:#.*\n)*\w+(.*)")]
+    private static partial Regex Family();
 
-    private static bool IsExposed(string name, string pages) => Regex.IsMatch(
-        pages, $"^{Regex.Escape(name.Replace('.', '_'))}(_[a-z]+)*{{", RegexOptions.Multiline);
+    [GeneratedRegex(@"`(\w+)`")]
+    private static partial Regex Label();
 
-    [GeneratedRegex("`(millrace(?:\\.[a-z_]+)+|(?:\\.[a-z_]+)+)`")]
-    private static partial Regex Metric();
+    [GeneratedRegex(@"[{,](?!otel_|le=)(\w+)=")]
+    private static partial Regex SampleLabel();
 
     [GeneratedRegex(@"\bmillrace(?:_[a-z]+){2,}\b")]
     private static partial Regex Series();
-
-    [GeneratedRegex("\\.(duration|wait|confirm)$")]
-    private static partial Regex Times();
 
     [GeneratedRegex(@"http://127\.0\.0\.1:\d+")]
     private static partial Regex Address();

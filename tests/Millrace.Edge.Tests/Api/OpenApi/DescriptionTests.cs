@@ -92,13 +92,13 @@ public sealed class DescriptionTests
     }
 
     [Fact]
-    public async Task ApiPage_ListsEveryProblem()
+    public async Task ErrorReference_ListsEveryProblem()
     {
         var page = await File.ReadAllTextAsync(
-            Path.Combine(AppContext.BaseDirectory, "api.md"), TestContext.Current.CancellationToken);
+            Path.Combine(AppContext.BaseDirectory, "errors.md"), TestContext.Current.CancellationToken);
 
         Assert.All(ProblemKinds.All, kind => Assert.Contains(
-            $"| {kind.Status} | `{kind.Code}` | {kind.Title}. | {kind.Advice} |", page, StringComparison.Ordinal));
+            $"| {kind.Status} | `{kind.Code}` | {kind.Title} |", page, StringComparison.Ordinal));
     }
 
     private static IEnumerable<JsonElement> Arrays(JsonElement part) => part.ValueKind switch
