@@ -1,4 +1,4 @@
-using Millrace.Storage.Originals;
+using Millrace.Storage.ImageSources;
 
 namespace Millrace.Hosting.Roles;
 

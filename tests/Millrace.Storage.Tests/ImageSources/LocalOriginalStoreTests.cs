@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Text;
 using Millrace.Core.Objects;
-using Millrace.Storage.Originals;
+using Millrace.Storage.ImageSources.Local;
 
-namespace Millrace.Storage.Tests.Originals;
+namespace Millrace.Storage.Tests.ImageSources;
 
 public sealed class LocalOriginalStoreTests : IDisposable
 {

@@ -3,10 +3,10 @@ using System.Net.Sockets;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Millrace.Core.Objects;
-using Millrace.Storage.Originals;
+using Millrace.Storage.ImageSources.Buckets;
 using Millrace.Storage.Tests.S3;
 
-namespace Millrace.Storage.Tests.Originals;
+namespace Millrace.Storage.Tests.ImageSources;
 
 public sealed class S3OriginalStoreTests(SharedSwift swift)
 {

@@ -1,6 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 
-namespace Millrace.Storage.Originals;
+namespace Millrace.Storage.ImageSources.Buckets;
 
 /// <summary>
 /// Settings for loading source images from S3. Configuration section: <c>Pictures:Sources:S3</c>. Credentials come from

@@ -5,7 +5,7 @@ using Amazon.S3.Model;
 using Millrace.Core.Objects;
 using Millrace.Storage.S3;
 
-namespace Millrace.Storage.Originals;
+namespace Millrace.Storage.ImageSources.Buckets;
 
 /// <summary>
 /// Reads source images from S3, addressed as <c>s3://bucket/key</c> or <c>s3://bucket/key?VERSION</c>. Requests are not

@@ -2,7 +2,7 @@ using System.Globalization;
 using Microsoft.Win32.SafeHandles;
 using Millrace.Core.Objects;
 
-namespace Millrace.Storage.Originals;
+namespace Millrace.Storage.ImageSources.Local;
 
 /// <summary>
 /// Reads source images from a local directory, addressed as <c>local:///photo.jpg</c>. Symbolic links are followed only

@@ -2,8 +2,10 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Core.Objects;
+using Millrace.Storage.ImageSources.Buckets;
+using Millrace.Storage.ImageSources.Local;
 
-namespace Millrace.Storage.Originals;
+namespace Millrace.Storage.ImageSources;
 
 /// <summary>Registers the stores for source images in the operator's own storage.</summary>
 public static class OriginalServices

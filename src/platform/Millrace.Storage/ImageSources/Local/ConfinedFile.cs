@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace Millrace.Storage.Originals;
+namespace Millrace.Storage.ImageSources.Local;
 
 /// <summary>
 /// Opens a file and validates the open descriptor instead of the path, because a path can refer to a different file
