@@ -1,6 +1,6 @@
 using ImageMagick;
 using Millrace.Imaging.Transforms;
-using Millrace.Kernel.Tests.Pictures;
+using Millrace.Kernel.Tests.Samples;
 
 namespace Millrace.Kernel.Tests.Conformance;
 
@@ -78,7 +78,7 @@ public sealed class ParameterEffectTests(Kernels kernels)
         "metadata" or "color" => [CreateJpeg(withMetadata: true)],
         "auto-orient" => [Oriented.Jpeg(Bordered, 6)],
         "on-damage" => [Jpeg[..(Jpeg.Length / 2)]],
-        "depth" => [PngFile.Deep(Bordered)],
+        "depth" => [PngFile.Rgb16(Bordered)],
         _ => [Png, Jpeg],
     };
 

@@ -31,6 +31,7 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Length", "slow")]
     public async Task CheckNodes_WhenOneWasPartitionedByHang_ReportsPartition()
     {
         var nodes = _store.Cluster.Nodes;
