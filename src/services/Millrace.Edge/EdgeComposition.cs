@@ -101,7 +101,7 @@ public static class EdgeComposition
         DescriptionRoutes.Map(anonymous);
     }
 
-    // Without API keys there is no feed that reports other edges, and tenants have no limits to divide.
+    // Without API keys, the edge is not told about other edges, and tenants have no limits to divide among edges.
     private static void AddAdmission(IServiceCollection services)
     {
         services.TryAddSingleton<LiveEdges>(provider =>

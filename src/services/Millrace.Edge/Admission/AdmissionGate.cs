@@ -137,12 +137,12 @@ internal sealed class AdmissionGate
         var problem = verdict == AdmissionVerdict.LaneFull
             ? PlanErrors.ConcurrencyExceeded(limits!, lane, retryAfter)
             : OverloadErrors.From(verdict, retryAfter);
-        // A shed request was already counted when its slot was revoked.
+        // A request that was shed (dropped in favor of another tenant) was already counted when it lost its slot.
         if (verdict != AdmissionVerdict.Shed) _metrics.Rejected(problem);
         return problem;
     }
 
-    // Must be called outside the lock, because a notified request continues its own processing.
+    // Must be called outside the lock, because each callback can resume the processing of the dropped request.
     private void NotifyShed(SlotStep step)
     {
         foreach (var place in step.Shed ?? [])
@@ -170,7 +170,8 @@ internal delegate int LiveEdges();
 internal static class OverloadErrors
 {
     /// <summary>
-    /// Creates the error for a verdict. The connection is closed because the request body has not been read.
+    /// Creates the error for the given rejection reason. The connection is closed because the request body has not been
+    /// read.
     /// </summary>
     public static Problem From(AdmissionVerdict verdict, TimeSpan retryAfter) => Problem.Create(GetKind(verdict)) with
     {

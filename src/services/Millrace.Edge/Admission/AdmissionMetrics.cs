@@ -40,7 +40,7 @@ internal sealed class AdmissionMetrics
     /// <summary>Counts an admitted request.</summary>
     public void Admitted() => Count("admitted");
 
-    /// <summary>Counts an admitted request that was later shed.</summary>
+    /// <summary>Counts an admitted request that was later dropped to free capacity for another tenant.</summary>
     public void Shed() => Count(ProblemKinds.Shed.Code);
 
     /// <summary>Counts a rejected request.</summary>

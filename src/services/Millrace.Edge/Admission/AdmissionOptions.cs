@@ -25,8 +25,9 @@ public sealed record AdmissionOptions
         512L << 20, Math.Max(64L << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4));
 
     /// <summary>
-    /// Number of conversions that the workers behind this edge run in parallel, used to estimate wait times. Range: 1
-    /// to 10,000. Default: the number of processors.
+    /// Number of conversions that the workers behind this edge run in parallel, used to estimate wait times. The
+    /// <c>--kernels</c> option of <c>millrace serve</c> overrides this setting. Range: 1 to 10,000. Default: the number
+    /// of processors.
     /// </summary>
     [Range(1, 10_000)]
     public int Lanes { get; init; } = Environment.ProcessorCount;

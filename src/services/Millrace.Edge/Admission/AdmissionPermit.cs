@@ -42,7 +42,10 @@ internal sealed class AdmissionPermit(AdmissionGate gate, TenantLimits? plan, Im
     /// </summary>
     public Problem? SwitchLane(Lane lane) => gate.SwitchLane(_place!, lane, _caller);
 
-    /// <summary>Protects the request from being shed. Returns an error if the request has already been shed.</summary>
+    /// <summary>
+    /// Prevents the request from being shed (dropped in favor of another tenant). Returns an error if the request has
+    /// already been shed.
+    /// </summary>
     public Problem? Pin() => gate.Pin(_place!);
 
     /// <summary>

@@ -52,7 +52,9 @@ internal sealed class RequestMetering(IUsageRecorder recorder, TimeProvider time
     }
 
     /// <summary>Records a response that has no converted image, such as an error or a 304 response.</summary>
-    /// <returns>Null on success, or the error to send instead. That error is not recorded.</returns>
+    /// <returns>
+    /// Null on success, or the error to send instead of that response. No usage is recorded for this error.
+    /// </returns>
     public Problem? RecordWithoutImage(ConversionContext call, int status) =>
         call.IsRecorded ? null : Record(call, CreateRecord(call, status));
 

@@ -36,7 +36,9 @@ internal static class SourceResolution
         return ToProblem(verdict);
     }
 
-    /// <summary>Checks the limits on all frames, which apply only if the output keeps more than one frame.</summary>
+    /// <summary>
+    /// Checks the limits on the total of all frames, which apply only if the output has more than one frame.
+    /// </summary>
     private static Problem? CheckFrames(Action<ImageHeader> settleFormat, ConversionContext call, ImageLimits limits)
     {
         var source = call.Header!;

@@ -74,7 +74,7 @@ internal sealed class DispatchMetrics
     /// <summary>Counts a request that timed out.</summary>
     public void Expired() => _expired.Add(1);
 
-    /// <summary>Counts a request that had to wait at the first-sight gate.</summary>
+    /// <summary>Counts a request that had to wait for the first conversion of an identical image.</summary>
     public void WaitedAtGate() => _gateWaits.Add(1);
 
     /// <summary>Counts a lost worker.</summary>

@@ -8,16 +8,17 @@ public sealed record DispatchOptions
     public const string Section = "Edge:Dispatch";
 
     /// <summary>
-    /// Display name of this edge, shown in strikes and at <c>/internal/v1/status</c>. The name does not have to be
-    /// unique. Length: 1 to 64 characters. Default: the machine name.
+    /// Display name of this edge, shown in crash records and at <c>/internal/v1/status</c>. The name does not have to
+    /// be unique. The <c>--name</c> option of <c>millrace edge</c> overrides this setting. Length: 1 to 64 characters.
+    /// Default: the machine name.
     /// </summary>
     [Required, StringLength(64)]
     public string Name { get; init; } = Environment.MachineName;
 
     /// <summary>
-    /// Maximum time that a ticket waits for a worker while its cell is healthy. After this time, the request fails with
-    /// <c>queue-deadline</c>. The timeout is extended by 50% after an outage of any cell, and doubled after the loss of
-    /// a worker. Range: 100 ms to 10 min. Default: 10 s.
+    /// Maximum time that a ticket waits for a worker while its queue cell (partition) is healthy. After this time, the
+    /// request fails with <c>queue-deadline</c>. The timeout is extended by 50% after an outage of any cell, and
+    /// doubled after the loss of a worker. Range: 100 ms to 10 min. Default: 10 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:10:00")]
     public TimeSpan QueueTimeout { get; init; } = TimeSpan.FromSeconds(10);
@@ -49,21 +50,21 @@ public sealed record DispatchOptions
     public double RepeatShare { get; init; } = 0.1;
 
     /// <summary>
-    /// Maximum number of images that the first-sight gate remembers as safe to decode. Range: 100 to 10,000,000.
-    /// Default: 100,000.
+    /// Maximum number of images that the edge remembers as safe to decode. Concurrent requests for any other image wait
+    /// until its first conversion has finished. Range: 100 to 10,000,000. Default: 100,000.
     /// </summary>
     [Range(100, 10_000_000)]
     public int SeenMax { get; init; } = 100_000;
 
     /// <summary>
-    /// Maximum number of requests that wait at the first-sight gate for the first conversion of an identical image.
-    /// Further requests fail with <c>queue-full</c>. Range: 0 to 100,000. Default: 1,000.
+    /// Maximum number of requests that wait for the first conversion of an identical image to finish. Further requests
+    /// fail with <c>queue-full</c>. Range: 0 to 100,000. Default: 1,000.
     /// </summary>
     [Range(0, 100_000)]
     public int GateWaitingMax { get; init; } = 1000;
 
     /// <summary>
-    /// Timeout for writing a strike to the poison ledger after a worker is lost. After the timeout, the conversion
+    /// Timeout for recording a crash in the poison ledger after a worker is lost. After the timeout, the conversion
     /// continues without waiting for the write. Range: 100 ms to 1 min. Default: 3 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:01:00")]

@@ -10,10 +10,10 @@ using Millrace.Imaging.Conversions;
 namespace Millrace.Edge.Dispatch;
 
 /// <summary>
-/// Dispatches conversions as tickets and routes calls from workers to the matching conversion. Each conversion is first
-/// checked against the poison ledger and passes the first-sight gate. Admission control limits the number of open
-/// conversions, and <see cref="DispatchOptions.AftermathMax"/> limits how long one is tracked after its request has
-/// ended. Thread-safe.
+/// Dispatches conversions as tickets and routes calls from workers to the matching conversion. Each image is first
+/// checked against the poison ledger. A request for a new image also waits if an identical image is being converted for
+/// the first time. Admission control limits the number of open conversions, and
+/// <see cref="DispatchOptions.AftermathMax"/> limits how long one is tracked after its request has ended. Thread-safe.
 /// </summary>
 internal sealed partial class Dispatcher : IConverter
 {
@@ -73,7 +73,7 @@ internal sealed partial class Dispatcher : IConverter
         var verdict = Poison.GetVerdict(order);
         if (verdict == PoisonVerdict.Quarantined)
         {
-            // No ticket was sent, so the next waiting request performs the same check.
+            // No ticket was sent. Let the next request that waits for this image proceed to the same quarantine check.
             permit.End(FirstSightOutcome.Unknown);
             return Quarantined();
         }
@@ -143,10 +143,11 @@ internal sealed partial class Dispatcher : IConverter
 
     /// <summary>
     /// Handles the end of a worker's session. The worker's claims are released, and conversions that no other worker
-    /// has claimed are enqueued again. If the worker was lost, each image in its kernels receives a strike.
+    /// has claimed are enqueued again. If the worker was lost, a crash is recorded against each image that it was
+    /// converting.
     /// </summary>
     /// <param name="isOrderly">
-    /// Whether the worker closed the session gracefully, in which case no strikes are recorded.
+    /// Whether the worker closed the session gracefully, in which case no crashes are recorded.
     /// </param>
     public Task WorkerLeftAsync(WorkerIdentity worker, bool isOrderly)
     {

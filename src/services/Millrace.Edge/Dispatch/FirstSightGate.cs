@@ -89,7 +89,7 @@ internal sealed class FirstSightGate(IOptions<DispatchOptions> options)
     }
 }
 
-/// <summary>Permission from the first-sight gate to dispatch a request.</summary>
+/// <summary>Permission from <see cref="FirstSightGate"/> to send a request's image to a worker.</summary>
 internal sealed class FirstSightPermit(FirstSightGate gate, string contentHash, FirstSightDecision answer)
 {
     private int _ended;

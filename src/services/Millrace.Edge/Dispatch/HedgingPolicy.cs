@@ -17,7 +17,8 @@ internal interface IHedgingPolicy
     bool TryTake() => false;
 
     /// <summary>
-    /// Returns true and charges the budget if later tickets have overtaken this one and the budget allows a duplicate.
+    /// Returns whether to send a duplicate of a waiting ticket, which requires that a later ticket has already been
+    /// claimed and that the budget is not exhausted. If so, deducts the duplicate from the budget.
     /// </summary>
     bool TryRepeat(Lane lane, int cell, long storedAt) => false;
 

@@ -8,8 +8,8 @@ namespace Millrace.Edge.Dispatch;
 internal sealed partial class OpenConversion
 {
     /// <summary>
-    /// The maximum part of the client's deadline that is reserved for sending the response. A tenth of the deadline is
-    /// reserved if that is shorter.
+    /// The maximum time reserved before the client's deadline for sending the response. The reserve is a tenth of the
+    /// client's timeout, up to this value.
     /// </summary>
     private static readonly TimeSpan ResponseReserveMax = TimeSpan.FromMilliseconds(50);
 
@@ -107,7 +107,8 @@ internal sealed partial class OpenConversion
         return now < _hedgeDue ? default : HedgeDue();
     }
 
-    // While the cell is unhealthy, the wait continues until the client's deadline. Other faults extend the wait once.
+    // While the queue cell is unhealthy, the ticket keeps waiting until the client's deadline. After a worker loss or
+    // an earlier outage, the queue timeout is extended only once.
     private bool TryExtendWait(TimeSpan now, bool isHealthy)
     {
         lock (_lock)
@@ -122,10 +123,11 @@ internal sealed partial class OpenConversion
     private TimeSpan? GetWaitExtension()
     {
         var timeout = _dispatcher.Options.QueueTimeout;
-        // A hung worker keeps receiving and holding tickets until the broker detects the failure. That takes up to
-        // three heartbeats, much longer than it takes this edge.
+        // A hung worker keeps receiving and holding tickets until the broker detects the failure. The broker needs up
+        // to three heartbeat intervals for that, much longer than this edge does.
         if (_dispatcher.LostWorkerWithin(timeout * 2)) return timeout;
-        // A hung broker also delays healthy cells whose consumers are connected to it, for two heartbeats.
+        // A hung broker node also delays healthy queue cells for two heartbeat intervals if their consumers are
+        // connected to that node.
         return _dispatcher.Tickets.SawOutageSince(_startedAt) ? timeout / 2 : null;
     }
 
@@ -169,8 +171,8 @@ internal sealed partial class OpenConversion
     }
 
     /// <summary>
-    /// Classifies an outcome for the first-sight gate. A success that follows a crash does not prove that the image is
-    /// safe.
+    /// Determines whether an outcome shows that a new image is safe to decode. A success that follows a crash does not
+    /// prove that the image is safe.
     /// </summary>
     private FirstSightOutcome GetFirstSightResult(ConversionOutcome outcome)
     {

@@ -143,7 +143,7 @@ internal sealed partial class OpenConversion : IDisposable
     }
 
     /// <summary>
-    /// Handles a lost worker. Records a strike if one of the worker's kernels was processing the image.
+    /// Handles a lost worker. Records a crash against the image if one of the worker's kernels was processing it.
     /// </summary>
     public async Task WorkerLostAsync(WorkerIdentity worker)
     {
@@ -222,12 +222,13 @@ internal sealed partial class OpenConversion : IDisposable
         }
         catch (OperationCanceledException) when (_stopped.IsCancellationRequested)
         {
-            // The request has already been completed or canceled. A worker that leases the ticket will find it gone.
+            // The request has already completed or been canceled. A worker that leases the ticket is told that the
+            // conversion no longer exists.
         }
         catch (Exception exception) when (!_completion.TrySetException(exception))
         {
-            // Queue errors are passed to the waiting request by the filter, and are ignored once the request has
-            // completed.
+            // The exception filter passes queue errors to the waiting request. This block runs only if the request has
+            // already completed, so the error is ignored.
         }
     }
 
@@ -259,8 +260,8 @@ internal sealed partial class OpenConversion : IDisposable
     }
 
     /// <summary>
-    /// Ends the first-sight permit once a kernel has produced an outcome. Removes the conversion once no client is
-    /// waiting and no worker holds a claim.
+    /// Releases requests that wait for this image's first conversion once a kernel has produced an outcome. Removes the
+    /// conversion once no client is waiting and no worker holds a claim.
     /// </summary>
     private void CleanUp()
     {

@@ -9,8 +9,8 @@ using Millrace.Imaging.Conversions;
 namespace Millrace.Edge.Dispatch;
 
 /// <summary>
-/// Checks conversions against the poison ledger for the kernel builds currently in use, and records strikes when a
-/// worker is lost.
+/// Looks up images in the poison ledger for the kernel builds currently in use, and records a crash (a strike) against
+/// the images that a lost worker was converting.
 /// </summary>
 internal sealed partial class PoisonCheck(
     IPoisonLedger ledger, Fleet fleet, IOptions<DispatchOptions> options, TimeProvider time, ILogger<PoisonCheck> log)
@@ -18,9 +18,9 @@ internal sealed partial class PoisonCheck(
     private volatile string? _lostBuild;
 
     /// <summary>
-    /// Returns the verdict for a conversion. The result is quarantined only if the image is quarantined for every
-    /// connected build, because another build may be able to decode it. The result is clear only if the image is clear
-    /// for every build, and suspect otherwise.
+    /// Returns the image's status in the poison ledger, combined across the kernel builds of all connected workers. The
+    /// result is <c>Quarantined</c> only if every build has that status, because another build may be able to decode
+    /// the image. The result is <c>Clear</c> only if every build has that status, and <c>Suspect</c> otherwise.
     /// </summary>
     public PoisonVerdict GetVerdict(ConversionOrder order)
     {
@@ -44,17 +44,18 @@ internal sealed partial class PoisonCheck(
     }
 
     /// <summary>
-    /// Records a strike against an image that a lost worker was processing. A ledger timeout does not block the
-    /// conversion, because the edge also counts the strike locally and the number of attempts is limited.
+    /// Records a crash against an image that a lost worker was processing. A ledger timeout does not block the
+    /// conversion, because the edge also counts the crash locally and the number of attempts is limited.
     /// </summary>
-    /// <returns>The updated verdict for the image.</returns>
+    /// <returns>The image's updated status in the poison ledger.</returns>
     public async Task<PoisonVerdict> StrikeAsync(ConversionOrder order, WorkerIdentity worker)
     {
         LogStrike(order.Id, worker.Name);
         _lostBuild = worker.Build;
         var (fingerprint, request) = GetLossFingerprints(order, worker.Build);
-        // The strike does not count against the tenant's crash budget. Most workers are lost for reasons unrelated to
-        // the many images they are processing, and a quarantine kernel would not prevent the next loss.
+        // The crash does not count toward the tenant's crash limit. Most workers are lost for reasons unrelated to the
+        // many images they are processing, and converting the tenant's images in isolation would not prevent the next
+        // loss.
         var strike = new Strike(
             LossId(worker.Instance, fingerprint), fingerprint, order.Tenant, CrashCause.Worker, options.Value.Name,
             time.GetUtcNow(), request, WorkKind.None);
@@ -71,9 +72,9 @@ internal sealed partial class PoisonCheck(
     }
 
     /// <summary>
-    /// Returns the worker-loss strikes that a successful conversion would disprove while the ledger is unavailable.
-    /// Workers normally record acquittals, but they cannot see these strikes. Call this before dispatching the
-    /// conversion.
+    /// While the ledger is unavailable, returns the worker losses that should no longer count against the image if this
+    /// conversion succeeds. Workers normally withdraw such records, but cannot see them during the outage. Call this
+    /// before dispatching the conversion.
     /// </summary>
     public IReadOnlyList<Strike> GetUnreplicatedLosses(ConversionOrder order)
     {
@@ -85,8 +86,8 @@ internal sealed partial class PoisonCheck(
     }
 
     /// <summary>
-    /// Records an acquittal for a strike returned by <see cref="GetUnreplicatedLosses"/>. Responses must not wait for
-    /// this task.
+    /// Records that a worker loss returned by <see cref="GetUnreplicatedLosses"/> no longer counts against the image.
+    /// Responses must not wait for this task.
     /// </summary>
     public async Task AcquitAsync(Strike loss)
     {
@@ -98,15 +99,16 @@ internal sealed partial class PoisonCheck(
         }
         catch (Exception exception) when (exception is OperationCanceledException or IOException or TimeoutException)
         {
-            // This is expected while the ledger is unavailable. The acquittal applies locally and is stored after the
-            // ledger recovers.
+            // This is expected while the ledger is unavailable. The change takes effect on this edge and is stored
+            // after the ledger recovers.
         }
     }
 
     /// <summary>
-    /// Returns the fingerprint that a worker loss counts against, and the request whose success can disprove the
-    /// strike. If the request has a watermark, the watermark may be the cause. The strike then counts against the
-    /// request only and cannot be disproved, because the request text does not identify the watermark.
+    /// Returns the fingerprint that a worker loss is recorded against, and the fingerprint of the request whose later
+    /// success withdraws that record. If the request has a watermark, the watermark may be the cause. The loss is then
+    /// recorded only against the request and cannot be withdrawn, because the request text does not identify the
+    /// watermark.
     /// </summary>
     public static (Fingerprint Subject, Fingerprint? Request) GetLossFingerprints(ConversionOrder order, string build)
     {
@@ -117,12 +119,12 @@ internal sealed partial class PoisonCheck(
     }
 
     // When no worker is connected, the next worker to connect normally checks the ledger itself. While the ledger is
-    // unavailable, only this edge can apply the strikes.
+    // unavailable, only this edge knows about the crashes that it recorded, so the edge must do the check.
     private IReadOnlyList<string> Builds() =>
         fleet.Builds is [] && ledger.LagReason is not null && _lostBuild is { } lost ? [lost] : fleet.Builds;
 
-    // The ID is deterministic, so one worker loss produces one strike regardless of how many copies of the image the
-    // worker held or how many edges report it. Otherwise, a single kill could quarantine a popular image.
+    // The ID is deterministic, so one worker loss is recorded only once, regardless of how many copies of the image the
+    // worker held or how many edges report the loss. Otherwise, killing one worker could quarantine a popular image.
     private static Guid LossId(Guid instance, Fingerprint fingerprint)
     {
         const int idBytes = 16;

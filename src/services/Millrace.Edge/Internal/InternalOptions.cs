@@ -11,20 +11,24 @@ public sealed record InternalOptions
     public const string Section = "Edge:Internal";
 
     /// <summary>
-    /// Semicolon-separated URLs to listen on, for example <c>http://10.0.0.5:9000</c>. HTTPS requires a certificate.
-    /// Default: empty, which disables the listener and is suitable when the worker runs in the same process.
+    /// Semicolon-separated URLs of the internal listener. HTTPS requires a certificate. A configured value is ignored:
+    /// <c>millrace edge</c> always sets it from <c>--internal-urls</c> (default: <c>http://127.0.0.1:9000</c>), and
+    /// <c>millrace serve</c> always listens on a random loopback port.
     /// </summary>
     public string Urls { get; init; } = "";
 
     /// <summary>
-    /// URL that workers use to reach this edge, which is included in every ticket. Default: the bound address of the
-    /// first entry in <see cref="Urls"/>. Required if that entry is a wildcard address.
+    /// URL that workers use to reach this edge, which is included in every ticket. The <c>--advertise</c> option of
+    /// <c>millrace edge</c> overrides this setting. Default: the bound address of the first entry in
+    /// <see cref="Urls"/>. Required if that entry is a wildcard address.
     /// </summary>
     public string Advertised { get; init; } = "";
 
     /// <summary>
     /// Path of the file that contains the cluster secret, which all edges and workers share. The first line is the
     /// secret and must have at least 16 characters. During rotation, a second secret on the next line is also accepted.
+    /// A configured value is ignored: <c>millrace edge</c> always sets it from <c>--secret-file</c>, and <c>millrace
+    /// serve</c> always uses a file that it generates in its data directory.
     /// </summary>
     public string SecretFile { get; init; } = "";
 

@@ -3,7 +3,7 @@ using Millrace.Core.Jobs;
 
 namespace Millrace.Edge.Internal;
 
-/// <summary>A fingerprint and its strikes in the poison ledger.</summary>
+/// <summary>An entry in the poison ledger: an image fingerprint and the crashes recorded against it.</summary>
 internal sealed record PoisonEntryResponse(
     string Fingerprint, int Strikes, bool Quarantined, string Tenant, string Cause, string Witness,
     DateTimeOffset LastAt, DateTimeOffset ExpiresAt);

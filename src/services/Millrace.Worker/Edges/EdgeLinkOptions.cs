@@ -11,7 +11,8 @@ public sealed record EdgeLinkOptions
 
     /// <summary>
     /// Path of the file whose first line is the cluster secret. The secret must have at least 16 characters and be the
-    /// same on every edge and worker. Required.
+    /// same on every edge and worker. A configured value is ignored: <c>millrace worker</c> always sets it from the
+    /// required option <c>--secret-file</c>.
     /// </summary>
     [Required] public string SecretPath { get; init; } = "";
 

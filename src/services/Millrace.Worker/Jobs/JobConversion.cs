@@ -10,9 +10,9 @@ using Millrace.Worker.Leases;
 namespace Millrace.Worker.Jobs;
 
 /// <summary>
-/// Runs the transforms of one job sequentially, using the same kernels and poison rules as synchronous requests.
-/// Transforms that can share a decode are converted together. Each group is stored before the next starts, so at most
-/// <see cref="SharedDecode.ResultsMax"/> results are in memory.
+/// Runs the transforms of one job sequentially, using the same kernels and crash handling as synchronous requests.
+/// Transforms that can use the same decoded image are converted together. Each group is stored before the next starts,
+/// so at most <see cref="SharedDecode.ResultsMax"/> results are in memory.
 /// </summary>
 internal sealed class JobConversion(
     KernelScheduler scheduler, PoisonDetector detector, KernelSlots places, LocalWorker worker, JobImageStore bytes,
@@ -69,7 +69,8 @@ internal sealed class JobConversion(
     }
 
     /// <summary>
-    /// Returns the indexes of the other transforms that can share this transform's decode and are not suspect.
+    /// Returns the indexes of the other transforms that can use the same decoded image as this transform and do not
+    /// have to run in isolation.
     /// </summary>
     private int[] FindSharedTransforms(JobAttempt job, ImageHeader source, Transform?[] left, int number) =>
         left[number] is null

@@ -29,7 +29,8 @@ internal sealed partial class JobHandler(
 
     private readonly JobOptions _options = options.Value;
 
-    // The limiter reserves one slot that slow work cannot use. Jobs are slow work, so one slot is added.
+    // The limiter reserves one slot for fast work, which jobs cannot use. One slot is added so that HeldMax jobs can
+    // run.
     private readonly LaneLimiter _held = new(options.Value.HeldMax + 1);
 
     /// <summary>Processes a lease and returns how it should end.</summary>
@@ -82,8 +83,8 @@ internal sealed partial class JobHandler(
         if (await objects.GetRecordAsync(tenant, id, wait) is not { } record) return DropOrphanedTicket(id);
         var (claim, isFirst) = await ClaimAsync(record, wait);
 
-        // On the first claim, only a cleanup sweep can have stored an outcome. That case is detected when this attempt
-        // stores its own outcome.
+        // If this is the job's first claim, no worker can have stored an outcome, so the lookup is skipped. An outcome
+        // stored by a cleanup sweep is detected when this attempt stores its own.
         if (!isFirst && await objects.GetOutcomeAsync(tenant, id, wait) is { } known)
             return await FinalizeJobAsync(record, known, LeaseOutcome.Taken, hold);
         if (claim.By == JobClaimant.Caller) return await CancelAsync(record, hold);
@@ -112,7 +113,8 @@ internal sealed partial class JobHandler(
         }
     }
 
-    // A job that uses up its time limit by itself consumes an attempt, just like a job that crashes its worker.
+    // A job that exceeds its time limit through its own CPU use consumes an attempt, just like a job that crashes its
+    // worker.
     private bool HasExhaustedTimeLimit(JobAttempt job) =>
         job.Hold.IsCancellationRequested && job.CpuTime >= CpuFractionMin * _options.HoldTimeout;
 

@@ -1,9 +1,9 @@
 namespace Millrace.Worker.Kernels;
 
 /// <summary>
-/// Measures the time that a kernel spends on one image. The main limit applies to CPU time, so that an overloaded
-/// machine does not count against the image. A stalled kernel is distinguished from a starved one by whether its CPU
-/// time advances at all. Not thread-safe.
+/// Measures the time that a kernel spends on one image. The main limit applies to CPU time, so that an image is not
+/// rejected just because the machine is overloaded. A kernel counts as stalled, rather than short of CPU, only if its
+/// CPU time does not advance at all. Not thread-safe.
 /// </summary>
 /// <param name="before">The kernel's total CPU time when it received the image.</param>
 internal sealed class ConversionTimeTracker(TimeSpan before)

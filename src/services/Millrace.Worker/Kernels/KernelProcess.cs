@@ -306,7 +306,8 @@ internal sealed class KernelProcess : IAsyncDisposable
         var exit = _closed ? await ReapAsync(DyingTimeout) : null;
         if (exit is null)
         {
-            // A kernel that closed its socket without exiting has malfunctioned, so it is not reported as retired.
+            // A kernel that closed its socket without exiting has malfunctioned, so its termination is not reported as
+            // a planned stop.
             if (_closed) _child.Kill();
             else Kill(KernelTerminationCause.Retired);
             exit = await ReapAsync(ReapTimeout);

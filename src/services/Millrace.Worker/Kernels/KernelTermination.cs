@@ -57,7 +57,8 @@ internal sealed record KernelTermination(KernelTerminationCause Cause, ChildExit
         && Exit is { Signal: Posix.SignalKill or SignalTerminate };
 
     /// <summary>
-    /// Whether the service, rather than the image, caused the termination. No strike is recorded in that case.
+    /// Whether the service, rather than the image, caused the termination. In that case, no crash is recorded against
+    /// the image.
     /// </summary>
     public bool IsCausedByService =>
         Cause is KernelTerminationCause.Retired or KernelTerminationCause.Starved

@@ -17,7 +17,8 @@ internal static class RequestSize
     private const int JxlMemoryFactor = 3;
 
     /// <summary>
-    /// Returns whether every transform in the request is brief, so that no legitimate image would approach a limit.
+    /// Returns whether every transform in the request is so cheap that no legitimate image would come close to a time
+    /// or memory limit.
     /// </summary>
     public static bool IsBrief(ConversionRequest request) =>
         ProbeHeader(request) is { } source && GetTransforms(request).All(each => LaneSelector.IsBrief(source, each));

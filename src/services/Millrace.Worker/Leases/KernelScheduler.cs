@@ -7,9 +7,9 @@ using Millrace.Worker.Pool;
 namespace Millrace.Worker.Leases;
 
 /// <summary>
-/// Assigns leased images to kernels. An image without strikes runs in any kernel, a suspect image runs in a quarantine
-/// kernel, and a quarantined image is rejected. Each crash is reported to the poison ledger before the image is retried
-/// or a response is sent.
+/// Assigns leased images to kernels. An image with no recorded crashes runs in any kernel. An image that may have
+/// caused a crash runs alone in a quarantine kernel, and a quarantined image is rejected. Each crash is reported to the
+/// poison ledger before the image is retried or a response is sent.
 /// </summary>
 internal sealed class KernelScheduler(
     KernelPool pool, IKernelProvider kernels, PoisonDetector detector, IEdgeLink link, WorkerMetrics metrics,
@@ -18,17 +18,21 @@ internal sealed class KernelScheduler(
     private const int AttemptsMax = 2;
 
     /// <summary>
-    /// Maximum number of scheduling rounds, counting both attempts and verdict changes during a wait.
+    /// Maximum number of times an image is scheduled. Scheduling repeats after a crash, and when the image's status in
+    /// the poison ledger changes while the image waits for a kernel.
     /// </summary>
     private const int RoundsMax = 8;
 
-    /// <summary>Maximum time that the next image in the quarantine queue waits for an acquittal to be stored.</summary>
+    /// <summary>
+    /// Maximum time that the next image in the quarantine queue waits for the ledger to record that a crash no longer
+    /// counts against the previous image.
+    /// </summary>
     private static readonly TimeSpan AcquittalWait = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Waits until the source image may be fetched. A suspect image first waits for a quarantine slot, so that images
-    /// in the quarantine queue do not occupy memory. An image that is acquitted during that wait uses a regular slot
-    /// instead.
+    /// Waits until the source image may be fetched. An image that may cause a crash first waits for a quarantine slot,
+    /// so that images in the quarantine queue do not occupy memory. If its recorded crashes are withdrawn during that
+    /// wait, the image uses a regular slot instead.
     /// </summary>
     /// <returns>False if the quarantine queue is full.</returns>
     /// <exception cref="OperationCanceledException">The wait was cancelled or timed out.</exception>
@@ -97,15 +101,18 @@ internal sealed class KernelScheduler(
         image.Further = [.. image.Further, ConversionOutcome.From(death.Failure, death.Reason)];
     }
 
-    // Stores the strike before any retry or response. An image that has been quarantined in the meantime is not
-    // retried.
+    // Records the crash in the poison ledger before any retry or response. An image that has been quarantined in the
+    // meantime is not retried.
     private async Task<bool> StoreStrikeAndCheckRetryAsync(LeasedImage image, Strike strike)
     {
         var verdict = await detector.StoreAsync(strike, image.Suspect);
         return image.Crash!.MayRetry && image.Attempts < AttemptsMax && verdict == PoisonVerdict.Suspect;
     }
 
-    /// <summary>Converts the image in a regular kernel. Returns null if the verdict changed during the wait.</summary>
+    /// <summary>
+    /// Converts the image in a regular kernel. Returns null if the image's status in the poison ledger changed during
+    /// the wait.
+    /// </summary>
     private async Task<KernelAttempt?> ConvertInRegularKernelAsync(LeasedImage image)
     {
         var start = time.GetTimestamp();
@@ -123,8 +130,8 @@ internal sealed class KernelScheduler(
         if (verdict == PoisonVerdict.Quarantined) return null;
         if (verdict == PoisonVerdict.Clear && image.Crash is null)
         {
-            // The image was acquitted during the wait. Leave quarantine, or all requests for a popular image would run
-            // sequentially.
+            // The crashes recorded against the image were withdrawn during the wait. Release the quarantine slot,
+            // because otherwise all requests for a popular image would run sequentially.
             image.Slot.LeaveQuarantine();
             return null;
         }
@@ -137,7 +144,7 @@ internal sealed class KernelScheduler(
         // Run only one transform, so that a crash can be attributed to it.
         image.Request = image.Request! with { Further = [] };
 
-        // A success can lift only the strikes that were known before the conversion started.
+        // A successful conversion can withdraw only the crashes that were recorded before the conversion started.
         var losses = detector.GetLiftableStrikes(image.Suspect);
         var turn = await RunConversionAsync(image, kernel.ConvertAsync, start);
         if (turn.Answer.Outcome?.Image is not null && image.Crash is null or { IsExternalKill: true })
@@ -169,13 +176,14 @@ internal sealed class KernelScheduler(
             return new KernelAttempt(answer, detector.RecordStrike(culprit, death, image.Request!));
         }
 
-        // Record the crash before the slot is released, so that the verdict for the next image includes it.
+        // Record the crash before the slot is released, so that the crash is taken into account when the next image is
+        // checked.
         image.Crash = death;
         return new KernelAttempt(answer, detector.RecordStrike(image.Suspect, death, image.Request!));
     }
 
-    // Memory pressure is reported as a full queue, so the ticket is requeued a limited number of times for a worker
-    // that may have more free memory.
+    // Memory pressure is reported as a full queue. The ticket is then requeued, a limited number of times, so that a
+    // worker with more free memory can take it.
     private static ConversionOutcome? GetMemoryPressureOutcome(KernelTermination? death) =>
         death is { Cause: KernelTerminationCause.MemoryPressure }
         ? ConversionOutcome.From(death.Failure, death.Reason)
@@ -195,6 +203,6 @@ internal sealed class KernelScheduler(
         ? ConversionOutcome.From(death.Failure, death.Reason)
         : KernelPool.CreateRejection(ConversionFailure.NoKernel, image.Queued);
 
-    /// <summary>The result of one kernel call, and the strike if the image crashed the kernel.</summary>
+    /// <summary>The result of one kernel call, and the crash record if the image crashed the kernel.</summary>
     private readonly record struct KernelAttempt(KernelCallResult Answer, Strike? Strike);
 }

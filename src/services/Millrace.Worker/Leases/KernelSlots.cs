@@ -7,10 +7,10 @@ using Millrace.Worker.Pool;
 namespace Millrace.Worker.Leases;
 
 /// <summary>
-/// Manages the worker's conversion slots and derives its lease credit from them. The credit is one ticket per kernel,
-/// plus one whose source image is fetched in advance. It is reduced while edges report the worker as slow. Leases that
-/// no longer need a regular kernel are excluded from the count, up to a limit, so that images in quarantine or in
-/// delivery do not leave kernels idle. Thread-safe.
+/// Manages the worker's conversion slots and computes its credit, which is the number of tickets that the worker may
+/// lease at a time. The credit is one ticket per kernel, plus one whose source image is fetched in advance. It is
+/// reduced while edges report the worker as slow. Up to a limit, leases that are waiting in quarantine or delivering
+/// their result are not counted, so that they do not leave kernels idle. Thread-safe.
 /// </summary>
 internal sealed partial class KernelSlots
 {
@@ -44,7 +44,7 @@ internal sealed partial class KernelSlots
         metrics.Observe(() => Credit.Tickets, () => paces.Slowest, () => Quarantine.InUse);
     }
 
-    /// <summary>The lease credit that the queue applies to this worker.</summary>
+    /// <summary>The number of tickets that the queue lets this worker lease at a time.</summary>
     public LeaseCredit Credit { get; }
 
     /// <summary>
@@ -61,13 +61,15 @@ internal sealed partial class KernelSlots
     /// </summary>
     internal QueueLimiter Quarantine { get; }
 
-    /// <summary>Excludes a lease from the credit because it no longer needs a regular kernel.</summary>
+    /// <summary>
+    /// Stops counting a lease toward the worker's lease limit, because the lease no longer needs a regular kernel.
+    /// </summary>
     public void ExcludeLease() => UpdateCredit(1);
 
     /// <summary>Reverses <see cref="ExcludeLease"/> when the lease ends or needs a regular kernel again.</summary>
     public void EndExclusion() => UpdateCredit(-1);
 
-    /// <summary>Recomputes the credit from the latest slowness reports.</summary>
+    /// <summary>Recomputes the worker's lease limit from the speeds that edges last reported.</summary>
     public void Refresh() => UpdateCredit(0);
 
     /// <summary>Returns whether the worker counts as slow, applying hysteresis based on the previous state.</summary>
@@ -105,8 +107,9 @@ internal sealed partial class KernelSlots
 }
 
 /// <summary>
-/// The slots that one leased image holds in <see cref="KernelSlots"/>. An image holds either a memory slot followed by
-/// a regular kernel slot, or only a quarantine slot. Not thread-safe.
+/// Tracks the worker capacity that one leased image uses. Normally, the image first acquires a memory slot, which
+/// allows its data to be loaded, and then a kernel slot, which allows it to be converted. An image that must be
+/// converted in isolation holds only a quarantine slot. Not thread-safe.
 /// </summary>
 /// <param name="wait">Cancels all waits.</param>
 /// <param name="waitLimit">An optional timeout on waits for a regular kernel. It is disposed with this object.</param>
@@ -129,7 +132,9 @@ internal sealed class KernelSlot(
 
     private CancellationToken WaitToken => waitLimit?.Token ?? wait;
 
-    /// <summary>Waits for a memory slot, which is required before the source image is fetched.</summary>
+    /// <summary>
+    /// Waits until the worker has capacity to hold another source image in memory. Call this before fetching the image.
+    /// </summary>
     public async Task AcquireMemorySlotAsync() => _bytes = await all.Bytes.EnterAsync(lane, WaitToken);
 
     /// <summary>Waits for a regular kernel slot.</summary>
@@ -152,7 +157,7 @@ internal sealed class KernelSlot(
         return IsQuarantined;
     }
 
-    /// <summary>Releases the quarantine slot because the image's strikes have been lifted.</summary>
+    /// <summary>Releases the quarantine slot because crashes are no longer counted against the image.</summary>
     public void LeaveQuarantine()
     {
         _quarantine?.Dispose();
@@ -162,8 +167,8 @@ internal sealed class KernelSlot(
     }
 
     /// <summary>
-    /// Delays the release of the quarantine slot until the task completes, so that a waiting request for the same image
-    /// can benefit from this image's acquittal.
+    /// Delays the release of the quarantine slot until the task completes. The task withdraws the crashes recorded
+    /// against the image, so a waiting request for the same image can then use a regular kernel.
     /// </summary>
     public void KeepQuarantineUntil(Task known) => _keepsQuarantine = known;
 

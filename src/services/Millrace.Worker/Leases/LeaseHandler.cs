@@ -84,8 +84,8 @@ internal sealed partial class LeaseHandler(
         }
         catch (OperationCanceledException)
         {
-            // Otherwise the edge would keep waiting for this ticket and hold requests for the same image at the
-            // first-sight gate.
+            // Release the claim. Otherwise, the edge would keep waiting for this ticket and would block other requests
+            // for the same image.
             if (image.IsClaimed) await edge.ReleaseClaimAsync(ticket);
             return LeaseResult.Complete(LeaseOutcome.Expired);
         }
@@ -162,7 +162,8 @@ internal sealed partial class LeaseHandler(
         _ => LeaseResult.Complete(LeaseOutcome.Gone),
     };
 
-    // An edge that refuses connections is down and has lost its clients. An unresponsive edge may recover.
+    // An edge that refuses connections is down, so no client is waiting for the result. An edge that is only
+    // unresponsive may recover.
     private LeaseResult HandleFetchFailure(ILease lease, bool isHopeless) => isHopeless
         ? LeaseResult.Complete(LeaseOutcome.Gone)
         : ReleaseOrDrop(lease, _options.UnreachableDelay);

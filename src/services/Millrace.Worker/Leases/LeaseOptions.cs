@@ -7,7 +7,10 @@ public sealed record LeaseOptions
 {
     public const string Section = "Worker:Leases";
 
-    /// <summary>Display name of the worker. Length: 1 to 64 characters. Default: the machine name.</summary>
+    /// <summary>
+    /// Display name of the worker. The <c>--name</c> option of <c>millrace worker</c> overrides this setting. Length: 1
+    /// to 64 characters. Default: the machine name.
+    /// </summary>
     [Required, StringLength(64, MinimumLength = 1)] public string Name { get; init; } = Environment.MachineName;
 
     /// <summary>
@@ -53,7 +56,7 @@ public sealed record LeaseOptions
     public TimeSpan StrikeTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Maximum number of strikes buffered in memory while the poison ledger is unavailable. Range: 1 to 100,000.
+    /// Maximum number of crash records buffered in memory while the poison ledger is unavailable. Range: 1 to 100,000.
     /// Default: 1,000.
     /// </summary>
     [Range(1, 100_000)] public int PendingStrikesMax { get; init; } = 1_000;

@@ -5,7 +5,7 @@ using Millrace.Worker.Kernels;
 namespace Millrace.Worker.Leases;
 
 /// <summary>The processing state of one leased image. Not thread-safe.</summary>
-/// <param name="judged">The data used to look up the image's poison verdict.</param>
+/// <param name="judged">The data used to look up the image in the poison ledger.</param>
 /// <param name="place">The image's slots, which are disposed with this object.</param>
 internal sealed class LeasedImage(Ticket ticket, PoisonSuspect judged, KernelSlot place) : IDisposable
 {
@@ -15,7 +15,8 @@ internal sealed class LeasedImage(Ticket ticket, PoisonSuspect judged, KernelSlo
     public KernelSlot Slot { get; } = place;
 
     /// <summary>
-    /// The data used to look up the poison verdict. The kind of work is added after the image is fetched.
+    /// The data used to look up the image in the poison ledger. The source and output formats are added after the image
+    /// is fetched.
     /// </summary>
     public PoisonSuspect Suspect { get; set; } = judged;
 
@@ -23,8 +24,8 @@ internal sealed class LeasedImage(Ticket ticket, PoisonSuspect judged, KernelSlo
     public ConversionRequest? Request { get; set; }
 
     /// <summary>
-    /// Called just before a kernel receives the image. Durable jobs set this callback because they have no edge. If it
-    /// is null, the edge is notified instead.
+    /// A callback that runs just before a kernel receives the image. Durable jobs set it because no edge tracks their
+    /// progress. If it is null, the edge is notified instead.
     /// </summary>
     public Func<Task>? Starting { get; init; }
 
@@ -54,7 +55,7 @@ internal sealed class LeasedImage(Ticket ticket, PoisonSuspect judged, KernelSlo
     /// <summary>The latest kernel crash caused by the image, or null if there was none.</summary>
     public KernelTermination? Crash { get; set; }
 
-    /// <summary>The poison lookup data for each additional transform of the request.</summary>
+    /// <summary>The data used to look up each additional transform of the request in the poison ledger.</summary>
     public IReadOnlyList<PoisonSuspect> AdditionalSuspects { get; set; } = [];
 
     /// <summary>

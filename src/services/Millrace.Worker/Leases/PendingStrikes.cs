@@ -9,15 +9,16 @@ using Millrace.Core.Retries;
 namespace Millrace.Worker.Leases;
 
 /// <summary>
-/// Buffers strikes that the poison ledger has not stored yet and retries them in the background. Buffered strikes count
-/// locally, so a poison image crashes at most two of this worker's kernels even while the ledger is unavailable.
-/// Acquittals are also stored in the background, so that they never delay a response. Thread-safe.
+/// Buffers crash records (strikes) that the poison ledger has not stored yet and retries the writes in the background.
+/// Buffered crashes already count on this worker, so an image crashes at most two of the worker's kernels even while
+/// the ledger is unavailable. Events that withdraw a crash record are also stored in the background, so that they never
+/// delay a response. Thread-safe.
 /// </summary>
 internal sealed partial class PendingStrikes(
     IPoisonLedger ledger, Jitter jitter, IOptions<LeaseOptions> options, TimeProvider time,
     ILogger<PendingStrikes> logger) : BackgroundService
 {
-    /// <summary>The number of pending strikes at which an image is treated as quarantined.</summary>
+    /// <summary>The number of buffered crash records at which an image is treated as quarantined.</summary>
     public const int QuarantineThreshold = 2;
 
     private const int AttemptsMax = 200;
@@ -29,7 +30,9 @@ internal sealed partial class PendingStrikes(
     private readonly Channel<(PoisonEvent Happened, TaskCompletionSource? Stored)> _backlog =
         Channel.CreateUnbounded<(PoisonEvent Happened, TaskCompletionSource? Stored)>();
 
-    /// <summary>Starts counting a strike locally. Has no effect if the buffer is full.</summary>
+    /// <summary>
+    /// Buffers a crash record, so that it counts on this worker. Has no effect if the buffer is full.
+    /// </summary>
     public void Add(Strike strike)
     {
         lock (_lock)
@@ -38,20 +41,20 @@ internal sealed partial class PendingStrikes(
         }
     }
 
-    /// <summary>Stops counting a strike locally because the ledger has stored it.</summary>
+    /// <summary>Removes a crash record from the buffer because the ledger has stored it.</summary>
     public void Remove(Strike strike)
     {
         lock (_lock) _strikes.Remove(strike.Id);
     }
 
-    /// <summary>Returns the number of pending strikes against a fingerprint.</summary>
+    /// <summary>Returns the number of buffered crash records for a fingerprint.</summary>
     public int Count(Fingerprint fingerprint)
     {
         lock (_lock) return _strikes.Count == 0 ? 0 : _strikes.Values.Count(kept => kept.Fingerprint == fingerprint);
     }
 
     /// <summary>
-    /// Stores a strike in the background. The strike is lost if it was not buffered because the buffer was full.
+    /// Writes a crash record to the ledger in the background. The record is lost if it did not fit in the buffer.
     /// </summary>
     public void StoreLater(Strike strike)
     {
@@ -62,10 +65,10 @@ internal sealed partial class PendingStrikes(
     }
 
     /// <summary>
-    /// Stores an acquittal in the background. The acquittal is dropped if the backlog is full, because the next
-    /// successful conversion reports it again.
+    /// Records in the background that a crash no longer counts against an image. The event is dropped if the backlog is
+    /// full, because the next successful conversion reports it again.
     /// </summary>
-    /// <returns>A task that completes when the acquittal is stored or dropped.</returns>
+    /// <returns>A task that completes when the event is stored or dropped.</returns>
     public Task StoreLaterAsync(PoisonEvent.Acquitted acquitted)
     {
         if (_backlog.Reader.Count >= options.Value.PendingStrikesMax)
@@ -80,9 +83,9 @@ internal sealed partial class PendingStrikes(
     }
 
     /// <summary>
-    /// Adds an event to the ledger, and logs a warning if the event makes a tenant exceed its crash budget.
+    /// Adds an event to the ledger, and logs a warning if the event makes a tenant exceed its crash limit.
     /// </summary>
-    /// <returns>The new verdict for the event's fingerprint.</returns>
+    /// <returns>The new status of the event's fingerprint in the ledger.</returns>
     /// <exception cref="OperationCanceledException">The wait was cancelled. The event may still be stored.</exception>
     public async Task<PoisonVerdict> AddToLedgerAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
@@ -144,7 +147,8 @@ internal sealed partial class PendingStrikes(
         }
     }
 
-    // An empty fingerprint has no strikes, so its verdict reflects only the tenant's crash budget.
+    // No crashes are recorded against an empty fingerprint, so looking one up shows only whether the tenant has
+    // exceeded its crash limit.
     private bool IsOverBudget(Strike? strike) => strike?.Work is { Text.Length: > 0 } work
         && ledger.GetVerdict(default, default, strike.Tenant, work) != PoisonVerdict.Clear;
 

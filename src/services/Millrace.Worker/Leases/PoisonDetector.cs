@@ -16,7 +16,10 @@ internal sealed partial class PoisonDetector(
     IOptions<LeaseOptions> options,
     TimeProvider time, Func<Guid> newId, ILogger<PoisonDetector> logger)
 {
-    /// <summary>Returns the verdict for an image from the in-memory state, including pending strikes.</summary>
+    /// <summary>
+    /// Returns whether an image can run normally, must run in isolation or is quarantined. Uses only in-memory state,
+    /// including crashes that the ledger has not stored yet.
+    /// </summary>
     public PoisonVerdict GetVerdict(PoisonSuspect judged)
     {
         var known = ledger.GetVerdict(judged.Image, judged.Request, judged.Tenant, judged.Work);
@@ -27,7 +30,7 @@ internal sealed partial class PoisonDetector(
     }
 
     /// <summary>
-    /// Creates a strike and counts it locally. Call <see cref="StoreAsync"/> to write it to the ledger.
+    /// Creates a crash record and counts it on this worker. Call <see cref="StoreAsync"/> to write it to the ledger.
     /// </summary>
     /// <param name="judged">The image and transform that caused the crash.</param>
     /// <param name="request">The request that the kernel was processing.</param>
@@ -46,9 +49,9 @@ internal sealed partial class PoisonDetector(
     }
 
     /// <summary>
-    /// Writes a strike to the ledger. After a failure or timeout, the write is retried in the background.
+    /// Writes a crash record to the ledger. After a failure or timeout, the write is retried in the background.
     /// </summary>
-    /// <returns>The verdict including this strike, or null if the strike is not stored yet.</returns>
+    /// <returns>The image's status including this crash, or null if the record is not stored yet.</returns>
     [SuppressMessage("Design", "CA1031", Justification = "The strike must survive any ledger exception.")]
     public async Task<PoisonVerdict?> StoreAsync(Strike strike, PoisonSuspect judged)
     {
@@ -69,16 +72,19 @@ internal sealed partial class PoisonDetector(
     }
 
     /// <summary>
-    /// Returns the strikes that would be lifted if this request succeeded in a quarantine kernel. Call this method
-    /// before the conversion starts.
+    /// Returns the recorded crashes that would no longer count against the image if this request succeeded in a
+    /// quarantine kernel. Call this method before the conversion starts.
     /// </summary>
     public IReadOnlyList<Strike> GetLiftableStrikes(PoisonSuspect judged) =>
         ledger.GetLiftableStrikes(judged.Image, judged.Request);
 
-    /// <summary>Lifts strikes in the background after a request has succeeded in a quarantine kernel.</summary>
-    /// <param name="losses">The strikes returned by <see cref="GetLiftableStrikes"/> before the conversion.</param>
+    /// <summary>
+    /// Records in the background that the given crashes no longer count against the image, because the request has
+    /// succeeded in a quarantine kernel.
+    /// </summary>
+    /// <param name="losses">The crashes returned by <see cref="GetLiftableStrikes"/> before the conversion.</param>
     /// <returns>
-    /// A task that completes when the acquittals are stored or dropped. The response must not wait for this task.
+    /// A task that completes when the ledger events are stored or dropped. The response must not wait for this task.
     /// </returns>
     public Task AcquitAsync(IReadOnlyList<Strike> losses) => Task.WhenAll(losses.Select(loss =>
     {
@@ -87,8 +93,8 @@ internal sealed partial class PoisonDetector(
         return pending.StoreLaterAsync(PoisonEvent.Acquitted.Create(loss, self.Name, time.GetUtcNow()));
     }));
 
-    // Like a lost worker, an external kill is weak evidence against the image, so its strike can be lifted in the same
-    // way.
+    // An external kill, like a lost worker, is probably not caused by the image. Both are therefore recorded as crashes
+    // that a later successful conversion can withdraw.
     private static CrashCause ToCrashCause(KernelTermination death) => death.Cause switch
     {
         _ when death.IsExternalKill => CrashCause.Worker,

@@ -7,22 +7,22 @@ using Millrace.Worker.Kernels;
 
 namespace Millrace.Worker.Leases;
 
-/// <summary>The data used to look up the poison verdict of a leased image.</summary>
+/// <summary>The data used to look up a leased image in the poison ledger.</summary>
 /// <param name="Image">The fingerprint of the image, regardless of the transform.</param>
 /// <param name="Request">The fingerprint of the image with this transform.</param>
 /// <param name="IsTold">
-/// Whether the ticket itself makes the image suspect, because it carries a strike or has many deliveries. The ledger
-/// may not know about the crash yet.
+/// Whether the ticket itself indicates that the image may cause crashes, because the ticket reports an earlier crash or
+/// has been delivered many times. The ledger may not know about the crash yet.
 /// </param>
-/// <param name="Work">The kind of work, or null until the source format is known.</param>
+/// <param name="Work">The combination of source and output format, or null until the source format is known.</param>
 internal sealed record PoisonSuspect(
     Fingerprint Image, Fingerprint Request, string Tenant, bool IsTold, WorkKind? Work = null)
 {
     /// <summary>
-    /// The delivery count at which a ticket becomes suspect, because it may have crashed workers before they could
-    /// report it. Two deliveries are not enough: a queue leader failover redelivers every leased ticket, and all of
-    /// them would wait for one quarantine kernel. Edges separately report the conversions that a lost worker had
-    /// started.
+    /// The delivery count at which a ticket's image is converted in isolation, because the image may have crashed
+    /// workers before they could report it. Two deliveries are not enough: a queue leader failover redelivers every
+    /// leased ticket, and all of them would wait for one quarantine kernel. Edges separately report the conversions
+    /// that a lost worker had started.
     /// </summary>
     private const int SuspectDeliveries = 3;
 
@@ -47,21 +47,22 @@ internal sealed record PoisonSuspect(
             : judged;
     }
 
-    /// <summary>Returns a copy that includes the kind of work, once the source format is known.</summary>
+    /// <summary>Returns a copy that includes the source and output formats, once the source format is known.</summary>
     public PoisonSuspect WithWorkKind(ImageFormat source, Transform transform) =>
         transform.Format == OutputFormat.Auto ? this : this with { Work = WorkKind.From(source, transform) };
 
     /// <summary>
     /// Returns the fingerprint that a crash counts against. If a watermark was involved or a time or memory limit was
-    /// exceeded, the strike counts only against the request, so that an attacker cannot get another user's image
-    /// quarantined.
+    /// exceeded, the crash counts only against this combination of image and transform, so that an attacker cannot get
+    /// another user's image quarantined.
     /// </summary>
     public Fingerprint GetStrikeFingerprint(KernelTerminationCause cause, bool hasWatermark) =>
         hasWatermark || cause is KernelTerminationCause.Deadline or KernelTerminationCause.Memory ? Request : Image;
 
     /// <summary>
-    /// Returns the kind of work whose crash budget is charged. No budget is charged for an external kill, or when an
-    /// expensive request exceeded a time or memory limit, because legitimate images can do that too.
+    /// Returns the combination of source and output format under which a crash counts toward the tenant's crash limit.
+    /// An external kill is not counted. Neither is an expensive request that exceeded a time or memory limit, because
+    /// legitimate images can do that too.
     /// </summary>
     public WorkKind GetChargedWorkKind(KernelTermination death, ConversionRequest request)
     {

@@ -24,7 +24,10 @@ internal interface IKernelProvider
     Task<IQuarantineKernel?> TakeQuarantineKernelAsync(CancellationToken cancellationToken);
 }
 
-/// <summary>A new kernel for one suspect image. Disposing it kills and reaps the process.</summary>
+/// <summary>
+/// A new kernel that converts, in isolation, one image that may cause a crash. Disposing it kills and reaps the
+/// process.
+/// </summary>
 internal interface IQuarantineKernel : IAsyncDisposable
 {
     /// <summary>Converts the image. May be called only once.</summary>

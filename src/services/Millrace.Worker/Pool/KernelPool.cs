@@ -241,7 +241,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         },
         new ConversionTiming(queued, TimeSpan.Zero, 0));
 
-    /// <summary>A kernel process dedicated to one suspect image.</summary>
+    /// <summary>A kernel process dedicated to one image that may cause a crash.</summary>
     private sealed class QuarantineKernel(KernelPool pool, KernelProcess kernel) : IQuarantineKernel
     {
         public Task<KernelCallResult> ConvertAsync(ConversionRequest request) =>

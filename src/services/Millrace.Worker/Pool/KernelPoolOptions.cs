@@ -30,8 +30,9 @@ public sealed record KernelPoolOptions
     private const int MemoryParts = 6;
 
     /// <summary>
-    /// Number of images converted concurrently. Range: 1 to 1,024. Default: the number of processors plus one. The
-    /// extra kernel works while another waits for its next image, which increases throughput by 15% on two processors.
+    /// Number of images converted concurrently. The <c>--kernels</c> option overrides this setting. Range: 1 to 1,024.
+    /// Default: the number of processors plus one. The extra kernel works while another waits for its next image, which
+    /// increases throughput by 15% on two processors.
     /// </summary>
     [Range(1, 1024)] public int Kernels { get; init; } = Environment.ProcessorCount + 1;
 
@@ -53,8 +54,8 @@ public sealed record KernelPoolOptions
     public TimeSpan QueueTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Maximum number of suspect images waiting for a quarantine kernel. Each waiting image may be held in memory.
-    /// Range: 0 to 10,000. Default: 16.
+    /// Maximum number of images that wait to be converted in isolation, in a quarantine kernel, because they may cause
+    /// a crash. Each waiting image may be held in memory. Range: 0 to 10,000. Default: 16.
     /// </summary>
     [Range(0, 10_000)] public int QuarantineQueueMax { get; init; } = 16;
 
@@ -75,8 +76,8 @@ public sealed record KernelPoolOptions
 
     /// <summary>
     /// Maximum wall-clock time for one image, which matters when the machine is too busy to give the kernel CPU time.
-    /// The kernel is then killed, and the image is requeued without a strike. Range: 1 second to 1 hour. Default: 2
-    /// minutes, which is four times as long as clients wait.
+    /// The kernel is then killed, and the image is requeued without a crash being counted against it. Range: 1 second
+    /// to 1 hour. Default: 2 minutes, which is four times as long as clients wait.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
     public TimeSpan ConversionElapsedMax { get; init; } = TimeSpan.FromMinutes(2);
@@ -136,7 +137,8 @@ public sealed record KernelPoolOptions
 
     /// <summary>
     /// Behavior when the kernel sandbox is incomplete. With <c>Required</c>, the service fails to start. With
-    /// <c>BestEffort</c>, it starts and logs a warning. Default: <c>Required</c>.
+    /// <c>BestEffort</c>, it starts and logs a warning. <c>--sandbox best-effort</c> overrides this setting, but
+    /// <c>--sandbox required</c> does not. Default: <c>Required</c>.
     /// </summary>
     public SandboxRequirement Sandbox { get; init; }
 
@@ -146,7 +148,8 @@ public sealed record KernelPoolOptions
     public string? KernelPath { get; init; }
 
     /// <summary>
-    /// Fault injection setting passed to kernels. Only test builds of the kernel accept it. Not set by default.
+    /// Fault injection setting passed to kernels. Only test builds of the kernel accept it. The environment variable
+    /// <c>MILLRACE_KERNEL_FAULTS</c> overrides this setting. Not set by default.
     /// </summary>
     public string? FaultSwitch { get; init; }
 

@@ -28,7 +28,7 @@ internal sealed partial class KernelSupervisor(
     private readonly Channel<(Task Terminated, bool IsOrdinary)> _pendingReplacements =
         Channel.CreateUnbounded<(Task, bool)>();
 
-    // The value becomes false when the kernel is scheduled for replacement.
+    // The regular kernels. A kernel's value becomes false when the kernel is scheduled for replacement.
     private readonly ConcurrentDictionary<KernelProcess, bool> _kernels = new();
 
     // Quarantine kernels, each used for one image. One more is started in advance.

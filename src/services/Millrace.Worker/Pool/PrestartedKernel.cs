@@ -5,8 +5,8 @@ using Millrace.Worker.Kernels;
 namespace Millrace.Worker.Pool;
 
 /// <summary>
-/// Holds one quarantine kernel that is started in advance, so that a suspect image does not wait for kernel startup.
-/// Thread-safe.
+/// Holds one quarantine kernel that is started in advance, so that an image that must be converted in isolation does
+/// not wait for kernel startup. Thread-safe.
 /// </summary>
 internal sealed partial class PrestartedKernel(ILogger logger)
 {

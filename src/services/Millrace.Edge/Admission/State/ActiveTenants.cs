@@ -14,7 +14,8 @@ internal sealed class ActiveTenants(int idleMax)
 
     private readonly Dictionary<string, TenantLoad> _loads = new(StringComparer.Ordinal);
 
-    // Contains every tenant that holds no slot, ordered by the bucket's refill time as of when the tenant was added.
+    // Contains every tenant that holds no slot. The sort key is the time at which the tenant's token bucket will be
+    // full, as computed when the tenant was added.
     private readonly PriorityQueue<TenantLoad, TimeSpan> _idle = new();
 
     public int Count => _loads.Count;
@@ -39,8 +40,8 @@ internal sealed class ActiveTenants(int idleMax)
         while (_idle.Count > idleMax) DequeueIdle(TimeSpan.MaxValue);
     }
 
-    // A tenant that has since acquired a slot only leaves the idle queue. It is added again when its last slot is
-    // released.
+    // Removes the first tenant from the idle queue and evicts the tenant if possible. A tenant that has acquired a slot
+    // in the meantime is not evicted, and rejoins the queue when its last slot is released.
     private void DequeueIdle(TimeSpan now)
     {
         var load = _idle.Dequeue();

@@ -127,8 +127,8 @@ public sealed class TenantSlots(AdmissionLimits limits, int idleMax = 200_000)
         return new(AdmissionVerdict.Admitted, TimeSpan.Zero, place, shed);
     }
 
-    // The additional resources that a tenant needs, the total weight of the active tenants including this one, and the
-    // effective request capacity of the edge.
+    // The inputs of a fair share calculation: the additional requests and bytes that a tenant needs, the total weight
+    // of all active tenants including this one, and the effective request capacity of the edge.
     private readonly record struct Demand(int Requests, long Bytes, long Weights, double RequestsMax);
 
     // When conversions are slow, the effective capacity is lower for requests with a short deadline.

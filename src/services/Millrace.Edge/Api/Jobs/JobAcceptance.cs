@@ -135,8 +135,8 @@ internal sealed partial class JobAcceptance(
     }
 
     /// <summary>
-    /// Deletes the objects of a rejected job. If the ticket may have reached the queue anyway, the claim determines
-    /// whether a worker has already started the job.
+    /// Deletes the objects of a rejected job. If the ticket may have reached the queue anyway, this method first tries
+    /// to claim the job, which fails if a worker has already started the job.
     /// </summary>
     /// <returns>False if a worker has started the job, which then counts as accepted.</returns>
     private async Task<bool> UndoAsync(JobDraft draft, bool mayBeQueued)
@@ -144,7 +144,8 @@ internal sealed partial class JobAcceptance(
         using var timeout = new CancellationTokenSource(CleanupTimeout, time);
         try
         {
-            // The claim is left for the sweep to delete, because a worker that has already read the record must see it.
+            // The claim object stays until a cleanup sweep deletes it. A worker that has already read the job record
+            // must find the claim, so that the worker does not start the job.
             var mine = new JobClaim(draft.Id, JobClaimant.Caller, "edge", time.GetUtcNow(), 0);
             if (mayBeQueued && (await objects.ClaimAsync(draft.Tenant, mine, timeout.Token)).By == JobClaimant.Worker)
                 return false;

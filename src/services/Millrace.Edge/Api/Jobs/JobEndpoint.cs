@@ -85,8 +85,8 @@ internal sealed partial class JobEndpoint(
         if (held.By == JobClaimant.Worker)
             return Problem.Create(ProblemKinds.JobBegun, "A worker has already started the job.");
 
-        // The claim makes the cancellation final. If this write fails, the worker that leases the ticket stores the
-        // outcome.
+        // The cancellation is already final, because the claim prevents workers from starting the job. If writing the
+        // outcome fails here, the worker that leases the ticket writes it instead.
         var now = time.GetUtcNow();
         var outcome = JobOutcome.Cancelled(record.Tenant, record.Id, Guid.CreateVersion7(now), now);
         await objects.FinishAsync(outcome, CancellationToken.None);

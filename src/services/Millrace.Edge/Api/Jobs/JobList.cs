@@ -44,7 +44,8 @@ internal sealed class JobList(IObjectStore store, JobViewReader views)
                 if (ids.Count == limit) return (ids, JobKeys.EncodeId(ids[^1]));
                 ids.Add(known.Id);
             }
-            // Do not stop at a claim, because the same job's record sorts after it and would be skipped.
+            // Do not end the page at a job's claim object. The job's record sorts after the claim, so the next page
+            // would skip the job.
             if (++walked >= limit * ScanMax && known.Part != JobPart.Claim) return (ids, JobKeys.EncodeId(known.Id));
         }
         return (ids, null);

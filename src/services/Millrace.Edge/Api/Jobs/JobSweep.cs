@@ -90,7 +90,7 @@ internal sealed partial class JobSweep(
         return jobs.Sum(job => job.Count);
     }
 
-    // Reads the objects of complete jobs, stopping at a range that is known to need no cleanup yet.
+    // Lists objects grouped by job, without splitting a job. Stops at a key range that is known to need no cleanup yet.
     private async Task<(List<List<JobObject>> Jobs, ObjectKey To)> ReadAsync(
         ObjectKey from, int objectsMax, CancellationToken cancellationToken)
     {

@@ -4,13 +4,13 @@ using Millrace.Core.Usage;
 namespace Millrace.Edge.Api.Usage;
 
 /// <summary>
-/// Caches the freshness of the usage ledger for a few seconds. Freshness is read before the usage totals, so the totals
-/// are at least as complete as reported.
+/// Caches, for a few seconds, the time up to which the usage ledger is complete (its freshness). Freshness is read
+/// before the usage totals, so the totals are at least as complete as reported.
 /// </summary>
 internal sealed class FreshnessCache(
     IUsageLedger ledger, IOptions<UsageOptions> options, TimeProvider time) : IDisposable
 {
-    /// <summary>Epochs that ended longer ago than this are ignored.</summary>
+    /// <summary>Runs of a usage recorder (epochs) that ended longer ago than this are ignored.</summary>
     private static readonly TimeSpan EndedEpochLookback = TimeSpan.FromHours(1);
 
     private readonly SemaphoreSlim _reading = new(1);

@@ -64,7 +64,8 @@ internal sealed record UsageQuery(
     /// </summary>
     public IEnumerable<(DateTimeOffset From, DateTimeOffset Until)> GetChunks()
     {
-        // One extra period shows whether there is a next page, and a second shows that the extra period is complete.
+        // Read two periods more than the page holds: the first shows that there is a next page, and the second shows
+        // that all rows of the first have been read.
         var length = IsCsv ? To - Begin : Granularity.Length() * (Limit + 2);
         for (var (from, until) = (Begin, Begin); from < To; from = until, length *= 2)
         {

@@ -31,7 +31,8 @@ public readonly record struct DispatchState
     public bool HasEnded { get; private init; }
 
     /// <summary>
-    /// The number of strikes being written to the poison ledger. No worker can fetch the image until the writes finish.
+    /// The number of crash records being written to the poison ledger. No worker can fetch the image until the writes
+    /// finish.
     /// </summary>
     public int PendingStrikes { get; private init; }
 
@@ -52,8 +53,9 @@ public readonly record struct DispatchState
     public bool MayHedge => !HasEnded && !IsHedged && PendingStrikes == 0 && First is not null && Second is null;
 
     /// <summary>
-    /// Whether a stored but unclaimed ticket can be duplicated. This requires that no hedge has been sent and that the
-    /// image has no strikes, because a suspect image waits for a quarantine kernel before it is claimed.
+    /// Whether a stored but unclaimed ticket can be duplicated. This requires that no duplicate has been sent yet and
+    /// that the image has no recorded crashes. For an image with crashes, a delay is normal, because the worker waits
+    /// for a quarantine kernel before claiming the ticket.
     /// </summary>
     public bool MayRepeat => IsStored && IsIdle && !IsHedged && Strikes == 0;
 
@@ -112,8 +114,8 @@ public readonly record struct DispatchState
     }
 
     /// <summary>
-    /// Handles the loss of a worker's session. If the worker had started the conversion, a strike is recorded before
-    /// the conversion is retried.
+    /// Handles the loss of a worker's session. If the worker had started the conversion, a crash is recorded against
+    /// the image before the conversion is retried.
     /// </summary>
     public DispatchStep WorkerLost(Guid worker)
     {
@@ -130,8 +132,10 @@ public readonly record struct DispatchState
     public DispatchStep Abandoned(Guid worker) =>
         FindClaim(worker) is null ? new DispatchStep(this) : Without(worker).Retry();
 
-    /// <summary>Counts a strike, whether or not it could be written to the poison ledger.</summary>
-    /// <param name="verdict">The ledger's current verdict on the image.</param>
+    /// <summary>
+    /// Counts a crash against the image, whether or not the crash could be written to the poison ledger.
+    /// </summary>
+    /// <param name="verdict">The image's current status in the poison ledger.</param>
     public DispatchStep StrikeCounted(PoisonVerdict verdict)
     {
         var counted = this with { PendingStrikes = PendingStrikes - 1, Strikes = Strikes + 1 };

@@ -9,7 +9,7 @@ public readonly record struct DispatchStep(DispatchState State)
     public TicketCopy? Enqueue { get; init; }
 
     /// <summary>
-    /// Whether to record a strike against the image for the lost worker. After recording the strike, call
+    /// Whether to record the worker loss as a crash caused by the image. After recording the crash, call
     /// <see cref="DispatchState.StrikeCounted"/>.
     /// </summary>
     public bool IsStrike { get; init; }

@@ -26,7 +26,7 @@ internal sealed class WorkerSpeed
 
     public TimeSpan AdmittedAt { get; set; }
 
-    /// <summary>The decayed failure count as of the last computation.</summary>
+    /// <summary>The number of failures, with older failures weighted less, as of the last update.</summary>
     public double Failures { get; private set; }
 
     public double? Ratio { get; private set; }

@@ -12,7 +12,7 @@ public sealed class WorkerSpeedTable
     /// <summary>The multiple of the fleet median above which a worker is considered slow.</summary>
     public const double SlowAbove = 2;
 
-    /// <summary>The decayed failure count at which a worker is treated as slow.</summary>
+    /// <summary>The failure count at which a worker is treated as slow. The count decays over time.</summary>
     public const double FailuresMax = 2;
 
     /// <summary>The half-life of a failure in the failure count.</summary>
@@ -77,9 +77,9 @@ public sealed class WorkerSpeedTable
     }
 
     /// <summary>
-    /// Returns the ratio to report to a worker. The ratio is capped at <see cref="SlowAbove"/> unless the worker is
-    /// being skipped, so that at most a third of the fleet reduces its intake. When two workers share a machine, either
-    /// one can be temporarily slower.
+    /// Returns the relative slowness to report to a worker. A worker leases fewer tickets if the value exceeds
+    /// <see cref="SlowAbove"/>. The value is capped at that threshold unless the worker is being skipped, so that at
+    /// most a third of the workers do so. When two workers share a machine, either one can be temporarily slower.
     /// </summary>
     public double? GetReportedRatio(Guid worker, TimeSpan now)
     {

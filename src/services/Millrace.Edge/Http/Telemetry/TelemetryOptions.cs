@@ -9,8 +9,8 @@ public sealed record TelemetryOptions : IValidatableObject
 
     /// <summary>
     /// Semicolon-separated URLs of a dedicated metrics listener, for example <c>http://10.0.0.5:9001</c>. If set,
-    /// metrics are served only there. Can also be set with <c>--metrics-urls</c>. Default: empty, which serves
-    /// <c>/metrics</c> on the main listener, with broker addresses redacted if that listener serves clients.
+    /// metrics are served only there. The <c>--metrics-urls</c> option overrides this setting. Default: empty, which
+    /// serves <c>/metrics</c> on the main listener, with broker addresses redacted if that listener serves clients.
     /// </summary>
     public string MetricsUrls { get; init; } = "";
 

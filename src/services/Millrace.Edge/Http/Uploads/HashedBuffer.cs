@@ -7,7 +7,8 @@ namespace Millrace.Edge.Http.Uploads;
 
 /// <summary>
 /// Reads an image from a stream into a pooled array and hashes the data as it arrives. The array doubles in size as
-/// needed. Each growth is reserved through the byte grant, so a body without Content-Length cannot exceed its grant.
+/// needed. Memory is reserved through <see cref="IByteGrant"/> before the array grows, so even a body without
+/// Content-Length cannot exceed the memory limit.
 /// </summary>
 internal sealed class HashedBuffer : IDisposable
 {
