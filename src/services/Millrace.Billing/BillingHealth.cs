@@ -6,8 +6,8 @@ public sealed class BillingHealth
     private volatile string? _unready = "The first sealing run has not finished yet.";
 
     /// <summary>
-    /// The reason why the role is not ready, or null if the last sealing run succeeded. Hours that are still waiting
-    /// for usage data do not affect readiness.
+    /// The reason why the billing service is not ready, or null if the last attempt to finalize hourly usage succeeded.
+    /// Hours that are still waiting for usage data do not affect readiness.
     /// </summary>
     public string? Unready
     {

@@ -13,17 +13,21 @@ internal static class BillingKeys
     /// <summary>Returns the key of a seal log entry. Entries are numbered from 1.</summary>
     public static ObjectKey Seal(long number) => CreateKey($"{Seals}{number:D12}.json");
 
-    /// <summary>Returns the key of the object that lists a seal's inputs.</summary>
+    /// <summary>
+    /// Returns the key of the object that lists the usage files and other inputs from which an hour was finalized.
+    /// </summary>
     public static ObjectKey Inputs(string hash) => CreateKey($"billing/inputs/{hash}.json");
 
-    /// <summary>Returns the key of the Parquet file that contains a seal's usage totals.</summary>
+    /// <summary>Returns the key of the Parquet file that contains the usage totals of a finalized hour.</summary>
     public static ObjectKey Sums(string hash) => CreateKey($"billing/sums/{hash}.parquet");
 
-    /// <summary>Returns the key of an operator's loss declaration.</summary>
+    /// <summary>Returns the key of an operator's declaration that usage records were lost.</summary>
     public static ObjectKey Loss(string recorder, long epoch, long number) =>
         CreateKey($"{Lost}{recorder}.{epoch}/{number:D4}.json");
 
-    /// <summary>Returns the key prefix of an epoch's loss declarations.</summary>
+    /// <summary>
+    /// Returns the key prefix of the lost-record declarations for one run (epoch) of an edge or worker.
+    /// </summary>
     public static string Losses(string recorder, long epoch) =>
         string.Create(CultureInfo.InvariantCulture, $"{Lost}{recorder}.{epoch}/");
 

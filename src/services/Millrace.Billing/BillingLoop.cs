@@ -7,9 +7,9 @@ using Millrace.Core.Usage;
 namespace Millrace.Billing;
 
 /// <summary>
-/// Background service of the <c>bill</c> role. Seals hours periodically and, if a cold store is configured, archives
-/// once a day. Months are billed only by an operator command, so that the usage can be reviewed before invoices are
-/// issued.
+/// Background service of the <c>bill</c> role. Periodically seals (finalizes) hourly usage and, if an archive store is
+/// configured, archives old usage once a day. Months are billed only by an operator command, so that the usage can be
+/// reviewed before invoices are issued.
 /// </summary>
 internal sealed partial class BillingLoop(
     BillingService billing, IEnumerable<ColdStore> cold, BillingHealth health, BillingMetrics metrics,

@@ -20,8 +20,8 @@ public sealed class BillingMetrics
     public BillingMetrics(IMeterFactory factory, TimeProvider time)
     {
         _time = time;
-        // The next due time is unknown until the first run finishes. Measure the age from startup so that a first run
-        // that hangs is still visible.
+        // The time at which the next hour is due for sealing is unknown until the first run finishes. Until then,
+        // measure the delay from startup, so that the metric also reveals a first run that hangs.
         _sealing = new(0, 0, time.GetUtcNow());
         var meter = factory.Create("Millrace.Billing");
         _rounds = meter.CreateCounter<long>(
@@ -69,7 +69,8 @@ public sealed class BillingMetrics
             "Number of days that were due for archiving but were skipped in the last run.");
     }
 
-    // Computed from the current time so that the age also increases while sealing runs are failing.
+    // Returns how long the next hour has been overdue for sealing. The value is computed from the current time, so it
+    // keeps increasing while sealing runs fail.
     private double GetUnsealedAge()
     {
         var due = Volatile.Read(ref _sealing).NextDue;

@@ -22,15 +22,15 @@ public sealed record BillingOptions
     [Range(0, 1024)] public int Threads { get; init; }
 
     /// <summary>
-    /// Minimum delay between the end of an hour and its sealing. The delay gives edges and workers that have just
-    /// started time to register. Range: 0 to 7 days. Default: 15 minutes.
+    /// Minimum delay after the end of an hour before its usage is sealed (finalized). The delay gives edges and workers
+    /// that have just started time to register. Range: 0 to 7 days. Default: 15 minutes.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "7.00:00:00")]
     public TimeSpan SealDelay { get; init; } = TimeSpan.FromMinutes(15);
 
     /// <summary>
-    /// How long after an hour its late segments are still accepted. Segments that arrive later are not billed. Range: 1
-    /// hour to 400 days. Default: 35 days.
+    /// How long after the end of an hour late usage files (segments) for that hour are still accepted. Usage that
+    /// arrives later is not billed. Range: 1 hour to 400 days. Default: 35 days.
     /// </summary>
     [Range(typeof(TimeSpan), "01:00:00", "400.00:00:00")]
     public TimeSpan LateWindow { get; init; } = TimeSpan.FromDays(35);

@@ -40,8 +40,8 @@ public sealed class BillingService(
     }
 
     /// <summary>
-    /// Reports the sealed hours, billed months, progress of active epochs, declared losses, and anything that blocks
-    /// the next hour from being sealed.
+    /// Reports the finalized hours, the billed months, the upload progress of each running edge and worker, the records
+    /// declared lost, and anything that prevents the next hour from being finalized.
     /// </summary>
     public async Task<BillingReport> GetStatusAsync(CancellationToken cancellationToken)
     {
@@ -153,7 +153,7 @@ public sealed class BillingService(
             [.. found.Differences.Select(difference => difference.ToString())]);
     }
 
-    /// <summary>Archives the days that are due.</summary>
+    /// <summary>Archives the usage of all billed days that are old enough.</summary>
     public async Task<BillingReport> ArchiveAsync(CancellationToken cancellationToken)
     {
         if (cold is null) return CreateNoColdStoreReport();
@@ -259,8 +259,8 @@ public sealed record BillingReport(IReadOnlyList<string> Lines, IReadOnlyList<st
     public SealingState? Sealing { get; init; }
 }
 
-/// <summary>The sealing progress after a run.</summary>
-/// <param name="Hours">Number of seals that the run appended.</param>
-/// <param name="Answers">Number of responses in those seals.</param>
+/// <summary>The progress of finalizing (sealing) hourly usage after a run.</summary>
+/// <param name="Hours">Number of entries that the run added to the seal log.</param>
+/// <param name="Answers">Number of responses that those entries cover.</param>
 /// <param name="NextDue">When the next hour is due for sealing, or null if no usage has been recorded yet.</param>
 public sealed record SealingState(int Hours, long Answers, DateTimeOffset? NextDue);

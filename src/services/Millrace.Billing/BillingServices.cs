@@ -47,7 +47,7 @@ public static class BillingServices
     }
 
     /// <summary>
-    /// Registers the background service that seals hours and archives days while the host is running.
+    /// Registers the background service that finalizes hourly usage and archives old usage while the host is running.
     /// </summary>
     public static IServiceCollection AddBillingLoop(this IServiceCollection services)
     {

@@ -18,7 +18,7 @@ internal static class KnownSettings
     /// <summary>The placeholder for a list index in a key.</summary>
     public const string IndexPlaceholder = "#";
 
-    // The archive's store is a second instance of the object store, so it reuses the same options records.
+    // The archive has its own object store, whose settings use the same options records as the main store.
     private static readonly (string Section, Type Options)[] Sections =
     [
         .. OptionsDiscovery.FindAll(),
@@ -97,7 +97,8 @@ internal static class KnownSettings
     {
         var defaults = Activator.CreateInstance(options);
 
-        // The archive reads these sections itself, although they use the same options classes as the main store.
+        // Only processes that archive usage read the Archive sections, although those sections use the same options
+        // classes as the main store.
         var reader = section.StartsWith("Archive:", StringComparison.Ordinal) ? typeof(ArchiveOptions) : options;
         return options.GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .Where(property => property.SetMethod is { IsPublic: true })
@@ -128,7 +129,8 @@ internal sealed record KnownSetting(
     string Key, Type Type, object? Default, IReadOnlyList<ValidationAttribute> Rules)
 {
     /// <summary>
-    /// The options class that a process registers if it reads this setting, or null if any process can read it.
+    /// The options class whose registration shows that a process reads this setting, or null if any process can read
+    /// the setting.
     /// </summary>
     public Type? Reader { get; init; }
 }

@@ -5,7 +5,10 @@ using Millrace.Configuration;
 
 namespace Millrace.Hosting.Configuration;
 
-/// <summary>Finds the options records of all roles by the constant that declares their section.</summary>
+/// <summary>
+/// Finds the options records of all roles. An options record is recognized by the constant that names its configuration
+/// section.
+/// </summary>
 internal static class OptionsDiscovery
 {
     private const string AssemblyPrefix = "Millrace.";
@@ -28,7 +31,8 @@ internal static class OptionsDiscovery
         return found;
     }
 
-    // Reads the metadata, because Assembly.GetTypes would load the database and storage libraries in every role.
+    // Scans the assembly metadata directly, because Assembly.GetTypes would load the database and storage libraries in
+    // every role.
     private static unsafe List<Type> FindCandidates(Assembly assembly)
     {
         if (!assembly.TryGetRawMetadata(out var bytes, out var length))

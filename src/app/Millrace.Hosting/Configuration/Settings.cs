@@ -13,19 +13,20 @@ internal static class Settings
     /// <summary>The environment variable that enables fault injection in test builds of the kernel.</summary>
     public const string FaultVariable = "MILLRACE_KERNEL_FAULTS";
 
-    /// <summary>The setting behind <c>--metrics-urls</c>.</summary>
+    /// <summary>The name of the setting that the <c>--metrics-urls</c> option sets.</summary>
     public const string MetricsSetting = "Telemetry:MetricsUrls";
 
     private const string WatchSwitch = "ASPNETCORE_hostBuilder__reloadConfigOnChange";
 
     /// <summary>
-    /// Creates an application builder with file watching disabled. Settings are read only once, and watching the
-    /// directory of <c>appsettings.json</c> also watches all subdirectories, including a data directory's objects. That
-    /// costs 0.27 ms of a durable job's 12.9 ms of CPU time.
+    /// Creates an application builder that does not watch settings files for changes. Settings are read only once, and
+    /// the watcher would monitor every subdirectory next to <c>appsettings.json</c>, including stored objects. In a
+    /// benchmark, the watcher used 0.27 ms of the 12.9 ms of CPU time per durable job.
     /// </summary>
     public static WebApplicationBuilder CreateBuilder()
     {
-        // Only the environment variable works: the builder starts watching before it reads command-line arguments.
+        // File watching must be disabled through an environment variable, because the builder starts watching before it
+        // reads command-line arguments.
         Environment.SetEnvironmentVariable(WatchSwitch, "false");
         return WebApplication.CreateSlimBuilder();
     }
@@ -64,8 +65,8 @@ internal static class Settings
         }
     }
 
-    // Returns the position before the unprefixed environment variables. Prefixed sources belong to the host and come
-    // first in the list.
+    // Returns the index of the source for unprefixed environment variables, so that a file inserted there has lower
+    // precedence. Sources for prefixed variables belong to the host and come earlier in the list.
     private static int GetInsertIndex(IList<IConfigurationSource> sources)
     {
         var environment = sources.LastOrDefault(

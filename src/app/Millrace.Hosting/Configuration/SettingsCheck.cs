@@ -79,8 +79,8 @@ internal static partial class SettingsCheck
         return section + (isMember ? ":" : ": ") + failure;
     }
 
-    // Compares word by word. As a whole string, RABBIT_URL is similar to RABBIT_USER, but a user's script might
-    // legitimately define it.
+    // Compares the names word by word. A whole-string comparison would report RABBIT_URL as a misspelling of
+    // RABBIT_USER, although a user's script might legitimately define RABBIT_URL.
     private static bool IsMisspelled(string name, string known)
     {
         var (words, right) = (name.Split('_'), known.Split('_'));

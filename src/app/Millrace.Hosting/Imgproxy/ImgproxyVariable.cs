@@ -234,7 +234,8 @@ internal sealed record ImgproxyVariable(
 
     private static ImgproxyVariable Option(string name, string option) => Field(name, option, 0);
 
-    // Sets one argument of a processing option. The preceding arguments are left empty, which preserves their values.
+    // Defines a variable that sets one argument of a processing option. The preceding arguments are left empty so that
+    // they keep their current values.
     private static ImgproxyVariable Field(string name, string option, int place) =>
         new(name, (value, _) => [(Defaults, $"{option}:{new string(':', place)}{(IsTrue(value) ? 1 : 0)}")]);
 

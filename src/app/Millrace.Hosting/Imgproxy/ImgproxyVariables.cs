@@ -4,8 +4,8 @@ using Microsoft.Extensions.Configuration.Memory;
 namespace Millrace.Hosting.Imgproxy;
 
 /// <summary>
-/// Translates imgproxy's environment variables to Millrace settings, so that a container serves the same URLs after its
-/// image is switched to Millrace. Millrace's own settings take precedence.
+/// Translates imgproxy's environment variables to Millrace settings, so that Millrace can replace imgproxy in an
+/// existing container configuration and serve the same URLs. Millrace's own settings take precedence.
 /// </summary>
 internal static class ImgproxyVariables
 {

@@ -6,7 +6,7 @@ namespace Millrace.Hosting.Logging;
 /// </summary>
 internal static class LogCategories
 {
-    /// <summary>The released category of each class that now has another full name.</summary>
+    /// <summary>Maps the current full name of each moved or renamed class to its original log category.</summary>
     public static IReadOnlyDictionary<string, string> Released { get; } = new Dictionary<string, string>
     {
         ["Millrace.Edge.Api.Jobs.JobAcceptance"] = "Millrace.Edge.Jobs.JobAcceptance",

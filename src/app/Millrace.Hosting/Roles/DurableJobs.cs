@@ -18,7 +18,9 @@ internal static class DurableJobs
         builder.Services.AddWorkerStores();
     }
 
-    /// <summary>Adds job support to a worker. A worker without an object store reports that to the edges.</summary>
+    /// <summary>
+    /// Adds job support to a worker. A worker that has no object store notifies the edges that it cannot process jobs.
+    /// </summary>
     public static void AddToWorker(WebApplicationBuilder builder)
     {
         if (!ObjectStores.Add(builder))

@@ -12,7 +12,7 @@ using Millrace.Queue.Rabbit;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>Composes an edge: the API server of a region, without kernels.</summary>
+/// <summary>Configures and runs an edge, which is an API server that delegates image conversions to workers.</summary>
 internal static class EdgeRole
 {
     /// <summary>Runs the role until it is stopped, and returns an <see cref="ExitCode"/>.</summary>

@@ -4,8 +4,8 @@ using Millrace.Management.Operators;
 namespace Millrace.Hosting.Roles;
 
 /// <summary>
-/// Saves the first owner's token to a file until it has been shown, so that the token is not lost if startup fails, for
-/// example because the port is in use. Starts immediately after <see cref="OwnerBootstrapService"/>.
+/// Saves the initial owner token to a file until the token has been displayed, so that it is not lost if startup fails,
+/// for example because the port is in use. Starts immediately after <see cref="OwnerBootstrapService"/>.
 /// </summary>
 internal sealed class FirstToken(OwnerBootstrapService maker, FirstSecret file) : IHostedService
 {
@@ -25,7 +25,8 @@ internal sealed class FirstToken(OwnerBootstrapService maker, FirstSecret file) 
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // The key file's directory might be read-only. The token is then printed at startup or must be reset.
+            // The key file's directory might be read-only. In that case, the token is not saved, and the operator must
+            // copy it from the startup output or reset it.
         }
         return Task.CompletedTask;
     }

@@ -6,7 +6,7 @@ using Millrace.Management.Operators;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>Runs management as a process of its own.</summary>
+/// <summary>Runs the management service as a separate process.</summary>
 internal static class ManagementRole
 {
     /// <summary>Runs the role until it is stopped, and returns an <see cref="ExitCode"/>.</summary>

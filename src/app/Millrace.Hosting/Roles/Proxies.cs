@@ -30,8 +30,8 @@ internal sealed record ProxyOptions
 }
 
 /// <summary>
-/// Applies forwarded headers from trusted proxies to obtain the client's IP address, which invalid API keys are counted
-/// against, and the URL that the client requested.
+/// Applies forwarded headers from trusted proxies to obtain the client's IP address and the original request URL. The
+/// IP address is used to rate-limit requests with invalid API keys.
 /// </summary>
 internal static class Proxies
 {

@@ -109,7 +109,7 @@ internal sealed partial class ResponseCountStore(
 }
 
 /// <summary>
-/// Options for saving the response counts behind the availability figures. Configuration section: <c>Service</c>.
+/// Options for saving the response counts from which availability is calculated. Configuration section: <c>Service</c>.
 /// </summary>
 public sealed record ServiceOptions
 {

@@ -45,7 +45,9 @@ internal static class RoleHost
         return ExitCode.Done;
     }
 
-    /// <summary>Runs an operation and prints errors that an operator can fix to stderr, one per line.</summary>
+    /// <summary>
+    /// Runs an operation. If it fails with errors that an operator can fix, prints them to stderr, one per line.
+    /// </summary>
     public static async Task<int> GuardAsync(Func<Task<int>> run)
     {
         try

@@ -3,7 +3,8 @@ using Millrace.Core.Objects;
 namespace Millrace.Hosting.Roles;
 
 /// <summary>
-/// Reads the object store's identity as soon as the store is reachable, and rechecks it periodically.
+/// Reads the ID of the object store as soon as the store is reachable, and rechecks it periodically. The ID is used to
+/// verify that edges and workers use the same store.
 /// </summary>
 internal sealed class StoreIdentityRefresher(IObjectStore store, StoreIdentity identity, TimeProvider time)
     : BackgroundService

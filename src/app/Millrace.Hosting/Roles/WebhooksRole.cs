@@ -11,7 +11,7 @@ using Millrace.Webhooks;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>Composes a webhook sender.</summary>
+/// <summary>Configures and runs the webhook sender.</summary>
 internal static class WebhooksRole
 {
     /// <summary>Runs the role until it is stopped, and returns an <see cref="ExitCode"/>.</summary>

@@ -13,7 +13,10 @@ using Millrace.Worker.Pool;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>Composes a worker: a kernel pool that leases tickets from the queue.</summary>
+/// <summary>
+/// Configures and runs a worker, which takes conversion requests from the queue and runs them in sandboxed processes
+/// (kernels).
+/// </summary>
 internal static class WorkerRole
 {
     /// <summary>Runs the role until it is stopped, and returns an <see cref="ExitCode"/>.</summary>

@@ -12,7 +12,7 @@ internal sealed class DataDirectory : IDisposable
     private const string IgnoreName = ".gitignore";
     private const int SecretBytes = 32;
 
-    // The minimum length that edges and management require.
+    // The minimum secret length that edges and the management service accept.
     private const int SecretLengthMin = 16;
     private readonly string _path;
     private readonly FileStream _lock;
@@ -22,7 +22,9 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>The path of the server's optional settings file.</summary>
     public string SettingsPath => GetSettingsPath(_path);
 
-    /// <summary>The directory of the embedded queue and poison ledger.</summary>
+    /// <summary>
+    /// The directory of the embedded queue and of the poison ledger, which records images that crashed a decoder.
+    /// </summary>
     public string QueuePath => Path.Combine(_path, "queue");
 
     /// <summary>The directory of the embedded object store.</summary>
@@ -37,7 +39,7 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>The directory of the management database.</summary>
     public string ManagementPath => Path.Combine(_path, "management");
 
-    /// <summary>The directory of usage records that have not been shipped yet.</summary>
+    /// <summary>The directory of usage records that have not been uploaded yet.</summary>
     public string UsagePath => Path.Combine(_path, "usage");
 
     /// <summary>The directory of the server's response counts.</summary>

@@ -43,7 +43,7 @@ internal static class ExampleImageUrl
             : null;
         if (signature is null)
             return "image URLs must be signed: set Pictures:SigningPairs:0:Key and :Salt, or start with --open";
-        return (found is null ? $"no images found in '{folder.FullName}'. Add {PlaceholderName} there to " : "")
+        return (found is null ? $"no images found in '{folder.FullName}'. Add {PlaceholderName} to try this " : "")
             + $"example image URL: {address}{prefix}{signature}{path}";
     }
 

@@ -14,7 +14,7 @@ internal sealed class TenantTableWaiter(IdentityCache known, TimeProvider time) 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        // After the timeout, startup continues and the readiness check reports the reason, as it does in a region.
+        // After the timeout, startup continues, and the readiness check reports why the tenant table has not loaded.
         while (known.Table is null && time.GetElapsedTime(start) < TimeLimit)
             await Task.Delay(Interval, time, cancellationToken);
     }

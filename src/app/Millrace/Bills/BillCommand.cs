@@ -10,15 +10,15 @@ using Millrace.Web.Health;
 namespace Millrace.Bills;
 
 /// <summary>
-/// The <c>millrace bill</c> command. Without <c>--period</c>, it runs the billing role, which seals each hour of usage
-/// once the hour is complete. With <c>--period</c>, it generates that month's invoices.
+/// The <c>millrace bill</c> command. Without <c>--period</c>, it runs the billing service, which seals (finalizes) each
+/// hour's usage after all its records have arrived. With <c>--period</c>, it generates that month's invoices.
 /// </summary>
 internal static class BillCommand
 {
     private static readonly Option<Period?> Month = new("--period")
     {
         Description = "Generate the invoices for this month, for example 2026-11, and exit. Billing the same month "
-            + "again produces identical files. Without this option, the command runs as a service that seals hours.",
+            + "again produces identical files. If omitted, the command runs continuously and finalizes hourly usage.",
         CustomParser = BillOptions.ParsePeriod,
     };
 

@@ -83,7 +83,8 @@ internal static class BillHost
         ]);
     }
 
-    // A plan file takes precedence over management. It supports deployments without management and price experiments.
+    // A plan file takes precedence over the management database. The file is intended for testing prices and for
+    // deployments that have no management service.
     private static void AddPlans(WebApplicationBuilder builder)
     {
         var settings = builder.Configuration;

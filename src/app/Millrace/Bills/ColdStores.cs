@@ -6,7 +6,8 @@ using Millrace.Hosting.Roles;
 namespace Millrace.Bills;
 
 /// <summary>
-/// Configures the cold store from the <c>Archive:Store</c> section, which has the same structure as <c>Storage</c>.
+/// Configures the cold store, which holds archived usage, from the <c>Archive:Store</c> section. The section has the
+/// same structure as <c>Storage</c>.
 /// </summary>
 internal static class ColdStores
 {

@@ -21,7 +21,8 @@ internal sealed record DirectoryContent(IReadOnlyList<string> Images, IReadOnlyL
 
     /// <summary>Scans a directory tree and classifies its files.</summary>
     /// <param name="target">
-    /// The output directory. Its files are excluded, through any path, unless it is the input directory itself.
+    /// The output directory. Unless it is also the input directory, its files are excluded, even if they are reached
+    /// through a link.
     /// </param>
     public static DirectoryContent Scan(string root, string target)
     {
@@ -43,7 +44,7 @@ internal sealed record DirectoryContent(IReadOnlyList<string> Images, IReadOnlyL
         }
     }
 
-    /// <summary>Prints the files that are skipped because they are not images to stderr.</summary>
+    /// <summary>Prints to stderr the names of the files that were skipped because they are not images.</summary>
     public void PrintSkipped()
     {
         if (Others.Count == 0) return;

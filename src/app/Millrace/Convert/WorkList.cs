@@ -138,7 +138,8 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
 
     private static string NormalizePath(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
-    // A read-only format is converted to a writable format, so the output takes that format's extension.
+    // If the source format can be read but not written, the image is converted to another format, and the output gets
+    // that format's extension.
     private static string GetOutputName(string name, string source, Transform transform)
     {
         var format = CanonicalTransform.GetExplicitFormat(transform.Format);

@@ -3,8 +3,9 @@ using System.Globalization;
 namespace Millrace.Doctor;
 
 /// <summary>
-/// Compares the local clock with a server's clock by using the Date header, which error responses also include. Object
-/// stores reject requests when the clock is off by several minutes, often without mentioning the clock.
+/// Compares the local clock with a server's clock by using the HTTP Date header, which is present even in error
+/// responses. Object stores reject requests when the clock is off by several minutes, and their error messages often do
+/// not name the cause.
 /// </summary>
 internal sealed class ClockDiagnostics(TimeProvider time) : IDisposable
 {
@@ -36,7 +37,7 @@ internal sealed class ClockDiagnostics(TimeProvider time) : IDisposable
         }
     }
 
-    /// <summary>Grades a clock skew.</summary>
+    /// <summary>Classifies a clock skew as acceptable, a warning or an error.</summary>
     /// <param name="ahead">How far the remote clock is ahead of the local clock.</param>
     public static Finding Evaluate(string part, TimeSpan ahead)
     {

@@ -22,7 +22,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(1);
 
-    // Recorders that have been inactive for longer than this are considered abandoned.
+    // An edge or worker that has reported no usage for longer than this is assumed to be permanently stopped.
     private static readonly TimeSpan RecorderLookback = TimeSpan.FromDays(7);
 
     private static readonly (string Name, string Setting)[] Directories =

@@ -13,8 +13,8 @@ internal static class DirectoryDiagnostics
     private const int NoSpace = 28;
     private const int NoQuota = 122;
 
-    // Flushes must be fast: usage records must reach the disk within a second, and tickets before they are
-    // acknowledged.
+    // Flushes must be fast, because usage records must reach the disk within a second, and a queue message is
+    // acknowledged only after it has been flushed.
     private static readonly TimeSpan SlowMedian = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan SlowWorst = TimeSpan.FromMilliseconds(500);
 

@@ -42,7 +42,7 @@ internal static class DoctorCommand
 
     private static readonly Option<string?> Urls = new("--urls")
     {
-        Description = "Listen URLs to check for availability, separated by semicolons.",
+        Description = "Listen URLs, separated by semicolons. Checks that each address and port is free.",
     };
 
     public static Command Create()

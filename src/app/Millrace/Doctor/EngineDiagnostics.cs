@@ -7,8 +7,8 @@ using Millrace.Storage.S3;
 namespace Millrace.Doctor;
 
 /// <summary>
-/// Checks the configuration of external backends, to the extent that they expose it. A finding about a misconfiguration
-/// includes the command that fixes it.
+/// Checks the configuration of external backends, as far as it can be queried. Each reported misconfiguration includes
+/// the command that fixes it.
 /// </summary>
 internal static class EngineDiagnostics
 {

@@ -71,7 +71,8 @@ internal sealed class MemberDiagnostics : IDisposable
             if (!service.RootElement.TryGetProperty("identity", out var identity)) return [];
             var known = identity.GetProperty("revision").GetInt64();
             var head = (await feed.GetDigestAsync(new("doctor", IdentityRole.Sender), cancellationToken)).Revision;
-            // A process that is ahead of management is still using data from a different feed history.
+            // If the process has a higher revision than the management service, its data came from a different database
+            // state, for example from before a backup was restored.
             return known <= head ? [] : [Finding.Error($"member {address.Authority}", string.Create(
                 CultureInfo.InvariantCulture,
                 $"The process is out of sync with management: its tenants and keys are at revision {known}, but "

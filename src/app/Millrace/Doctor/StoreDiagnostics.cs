@@ -5,7 +5,8 @@ using Millrace.Core.Objects;
 namespace Millrace.Doctor;
 
 /// <summary>
-/// Checks the object store's clock and its create-only guarantee: only one write to a new key succeeds.
+/// Checks the object store's clock, and checks that only one of several concurrent attempts to create the same object
+/// succeeds.
 /// </summary>
 internal sealed class StoreDiagnostics(IObjectStore store, TimeProvider time)
 {

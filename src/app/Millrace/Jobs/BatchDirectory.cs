@@ -31,7 +31,7 @@ internal static class BatchDirectory
     }
 
     /// <summary>
-    /// Returns an error message if a result would overwrite an input file through any path; otherwise, null.
+    /// Returns an error message if a result would overwrite an input file, directly or through a link; otherwise, null.
     /// </summary>
     public static string? FindOverwriteError(
         BatchArguments arguments, IReadOnlyList<BatchImage> images, IReadOnlyList<BatchTransform> transforms)

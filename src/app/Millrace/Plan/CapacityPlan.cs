@@ -4,16 +4,21 @@ namespace Millrace.Plan;
 /// The capacity that a region needs for its peak load, and the load at which each component saturates.
 /// </summary>
 /// <param name="Parts">One entry per server type or store.</param>
-/// <param name="KeptBytes">Bytes of job sources and results stored per day, which is their default retention.</param>
+/// <param name="KeptBytes">
+/// Bytes of job source images and results stored per day. By default, they are retained for one day.
+/// </param>
 /// <param name="RecordBytes">Bytes of usage records stored per day for billing.</param>
 internal sealed record CapacityPlan(IReadOnlyList<PlanPart> Parts, double KeptBytes, double RecordBytes)
 {
     private const double SecondsPerDay = 86_400;
 
-    /// <summary>Minimum number of queue replicas. A ticket is stored once a majority of them has it.</summary>
+    /// <summary>Minimum number of queue nodes. Each message must be replicated to a majority of the nodes.</summary>
     private const int QueueNodesMin = 3;
 
-    /// <summary>Objects stored per job: source, record, claim, result and outcome.</summary>
+    /// <summary>
+    /// Number of objects stored per job: the source image, the job record, the worker's claim, the result image and the
+    /// final status.
+    /// </summary>
     private const int ObjectsPerJob = 5;
 
     /// <summary>Interval at which each edge reports each tenant's usage to the ledger, in seconds.</summary>
@@ -32,7 +37,7 @@ internal sealed record CapacityPlan(IReadOnlyList<PlanPart> Parts, double KeptBy
         var edges = PlanServers("API servers", figures, figures.EdgeMs, both);
         var workers = PlanServers(
             "workers", figures, figures.WorkerMs + figures.KernelMs, Math.Max(source, figures.ResultKb));
-        // Tickets contain no image data.
+        // Queue messages contain no image data, so their network traffic is ignored.
         var queue = PlanServers("queue nodes", figures, figures.QueueMs, kilobytes: 0, QueueNodesMin);
         var jobs = figures.Rps * figures.JobsPercent / 100;
         return new CapacityPlan(

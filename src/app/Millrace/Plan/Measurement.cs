@@ -13,7 +13,8 @@ namespace Millrace.Plan;
 internal static class Measurement
 {
     /// <summary>
-    /// Number of warm-up conversions, and of measured conversions. A kernel's first conversions are slower.
+    /// Number of conversions in each of the warm-up and measurement phases. The warm-up is needed because the first
+    /// conversions of a new process are slower.
     /// </summary>
     private const int Conversions = 50;
 

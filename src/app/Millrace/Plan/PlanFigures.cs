@@ -39,7 +39,7 @@ internal sealed record PlanFigures
     /// <summary>CPU time of a kernel per conversion.</summary>
     public double KernelMs { get; init; } = 6;
 
-    /// <summary>CPU time per ticket across all queue nodes under load.</summary>
+    /// <summary>CPU time per queue message under load, summed over all queue nodes.</summary>
     public double QueueMs { get; init; } = 0.47;
 
     /// <summary>

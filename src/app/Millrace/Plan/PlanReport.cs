@@ -23,13 +23,13 @@ internal static class PlanReport
             $"{figures.Rps:N0} requests/s of {figures.ImageKb:0.#} KB, results of {figures.ResultKb:0.#} KB, ")
             + Invariant($"{figures.JobsPercent:0.#} % durable jobs"));
         text.AppendLine();
-        AppendRow(text, "", "servers", "at the peak, all together", "full at, requests/s");
+        AppendRow(text, "", "servers", "total usage at peak", "limit (requests/s)");
         foreach (var part in plan.Parts) AppendRow(text, part);
         text.AppendLine();
         text.AppendLine(Invariant(
             $"Each server has {figures.Cores:0.#} cores and {figures.Gbit:0.#} Gbit/s in each direction. With one ")
             + Invariant($"server of each type down, the others are at most {figures.BusyPercent:0.#} % busy."));
-        text.AppendLine(Invariant($"Storage, a day: {plan.KeptBytes / Gigabyte:N0} GB for durable jobs, ")
+        text.AppendLine(Invariant($"Storage per day: {plan.KeptBytes / Gigabyte:N0} GB for durable jobs, ")
             + Invariant($"{plan.RecordBytes / Gigabyte:N1} GB for usage records."));
         text.Append("First bottleneck: " + DescribeBottleneck(plan.Bottleneck));
         return text.ToString();

@@ -3,7 +3,9 @@ using Millrace.Roles;
 
 namespace Millrace.Poison;
 
-/// <summary>The <c>millrace poison</c> command, which lists and releases images that crash kernels.</summary>
+/// <summary>
+/// The <c>millrace poison</c> command, which lists images that have crashed a decoder process and unblocks them.
+/// </summary>
 internal static class PoisonCommand
 {
     private static readonly Option<DirectoryInfo?> Data = new("--data")

@@ -5,7 +5,9 @@ using Millrace.Hosting.Roles;
 
 namespace Millrace.Roles;
 
-/// <summary>The <c>millrace edge</c> command, which runs a stateless API server without kernels.</summary>
+/// <summary>
+/// The <c>millrace edge</c> command, which runs a stateless API server that delegates conversions to workers.
+/// </summary>
 internal static class EdgeCommand
 {
     private static readonly Option<string> Urls = RoleOptions.Urls(

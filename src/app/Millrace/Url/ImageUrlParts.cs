@@ -12,8 +12,8 @@ namespace Millrace.Url;
 internal sealed record ImageUrlParts(string Origin, string Info, string? Signature, string Path)
 {
     /// <summary>
-    /// Splits a URL into its parts. The first segment is treated as a signature unless the URL is valid only without
-    /// one.
+    /// Splits a URL into its parts. The first path segment is treated as the signature, unless the URL can be parsed
+    /// only as an unsigned URL.
     /// </summary>
     public static ImageUrlParts Split(string text, ImageUrlRules rules)
     {

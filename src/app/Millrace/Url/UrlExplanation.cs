@@ -94,7 +94,7 @@ internal static class UrlExplanation
     {
         if (expires is not { } end) yield break;
         var isOver = end <= time.GetUtcNow();
-        yield return new("expires", $"{end:u}{(isOver ? ", which is in the past: refused" : "")}", isOver);
+        yield return new("expires", $"{end:u}{(isOver ? " (expired; the URL is rejected)" : "")}", isOver);
     }
 
     private static string JoinNames(IEnumerable<ImageFormat> formats) =>

@@ -23,7 +23,9 @@ internal static class Export
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RangeMax = TimeSpan.FromDays(400);
 
-    /// <summary>Epochs that ended longer ago than this have delivered all their records.</summary>
+    /// <summary>
+    /// An edge or worker process that exited longer ago than this is assumed to have delivered all its usage records.
+    /// </summary>
     private static readonly TimeSpan EpochLookback = TimeSpan.FromDays(1);
 
     /// <summary>Runs the export and prints any errors to stderr.</summary>
@@ -94,7 +96,7 @@ internal static class Export
             : services.GetRequiredService<IUsageRows>();
         var rows = source.ReadRowsAsync(arguments.Tenant, arguments.From, arguments.To, cancellationToken);
 
-        // Stripe events have no lane or class, so combine each tenant's rows.
+        // Stripe events do not distinguish queue lanes or usage classes, so merge each tenant's rows for the same hour.
         return arguments is { IsByHour: true, Form: "stripe" } ? SealedHours.MergeByHourAsync(rows) : rows;
     }
 
@@ -125,7 +127,8 @@ internal static class Export
         var epochs = await ledger.ListEpochsAsync(since, cancellationToken).ToListAsync(cancellationToken);
         var freshness = UsageFreshness.Compute(epochs, now);
 
-        // If all recorders have ended, for example because the server was stopped, no more rows can arrive.
+        // If all processes that record usage have exited, for example because the server was stopped, no more rows can
+        // arrive.
         var haveEnded = epochs.Count > 0 && freshness.Recorders == 0
             && arguments.To <= now - UsageFreshness.LagThreshold;
         return haveEnded || freshness.CompleteUntil >= arguments.To ? null : FormatIncompleteError(freshness);

@@ -3,8 +3,8 @@ using Millrace.Core.Objects;
 namespace Millrace.Billing.Archive;
 
 /// <summary>
-/// The hash chain of archive manifests. Reads the manifests from the cold store and verifies each one against its
-/// predecessor and against its hash marker in the hot store.
+/// The hash chain of archive manifests. Reads the manifests from the archive (cold store) and verifies each one against
+/// its predecessor and against a copy of its hash (the marker) in the main object store (hot store).
 /// </summary>
 internal sealed class ArchiveChain(IObjectStore hot, IObjectStore cold)
 {
@@ -28,7 +28,7 @@ internal sealed class ArchiveChain(IObjectStore hot, IObjectStore cold)
             await ReadAsync(number, cancellationToken);
     }
 
-    /// <summary>Appends a manifest to the chain and writes its hash marker.</summary>
+    /// <summary>Appends a manifest to the chain and saves a copy of its hash in the main object store.</summary>
     /// <returns>False if another process appended a manifest first.</returns>
     /// <exception cref="ObjectStoreException">
     /// A store request failed. The manifest may still have been written.

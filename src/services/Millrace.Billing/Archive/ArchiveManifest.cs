@@ -56,8 +56,8 @@ internal static class ArchiveSerializer
     public static ObjectKey GetManifestKey(long number) => CreateKey($"{ManifestPrefix}{number:D8}.json");
 
     /// <summary>
-    /// Returns the key of a manifest's hash marker in the hot store. The marker makes it possible to detect that the
-    /// last manifest in the chain was modified or deleted.
+    /// Returns the key of the marker object that holds a copy of a manifest's hash in the main object store. The marker
+    /// makes it possible to detect that the last manifest in the chain was modified or deleted.
     /// </summary>
     public static ObjectKey GetMarkerKey(long number) => CreateKey($"billing/archived/{number:D8}");
 

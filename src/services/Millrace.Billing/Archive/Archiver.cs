@@ -18,7 +18,7 @@ internal sealed class Archiver(
 
     private readonly RawSegmentCatalog _listing = new(hot, billing);
 
-    /// <summary>Archives every day that is due.</summary>
+    /// <summary>Archives every day whose usage is old enough and has been billed.</summary>
     /// <exception cref="ObjectStoreException">A request to the hot or cold store failed.</exception>
     /// <exception cref="InvalidDataException">The manifest chain is broken, so nothing can be appended.</exception>
     public async Task<ArchiveRun> RunAsync(CancellationToken cancellationToken)

@@ -95,7 +95,8 @@ public sealed class SealedHours(IObjectStore store, IOptions<BillingOptions> opt
         if (all is not null) yield return all;
     }
 
-    // The inputs hash covers the region and recorder names, which makes the IDs unique across regions.
+    // The hash of the seal's inputs depends on the region and process names, so including it makes row IDs unique
+    // across regions.
     private static string ComputeRowId(Seal seal, UsageSum sum)
     {
         var name = string.Create(

@@ -6,8 +6,9 @@ using Millrace.Core.Objects;
 namespace Millrace.Billing.Periods;
 
 /// <summary>
-/// Bills a month in three steps: freezes the inputs, generates and stores the invoices, and closes the month. Repeating
-/// an interrupted call resumes the work and produces identical bytes.
+/// Bills a month in three steps: stores an immutable snapshot of the inputs (the freeze), generates and stores the
+/// invoices, and marks the month as billed. Repeating an interrupted call resumes the work and produces identical
+/// output.
 /// </summary>
 internal sealed class Biller(
     IObjectStore store, SealLog log, IPlanHistory plans, BillingOptions options, TimeProvider time)
@@ -82,7 +83,7 @@ internal sealed class Biller(
         var bytes = PeriodSerializer.Write(freeze);
         await store.PutAsync(BillingKeys.Freeze(period), bytes, PutMode.Create, cancellationToken);
 
-        // Read the freeze back, because another process may have created it first.
+        // Read the stored inputs back, because another process may have stored its own version first.
         return (await ReadFreezeAsync(period, cancellationToken))!.Value;
     }
 

@@ -10,7 +10,7 @@ namespace Millrace.Billing.Periods;
 /// </remarks>
 internal static class InvoiceRenderer
 {
-    /// <summary>The format version used for newly frozen months.</summary>
+    /// <summary>The invoice format version for months that are billed for the first time.</summary>
     public const int Latest = 1;
 
     private const int First = 1;

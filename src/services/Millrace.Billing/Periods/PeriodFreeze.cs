@@ -28,10 +28,13 @@ internal sealed record PeriodFreeze
     /// <summary>The invoice format version (see <see cref="InvoiceRenderer"/>). Null means version 1.</summary>
     public int? Forms { get; init; }
 
-    /// <summary>Number of the latest seal at the time of the freeze.</summary>
+    /// <summary>Number of the latest seal log entry at the time these inputs were stored.</summary>
     public required long SealsThrough { get; init; }
 
-    /// <summary>The seals to bill: those of this month's hours, plus late seals of earlier months.</summary>
+    /// <summary>
+    /// The finalized usage to bill: the seal log entries for this month's hours, plus entries that add late usage to
+    /// earlier months.
+    /// </summary>
     public required IReadOnlyList<BilledSeal> Seals { get; init; }
 
     /// <summary>The prices of every plan version that a tenant had during the month.</summary>
@@ -43,7 +46,9 @@ internal sealed record PeriodFreeze
     [JsonPropertyName("stretches")]
     public required IReadOnlyList<FrozenPlanPeriod> PlanPeriods { get; init; }
 
-    /// <summary>Declared losses of epochs that started before the end of the month.</summary>
+    /// <summary>
+    /// Usage records that were declared lost, for edge and worker processes that started before the end of the month.
+    /// </summary>
     public required IReadOnlyList<LostRecords> Lost { get; init; }
 
     /// <summary>Parses <see cref="Period"/>.</summary>

@@ -29,9 +29,10 @@ internal static class PeriodRules
     }
 
     /// <summary>
-    /// Selects the seals to bill: all seals of hours before the end of the month that no earlier month included.
+    /// Selects the seal log entries (finalized hourly usage) to bill: all entries for hours before the end of the month
+    /// that have not been billed in an earlier month.
     /// </summary>
-    /// <param name="before">The frozen inputs of all earlier months.</param>
+    /// <param name="before">The stored billing inputs of all earlier months.</param>
     public static IReadOnlyList<BilledSeal> SelectSeals(Period period, SealLog log, IEnumerable<PeriodFreeze> before)
     {
         var taken = before.SelectMany(freeze => freeze.Seals).Select(seal => seal.Number).ToHashSet();

@@ -6,7 +6,7 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Billing.Periods;
 
-/// <summary>Serializes freezes, closing records and invoices deterministically.</summary>
+/// <summary>Serializes a month's billing inputs, closing record and invoices deterministically.</summary>
 internal static class PeriodSerializer
 {
     private const int BytesMax = 1024 * 1024 * 1024;

@@ -26,7 +26,9 @@ internal sealed partial record RawSegment(
             : null;
     }
 
-    /// <summary>Returns whether two segments belong to the same epoch and have overlapping sequence ranges.</summary>
+    /// <summary>
+    /// Returns whether two segments come from the same process run (epoch) and have overlapping sequence numbers.
+    /// </summary>
     public bool Overlaps(RawSegment other) => EpochId == other.EpochId && First <= other.Last && other.First <= Last;
 
     private static DateTimeOffset? ParseHour(Match match) => DateTimeOffset.TryParseExact(

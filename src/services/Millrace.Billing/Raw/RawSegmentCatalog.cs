@@ -15,7 +15,8 @@ internal sealed class RawSegmentCatalog(IObjectStore store, BillingOptions optio
     private readonly Dictionary<ObjectKey, FoundSegment> _known = [];
 
     /// <summary>
-    /// Lists the segments that have a manifest, ordered by key. A segment is listed even if only its manifest exists.
+    /// Lists the usage segments that have a manifest, ordered by key. A segment is listed even if its data file is
+    /// missing.
     /// </summary>
     /// <param name="from">The first day to list.</param>
     /// <exception cref="ObjectStoreException">An object store request failed.</exception>

@@ -5,11 +5,12 @@ using Millrace.Core.Usage;
 namespace Millrace.Billing.Sealing;
 
 /// <summary>
-/// Reads epoch checkpoints from the object store and the usage ledger, and loss declarations from the object store.
+/// Reads the upload progress (checkpoint) of each edge and worker run (epoch) from the object store and the usage
+/// ledger. Also reads operators' declarations of lost records.
 /// </summary>
 internal sealed class EpochStatusReader(IObjectStore store, IUsageLedger? ledger, BillingOptions options)
 {
-    // The checkpoint of an ended epoch never changes, so it can be cached.
+    // A checkpoint never changes after its process has exited, so it can be cached.
     private readonly Dictionary<ObjectKey, UsageEpoch> _ended = [];
 
     /// <summary>
@@ -24,8 +25,8 @@ internal sealed class EpochStatusReader(IObjectStore store, IUsageLedger? ledger
         var standings = new SortedDictionary<EpochId, EpochStatus>();
         foreach (var checkpoint in await ReadFromStoreAsync(cancellationToken))
         {
-            // An ended epoch has two objects, the regular checkpoint and the final one. Use whichever is more advanced,
-            // because a delayed write may have replaced the regular checkpoint with an older one.
+            // A process that has exited has two checkpoints, the periodic one and the final one. Use the one that shows
+            // more progress, because a delayed write may have replaced the periodic checkpoint with an older version.
             var id = new EpochId(checkpoint.Recorder, checkpoint.Epoch);
             if (!standings.TryGetValue(id, out var known) || checkpoint.IsAheadOf(known.Raw!))
                 standings[id] = new EpochStatus { Id = id, Raw = checkpoint };

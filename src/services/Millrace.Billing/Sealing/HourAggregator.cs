@@ -54,8 +54,8 @@ internal sealed class HourAggregator(DuckDbEngine engine, StagingArea staging)
         engine.CreateUsageView("usage_again", [.. parts[true].Distinct()]);
     }
 
-    // Duplicate records can occur only where segments of an epoch overlap. Deduplication needs a lot of memory, so it
-    // is limited to those epochs.
+    // Duplicate records can occur only if two segments from the same process run (epoch) have overlapping sequence
+    // numbers. Deduplication needs a lot of memory, so it is applied only to those epochs.
     private static HashSet<EpochId> FindOverlappingEpochs(IEnumerable<RawSegment> segments)
     {
         var (found, lasts) = (new HashSet<EpochId>(), new Dictionary<EpochId, long>());

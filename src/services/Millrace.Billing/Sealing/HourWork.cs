@@ -26,10 +26,12 @@ internal sealed record HourWork(
         Earlier.SelectMany(inputs => inputs.Segments).Select(segment => RawSegment.TryParse(segment.ToKey())!)
             .Concat(Found.Select(found => found.Segment));
 
-    /// <summary>Returns the hashes of the totals files of the hour's earlier seals.</summary>
+    /// <summary>
+    /// Returns the hashes of the usage totals files that were written when this hour was sealed earlier.
+    /// </summary>
     public IEnumerable<string> GetEarlierSumHashes() => Seals.Select(seal => seal.Sums).OfType<string>();
 
-    /// <summary>Builds the inputs record of the new seal.</summary>
+    /// <summary>Builds the record that lists the inputs from which the new seal log entry was computed.</summary>
     public SealInputs ToInputs(SummedHour summed, IReadOnlyList<PlanBoundary> cuts, IReadOnlyList<LostRecords> lost) =>
         new()
         {

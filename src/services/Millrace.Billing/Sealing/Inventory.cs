@@ -4,13 +4,16 @@ using Millrace.Core.Usage;
 
 namespace Millrace.Billing.Sealing;
 
-/// <summary>A snapshot of the segments, epochs and declared losses that a sealing run works with.</summary>
+/// <summary>
+/// A snapshot of the data needed to finalize hourly usage: the usage files (segments), the process runs that wrote them
+/// (epochs), and the records declared lost.
+/// </summary>
 internal sealed class Inventory
 {
     /// <summary>The unsealed segments, by hour.</summary>
     public required ILookup<DateTimeOffset, FoundSegment> Open { get; init; }
 
-    /// <summary>The sealed segments that are still in the hot store, by hour.</summary>
+    /// <summary>The usage segments that have been finalized but not yet archived, by hour.</summary>
     public required ILookup<DateTimeOffset, RawSegment> Sealed { get; init; }
 
     /// <summary>All epochs, with their record counts.</summary>
@@ -25,7 +28,8 @@ internal sealed class Inventory
             .Where(segment => segment.EpochId == epoch);
 
     /// <summary>
-    /// Returns the earliest hour that has an unsealed segment or the start of an epoch, or null if there is none.
+    /// Returns the earliest hour that has unsealed usage or in which an edge or worker started, or null if there is
+    /// none.
     /// </summary>
     public DateTimeOffset? GetFirstHour()
     {
@@ -45,7 +49,8 @@ internal sealed class InventoryReader(
     private readonly RawSegmentCatalog _listing = new(store, options);
     private readonly EpochStatusReader _epochReader = new(store, ledger, options);
 
-    // Seal inputs are immutable, so they are cached. Entries are evicted when their hour leaves the scanned range.
+    // The inputs of a seal never change, so they are cached. An entry is evicted when its hour is too old to be
+    // scanned.
     private readonly Dictionary<string, SealInputs> _inputs = [];
 
     /// <summary>Reads the current checkpoints, declared losses and segments.</summary>
@@ -104,7 +109,8 @@ internal sealed class InventoryReader(
         return keys;
     }
 
-    // Do not count segments beyond the epoch's checkpoint. A later checkpoint will cover them.
+    // Count only the segments that the process has reported as uploaded in its checkpoint. Newer segments are counted
+    // after a later checkpoint includes them.
     private EpochStatus WithRecordCounts(EpochStatus epoch, List<FoundSegment> open, IReadOnlyList<LostRecords> lost)
     {
         var ofEpoch = lost.Where(each => each.Recorder == epoch.Id.Recorder && each.Epoch == epoch.Id.Epoch).ToList();

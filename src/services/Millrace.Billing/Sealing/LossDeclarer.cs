@@ -46,7 +46,8 @@ internal sealed class LossDeclarer(IObjectStore store, Sealer sealer, TimeProvid
             : (null, $"Epoch {id} has reached the limit of {DeclarationsMax} loss declarations.");
     }
 
-    // When an epoch is abandoned, records that reached only the usage ledger also count as lost.
+    // If the operator declares that no more records will arrive from a process, records that reached the usage ledger
+    // but not the object store also count as lost.
     private static EpochStatus ApplyAbandonment(EpochStatus epoch, LossDeclaration declaration) =>
         declaration.Range is null ? epoch with { IsGivenUp = true } : epoch;
 

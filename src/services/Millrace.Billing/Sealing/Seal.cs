@@ -36,13 +36,13 @@ internal sealed record Seal
     public required long Answers { get; init; }
 
     /// <summary>
-    /// Cumulative record counts of all seals up to this one, for the epochs that can still affect unsealed hours.
-    /// Ordered by recorder (ordinal comparison) and epoch.
+    /// The total number of records that have been sealed for each process run (epoch), up to and including this entry.
+    /// Lists only epochs that can still affect unsealed hours, ordered by recorder name (ordinal comparison) and epoch.
     /// </summary>
     public required IReadOnlyList<EpochCount> Epochs { get; init; }
 }
 
-/// <summary>The number of distinct records of an epoch.</summary>
+/// <summary>The number of distinct usage records from one run (epoch) of an edge or worker.</summary>
 internal sealed record EpochCount(string Recorder, long Epoch, long Records);
 
 /// <summary>The inputs from which a seal was computed.</summary>
@@ -54,13 +54,19 @@ internal sealed record SealInputs
     /// <summary>The segments that were not part of an earlier seal, ordered by key.</summary>
     public required IReadOnlyList<SealedSegment> Segments { get; init; }
 
-    /// <summary>Number of records in this hour for each epoch, across all seals of the hour.</summary>
+    /// <summary>
+    /// Number of usage records in this hour for each process run (epoch), including records that were sealed earlier.
+    /// </summary>
     public required IReadOnlyList<EpochCount> Epochs { get; init; }
 
-    /// <summary>The plan changes within the hour. A late seal reuses those of the hour's first seal.</summary>
+    /// <summary>
+    /// The plan changes within the hour. When late usage is added, the list from the hour's first seal is reused.
+    /// </summary>
     public required IReadOnlyList<PlanBoundary> Cuts { get; init; }
 
-    /// <summary>Declared losses of epochs that started before the end of the hour.</summary>
+    /// <summary>
+    /// Usage records that were declared lost, for edge and worker processes that started before the end of the hour.
+    /// </summary>
     public required IReadOnlyList<LostRecords> Lost { get; init; }
 }
 
@@ -79,13 +85,15 @@ internal sealed record LostRecords
     /// <summary>Name of the edge or worker that recorded the usage.</summary>
     public required string Recorder { get; init; }
 
-    /// <summary>The recorder's epoch (startup time in Unix milliseconds).</summary>
+    /// <summary>
+    /// The startup time of the edge or worker in Unix milliseconds, which identifies the process run.
+    /// </summary>
     public required long Epoch { get; init; }
 
     /// <summary>The lost sequence numbers, in ascending order.</summary>
     public required IReadOnlyList<SequenceRange> Ranges { get; init; }
 
-    /// <summary>Whether the epoch is abandoned, which means that sealing no longer waits for its records.</summary>
+    /// <summary>Whether billing has stopped waiting for further records from this process run.</summary>
     public required bool IsGivenUp { get; init; }
 
     /// <summary>The reason given by the operator.</summary>

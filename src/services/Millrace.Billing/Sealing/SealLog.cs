@@ -21,7 +21,7 @@ internal sealed class SealLog
     /// <summary>All loaded entries, ordered by number.</summary>
     public IReadOnlyList<Seal> Seals => _seals;
 
-    /// <summary>The cumulative record count of each epoch, as of the latest entry.</summary>
+    /// <summary>The total number of sealed records for each process run (epoch), as of the latest entry.</summary>
     public IReadOnlyList<EpochCount> Counts => _seals.Count == 0 ? [] : _seals[^1].Epochs;
 
     /// <summary>The earliest sealed hour, or null if the log is empty.</summary>

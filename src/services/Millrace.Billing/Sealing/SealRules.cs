@@ -7,8 +7,8 @@ namespace Millrace.Billing.Sealing;
 internal static class SealRules
 {
     /// <summary>
-    /// How long after its last checkpoint an ended epoch may still have written records. This happens if the recorder
-    /// crashed between two checkpoints.
+    /// How long after its last checkpoint a process that has exited is assumed to have possibly written usage records.
+    /// Such records exist if the process crashed between two checkpoints.
     /// </summary>
     public static readonly TimeSpan EndedEpochGracePeriod = TimeSpan.FromDays(1);
 
@@ -18,7 +18,7 @@ internal static class SealRules
     public static bool IsDue(DateTimeOffset hour, DateTimeOffset now, TimeSpan delay) =>
         hour.AddHours(1) + delay <= now;
 
-    /// <summary>Returns whether an epoch may have records in the specified hour.</summary>
+    /// <summary>Returns whether a process run (epoch) may have recorded usage in the specified hour.</summary>
     public static bool IsRelevant(DateTimeOffset hour, EpochStatus epoch) =>
         epoch.BeganAt < hour.AddHours(1) && (!epoch.HasEnded || epoch.Reaches + EndedEpochGracePeriod > hour);
 
@@ -57,8 +57,8 @@ internal static class SealRules
         if (count == epoch.Delivered) return null;
         if (epoch.Missing is null or { Count: 0 })
         {
-            // A count above the delivered number means that segments overlap. Only reading the sequence numbers shows
-            // whether records are also missing.
+            // If more records were counted than the process reported as delivered, some segments overlap. The count
+            // then cannot show whether records are missing, so the sequence numbers must be checked.
             return count > epoch.Delivered && epoch.Missing is not null
                 ? null
                 : new(epoch.Id, BlockerKind.Gap, FormattableString.Invariant(
@@ -71,7 +71,9 @@ internal static class SealRules
     private const int RangesNamedMax = 20;
 }
 
-/// <summary>The delivery state of an epoch, used to decide whether an hour can be sealed.</summary>
+/// <summary>
+/// The upload progress of one run (epoch) of an edge or worker, used to decide whether an hour's usage is complete.
+/// </summary>
 internal sealed record EpochStatus
 {
     public required EpochId Id { get; init; }
@@ -84,13 +86,16 @@ internal sealed record EpochStatus
     /// </summary>
     public UsageEpoch? Ledger { get; init; }
 
-    /// <summary>Number of sealed records, plus the records in unsealed segments that the checkpoint covers.</summary>
+    /// <summary>
+    /// Number of records found so far: those already sealed, plus unsealed records that the checkpoint reports as
+    /// uploaded.
+    /// </summary>
     public long Counted { get; init; }
 
     /// <summary>Number of records declared lost.</summary>
     public long Lost { get; init; }
 
-    /// <summary>Whether an operator has abandoned the epoch.</summary>
+    /// <summary>Whether an operator has declared that no more records will arrive from this process run.</summary>
     public bool IsGivenUp { get; init; }
 
     /// <summary>The missing sequence numbers, or null if the segments have not been scanned for gaps.</summary>
@@ -99,15 +104,18 @@ internal sealed record EpochStatus
     /// <summary>When the epoch started, according to either checkpoint.</summary>
     public DateTimeOffset BeganAt => (Raw ?? Ledger)!.BeganAt;
 
-    /// <summary>Whether the epoch has ended or was abandoned, so that no more records are expected.</summary>
+    /// <summary>
+    /// Whether no more records are expected, because the process has exited or an operator has declared its remaining
+    /// records lost.
+    /// </summary>
     public bool HasEnded => IsGivenUp || Raw is { HasEnded: true };
 
     /// <summary>The time up to which the epoch's records have been delivered.</summary>
     public DateTimeOffset Reaches => (Raw ?? Ledger)!.Reaches;
 
     /// <summary>
-    /// Sequence number of the last record that must be in the object store. For an ended epoch, this includes records
-    /// that reached only the usage ledger.
+    /// Sequence number of the last record that is expected in the object store. After the process has exited, this
+    /// includes records that reached only the usage ledger.
     /// </summary>
     public long Delivered => Math.Max(Raw?.Delivered ?? 0, HasEnded ? Ledger?.Delivered ?? 0 : 0);
 }
@@ -123,13 +131,13 @@ internal sealed record Blocker(EpochId Epoch, BlockerKind Kind, string Text)
 /// <summary>The types of problems that prevent an hour from being sealed.</summary>
 internal enum BlockerKind
 {
-    /// <summary>The epoch has not delivered its records up to the end of the hour.</summary>
+    /// <summary>An edge or worker has not yet uploaded its usage records up to the end of the hour.</summary>
     Behind,
 
-    /// <summary>Some of the epoch's records are missing.</summary>
+    /// <summary>Some usage records from an edge or worker are missing.</summary>
     Gap,
 
-    /// <summary>The epoch has no checkpoint in the object store.</summary>
+    /// <summary>A process run appears in the usage ledger but has no checkpoint in the object store.</summary>
     Unknown,
 
     /// <summary>A segment is missing, corrupt or invalid.</summary>

@@ -17,7 +17,8 @@ internal sealed class Sealer : IDisposable
     private readonly TimeProvider _time;
     private readonly ISealStorage _storage;
 
-    // Caches each epoch's missing ranges during a run, so that they are not recomputed for every blocked hour.
+    // Caches the missing sequence numbers of each epoch during a run, so that they are not recomputed for every hour
+    // that is waiting for them.
     private readonly Dictionary<EpochId, List<SequenceRange>> _missing = [];
 
     /// <summary>Creates a sealer that aggregates with an embedded DuckDB instance.</summary>
@@ -66,8 +67,9 @@ internal sealed class Sealer : IDisposable
     }
 
     /// <summary>
-    /// Scans an epoch's segments in the hot store and returns the missing sequence numbers. If the epoch has sealed
-    /// records, numbers below the first available one count as present, because their segments may have been archived.
+    /// Scans the unarchived segments of a process run (epoch) and returns the missing sequence numbers. If some of its
+    /// records are already sealed, numbers below the first one found are not reported, because their segments may have
+    /// been archived.
     /// </summary>
     public async Task<List<SequenceRange>> FindMissingAsync(
         EpochStatus epoch, Inventory inventory, CancellationToken cancellationToken)
@@ -198,7 +200,8 @@ internal sealed class Sealer : IDisposable
         report.AddSeal(Log.Seals[^1]);
     }
 
-    // An epoch is complete when it can no longer affect an unsealed hour. Later seals omit its record count.
+    // Returns true if a process run (epoch) can no longer affect an unsealed hour. Later seal log entries then omit its
+    // record count.
     private bool IsDone(EpochId id, Inventory inventory)
     {
         var frontier = Log.First is { } first ? Log.GetNextUnsealedHour(first) : DateTimeOffset.MinValue;

@@ -16,7 +16,10 @@ internal sealed class ClusterAuthenticator
         if (file.Length > 0) _secrets = AcceptedSecrets.Read(file);
     }
 
-    /// <summary>Checks the secret. On success, the result contains neither a caller nor a problem.</summary>
+    /// <summary>
+    /// Verifies the cluster secret in the request. A successful result has no error and does not identify a caller,
+    /// because all edges and webhook senders share the secret.
+    /// </summary>
     public ManagementAuthResult Authenticate(HttpContext context)
     {
         var holds = _secrets is not null && Bearer.GetToken(context.Request) is { } token && _secrets.Contains(token);

@@ -10,7 +10,7 @@ namespace Millrace.Management.Callers;
 /// </summary>
 internal sealed class TenantAuthenticator(IIdentityFeed feed, InvalidKeyLimiter wrong, TimeProvider time)
 {
-    // Uses the sender role so that this reader is not counted as a live edge.
+    // Reads the feed with the webhook sender role, so that the management service is not counted as a running edge.
     private static readonly IdentityReader Self = new("management", IdentityRole.Sender);
 
     private static Problem MissingKeyProblem =>

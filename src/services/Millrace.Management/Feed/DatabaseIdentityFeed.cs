@@ -44,7 +44,8 @@ internal sealed class DatabaseIdentityFeed(
         IdentityReader reader, FeedPosition after, TimeSpan wait, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(after.Revision);
-        // A reader with an unknown history marker needs a snapshot, so do not wait for changes.
+        // If the reader's position is not in this database's history, for example after a restore from backup, the
+        // reader must reload all data. Do not wait for changes in that case.
         var isOurs = await QueryAsync(db => HistoryMarker.IsKnownAsync(db, after.History, cancellationToken));
         var until = time.GetTimestamp();
         var timeLimit = wait < WaitMax ? wait : WaitMax;
@@ -143,7 +144,8 @@ internal sealed class DatabaseIdentityFeed(
         return page with { Entries = entries, Reaches = entries[^1].Revision, IsLast = false };
     }
 
-    // A row that changes during this read gets a revision above the head and appears in a later page.
+    // A row that changes during this read gets a revision higher than the range being read, so it appears in a later
+    // page.
     private async Task<List<IdentityEntry>> ReadEntriesAsync(
         ManagementDb db, IdentityReader reader, long after, long head, bool isSnapshot,
         CancellationToken cancellationToken)

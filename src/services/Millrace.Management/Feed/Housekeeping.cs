@@ -57,7 +57,7 @@ internal sealed partial class Housekeeping(
         }
     }
 
-    // Checks with a read first, so that an idle pass does not start a change.
+    // Runs a read-only query first, to avoid starting a write transaction when there is nothing to purge.
     private async Task<bool> HasTenantsToPurgeAsync(CancellationToken cancellationToken)
     {
         var before = time.GetUtcNow() - options.Value.DeletionGrace;

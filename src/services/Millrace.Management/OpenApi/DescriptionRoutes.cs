@@ -14,7 +14,8 @@ namespace Millrace.Management.OpenApi;
 internal static class DescriptionRoutes
 {
     /// <summary>
-    /// The path of the OpenAPI document for <c>/v1/account</c> on the public port, which already has its own document.
+    /// The path of the OpenAPI document for <c>/v1/account</c> on the public port. The default path is already used
+    /// there by the image API's document.
     /// </summary>
     public const string AccountPath = "/openapi/account.json";
 
@@ -38,7 +39,8 @@ internal static class DescriptionRoutes
         using var text = new StringWriter(CultureInfo.InvariantCulture);
         document.SerializeAsV31(new OpenApiJsonWriter(text));
         var json = JsonNode.Parse(text.ToString())!;
-        // The library always declares 3.1.1. This document was released as 3.1.0, which has the same features.
+        // The OpenAPI library always writes version 3.1.1. Keep the previously published value, 3.1.0, which has the
+        // same features.
         json["openapi"] = "3.1.0";
         return context.Response.WriteAsync(json.ToJsonString(), context.RequestAborted);
     }

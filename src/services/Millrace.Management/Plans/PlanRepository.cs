@@ -78,7 +78,8 @@ public sealed class PlanRepository
         return ToView(row);
     }
 
-    // The feed sends overrides already merged with the plan's limits, so these tenants need a new revision too.
+    // For a tenant with limit overrides, the feed sends the plan's limits merged with the overrides. A plan change must
+    // therefore also give these tenants a new revision.
     private static async Task TouchTenantsWithOverridesAsync(Change change, string plan)
     {
         var rows = await change.Db.Tenants

@@ -59,7 +59,7 @@ internal sealed record ChargeForm
     [Description("Number of units per month included in the monthly fee. Minimum: 0.")]
     public long IncludedUnits { get; set; }
 
-    [Description("Number of units that a tier's price pays for, for example 1000. Minimum: 1.")]
+    [Description("Number of units to which a tier's price applies, for example 1000. Minimum: 1.")]
     public long PerUnits { get; set; } = 1;
 
     [Description("1 to 16 price tiers for usage beyond the included units, in ascending order of upToUnits. "

@@ -4,8 +4,9 @@ using Microsoft.EntityFrameworkCore.ChangeTracking;
 namespace Millrace.Management.Store;
 
 /// <summary>
-/// Runs each change in a single transaction that also updates the revisions, the audit log and the digest. The counter
-/// row is locked first, which serializes changes across all replicas and assigns revisions in commit order.
+/// Runs each change in a single transaction that also updates the revisions, the audit log and the checksum (digest) of
+/// the feed data. The revision counter row is locked first, which serializes changes across all replicas and assigns
+/// revisions in commit order.
 /// </summary>
 internal sealed class ChangeLog(DatabaseConnector database, ChangeSignal signal, TimeProvider time)
 {
@@ -84,7 +85,9 @@ internal sealed class Change(
     private readonly HashSet<IRevised> _revised = new(ReferenceEqualityComparer.Instance);
     private int _parts;
 
-    /// <summary>The database context. <see cref="ChangeLog"/> saves the context, so the change must not.</summary>
+    /// <summary>
+    /// The database context. Do not call <c>SaveChanges</c> on it; <see cref="ChangeLog"/> saves the changes.
+    /// </summary>
     public ManagementDb Db => db;
 
     /// <summary>The first revision of this change. Each additional feed entry gets the next revision.</summary>

@@ -72,9 +72,9 @@ internal sealed partial class DatabaseMigrator(
         await MigrateAsync(db, cancellationToken);
     }
 
-    // The lock is scoped to a transaction because a pooler can keep a session, and its locks, alive. Migration needs
-    // two connections, so a waiting replica releases its connection. Otherwise, waiting replicas could exhaust a small
-    // pool and deadlock.
+    // The advisory lock is scoped to a transaction, because a connection pooler can keep a session and its locks alive.
+    // A replica that is waiting for the lock releases its connection between attempts. Otherwise, waiting replicas
+    // could exhaust a small pool and block the migration, which needs two connections.
     private async Task MigrateSharedAsync(ManagementDb db, CancellationToken cancellationToken)
     {
         await using var guard = database.Open();

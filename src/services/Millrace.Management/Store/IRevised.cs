@@ -8,10 +8,14 @@ internal interface IRevised
     /// <summary>The revision of the last change.</summary>
     long Revision { get; set; }
 
-    /// <summary>Whether the row is a tombstone.</summary>
+    /// <summary>
+    /// Whether the entity has been removed. The row remains as a tombstone, so that feed readers learn of the removal.
+    /// </summary>
     bool IsRemoved { get; }
 
-    /// <summary>Computes the entity's contribution to the digest at the given revision.</summary>
+    /// <summary>
+    /// Computes the entity's contribution to the checksum (digest) of the feed data at the given revision.
+    /// </summary>
     ulong ComputeDigest(long revision);
 }
 
@@ -23,13 +27,14 @@ internal sealed class CounterRow
     public long Revision { get; set; }
 
     /// <summary>
-    /// The highest revision whose tombstone has been deleted. A reader that is behind this revision needs a snapshot.
+    /// The highest revision of any removed row that has been permanently deleted. A feed reader at an earlier revision
+    /// may have missed a removal and must reload all data.
     /// </summary>
     public long Horizon { get; set; }
 
     public long DigestEntries { get; set; }
 
-    /// <summary>An unsigned 64-bit sum, stored as a signed integer.</summary>
+    /// <summary>The checksum of the feed data: an unsigned 64-bit sum, stored as a signed integer.</summary>
     public long DigestSum { get; set; }
 
     /// <summary>An encrypted test value, used to verify that a replica has the correct encryption key.</summary>

@@ -34,7 +34,9 @@ internal sealed class CircuitBreakers(TimeProvider time)
         lock (_lock) Set(endpoint, Get(endpoint).WithResult(isDelivered, time.GetUtcNow()));
     }
 
-    /// <summary>Records that an admitted delivery attempt was aborted.</summary>
+    /// <summary>
+    /// Records that a delivery attempt allowed by <see cref="TryEnter"/> was aborted without a result.
+    /// </summary>
     public void RecordAborted(WebhookEndpoint endpoint)
     {
         lock (_lock) Set(endpoint, Get(endpoint).WithAbortedAttempt());

@@ -42,7 +42,8 @@ public sealed class EndpointDirectory
     /// <param name="acceptedAt">The time at which an edge accepted the job. The endpoint existed at that time.</param>
     internal EndpointResolution Find(string tenant, string webhook, DateTimeOffset acceptedAt)
     {
-        // Check freshness before the lookup, so that an update arriving in between cannot make a stale result final.
+        // Check that the tenant data is up to date before the lookup. In the opposite order, an update between the two
+        // steps could cause a valid endpoint to be rejected permanently.
         var isSettled = _tenants is null || _time.GetUtcNow() - _tenants.TimeSinceSync > acceptedAt + ClockMargin;
         var choice = _destinations.Find(tenant, webhook);
         var secrets = choice.Endpoint is { } endpoint ? GetSecrets(endpoint) : [];

@@ -6,8 +6,8 @@ using Millrace.Core.Webhooks;
 namespace Millrace.Webhooks.Retries;
 
 /// <summary>
-/// Enqueues tickets for scheduled delivery attempts that are due. Multiple senders can scan concurrently; at worst, a
-/// message is sent twice. A scheduled attempt is deleted only after its ticket is stored, so a crash can duplicate the
+/// Enqueues the scheduled webhook delivery attempts that are due. Multiple senders can scan concurrently; at worst, a
+/// webhook is sent twice. A scheduled attempt is deleted only after it has been enqueued, so a crash can duplicate the
 /// attempt but cannot lose it.
 /// </summary>
 internal sealed partial class DueAttemptScanner(

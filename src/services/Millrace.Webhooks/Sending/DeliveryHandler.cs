@@ -36,7 +36,8 @@ internal sealed partial class DeliveryHandler(
     public async Task<bool> HandleAsync(Ticket ticket, CancellationToken cancellationToken)
     {
         var key = (ticket.Tenant, ticket.Id);
-        // A message can have two tickets, one of which may be a replay. Process them one at a time.
+        // The queue can contain two tickets for the same webhook, for example if the tenant requested a replay. Process
+        // them one at a time.
         if (!_inFlight.TryAdd(key, true)) return false;
         try
         {
@@ -57,7 +58,7 @@ internal sealed partial class DeliveryHandler(
         var outcome = record is null ? null : await jobs.GetOutcomeAsync(tenant, id, cancellationToken);
         if (record?.Webhook is not { } webhook || outcome is null)
         {
-            // The job was not stored before its ticket, or has been deleted. The message can never be built.
+            // The job's data was never stored or has been deleted, so the webhook payload cannot be built.
             LogNothingToTell(id, record is null ? "record" : outcome is null ? "outcome" : "webhook");
             metrics.RecordOutcome("nothing");
             return null;
@@ -98,7 +99,8 @@ internal sealed partial class DeliveryHandler(
         await SendAsync(pending, endpoint, cancellationToken);
     }
 
-    // The edge might know an endpoint that this process has not received yet, so defer unless the rejection is final.
+    // A new endpoint might have reached the edge but not yet this process. Retry later, unless the tenant data is
+    // recent enough to be sure that the endpoint is invalid.
     private Task FailOrDeferAsync(PendingDelivery pending, CancellationToken cancellationToken) =>
         pending.Choice.IsSettled || time.GetUtcNow() - pending.Delivery.BegunAt > _options.MessageAgeMax
             ? FinishAsync(pending.Delivery, pending.Choice.Webhook.Refusal, cancellationToken)
@@ -138,7 +140,8 @@ internal sealed partial class DeliveryHandler(
         }
         if (!circuits.TryEnter(endpoint, out var wait))
         {
-            // Jitter spreads out the deferred messages. The first one to return serves as the circuit's probe.
+            // Jitter spreads out the deferred messages. The first message that is retried tests whether the endpoint
+            // has recovered.
             var spread = wait + jitter.Around(_options.PutOff);
             await DeferAsync(pending, "circuit", spread, cancellationToken);
             return;

@@ -7,14 +7,14 @@ using Millrace.Core.Tickets;
 namespace Millrace.Webhooks.Sending;
 
 /// <summary>
-/// Processes leases and ensures that each one ends: the lease is completed if its ticket was processed, and released
-/// otherwise.
+/// Processes leased queue messages (tickets). Each ticket is acknowledged if it was processed, and returned to the
+/// queue otherwise.
 /// </summary>
 internal sealed partial class LeaseManager(
     DeliveryHandler handler, TicketWriter tickets, SenderMetrics metrics, Jitter jitter,
     IOptions<SenderOptions> options, ILogger<LeaseManager> logger)
 {
-    /// <summary>Maximum redelivery delay of a released ticket.</summary>
+    /// <summary>Maximum delay before a ticket that was returned to the queue is redelivered.</summary>
     internal static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(30);
 
     // The broker dead-letters a message after too many deliveries (20 by default). To avoid that, the ticket is

@@ -9,8 +9,9 @@ using Millrace.Core.Tickets;
 namespace Millrace.Webhooks.Sending;
 
 /// <summary>
-/// A hosted service that leases webhook tickets and processes them concurrently. If the lease stream fails, it is
-/// reopened. On shutdown, the service stops leasing, waits briefly for messages in flight, and releases the rest.
+/// A hosted service that consumes webhook tickets from the queue and processes them concurrently. If the consumer
+/// fails, it is restarted. On shutdown, the service stops consuming, waits briefly for messages in flight, and returns
+/// the rest to the queue.
 /// </summary>
 internal sealed partial class SendLoop : IHostedService, IDisposable
 {
@@ -68,8 +69,8 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
     }
 
     /// <summary>
-    /// Cancels the lease stream if the host did not stop the service. This happens when startup fails, and the queue is
-    /// disposed next.
+    /// Stops consuming the queue if the host did not stop the service. This happens when startup fails, and consumption
+    /// must end before the queue is disposed.
     /// </summary>
     public void Dispose()
     {
