@@ -27,7 +27,8 @@ public static class KernelHost
     /// <summary>The exit code for a frame protocol violation by the worker (EX_PROTOCOL in sysexits.h).</summary>
     public const int ExitProtocol = 76;
 
-    // Longer than the normal gap between requests under load, when other kernels may get the next images first.
+    // How long a kernel must be idle before it releases memory. This is longer than the usual gap between two requests
+    // to the same kernel under load.
     private static readonly TimeSpan IdleBeforeTrim = TimeSpan.FromSeconds(1);
 
     /// <summary>Runs a kernel on the socket at file descriptor 0 until the worker closes it.</summary>
@@ -77,8 +78,8 @@ public static class KernelHost
                 }
             }
             if (isLarge) ConverterMemory.Trim();
-            // Retain memory while requests keep arriving, because faulting the pages back in takes as long as decoding
-            // an AVIF.
+            // Release memory only when idle, because reacquiring the pages from the operating system takes as long as
+            // decoding an AVIF.
             if (!StandardInput.WaitForInput(IdleBeforeTrim)) ConverterMemory.Release();
         }
     }

@@ -31,7 +31,7 @@ public sealed record InfoUrl
     /// <summary>The checksums to compute for the source file: md5, sha1, sha256 or sha512.</summary>
     public IReadOnlyList<string> Hashes { get; init; } = [];
 
-    /// <summary>Returns the part of the request that a kernel handles.</summary>
+    /// <summary>Returns the metadata request to send to a kernel.</summary>
     public InfoRequest ToRequest() => new(Parts, PaletteMax, Blurhash.X, Blurhash.Y);
 }
 

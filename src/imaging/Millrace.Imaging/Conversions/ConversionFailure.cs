@@ -49,7 +49,7 @@ public enum ConversionFailure
     /// <summary>The kernel exceeded its memory limit and was killed.</summary>
     KernelOutOfMemory = 22,
 
-    /// <summary>The kernel violated the frame protocol and was killed.</summary>
+    /// <summary>The kernel sent an invalid message to its worker and was killed.</summary>
     KernelProtocol = 23,
 
     /// <summary>The image is quarantined because it has crashed kernels before.</summary>
@@ -67,7 +67,7 @@ public enum ConversionFailure
     /// <summary>No kernel could be started.</summary>
     NoKernel = 33,
 
-    /// <summary>The worker was lost on every allowed attempt.</summary>
+    /// <summary>Every worker that attempted the conversion failed or disconnected, and no attempts remain.</summary>
     WorkerLost = 34,
 
     /// <summary>The queue did not accept the ticket in time because it has no leader or is unreachable.</summary>

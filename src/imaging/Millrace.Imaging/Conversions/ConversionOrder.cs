@@ -27,8 +27,8 @@ public sealed record ConversionOrder
     public string? Trace { get; init; }
 
     /// <summary>
-    /// Invoked before the outcome is returned if the source buffer may still have readers. The buffer must then not be
-    /// reused. Null if the caller never reuses the buffer.
+    /// A callback that tells the caller not to reuse the source buffer, because the buffer may still be read after the
+    /// outcome is returned. Null if the caller never reuses the buffer.
     /// </summary>
     public Action? KeepSource { get; init; }
 }

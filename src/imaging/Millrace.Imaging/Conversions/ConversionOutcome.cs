@@ -18,7 +18,7 @@ public sealed record ConversionOutcome(
 /// <summary>The time that a conversion spent in each stage.</summary>
 /// <param name="Queued">The time spent waiting for a free kernel.</param>
 /// <param name="Converted">The time spent in kernels, summed over all attempts.</param>
-/// <param name="Attempts">The number of kernels that received the image. Can be 0.</param>
+/// <param name="Attempts">The number of conversion attempts, or 0 if the image never reached a kernel.</param>
 public readonly record struct ConversionTiming(TimeSpan Queued, TimeSpan Converted, int Attempts);
 
 /// <summary>

@@ -12,8 +12,9 @@ public sealed record ConversionRequest(
     ReadOnlyMemory<byte> Source, Transform Transform, ReadOnlyMemory<byte> Watermark = default)
 {
     /// <summary>
-    /// Additional transforms of the same source image, without watermarks. The same kernel applies them next and reuses
-    /// the decoded pixels where possible. The caller must resubmit separately any transform that yields no result.
+    /// Additional transforms of the same source image, without watermarks. The kernel applies them after the main
+    /// transform and reuses the decoded pixels where possible. If one of them produces no result, the caller must
+    /// submit it again as a separate request.
     /// </summary>
     public IReadOnlyList<Transform> Further { get; init; } = [];
 }

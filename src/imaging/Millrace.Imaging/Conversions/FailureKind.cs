@@ -19,8 +19,8 @@ public enum FailureKind
 }
 
 /// <summary>
-/// Maps each <see cref="ConversionFailure"/> to its kind. The mapping lists names instead of numeric ranges because
-/// unused numbers may be assigned to new failures of any kind.
+/// Maps each <see cref="ConversionFailure"/> to its kind. Each failure is listed by name because its numeric value does
+/// not determine its kind.
 /// </summary>
 public static class FailureKinds
 {

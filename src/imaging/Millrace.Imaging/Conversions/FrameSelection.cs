@@ -35,7 +35,7 @@ public static class FrameSelection
             : 1;
 
     /// <summary>
-    /// Returns the range of pages or frames that a still output is built from, or null if the transform selects no
+    /// Returns the range of source pages or frames to use for non-animated output, or null if the transform selects no
     /// pages or the format has none. <c>First</c> may be beyond the last page of the source image.
     /// </summary>
     public static (int First, int Count)? GetPageRange(this Transform transform, ImageHeader source)

@@ -3,7 +3,9 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Imaging.Conversions;
 
-/// <summary>Validates a source image against the limits from its header, before anything is decoded.</summary>
+/// <summary>
+/// Checks a source image against the limits before anything is decoded, using only its size and header.
+/// </summary>
 public static class SourceCheck
 {
     /// <summary>

@@ -55,8 +55,8 @@ internal static class AvifHeader
     }
 
     /// <summary>
-    /// Reads the color encoding from the code points of the primary item. Returns null if the encoding is sRGB,
-    /// unspecified, or defined by an ICC profile.
+    /// Reads the color encoding that the primary image declares with ITU-T H.273 code points. Returns null if the
+    /// encoding is sRGB, unspecified, or defined by an ICC profile.
     /// </summary>
     public static ColorDescription? ReadColor(ReadOnlySpan<byte> bytes)
     {
@@ -84,8 +84,8 @@ internal static class AvifHeader
     }
 
     /// <summary>
-    /// Returns the largest dimensions among the associated properties, or among all properties if the item has no
-    /// dimensions.
+    /// Returns the largest dimensions in the item's own properties. If the item declares no dimensions, returns the
+    /// largest dimensions in the file.
     /// </summary>
     private static (uint Width, uint Height) ReadDimensions(ReadOnlySpan<byte> properties, Associations associations)
     {

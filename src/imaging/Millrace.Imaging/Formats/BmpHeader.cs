@@ -8,7 +8,7 @@ internal static class BmpHeader
     private const uint LongestHeader = 124;
 
     /// <summary>
-    /// Checks the signature. Two letters are not distinctive enough, so the DIB header size must also be valid.
+    /// Returns whether the data is a BMP. Other files can also start with "BM", so the DIB header size is checked too.
     /// </summary>
     public static bool Matches(ReadOnlySpan<byte> bytes) =>
         bytes.StartsWith("BM"u8) && new ByteReader(bytes, littleEndian: true).TryUInt32(FileHeader, out var size)

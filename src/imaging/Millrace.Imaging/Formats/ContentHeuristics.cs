@@ -8,7 +8,10 @@ public static class ContentHeuristics
     /// </summary>
     private const int BitsMin = 5;
 
-    /// <summary>Smaller images are usually icons, whose file size is dominated by the header.</summary>
+    /// <summary>
+    /// The minimum pixel count of a photograph. Smaller images are usually icons, whose file size is dominated by the
+    /// header.
+    /// </summary>
     private const int PixelsMin = 10_000;
 
     private const byte WebpAlpha = 0x10;

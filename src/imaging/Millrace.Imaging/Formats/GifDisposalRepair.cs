@@ -3,9 +3,9 @@ using static Millrace.Imaging.Formats.GifHeader;
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Makes frames with the "restore to background" disposal method clear to transparent, as browsers do. libvips fills
-/// with the background color if a frame has no transparent color index, so this class assigns an unused index as the
-/// transparent color.
+/// Repairs GIF frames that use the "restore to background" disposal method. Browsers clear such a frame to transparent,
+/// but libvips fills it with the background color unless the frame has a transparent color. This class marks an unused
+/// color index as transparent so that libvips matches browsers.
 /// </summary>
 internal static class GifDisposalRepair
 {

@@ -1,10 +1,10 @@
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
-/// Reads the logical screen of a GIF and up to <see cref="HeaderProbe.FramesCap"/> frames. The reported dimensions are
-/// the screen size, enlarged to include every frame, which is the most that a decoder can need. libvips 8.18 uses a
-/// smaller canvas if the screen size is typical of faulty encoders, such as 640 × 480, or if only a later frame extends
-/// beyond the screen.
+/// Reads the dimensions of a GIF and counts up to <see cref="HeaderProbe.FramesCap"/> frames. The reported dimensions
+/// are the logical screen size, enlarged to include every frame, so they are an upper bound for any decoder. libvips
+/// 8.18 uses a smaller canvas if only a later frame extends beyond the screen, or if the screen size is one that faulty
+/// encoders often write, such as 640 × 480.
 /// </summary>
 internal static class GifHeader
 {

@@ -13,16 +13,16 @@ public static class GifRepair
     private const byte Control = 0xF9;
     private const byte Trailer = 0x3B;
 
-    // A one-pixel frame with a transparent color. It is appended after the frames that are decoded, so it is never
-    // shown.
+    // A transparent one-pixel frame that makes libvips add an alpha channel. It is appended after the last real frame
+    // and is never decoded.
     private static readonly byte[] TransparentFrame =
     [
         Extension, Control, 4, 1, 0, 0, 0, 0, Image, 0, 0, 0, 0, 1, 0, 1, 0, 0, 2, 2, 0x44, 1, 0, Trailer,
     ];
 
     /// <summary>
-    /// Adds a missing terminator, makes disposed frames clear to transparent, and appends a frame with a transparent
-    /// color if the image needs an alpha channel.
+    /// Adds a missing block terminator, applies <see cref="GifDisposalRepair"/>, and appends a transparent frame if the
+    /// image needs an alpha channel.
     /// </summary>
     /// <returns>A repaired copy, or the same array if no repair is needed.</returns>
     public static byte[] Apply(byte[] gif) =>
@@ -44,7 +44,7 @@ public static class GifRepair
         return frames.HasGaps && position <= gif.Length ? [.. gif.AsSpan(0, (int)position), .. TransparentFrame] : gif;
     }
 
-    /// <summary>Tracks whether the frames read so far leave any part of the screen uncovered.</summary>
+    /// <summary>Tracks whether the frames read so far leave any part of the GIF canvas uncovered.</summary>
     private ref struct Frames
     {
         private const int RestoreBackground = 2;

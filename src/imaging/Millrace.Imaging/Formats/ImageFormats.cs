@@ -58,8 +58,8 @@ public static class ImageFormats
         format == ImageFormat.Jpeg ? ".jpg" : "." + format.Name();
 
     /// <summary>
-    /// Returns the default output format for a source format. Formats that can always be encoded keep their format. Of
-    /// the others, photographic formats become JPEG and the rest become PNG.
+    /// Returns the default output format for a source format. The source format is kept if its encoder is always
+    /// available. Otherwise, photographic formats become JPEG and other formats become PNG.
     /// </summary>
     public static ImageFormat ToOutputFormat(this ImageFormat source) => source switch
     {

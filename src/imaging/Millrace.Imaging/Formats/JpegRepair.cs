@@ -43,7 +43,10 @@ public static class JpegRepair
         return Join(repaired, kept, hasEnd ? [] : [0xFF, JpegHeader.EndOfImage]);
     }
 
-    /// <returns>False if the header before the first scan is incomplete. libjpeg then reports the error.</returns>
+    /// <summary>
+    /// Reads the segments before the first scan and records the ranges to keep and the bytes to correct.
+    /// </summary>
+    /// <returns>False if the header is incomplete, in which case libjpeg reports the error later.</returns>
     private static bool ReadHeader(byte[] jpeg, List<Range> kept, List<(int At, byte Value)> wrong)
     {
         var (position, frame, adobe) = (MarkerBytes, default(byte), -1);
@@ -148,7 +151,8 @@ public static class JpegRepair
         kept.Add(start..last);
     }
 
-    // Progressive and non-interleaved images have multiple scans. The last retained segment is the first scan header.
+    // Returns whether the image is progressive or non-interleaved, and therefore has multiple scans. The last range in
+    // the list must be the first scan header.
     private static bool HasMultipleScans(byte[] jpeg, List<Range> kept) =>
         kept.Exists(segment => jpeg[segment.Start.Value + 1] is 0xC2 or 0xCA)
         || new ByteReader(jpeg).MatchesAt(kept[^1].Start.Value + ApplicationBody, [1]);

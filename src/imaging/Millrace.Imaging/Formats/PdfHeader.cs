@@ -5,8 +5,8 @@ namespace Millrace.Imaging.Formats;
 
 /// <summary>
 /// Reads the page size of a PDF in points (1/72 inch). One point becomes one pixel unless the transform specifies a
-/// size. The size comes from the first uncompressed MediaBox; files that compress it are reported as US Letter. The
-/// kernel reads the actual page size before rendering.
+/// size. The size comes from the first uncompressed MediaBox entry; if there is none, US Letter is assumed. The kernel
+/// reads the actual page size before rendering.
 /// </summary>
 internal static class PdfHeader
 {

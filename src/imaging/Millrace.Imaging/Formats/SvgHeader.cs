@@ -9,7 +9,8 @@ namespace Millrace.Imaging.Formats;
 /// </summary>
 internal static class SvgHeader
 {
-    // Editors can write long comments and entity declarations before the root element.
+    // The number of bytes to search for the root element. SVG editors can write long comments and entity declarations
+    // before it.
     private const int Window = 64 * 1024;
     private const int DefaultWidth = 300;
     private const int DefaultHeight = 150;

@@ -61,7 +61,7 @@ public sealed record TiffLayout
         _ => this,
     };
 
-    // More than two values do not fit in the entry, so the entry contains an offset instead.
+    // A directory entry can store up to two values inline. With more values, the entry stores their file offset.
     private static int ReadBitsPerSample(ByteReader reader, ushort value, long place) =>
         reader.TryUInt32(place - 4, out var count) && count > 2
             && reader.TryUInt32(place, out var elsewhere) && reader.TryUInt16(elsewhere, out var first)

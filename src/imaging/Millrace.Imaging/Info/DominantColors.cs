@@ -19,7 +19,7 @@ public static class DominantColors
     private static readonly Tone Vibrant = new(0.35, 1, 1);
     private static readonly Tone Muted = new(0, 0.3, 0.4);
 
-    // The targets in priority order. Each palette color is assigned to at most one target.
+    // The theme colors to find, in priority order. Each palette color is used for at most one of them.
     private static readonly (string Name, Tone Saturation, Tone Lightness)[] Targets =
     [
         ("vibrant", Vibrant, Middle), ("light_vibrant", Vibrant, Light), ("dark_vibrant", Vibrant, Dark),

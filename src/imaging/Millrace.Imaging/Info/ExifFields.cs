@@ -73,7 +73,8 @@ public static class ExifFields
         return told;
     }
 
-    // libvips formats a field as "raw (text, type, 1 components, 8 bytes)". For ASCII fields, raw and text are equal.
+    // Extracts the display text from a libvips field, which has the form "raw (text, type, 1 components, 8 bytes)". For
+    // ASCII fields, the raw value and the text are the same.
     private static string ExtractValue(string shown)
     {
         var ascii = shown.LastIndexOf(Ascii, StringComparison.Ordinal);

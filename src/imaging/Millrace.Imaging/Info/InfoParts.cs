@@ -17,7 +17,7 @@ public enum InfoParts
 
     Exif = 1 << 3,
 
-    /// <summary>Uses the field names from the EXIF standard.</summary>
+    /// <summary>Whether Exif fields are keyed by their standard tag names instead of display titles.</summary>
     ExifNames = 1 << 4,
 
     Iptc = 1 << 5,

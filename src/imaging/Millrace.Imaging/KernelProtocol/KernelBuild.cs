@@ -65,7 +65,8 @@ public static class KernelBuild
     private static bool HasDecoder(string build, ImageFormat format) =>
         Parts.All(part => part.Format != format || build.Contains(part.Part, StringComparison.Ordinal));
 
-    // Older kernels can decode these formats but not encode them, so the library name alone is not sufficient.
+    // An older kernel can have a library that it uses only for decoding, so check for the encoder token instead of the
+    // library name.
     private static bool HasEncoder(string build, ImageFormat format) =>
         Parts.All(part => part.Format != format || build.Contains(GetEncoderToken(format), StringComparison.Ordinal));
 

@@ -12,8 +12,8 @@ namespace Millrace.Imaging.KernelProtocol;
 public static class KernelFrames
 {
     /// <summary>
-    /// The magic number "MRK2". Change it whenever the frame format changes, so that an incompatible kernel is detected
-    /// by its hello frame.
+    /// The magic number "MRK2". Change it whenever the frame format changes, so that the worker detects an incompatible
+    /// kernel at startup.
     /// </summary>
     public const uint Magic = 0x324B524D;
 

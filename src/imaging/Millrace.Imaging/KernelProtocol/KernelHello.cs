@@ -5,13 +5,13 @@ namespace Millrace.Imaging.KernelProtocol;
 /// possible.
 /// </summary>
 /// <param name="Build">
-/// The kernel and libvips versions. They are part of a poison fingerprint because a newer decoder may handle an image
-/// that crashed an older one.
+/// The kernel and libvips versions. Crashes are recorded per build, because a newer decoder may handle an image that
+/// crashed an older one.
 /// </param>
 /// <param name="Missing">The sandbox mechanisms that could not be enabled, each with the reason.</param>
 public sealed record KernelHello(string Build, IReadOnlyList<string> Missing)
 {
-    /// <summary>Formats the build on the first line, followed by one line per missing mechanism.</summary>
+    /// <summary>Returns the status as text: the build, followed by one line per missing sandbox mechanism.</summary>
     public string ToText() => string.Join('\n', [Build, .. Missing]);
 
     /// <summary>Parses the output of <see cref="ToText"/>.</summary>

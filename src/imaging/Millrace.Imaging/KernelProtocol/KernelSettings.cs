@@ -10,13 +10,14 @@ public sealed record KernelSettings
     public ImageLimits Limits { get; init; } = new();
 
     /// <summary>
-    /// RLIMIT_DATA in bytes, as a fallback for the worker's memory monitor. A 50 MP lossless AVIF needs 2.4 GiB.
-    /// Default: 4.5 GiB.
+    /// The kernel's memory limit (RLIMIT_DATA) in bytes, which applies even if the worker's memory monitor fails. A
+    /// 50-megapixel lossless AVIF needs 2.4 GiB. Default: 4.5 GiB.
     /// </summary>
     public long DataBytesMax { get; init; } = 4608L * 1024 * 1024;
 
     /// <summary>
-    /// RLIMIT_CPU per image in seconds, as a fallback for the worker's conversion timeout. Default: 60.
+    /// The CPU time limit (RLIMIT_CPU) per image in seconds, which applies even if the worker fails to enforce the
+    /// conversion timeout. Default: 60.
     /// </summary>
     public int CpuSecondsMax { get; init; } = 60;
 

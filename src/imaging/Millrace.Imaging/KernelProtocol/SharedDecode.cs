@@ -10,7 +10,8 @@ namespace Millrace.Imaging.KernelProtocol;
 public static class SharedDecode
 {
     /// <summary>
-    /// The maximum number of results per decode. The kernel is occupied until all of them are complete.
+    /// The maximum number of transforms that share one decode. The kernel accepts no other work until all of them are
+    /// complete.
     /// </summary>
     public const int ResultsMax = 4;
 
@@ -41,6 +42,7 @@ public static class SharedDecode
         return with;
     }
 
+    /// <summary>Returns a key that is equal for transforms that can share decoded pixels.</summary>
     /// <returns>The decoder's shrink factor, or null if the decoded pixels cannot be shared.</returns>
     private static int? GetSharingKey(ImageHeader source, Transform transform)
     {
@@ -49,7 +51,7 @@ public static class SharedDecode
             && transform is { Trim: null, Crop: null, Watermark: null, Format: not OutputFormat.Auto };
         if (!isFit) return null;
 
-        // The header probe does not report the orientation, so check both.
+        // The header probe does not report the Exif orientation, so also check with the width and height swapped.
         var turned = source with { Width = source.Height, Height = source.Width };
         var (shrink, other) =
             (DecodeSize.GetShrinkFactor(source, transform), DecodeSize.GetShrinkFactor(turned, transform));

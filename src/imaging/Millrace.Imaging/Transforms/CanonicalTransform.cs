@@ -47,7 +47,7 @@ public static class CanonicalTransform
     internal static bool IsEdgeAnchored(Gravity gravity) =>
         !Placement.NormalizeGravity(gravity).Focus && (gravity.X, gravity.Y) != (Gravity.Center.X, Gravity.Center.Y);
 
-    /// <summary>Returns whether the format is explicit and cannot produce an animation from any source.</summary>
+    /// <summary>Returns whether the output format is specified explicitly and never supports animation.</summary>
     internal static bool IsStill(OutputFormat format) =>
         GetExplicitFormat(format) is { } named && !named.SupportsAnimationFrom(named);
 
@@ -111,7 +111,8 @@ public static class CanonicalTransform
             ? t
             : t with { Fit = t.Fit == Fit.Stretch ? Fit.Stretch : Fit.Inside, ExtendRatio = false };
 
-    // Fit.Contain already extends the canvas, and a canvas of the target size already has the target aspect ratio.
+    // Removes redundant extend options. Fit.Contain already extends the canvas, and a canvas that is extended to the
+    // target size already has the target aspect ratio.
     private static Transform NormalizeExtend(Transform t) => t switch
     {
         { Fit: Fit.Contain, Extend: true } or { Fit: Fit.Contain, ExtendRatio: true } =>
@@ -149,7 +150,8 @@ public static class CanonicalTransform
             : t with { Fit = Fit.Inside, Density = density, Enlarge = enlarge, Extend = false, ExtendRatio = false };
     }
 
-    // An enlarged image already reaches the target size, so extend has no effect. Fit.Auto can still leave a gap.
+    // An enlarged image reaches the target size, so the extend option is removed. The exception is Fit.Auto, whose
+    // result can still be smaller than the target size.
     private static Transform NormalizeEnlarge(Transform t) => t.Fit switch
     {
         Fit.Auto => t,

@@ -27,8 +27,9 @@ public enum Fit
     Fill,
 
     /// <summary>
-    /// Like <see cref="Fill"/>, but a missing dimension keeps the source size. Without enlarge, both dimensions are
-    /// reduced by the same factor until neither exceeds the source.
+    /// Like <see cref="Fill"/>, but the width or height can be omitted to keep that dimension of the source. If the
+    /// target size exceeds the source and enlarge is not set, the target size is reduced proportionally. For example, a
+    /// 120 × 80 image with a 160 × 160 target becomes 80 × 80.
     /// </summary>
     Stretch,
 
@@ -130,7 +131,7 @@ public enum ColorPolicy
 
     /// <summary>
     /// Keeps RGB and grayscale images in their color space, at 8 bits, with the source ICC profile. CMYK images, and
-    /// images whose color the grayscale option removes, are still converted to sRGB.
+    /// color images that are converted to grayscale, are still converted to sRGB.
     /// </summary>
     Keep,
 }

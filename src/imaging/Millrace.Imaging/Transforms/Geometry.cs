@@ -170,7 +170,8 @@ public static class Geometry
         return (int)Math.Clamp(point == FullScale ? place - shift : place + shift, 0, room);
     }
 
-    // The margin applies only at an edge selected by a compass point, not to a focus point or a centered axis.
+    // The margin applies only to an edge that the watermark is aligned with. It does not apply to a centered watermark
+    // or to a focus point.
     private static (int Start, int Length) GetAvailableRange(int point, Watermark mark, int side)
     {
         var named = !mark.Gravity.Focus && point is 0 or FullScale;

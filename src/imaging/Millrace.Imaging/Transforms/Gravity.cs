@@ -3,7 +3,8 @@ namespace Millrace.Imaging.Transforms;
 public enum GravityKind
 {
     /// <summary>
-    /// A point given as fractions of the width and height. The named compass points are also of this kind.
+    /// A position given as fractions of the width and height. Named directions, such as north, are also stored this
+    /// way.
     /// </summary>
     Point,
 

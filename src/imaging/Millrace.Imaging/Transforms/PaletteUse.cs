@@ -4,7 +4,8 @@ namespace Millrace.Imaging.Transforms;
 public enum PaletteUse
 {
     /// <summary>
-    /// Uses a palette if all colors fit, or if nearly all fit and the source has a palette. This is the default.
+    /// Uses a palette if the image has at most 256 colors. More colors are allowed if the source image had a palette,
+    /// because scaling adds intermediate colors. This is the default.
     /// </summary>
     Auto,
 

@@ -28,7 +28,7 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
             (x, y) = (x / excess, y / excess);
             density = Math.Min(density, 1 / Math.Max(x, y));
         }
-        // The minimum width and height apply even without enlarge. Each scales both axes.
+        // The minimum width and height apply even without enlarge, and they scale the image proportionally.
         var growth = Math.Max(1, (t.MinWidth ?? 0) / (x * width));
         growth = Math.Max(growth, (t.MinHeight ?? 0) / (y * height));
         return new ScaleFactors(x * growth * density, y * growth * density, density);
@@ -48,7 +48,7 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
             t, width, height);
     }
 
-    // Round to four decimal places first, because floating-point error can leave an exact half slightly too low.
+    // Round to four decimal places first, so that a value such as 2.5 that was computed as 2.4999999 is rounded up.
     private static int RoundDimension(double length) =>
         (int)Math.Clamp(Math.Round(Math.Round(length, 4), MidpointRounding.AwayFromZero), 1, int.MaxValue);
 

@@ -239,8 +239,8 @@ public sealed record Transform
     public ColorPolicy Color { get; init; }
 
     /// <summary>
-    /// Whether PNG, TIFF or AVIF output keeps a source bit depth above 8 bits per channel. Has no effect if another
-    /// operation reads or adds colors. Default: false.
+    /// Whether PNG, TIFF or AVIF output keeps a source bit depth above 8 bits per channel. Has no effect if the
+    /// transform uses filters, trim, padding, extend, a background or a watermark. Default: false.
     /// </summary>
     public bool KeepsDepth { get; init; }
 
@@ -260,8 +260,8 @@ public sealed record Transform
     public PaletteUse Palette { get; init; }
 
     /// <summary>
-    /// The encoded metadata request for an info transform, or null for a normal conversion. No query parameter sets
-    /// this property.
+    /// The serialized request for image metadata, or null for a normal conversion. No query parameter sets this
+    /// property.
     /// </summary>
     public string? InfoQuery { get; init; }
 

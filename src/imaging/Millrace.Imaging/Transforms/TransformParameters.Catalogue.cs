@@ -13,13 +13,10 @@ public static partial class TransformParameters
             "calculated from the width and the aspect ratio", "200", Set<int>((t, v) => t with { Height = v }),
             t => TransformSerializer.Number(t.Height)),
         Create("fit", Fits.Value,
-            "How the image is resized to the target width and height. inside scales the image to fit within the target "
-            + "size. scale-down is like inside, but never enlarges. cover scales the image to cover the target size "
-            + "and crops the excess. cover-down is like cover, but crops a smaller image to the target aspect ratio. "
-            + "contain is like inside, but extends the canvas to the target size. fill stretches the image to the "
-            + "target size. stretch is like fill, but keeps the target aspect ratio if the image cannot be enlarged. "
-            + "auto uses cover if the image and the target have the same orientation (landscape or portrait), and "
-            + "inside otherwise. All modes except inside, scale-down and stretch require both width and height.",
+            "How the image is resized to the target width and height: scaled to fit (inside), cropped (cover), padded "
+            + "(contain) or distorted (fill). The other modes are variants of these; the transform parameter reference "
+            + "shows an example of each. inside, scale-down and stretch work with only a width or a height; the other "
+            + "modes require both.",
             "inside", "cover",
             (d, v) => d with { Transform = d.Transform with { Fit = v.Fit }, ScaleDown = v.ScaleDown },
             t => TransformSerializer.Name(Fits, (t.Fit, false), (Fit.Inside, false))),

@@ -2,7 +2,7 @@ namespace Millrace.Imaging.Transforms;
 
 /// <summary>
 /// Normalizes the three gravity settings of a transform: the main gravity, the crop gravity and the extend gravity. The
-/// last two are null if they equal the main gravity.
+/// crop gravity and the extend gravity are set to null if they equal the main gravity.
 /// </summary>
 internal static class TransformPlacement
 {

@@ -91,7 +91,9 @@ public static class TransformSerializer
         { } g => ExplicitGravity(g),
     };
 
-    /// <summary>Formats a gravity that has no default value, so the center is also written.</summary>
+    /// <summary>
+    /// Formats an optional gravity. Center is written explicitly because it is not the default for these parameters.
+    /// </summary>
     internal static string? ExplicitGravity(Gravity? gravity) => gravity switch
     {
         null => null,

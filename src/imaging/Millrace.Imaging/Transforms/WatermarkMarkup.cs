@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace Millrace.Imaging.Transforms;
 
 /// <summary>
-/// The subset of Pango markup allowed in watermark text. The subset excludes markup that needs a font other than the
-/// two that kernels preload, or that is slow to render.
+/// The subset of Pango markup allowed in watermark text. Markup is excluded if it is slow to render or needs a font
+/// other than the two that kernels load at startup.
 /// </summary>
 internal static partial class WatermarkMarkup
 {

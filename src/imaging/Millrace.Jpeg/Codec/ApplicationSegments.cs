@@ -50,7 +50,8 @@ internal sealed class ApplicationSegments
         }
     }
 
-    // Only single-segment profiles are supported. A larger profile cannot be sRGB.
+    // Only ICC profiles that fit in one segment are supported. The fast path requires sRGB, and sRGB profiles are small
+    // enough to fit.
     private bool TryParseProfile(ReadOnlyMemory<byte> body)
     {
         const int head = 14;

@@ -12,7 +12,8 @@ internal sealed class BlockQuantizer
 {
     private const int Side = Component.BlockSide;
 
-    // Adding 1.5 × 2^23 leaves no mantissa bits for a fraction, which rounds identically on every processor.
+    // Adding 1.5 × 2^23 to a float rounds it to an integer, because no mantissa bits remain for the fraction. The
+    // result is the same on every processor.
     private const float RoundingConstant = 12_582_912;
 
     private static readonly double[] Scales =

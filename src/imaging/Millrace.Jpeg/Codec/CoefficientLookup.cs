@@ -14,10 +14,15 @@ namespace Millrace.Jpeg.Codec;
 /// <param name="Last">The value of the last coefficient.</param>
 internal readonly record struct DecodeStep(byte Bits, byte ToFirst, ushort ToLast, short First, short Last)
 {
-    /// <summary>The distance that marks an EOB. It is larger than the distance to any coefficient.</summary>
+    /// <summary>
+    /// The special distance value that marks the end of a block (EOB). It is larger than the distance to any
+    /// coefficient.
+    /// </summary>
     public const int EndOfBlock = 2 * BlockGroup.Length;
 
-    /// <summary>The entry for an invalid or incomplete code. Its distance is larger than that of any EOB.</summary>
+    /// <summary>
+    /// The entry for an invalid or incomplete Huffman code. Its distance value is larger than that of any valid entry.
+    /// </summary>
     public static DecodeStep None => new(0, 0, 4 * EndOfBlock, 0, 0);
 }
 

@@ -47,7 +47,10 @@ internal sealed class Component
     /// <summary>For each block, a bit mask of the nonzero coefficients in <see cref="Ac"/>.</summary>
     public ulong[] NonZero { get; private set; } = [];
 
-    /// <summary>A bit mask of the coefficients whose values are needed. Refinement is skipped for the others.</summary>
+    /// <summary>
+    /// A bit mask of the coefficients whose values are needed. The decoder does not apply refinement scans to the other
+    /// coefficients.
+    /// </summary>
     public ulong RequiredMask { get; set; } = ulong.MaxValue;
 
     /// <summary>

@@ -21,13 +21,14 @@ public sealed class JpegResizer
     private const double MinOversampling = 1.75;
 
     /// <summary>
-    /// The minimum when each block is decoded to a single sample. It is lower because the block average is already a
-    /// good downsampling filter.
+    /// The value that replaces <see cref="MinOversampling"/> when each block is decoded to a single sample. It is lower
+    /// because averaging a block is already a good downsampling filter.
     /// </summary>
     private const double MinDcOnlyOversampling = 1.6;
 
     /// <summary>
-    /// The maximum buffer size for scaling one plane. A large image scaled to a few long rows can exceed it.
+    /// The maximum working memory in bytes for scaling one color plane. Scaling a large image to a very wide, short
+    /// output can exceed this limit.
     /// </summary>
     private const int BufferBytesMax = 16 << 20;
 
@@ -100,7 +101,7 @@ public sealed class JpegResizer
         }
     }
 
-    // One axis of the image in its stored orientation.
+    // The scaling and cropping along one axis of the image, before the Exif orientation is applied.
     private readonly record struct ScaleAxis(int Length, int Scaled, int Start, int Kept, bool IsReversed)
     {
         public double Ratio => (double)Length / Scaled;

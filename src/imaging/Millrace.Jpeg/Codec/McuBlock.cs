@@ -32,11 +32,11 @@ internal sealed class McuBlock(int component, int x, int y, CoefficientLookup co
     }
 
     /// <summary>
-    /// Decodes whole MCUs, starting with this block. DC coefficients are left as differences. This method takes a third
-    /// of the conversion time, so all calls are inlined to keep the state in registers.
+    /// Decodes whole MCUs, starting with this block. Each DC coefficient is stored as the difference from the previous
+    /// one. This method takes a third of the conversion time, so all calls are inlined to keep the state in registers.
     /// </summary>
-    /// <param name="source">A filled bit reader. One block consumes at most 64 × 27 bits.</param>
-    /// <param name="data">The unstuffed scan data.</param>
+    /// <param name="source">A bit reader whose buffer has been filled. One block consumes at most 64 × 27 bits.</param>
+    /// <param name="data">The scan data, with byte stuffing removed.</param>
     /// <param name="mcu">The index of the first MCU within the group.</param>
     /// <param name="end">The exclusive end index, at most 8.</param>
     /// <returns>False if the data is invalid.</returns>

@@ -4,7 +4,8 @@ namespace Millrace.Jpeg.Codec;
 internal static class OptimalCodes
 {
     /// <summary>
-    /// The required length of the frequency array: 256 symbols plus one that reserves the all-ones code.
+    /// The required length of the frequency array: 256 symbols plus a placeholder. The placeholder takes the code that
+    /// consists only of 1 bits, which JPEG does not allow for real symbols.
     /// </summary>
     public const int FrequencyCount = 257;
 

@@ -19,8 +19,8 @@ internal static class PlanarFrames
     }
 
     /// <summary>
-    /// Returns whether three components are YCbCr. If no segment declares the color space, the component identifiers
-    /// decide, as in libjpeg.
+    /// Returns whether a three-component JPEG is YCbCr. If no segment declares the color space, it is inferred from the
+    /// component identifiers, as in libjpeg.
     /// </summary>
     /// <param name="numbers">The component identifiers.</param>
     public static bool IsYCbCr(ApplicationSegments applications, IEnumerable<byte> numbers) =>

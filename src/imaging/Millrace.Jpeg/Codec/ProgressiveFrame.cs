@@ -67,7 +67,8 @@ internal sealed class ProgressiveFrame : IPlanarFrame
     public ApplicationSegments Applications { get; } = new();
 
     /// <summary>
-    /// Whether the components can be decoded as planes, which requires YCbCr or grayscale and supported metadata.
+    /// Whether the fast path can decode each component separately, which requires a YCbCr or grayscale image with
+    /// supported metadata.
     /// </summary>
     public bool IsPlanar { get; private set; } = true;
 
@@ -77,7 +78,7 @@ internal sealed class ProgressiveFrame : IPlanarFrame
     /// <summary>The number of MCU rows.</summary>
     public int McusDown { get; private set; }
 
-    /// <returns>Null if the file is invalid or not supported.</returns>
+    /// <summary>Parses the segments of a JPEG file. Returns null if the file is invalid or not supported.</summary>
     public static ProgressiveFrame? Parse(byte[] bytes)
     {
         var frame = new ProgressiveFrame(bytes);

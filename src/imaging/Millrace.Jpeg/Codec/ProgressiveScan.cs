@@ -15,8 +15,8 @@ internal sealed class ProgressiveScan(
 {
     private const int ZeroRunLength = 15;
 
-    // Some encoders leave a few stray bytes between scans. Viewers ignore them, but libjpeg may warn about corrupt
-    // data.
+    // The maximum number of unused bytes to tolerate at the end of a scan. Some encoders write a few; viewers ignore
+    // them, but libjpeg may report them as corrupt data.
     private const int StrayMax = 8;
 
     private readonly int[] _predicted = new int[header.Components.Length];
@@ -192,7 +192,8 @@ internal sealed class ProgressiveScan(
     }
 
     /// <summary>
-    /// Isolates the set bit that has <paramref name="below"/> set bits below it. Returns 0 if there is none.
+    /// Skips the lowest <paramref name="below"/> set bits and returns a mask with only the next set bit, or 0 if there
+    /// is none.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ulong NthBit(ulong mask, int below)

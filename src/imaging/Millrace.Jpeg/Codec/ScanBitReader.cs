@@ -42,8 +42,8 @@ internal struct ScanBitReader
             var next = BinaryPrimitives.ReadUInt64BigEndian(data[_position..]);
             if (((~next - EveryLowest) & next & EveryHighest) == 0)
             {
-                // Fast path when no byte is 0xFF. Buffered bits beyond the count are already the next input bits, so
-                // merging them again is harmless.
+                // Fast path when no byte is 0xFF. Any bits in the buffer beyond Count already equal the next input
+                // bits, so the OR does not change them.
                 _buffer |= next >> Count;
                 _position += (Width - 1 - Count) >> 3;
                 Count |= Width - 8;

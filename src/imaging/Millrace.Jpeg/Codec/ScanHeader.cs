@@ -17,8 +17,8 @@ internal sealed record ScanHeader(Component[] Components, int First, int Last, i
     public bool IsRefinement => Before != 0;
 
     /// <summary>
-    /// Records the precision that this scan adds. Returns false if the scan does not continue a valid progression, in
-    /// which case the file is left to libjpeg.
+    /// Records which coefficient bits this scan provides. Returns false if the scan does not follow correctly from the
+    /// earlier scans, in which case libjpeg decodes the file instead.
     /// </summary>
     public bool TryAdvanceProgression()
     {

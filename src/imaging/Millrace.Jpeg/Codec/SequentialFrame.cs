@@ -42,7 +42,7 @@ internal sealed class SequentialFrame : IPlanarFrame
 
     public IReadOnlyList<(int Across, int Down)> Sampling { get; private set; } = [];
 
-    /// <returns>Null if the file is invalid or not supported.</returns>
+    /// <summary>Parses the segments of a JPEG file. Returns null if the file is invalid or not supported.</summary>
     public static SequentialFrame? Parse(byte[] bytes)
     {
         var frame = new SequentialFrame(bytes);

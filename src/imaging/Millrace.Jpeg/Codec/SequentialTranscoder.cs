@@ -8,8 +8,8 @@ namespace Millrace.Jpeg.Codec;
 public static class SequentialTranscoder
 {
     /// <summary>
-    /// The maximum ratio of output size to input size. Typical files have a ratio of 0.9 to 1.4; images with flat color
-    /// have more.
+    /// The maximum ratio of output size to input size. Typical files have a ratio of 0.9 to 1.4; images with large
+    /// areas of solid color have a higher ratio.
     /// </summary>
     private const int GrowthMax = 4;
 

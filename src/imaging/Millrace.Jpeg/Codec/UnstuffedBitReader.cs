@@ -32,7 +32,7 @@ internal struct UnstuffedBitReader
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Fill(ReadOnlySpan<byte> data)
     {
-        // Buffered bits beyond the count are already the next input bits, so merging them again is harmless.
+        // Any bits in the buffer beyond _count already equal the next input bits, so the OR does not change them.
         _buffer |= BinaryPrimitives.ReadUInt64BigEndian(data.Slice(_position, sizeof(ulong))) >> _count;
         _position += ((Width - 1) ^ _count) >> 3;
         _count |= Width - 8;

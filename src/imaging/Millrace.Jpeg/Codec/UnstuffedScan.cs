@@ -14,7 +14,7 @@ internal sealed class UnstuffedScan : IDisposable
     private const int McuBlocksMax = 6;
 
     /// <summary>
-    /// The number of zero bytes after the data. This is the most that the decoder reads between position checks.
+    /// The number of zero bytes appended to the data. The decoder reads at most this many bytes between bounds checks.
     /// </summary>
     private const int Padding = (McuBlocksMax * BlockGroup.Length * 4) + UnstuffedBitReader.PaddingBytes;
 

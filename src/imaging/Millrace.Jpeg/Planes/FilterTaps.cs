@@ -17,7 +17,7 @@ internal sealed class FilterTaps
     private static readonly float[] Table = [.. Enumerable.Range(0, (2 * Lobes * TableSteps) + 2)
         .Select(i => (float)Lanczos(Math.Abs(((double)i / TableSteps) - Lobes)))];
 
-    // The DCT basis values, indexed by block size minus one and then by sample. Each lane is one frequency.
+    // The DCT basis values, indexed by block size minus one and then by sample. Each vector element is one frequency.
     private static readonly Vector256<float>[][] Cosines = [.. Enumerable.Range(1, SideMax).Select(ComputeCosines)];
 
     private readonly (int First, int Count)[] _ranges;
@@ -50,7 +50,9 @@ internal sealed class FilterTaps
     /// <summary>The number of output samples.</summary>
     public int Length => _ranges.Length;
 
-    /// <summary>Whether index 0 is the last output sample. Indices always follow the order of the source.</summary>
+    /// <summary>
+    /// Whether the output is mirrored on this axis, so that index 0 refers to the last output sample.
+    /// </summary>
     public bool IsReversed { get; }
 
     /// <summary>
@@ -84,7 +86,7 @@ internal sealed class FilterTaps
         return weights;
     }
 
-    // Each block writes a whole vector; the next block overwrites the unused lanes.
+    // A whole vector is written for each block. The next block overwrites the unused vector elements.
     private void Transform(int index, ReadOnlySpan<float> samples, int start, float factor, Vector256<float>[] cosines)
     {
         var target = _weights.AsSpan(index * _stride);

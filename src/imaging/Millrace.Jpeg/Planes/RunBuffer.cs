@@ -20,7 +20,8 @@ internal sealed class RunBuffer : IDisposable
         _bytes = ArrayPool<byte>.Shared.Rent(_length + LineBytes);
         // The array is not pinned. If the garbage collector moves it, the lost alignment affects only performance.
         _start = (int)(-Marshal.UnsafeAddrOfPinnedArrayElement(_bytes, 0) & (LineBytes - 1));
-        // Unused lanes are also computed, and leftover denormal values in them would slow down the arithmetic.
+        // Clear the pooled memory. Unused vector elements are also computed, and leftover denormal values in them would
+        // slow down the arithmetic.
         Runs.Clear();
     }
 

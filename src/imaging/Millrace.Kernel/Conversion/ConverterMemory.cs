@@ -12,9 +12,9 @@ namespace Millrace.Kernel.Conversion;
 /// </summary>
 internal static class ConverterMemory
 {
-    // Bytes per pixel, measured at 50 and 74 megapixels and rounded up. The output values include the encoded data and
-    // one filter. Planes is the additional memory of the AVIF decoder, and Streamed applies to sources of which only a
-    // few rows are in memory at a time.
+    // Memory use in bytes per pixel, measured at 50 and 74 megapixels and rounded up. The values for output formats
+    // include the encoded data and one filter. The Planes constant is the additional memory of the AVIF decoder. The
+    // Streamed constant applies to source images that are decoded a few rows at a time.
     private const int Result = 10;
     private const int LosslessWebp = 28;
     private const int Avif = 27;
@@ -78,7 +78,7 @@ internal static class ConverterMemory
             ? (long)region.Width * region.Height * source.Frames * source.PixelBytes
             : 0;
 
-    // Adds 50% because a step can hold its input while it produces its output.
+    // Adds 50% because a processing step can keep its input in memory while it produces its output.
     private static int GetBufferedBytesPerPixel(int pixelBytes) => ((pixelBytes * 3) + 1) / 2;
 
     private static int GetSourceBytesPerPixel(ImageHeader header, int pixelBytes) => header switch
@@ -106,8 +106,8 @@ internal static class ConverterMemory
         request.Source.Length >= TrimThresholdBytes || result?.Source.PixelsPerFrame >= TrimThresholdPixels;
 
     /// <summary>
-    /// Returns free native heap pages to the operating system. Without trimming, each kernel would stay as large as its
-    /// largest conversion made it.
+    /// Returns free native heap pages to the operating system. Otherwise, a kernel's memory use would remain at its
+    /// peak.
     /// </summary>
     public static void Trim() => _ = Posix.malloc_trim(0);
 

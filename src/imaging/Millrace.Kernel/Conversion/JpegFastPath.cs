@@ -96,7 +96,7 @@ internal sealed class JpegFastPath(ImageLimits limits)
             && bytes <= limits.MemoryBytesMax;
     }
 
-    // Returns the coding mode for the built-in encoder, or null if the libvips encoder is required.
+    // Returns the JPEG encoding mode for the fast path's own encoder, or null if the libvips encoder is required.
     private static JpegCoding? GetJpegCoding(Transform transform, ImageFormat format)
     {
         if (format != ImageFormat.Jpeg || transform is not { Progressive: false, BytesMax: null, AutoQuality: null })

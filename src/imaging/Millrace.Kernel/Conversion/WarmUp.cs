@@ -37,7 +37,8 @@ internal static class WarmUp
 
     public static void Run(Converter converter)
     {
-        // Load fonts before rendering any SVG. This sets the resolution, and a later change would unload all fonts.
+        // Load fonts before rendering any SVG. Loading sets the font resolution, and changing the resolution later
+        // would unload all fonts.
         Fonts.Load();
         ExternalCodecs.Load();
         var samples = ImageFormats.OutputFormats.Where(ExternalCodecs.CanWrite).ToDictionary(
@@ -46,7 +47,7 @@ internal static class WarmUp
         foreach (var (format, sample) in samples)
         {
             if (ExternalCodecs.CanRead(format)) Convert(converter, sample, mark, "width=20&format=jpeg");
-            // The encoders outside libvips already ran when the sample was created and need no further warm-up.
+            // Encoders other than libvips need no further warm-up, because they already ran to create the sample image.
             if (format <= ImageFormat.Tiff)
                 Convert(converter, samples[ImageFormat.Jpeg], mark, "width=20&format=" + format.Name());
             ConvertInvalid(converter, sample[..(sample.Length / 2)]);

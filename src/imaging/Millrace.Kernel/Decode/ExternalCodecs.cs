@@ -17,7 +17,7 @@ namespace Millrace.Kernel.Decode;
 /// </summary>
 internal static class ExternalCodecs
 {
-    // An SVG that uses the common fonts. Rendering it loads them, and they stay loaded.
+    // An SVG that uses the common fonts. It is rendered at startup to load those fonts before the sandbox is enabled.
     private static readonly byte[] FontSampleSvg = Encoding.UTF8.GetBytes(
         "<svg xmlns='http://www.w3.org/2000/svg' width='9' height='9'>" + string.Concat(
             from family in (string[])["sans-serif", "serif", "monospace"]

@@ -23,7 +23,7 @@ internal static unsafe partial class HeifLibrary
 
     public const string Library = "libheif.so.1";
 
-    /// <summary>heif_compression_HEVC.</summary>
+    /// <summary>The value of heif_compression_HEVC, which selects the HEVC codec.</summary>
     public const int Hevc = 1;
 
     /// <summary>Whether an HEVC decoder is available. Set by <see cref="Load"/>.</summary>

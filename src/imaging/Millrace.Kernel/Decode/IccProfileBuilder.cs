@@ -19,7 +19,7 @@ internal static class IccProfileBuilder
     private static readonly Matrix4x4 Cones = new(
         0.8951f, -0.7502f, 0.0389f, 0, 0.2664f, 1.7135f, -0.0685f, 0, -0.1614f, 0.0367f, 1.0296f, 0, 0, 0, 0, 1);
 
-    /// <returns>Null if the chromaticities do not define a valid color space.</returns>
+    /// <summary>Builds the ICC profile. Returns null if the chromaticities do not define a valid color space.</summary>
     public static byte[]? Build(ColorDescription coding)
     {
         if (ComputeColorants(coding.Primaries) is not { } colorants) return null;

@@ -13,7 +13,8 @@ internal static unsafe partial class JxlLibrary
     public const int FullImage = 0x1000;
     public const int ProfileOfPixels = 1;
 
-    // The size and field indices of JxlBasicInfo, in four-byte units. The size is larger than in any libjxl version.
+    // The buffer size for JxlBasicInfo and the indices of its fields, in four-byte units. The buffer is larger than the
+    // struct in any libjxl version.
     public const int InfoFields = 128;
     public const int Width = 1;
     public const int Height = 2;

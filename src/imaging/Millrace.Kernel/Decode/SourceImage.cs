@@ -127,8 +127,8 @@ internal sealed class SourceImage : IDisposable
     }
 
     /// <summary>
-    /// Returns the image for sequential access, shrunk on load as far as the output size allows. The caller must
-    /// dispose it.
+    /// Returns the image for sequential access, downscaled during decoding as far as the output size allows. The caller
+    /// must dispose the image.
     /// </summary>
     /// <param name="width">The output width after orientation is applied.</param>
     /// <param name="height">The output height after orientation is applied.</param>
@@ -174,8 +174,8 @@ internal sealed class SourceImage : IDisposable
     }
 
     /// <summary>
-    /// Returns the libvips option that fails on any decoding error or warning, so that partial images are rejected.
-    /// Most TIFF warnings concern tags, so <see cref="TiffWarnings"/> evaluates those instead.
+    /// Returns the libvips option that makes loading fail on any decoding error or warning, so that partial images are
+    /// rejected. For TIFF, most warnings are harmless, so <see cref="TiffWarnings"/> checks them separately.
     /// </summary>
     private static string GetFailOnOption(ImageFormat format) =>
         format == ImageFormat.Tiff ? "fail_on=error" : "fail_on=warning";

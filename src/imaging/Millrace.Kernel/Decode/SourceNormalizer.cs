@@ -83,7 +83,8 @@ internal sealed class SourceNormalizer
         return picture.Image.Copy();
     }
 
-    // libvips returns these samples unconverted and labels them as RGB or as an unknown color space.
+    // Returns whether libvips loads this TIFF layout without converting its colors, and mislabels them as RGB or
+    // unknown.
     private static bool IsMisread(TiffLayout layout) => layout switch
     {
         { IsJpeg: true } => false,

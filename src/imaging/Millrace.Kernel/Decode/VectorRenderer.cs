@@ -99,8 +99,8 @@ internal static unsafe class VectorRenderer
     }
 
     /// <summary>
-    /// Returns the rendering scale. Transforms with a trim, crop or zoom refer to the declared size, so they are
-    /// rendered at that size.
+    /// Returns the rendering scale. Trim, crop and zoom values are relative to the size that the document declares, so
+    /// the document is rendered at that size if the transform uses them.
     /// </summary>
     private static double GetScale(Transform transform, int width, int height, long pixelsMax)
     {

@@ -21,7 +21,7 @@ internal static class Encoder
         picture.Apply(source => SourceMetadata.Filter(source, transform.Metadata));
         if (transform.Dpi is { } dpi)
             picture.Apply(image => image.Copy(xres: dpi / MillimetresPerInch, yres: dpi / MillimetresPerInch));
-        // The palette check reads the pixels before the PNG encoder does, so they must be in memory.
+        // The pixels are read twice, by the palette check and by the PNG encoder, so they must be in memory.
         var mayBePng = format == ImageFormat.Png || transform.OrFormats != FormatSet.None;
         if (mayBePng && transform.Palette == PaletteUse.Auto) picture.Materialize();
         if (transform.OrFormats == FormatSet.None) return (EncodeOne(picture, transform, format), format);
@@ -99,7 +99,7 @@ internal static class Encoder
         };
     }
 
-    // Uses the same rule as libvips does for AVIF.
+    // Returns whether chroma subsampling is disabled, using the same rule as libvips uses for AVIF.
     private static bool UsesFullChroma(Subsampling subsampling, int? quality) =>
         subsampling == Subsampling.Off || (subsampling == Subsampling.Auto && quality >= 90);
 

@@ -23,8 +23,8 @@ internal static unsafe partial class HeicEncoder
         "ultrafast", "superfast", "veryfast", "faster", "fast", "medium", "slow", "slower", "veryslow", "placebo",
     ];
 
-    // sRGB is declared with an ICC profile. libheif omits the code points because some macOS versions cannot open files
-    // that rely on them alone.
+    // The ICC profile that marks the output as sRGB. libheif omits the equivalent H.273 code points, because some macOS
+    // versions cannot open files that have only those.
     private static readonly byte[] Srgb = Image.ProfileLoad("srgb");
 
     // libheif requires a non-null message in every heif_error, even on success.

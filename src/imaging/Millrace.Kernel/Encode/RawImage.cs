@@ -57,7 +57,7 @@ internal sealed record RawImage(byte[] Pixels, int Width, int Height, int Channe
         });
         var exif = FindPngChunk(
             noted.PngsaveBuffer(compression: 1, bitdepth: 1, keep: Enums.ForeignKeep.Exif), "eXIf"u8);
-        // HEIC and JPEG XL viewers ignore the Exif orientation, so reset it to match.
+        // HEIC and JPEG XL viewers ignore the Exif orientation, so reset the tag to 1 to match what they display.
         BoxedExif.ResetOrientation(exif);
         return exif;
     }

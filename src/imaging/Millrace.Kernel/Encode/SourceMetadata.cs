@@ -11,8 +11,8 @@ internal static class SourceMetadata
     private const string ExifPrefix = "exif-";
     private const string Tail = ", ASCII, ";
 
-    // libvips strips this suffix, starting at the last parenthesis, before writing a string. Without the suffix, it
-    // would truncate values that contain parentheses.
+    // A suffix for Exif string values. libvips removes everything from the last opening parenthesis before it writes a
+    // string, so a value that contains parentheses would be truncated without this suffix.
     private const string EmptyTail = " (, ASCII, 1 components, 1 bytes)";
     private const string Orientation = "orientation";
     private const string Iptc = "iptc-data";

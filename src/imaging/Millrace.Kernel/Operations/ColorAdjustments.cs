@@ -22,7 +22,7 @@ internal static class ColorAdjustments
             picture.ApplyToFrames(
                 image => ApplyToColorBands(image, colors => Saturate(colors, (double)tones.Saturation)));
         }
-        // Every other adjustment, including any new one, is applied below and needs RGB.
+        // The remaining adjustments need an RGB image. Skip the conversion if none of them is set.
         if (tones with { Brightness = 0, Contrast = 1, Saturation = 1 } == Tones.None) return;
         picture.Apply(Colors.ToRgb);
         if (tones.Monochrome is { } monochrome)

@@ -10,12 +10,13 @@ namespace Millrace.Kernel.Operations;
 /// </summary>
 internal static class Effects
 {
-    // The sharpen filter has a larger radius than a blur with the same sigma.
+    // The multiple of sigma by which visible colors are spread into transparent areas before sharpening. The sharpen
+    // filter has a larger radius than a blur with the same sigma.
     private const int SpreadReach = 3;
 
     public static void Apply(WorkingImage picture, Transform transform)
     {
-        // The filters themselves determine whether there is work to do, so no separate list of options can omit one.
+        // Collect the filters first, so that the image is copied to memory only if at least one filter applies.
         var filters = GetFilters(picture, transform).ToList();
         if (filters.Count == 0) return;
         picture.Materialize();

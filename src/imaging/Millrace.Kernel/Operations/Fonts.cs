@@ -11,7 +11,8 @@ internal static class Fonts
     private const string Sans = "sans 16";
     private const string Bold = "sans bold 16";
 
-    // Without fonts, every letter is rendered as a box of the same width.
+    // A narrow and a wide letter are compared to detect missing fonts. Without fonts, every letter is rendered as a box
+    // of the same width.
     private const string Narrow = "i";
     private const string Wide = "W";
 

@@ -14,7 +14,10 @@ namespace Millrace.Kernel.Operations;
 /// </summary>
 internal static class Scaler
 {
-    /// <returns>Null if the conversion is rejected, in which case <paramref name="refusal"/> has the error.</returns>
+    /// <summary>Decodes and scales the source image.</summary>
+    /// <returns>
+    /// Null if the conversion is rejected, in which case <paramref name="refusal"/> contains the error.
+    /// </returns>
     public static WorkingImage? Scale(
         SourceImage source, Transform transform, Func<ScalePlan, ConversionOutcome?> check,
         out ConversionOutcome? refusal)

@@ -23,8 +23,8 @@ internal sealed class DecodeCache : IDisposable
     /// <param name="scale">The scale factor that the decoder applies.</param>
     /// <param name="load">Opens the source image at that scale for sequential access.</param>
     /// <returns>
-    /// An image that the caller must dispose, or null if decoding fails. A result that needs only the intact part can
-    /// still succeed with its own decode.
+    /// An image that the caller must dispose, or null if decoding fails. The caller can then decode without the cache,
+    /// which may succeed if the transform needs only an undamaged part of the image.
     /// </returns>
     public Image? Read(double scale, Func<Image> load)
     {

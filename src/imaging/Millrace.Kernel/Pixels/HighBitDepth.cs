@@ -26,8 +26,8 @@ internal static class HighBitDepth
         ? image.IccTransform(Colors.SrgbProfile, embedded: true, depth: Bits)
         : image;
 
-    // Operations that analyze or add colors work only with 8-bit samples. The check clears the options that are known
-    // to support 16 bits, so a new option uses 8 bits until it is listed here.
+    // Operations that analyze or add colors work only with 8-bit samples. Only the options listed here are known to
+    // support 16 bits, so a new option uses 8 bits until it is added.
     private static bool IsGeometryOnly(Transform transform) =>
         transform is { Fit: not Fit.Contain, Palette: not PaletteUse.Always }
         && ClearEncoding(ClearGeometry(transform)) == Transform.None;

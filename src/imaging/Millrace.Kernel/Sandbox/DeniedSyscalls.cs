@@ -7,7 +7,8 @@ namespace Millrace.Kernel.Sandbox;
 internal static class DeniedSyscalls
 {
     /// <summary>
-    /// Fails with ENOSYS so that the C library falls back to clone, whose flags the filter can inspect.
+    /// The clone3 system call. It is made to fail with ENOSYS so that the C library falls back to clone, whose flags
+    /// the seccomp filter can inspect.
     /// </summary>
     public const string Clone3 = "clone3";
 
@@ -53,8 +54,8 @@ internal static class DeniedSyscalls
     ];
 
     /// <summary>
-    /// System calls that are allowed only if the target is the calling process. The target must be 0, or the process's
-    /// own ID for calls where 0 means the process group.
+    /// System calls that are allowed only if they target the calling process. If <c>SelfIsZero</c> is true, the target
+    /// argument must be 0. Otherwise, 0 means the process group, so the argument must be the caller's process ID.
     /// </summary>
     public static (string Name, uint Argument, bool SelfIsZero)[] OnOtherProcesses { get; } =
     [

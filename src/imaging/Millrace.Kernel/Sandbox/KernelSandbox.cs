@@ -28,7 +28,7 @@ internal static class KernelSandbox
         return missing;
     }
 
-    // Makes the OOM killer prefer a kernel, which is replaced automatically, over the server process.
+    // Makes the Linux OOM killer terminate this process, which is replaced automatically, before the server process.
     private static void RaiseOomScore()
     {
         try
@@ -39,7 +39,8 @@ internal static class KernelSandbox
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // This is not part of the sandbox. Without it, the OOM killer chooses by memory size alone.
+            // Ignore the failure, because the sandbox does not depend on the OOM score. The OOM killer then selects
+            // processes by memory use alone.
         }
     }
 

@@ -2,7 +2,9 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Urls.Imgproxy;
 
-/// <summary>Parses the options in a URL path into a draft, including the server defaults and any presets.</summary>
+/// <summary>
+/// Parses the options in a URL path into a <see cref="UrlDraft"/>, including the server defaults and any presets.
+/// </summary>
 internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
 {
     /// <summary>

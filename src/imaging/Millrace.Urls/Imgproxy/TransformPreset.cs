@@ -11,7 +11,7 @@ internal static class TransformPreset
     {
         draft.Transform = TransformParameters.Overlay(ClearReplacedGroups(draft.Transform, preset), preset);
 
-        // The remaining steps cover only the options that have their own fields in the draft.
+        // The remaining steps copy the options that UrlDraft stores in separate fields instead of in its Transform.
         ApplySize(preset, ref draft);
         ApplyGeometry(preset, ref draft);
         ApplyEncoding(preset, ref draft);

@@ -4,7 +4,7 @@ namespace Millrace.Urls.Imgproxy;
 
 /// <summary>
 /// Creates parsers for options that store a single argument in <see cref="UrlDraft.Transform"/>. The argument is
-/// required, so these parsers do not suit an option with <see cref="UrlOption.MayBeEmpty"/>.
+/// required, so do not use these parsers for an option that sets <see cref="UrlOption.MayBeEmpty"/>.
 /// </summary>
 internal static class TransformSetters
 {

@@ -10,13 +10,13 @@ namespace Millrace.Urls.Imgproxy;
 internal struct UrlDraft()
 {
     /// <summary>
-    /// The transform so far, before normalization. A new transform option is stored here and needs no field.
-    /// <see cref="UrlTransformBuilder"/> overwrites the properties that have their own fields below.
+    /// The transform parsed so far, before normalization. Store new transform options here instead of adding fields to
+    /// this struct. <see cref="UrlTransformBuilder"/> overwrites the properties that have separate fields below.
     /// </summary>
     public Transform Transform = Transform.None;
 
-    // These options appear in most URLs. They have fields because each change to Transform allocates a copy.
-    // A width, height or quality of 0 means that the option is not set.
+    // These options appear in most URLs. They are stored in separate fields because each change to Transform allocates
+    // a copy. A width, height or quality of 0 means that the option is not set.
     public int Width;
     public int Height;
     public Fit Fit;
@@ -26,7 +26,8 @@ internal struct UrlDraft()
     public Gravity Gravity = Gravity.Center;
     public int Quality;
 
-    // These options have state that a Transform cannot represent, so they are combined after the last option.
+    // A Transform cannot represent the intermediate values of these options, so they are applied after all options have
+    // been parsed.
     public double ZoomX = 1;
     public double ZoomY = 1;
     public Gravity ExtendGravity = Gravity.Center;

@@ -10,19 +10,23 @@ public static partial class UrlOptionCatalogue
     private const string PixelSyntax = "an integer from 0 to 65535";
     private const string BooleanSyntax = "1, t or true to enable (any other value disables)";
     private const string GravitySyntax =
-        "no, so, ea, we, noea, nowe, soea, sowe or ce, optionally followed by the offsets "
-        + ":X:Y (values of 1 or more are pixels; smaller values are a fraction of the image size), or a focus point "
-        + "fp:X:Y with coordinates from 0 to 1";
+        "a position (no, so, ea, we, noea, nowe, soea, sowe or ce) with optional offsets :X:Y (values of 1 or more are "
+        + "pixels; smaller values are a fraction of the image size), or a focus point fp:X:Y with coordinates from 0 "
+        + "to 1";
 
     private static UrlOption[] CreateSizeOptions() =>
     [
         Create("resize", ["rs"],
-            "TYPE:WIDTH:HEIGHT:ENLARGE:EXTEND:GRAVITY, with the values described for resizing_type and size",
-            "Shorthand for resizing_type and size.",
+            "TYPE:WIDTH:HEIGHT:ENLARGE:EXTEND:EXTEND_GRAVITY, with the values described for resizing_type and size",
+            "Shorthand for resizing_type and size. EXTEND_GRAVITY positions the image on the extended canvas. To "
+            + "select the part of the image to keep when cropping, use the gravity option.",
             (ref d, ref a) => ReadResizingType(ref d, ref a) && ReadSize(ref d, ref a), mayBeEmpty: true),
         Create("size", ["s"],
-            "WIDTH:HEIGHT:ENLARGE:EXTEND:GRAVITY, with the values described for width, height, enlarge and extend",
-            "Shorthand for width, height, enlarge and extend.", ReadSize, mayBeEmpty: true),
+            "WIDTH:HEIGHT:ENLARGE:EXTEND:EXTEND_GRAVITY, with the values described for width, height, enlarge and "
+            + "extend",
+            "Shorthand for width, height, enlarge and extend. EXTEND_GRAVITY is the GRAVITY argument of extend, which "
+            + "positions the image on the extended canvas. To select the part of the image to keep when cropping, use "
+            + "the gravity option.", ReadSize, mayBeEmpty: true),
         Create("resizing_type", ["rt"], "fit, fill, fill-down, force or auto",
             "How the image is resized. fit (the default) scales the image to fit within the requested size. fill "
             + "scales the image to cover the size and crops the excess. fill-down is like fill, but crops a smaller "

@@ -21,7 +21,7 @@ public static partial class UrlOptionCatalogue
         Create("enforce_thumbnail", ["eth"], BooleanSyntax,
             "Uses the embedded thumbnail of an AVIF image, if present, instead of the main image. Default: false.",
             SetBoolean((t, v) => t with { Thumbnail = v }), "HEIC thumbnails are not used."),
-        Create("gravity", ["g"], $"sm, {GravitySyntax}",
+        Create("gravity", ["g"], $"sm without offsets, {GravitySyntax}",
             "Selects the part of the image to keep when cropping. sm (smart) detects the most interesting region. "
             + "Default: ce (center).",
             (ref d, ref a) => a.ReadGravity(ref d.Gravity)),

@@ -49,7 +49,7 @@ public readonly record struct SignedPath(ReadOnlyMemory<char> Signature, string 
         return string.Concat(mended, source[..scheme], slashes, source[scheme..]);
     }
 
-    // Returns the slashes that a proxy removed after "/plain/scheme:".
+    // Returns the slashes to restore after "/plain/scheme:" if a proxy merged consecutive slashes.
     private static string GetMissingSlashes(ReadOnlySpan<char> source)
     {
         if (source.Length <= PlainSegment.Length) return "";
