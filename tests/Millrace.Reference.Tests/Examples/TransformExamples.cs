@@ -25,7 +25,8 @@ internal static class TransformExamples
             new("width=160&height=160&fit=fill", "`fill`: the image is stretched to the target size."),
             new("width=160&height=160&fit=fill", "`fill` limits each dimension to that of a small image.", Small),
             new("width=160&height=160&fit=stretch",
-                "`stretch`: like `fill`, but a small image gets the target aspect ratio.", Small),
+                "`stretch`: like `fill`, but if the image is too small, the target size is reduced proportionally "
+                + "(here to 80×80) and the image is stretched to that size.", Small),
             new("width=240&height=100&fit=auto",
                 "`auto` acts as `cover` here, because the image and the target are both landscape."),
             new("width=160&height=200&fit=auto", "`auto` acts as `inside` here, because the orientations differ."),
