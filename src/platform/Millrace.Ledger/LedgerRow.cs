@@ -15,8 +15,8 @@ internal readonly record struct LedgerRow(string Key, UsageSum Sum)
     private const int IdBytes = 16;
 
     /// <summary>
-    /// The per-class result counts of a job with several result classes, whose total covers all classes. Null if all
-    /// results belong to the total's class.
+    /// The number of results in each pricing class, for a job whose results belong to several classes. Null if all
+    /// results belong to the class of <see cref="Sum"/>.
     /// </summary>
     public ResultCounts? Counts { get; init; }
 

@@ -10,7 +10,8 @@ public sealed record MeteringOptions
     /// <summary>
     /// Directory for the usage journals. Must be on persistent storage, because records remain there until the usage
     /// ledger and the object store have both received them. Several processes can share the directory; each uses a
-    /// subdirectory named after its recorder. <c>serve</c> uses <c>DIR/usage</c>.
+    /// subdirectory named after its <c>Metering:Recorder</c> setting. <c>millrace serve</c> ignores this setting and
+    /// always uses <c>usage</c> in its data directory.
     /// </summary>
     [Required(ErrorMessage = "Metering:Folder is required. Set it to a directory on a persistent local disk for the "
         + "usage journal.")]
@@ -26,7 +27,7 @@ public sealed record MeteringOptions
     public string? Recorder { get; init; }
 
     /// <summary>
-    /// Region name used in the object keys of raw segments: 1 to 32 lowercase letters, digits or hyphens. Default:
+    /// Region name used in the object keys of raw usage files: 1 to 32 lowercase letters, digits or hyphens. Default:
     /// <c>local</c>.
     /// </summary>
     [Required]
@@ -80,8 +81,8 @@ public sealed record MeteringOptions
     [Range(1, 1_000_000)] public int BatchRecordsMax { get; init; } = 50_000;
 
     /// <summary>
-    /// How often a raw segment is uploaded to the object store. A shorter interval reduces billing lag but produces
-    /// more, smaller files. Range: 100 ms to 1 hour. Default: 5 minutes.
+    /// How often a segment (a Parquet file of raw usage records) is uploaded to the object store. A shorter interval
+    /// reduces billing lag but produces more, smaller files. Range: 100 ms to 1 hour. Default: 5 minutes.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "01:00:00")]
     public TimeSpan SegmentInterval { get; init; } = TimeSpan.FromMinutes(5);

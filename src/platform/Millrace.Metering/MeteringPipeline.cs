@@ -156,8 +156,8 @@ public sealed partial class MeteringPipeline : IDisposable
         var raw = _views[^1].Single(other => other.Name == epoch.Name).Progress.Done;
         var (done, cut) = (epoch.Progress.Done, epoch.Progress.Cut?.Last ?? 0);
 
-        // Never split the in-flight batch. The ledger may already have stored it and would count part of it twice if it
-        // were sent again with different bounds.
+        // Never drop only part of the batch that is being sent. The ledger may already have stored the batch, and would
+        // count the remaining records twice if they were sent again in a different batch.
         return raw < cut ? null : Math.Min(raw, Math.Max(cut, done + _options.BatchRecordsMax));
     }
 

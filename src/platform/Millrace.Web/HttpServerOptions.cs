@@ -42,8 +42,8 @@ public abstract record HttpServerOptions
     public TimeSpan DrainDelay { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Returns the durations of a graceful shutdown. The timeout for requests in flight is not a shared property,
-    /// because each server has released it under a different name.
+    /// Returns the durations of a graceful shutdown. The timeout for requests in flight is not declared in this class,
+    /// because the setting has a different name in each server.
     /// </summary>
     public abstract DrainTimes GetDrainTimes();
 }

@@ -29,7 +29,8 @@ public sealed record Problem(ProblemKind Kind, string Detail)
     public bool IsClientDisconnected { get; init; }
 
     /// <summary>
-    /// Creates a problem whose detail is the optional <paramref name="found"/> text followed by the kind's advice.
+    /// Creates an error whose detail is the optional <paramref name="found"/> text followed by
+    /// <see cref="ProblemKind.Advice"/>.
     /// </summary>
     public static Problem Create(ProblemKind kind, string found = "") =>
         new(kind, found.Length == 0 ? kind.Advice : found + " " + kind.Advice);

@@ -45,12 +45,13 @@ public sealed class ProblemWriter(Func<int, ProblemKind?> kindOf) : IProblemDeta
     {
         var json = new ArrayBufferWriter<byte>(512);
         using (var writer = new Utf8JsonWriter(json, WriterOptions)) Write(writer, problem, context.TraceIdentifier);
-        // The response classifier needs the problem, because the status alone does not distinguish overload from
+        // Store the error for the response classifier, because the status code alone does not distinguish overload from
         // failure.
         context.Features.Set(problem);
         SetHeaders(context, problem, json.WrittenCount);
         if (problem.ClosesConnection) LimitDrain(context);
-        // The write is not canceled on disconnect. It ends on its own, which ensures that the problem is counted once.
+        // The write is not canceled when the client disconnects. It completes anyway, which ensures that the error is
+        // counted only once.
         return context.Response.Body.WriteAsync(json.WrittenMemory, CancellationToken.None).AsTask();
     }
 

@@ -30,7 +30,8 @@ public static class WebComposition
         // This must precede AddProblemDetails, because the first writer that accepts a problem is used.
         services.AddSingleton<IProblemDetailsWriter>(problems);
         services.AddProblemDetails();
-        // The host's per-request log entries contain the full URL and cost more than the edge's own processing.
+        // Suppress the host's per-request log entries. They contain the full URL and take more time than handling the
+        // request.
         services.AddLogging(logging => logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.Warning));
     }
 

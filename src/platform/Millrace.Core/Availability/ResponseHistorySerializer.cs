@@ -5,8 +5,8 @@ using System.Text;
 namespace Millrace.Core.Availability;
 
 /// <summary>
-/// Serializes an <see cref="ResponseHistory"/> as a text file: a format line, a start time line, one line per hour, and
-/// a final line with the SHA-256 hash of the preceding text. The file has at most 721 hours (about 40 KB). Any
+/// Serializes a <see cref="ResponseHistory"/> as a text file: a format line, a start time line, one line per hour, and
+/// a final line with the SHA-256 hash of the preceding text. The file covers at most 721 hours (about 40 KB). Any
 /// corruption invalidates the whole file.
 /// </summary>
 public static class ResponseHistorySerializer

@@ -12,9 +12,9 @@ namespace Millrace.Core.Cells;
 public readonly record struct CellPair(int Primary, int Secondary);
 
 /// <summary>
-/// Assigns tenants to cells by rendezvous hashing: each cell gets a score for the tenant, and the two highest scores
-/// win. Adding a cell moves only the tenants for which the new cell wins. The result is the same on every machine and
-/// in every build.
+/// Assigns tenants to cells (queue partitions) by rendezvous hashing: each cell gets a score for the tenant, and the
+/// two cells with the highest scores are chosen. Adding a cell moves only the tenants for which the new cell is chosen.
+/// The result is the same on every machine and in every build.
 /// </summary>
 public static class CellSelector
 {

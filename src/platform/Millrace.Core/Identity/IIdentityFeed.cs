@@ -40,7 +40,8 @@ public interface IIdentityFeed
 public sealed record IdentityReader(string Id, IdentityRole Role)
 {
     /// <summary>
-    /// Whether this is the reader's final request, after which the reader is no longer counted as live.
+    /// Whether the reader is shutting down. After this request, the management service no longer counts the reader as
+    /// running.
     /// </summary>
     public bool IsLeaving { get; init; }
 }
@@ -50,27 +51,32 @@ public sealed record IdentityReader(string Id, IdentityRole Role)
 /// <param name="History">The last <see cref="IdentityPage.History"/> value received, or null if there was none.</param>
 public readonly record struct FeedPosition(long Revision, string? History)
 {
-    /// <summary>Creates a position without a history marker.</summary>
+    /// <summary>Creates a position from a revision alone, with no <see cref="History"/> value.</summary>
     public static implicit operator FeedPosition(long revision) => new(revision, null);
 }
 
-/// <summary>The role of a feed reader. The numeric values are part of the protocol.</summary>
+/// <summary>The type of process that reads the feed. The numeric values are part of the protocol.</summary>
 public enum IdentityRole
 {
-    /// <summary>An edge. Counted as a live edge, and does not receive webhook secrets.</summary>
+    /// <summary>
+    /// An edge (API server). Included in the number of running edges. Does not receive webhook secrets.
+    /// </summary>
     Edge = 0,
 
     /// <summary>A webhook sender. Receives webhook secrets.</summary>
     Sender = 1,
 
     /// <summary>
-    /// An edge and a webhook sender in one process. Counted as a live edge, and receives webhook secrets. Valid only
-    /// in-process, not over HTTP.
+    /// An edge and a webhook sender in one process. Included in the number of running edges, and receives webhook
+    /// secrets. Valid only in-process, not over HTTP.
     /// </summary>
     Embedded = 2,
 }
 
-/// <summary>A batch of entries that is complete up to a revision and must be applied atomically.</summary>
+/// <summary>
+/// A batch of plan, tenant and key changes. It includes every change up to a given revision and must be applied
+/// atomically.
+/// </summary>
 public sealed record IdentityPage
 {
     /// <summary>The entries, in ascending revision order.</summary>

@@ -86,7 +86,8 @@ internal sealed class IdentityPageDto : VersionedFeedDto
             }, "");
     }
 
-    // When a snapshot is required, the reader may be ahead of a database that was restored from a backup.
+    // A page that requests a snapshot is checked less strictly, because the reader's revision can be higher than that
+    // of a database restored from a backup.
     private bool AreRevisionsValid(long reaches, long head) =>
         reaches >= 0 && head >= 0 && (reaches <= head || NeedsSnapshot);
 }

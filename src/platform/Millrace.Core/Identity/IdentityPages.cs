@@ -27,7 +27,7 @@ public static class IdentityPages
             yield return page with
             {
                 Entries = Slice(page.Entries, from, end),
-                // Entries with the same revision can fall on both sides of the split.
+                // Entries with the same revision can continue on the next page, so that revision is not complete yet.
                 Reaches = Math.Min(page.Reaches, page.Entries[end].Revision - 1),
                 IsLast = false,
             };

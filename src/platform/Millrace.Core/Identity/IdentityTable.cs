@@ -34,7 +34,8 @@ public sealed class IdentityTable
     }
 
     /// <summary>
-    /// The highest revision received. The management service's database must have reached this revision.
+    /// The highest revision received. If the management service reports a lower revision, its database has been
+    /// restored or replaced.
     /// </summary>
     public long HighestRevision
     {
@@ -120,8 +121,8 @@ public sealed class IdentityTable
     }
 
     /// <summary>
-    /// Applies the entries returned by a key lookup. An entry is skipped if it is absent from the table although the
-    /// table has passed its revision, because the entry must have been removed in the meantime.
+    /// Applies the entries returned by a key lookup. An entry is skipped if the table is already complete up to the
+    /// entry's revision but does not contain the entry, which means that the entry has since been removed.
     /// </summary>
     public void ApplyLookupResult(IReadOnlyList<IdentityEntry> entries)
     {

@@ -2,7 +2,10 @@ using Millrace.Core.Plans;
 
 namespace Millrace.Core.Identity;
 
-/// <summary>The table slot for a plan, referenced by its tenants. Empty until the plan arrives.</summary>
+/// <summary>
+/// Holds the current version of a plan, shared by all tenants on that plan. Empty until the plan is received from the
+/// management service.
+/// </summary>
 internal sealed class PlanRow(string name)
 {
     private volatile PlanEntry? _current;
@@ -16,7 +19,10 @@ internal sealed class PlanRow(string name)
     }
 }
 
-/// <summary>The table slot for a tenant, referenced by its keys. Empty until the tenant arrives.</summary>
+/// <summary>
+/// Holds the current state of a tenant, shared by all of its keys. Empty until the tenant is received from the
+/// management service.
+/// </summary>
 internal sealed class TenantRow(string name)
 {
     private volatile TenantContent? _current;
@@ -30,7 +36,9 @@ internal sealed class TenantRow(string name)
     }
 }
 
-/// <summary>The state of a tenant at one revision. The tenant ID is stored only in the row.</summary>
+/// <summary>
+/// The state of a tenant at one revision. The tenant ID is stored in <see cref="TenantRow"/> instead.
+/// </summary>
 internal sealed class TenantContent(TenantEntry entry, PlanRow plan)
 {
     private readonly TenantLimits? _limits = entry.Limits;

@@ -2,13 +2,13 @@ namespace Millrace.Core.Jobs;
 
 /// <summary>
 /// Records whether a worker started a job or the client canceled it, whichever happened first. The claim is written
-/// with a create-only put, so that decision is final. Later worker attempts replace a worker's claim to update the
-/// start count.
+/// only if none exists yet, so the first writer decides. When a job is retried, the worker replaces the earlier
+/// worker's claim to update the start count.
 /// </summary>
 /// <param name="Name">The display name of the worker or edge.</param>
 /// <param name="Starts">
-/// The number of times workers have started the job, excluding attempts ended by a server-side failure. A start without
-/// a matching end means that a worker was lost while running the job.
+/// The number of times workers have started the job, excluding attempts ended by a server-side failure. An attempt
+/// during which the worker crashed or disconnected remains counted.
 /// </param>
 public sealed record JobClaim(Guid Id, JobClaimant By, string Name, DateTimeOffset At, int Starts);
 

@@ -65,8 +65,8 @@ public static class JobStates
             : results == outcome.Transforms.Count ? JobState.Succeeded : JobState.Partial;
     }
 
-    // A client's claim means that the job is canceled even before the outcome is stored, because no worker can claim
-    // it.
+    // If the client holds the claim, no worker can start the job. The job therefore counts as canceled even before its
+    // outcome is stored.
     private static JobState From(JobClaim? claim) => claim?.By switch
     {
         null => JobState.Accepted,

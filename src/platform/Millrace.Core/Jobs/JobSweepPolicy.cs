@@ -59,8 +59,9 @@ public static class JobSweepPolicy
     }
 
     /// <summary>
-    /// Returns the time before which <see cref="Decide"/> finds nothing to do, or null if the job must be checked in
-    /// every sweep. The result is valid as long as the job's objects change only by the job finishing.
+    /// Returns the earliest time at which <see cref="Decide"/> can require an action, or null if the job must be
+    /// checked in every sweep. The result remains valid if the job finishes, but not if its objects change in any other
+    /// way.
     /// </summary>
     /// <param name="parts">The kinds of object that exist for the job.</param>
     /// <param name="record">The job's record, or null if the record does not exist or has not been read.</param>
@@ -90,7 +91,8 @@ public static class JobSweepPolicy
         return hasBytes && record.HasExpired(now) ? SweepStep.Expire : SweepStep.Keep;
     }
 
-    // The outcome is stored before anything is deleted, so a worker that is still running the job only wastes its work.
+    // A failed outcome is stored before any object is deleted. If a worker is still running the job, its result is
+    // discarded and no harm is done.
     private static SweepStep DecideUnfinished(TimeSpan age, JobRecord? record, DateTimeOffset now, SweepRules rules)
     {
         if (record is null) return SweepStep.Read;

@@ -4,9 +4,9 @@ using System.Text;
 namespace Millrace.Core.Poison;
 
 /// <summary>
-/// The key that strikes are counted against. It consists of the SHA-256 hash of an image, a digest of the kernel build
-/// and, if the transform may have caused the crash, a digest of the transform. Strikes therefore do not carry over to a
-/// new kernel build.
+/// The key under which crashes are counted. It consists of the SHA-256 hash of an image, a digest of the kernel
+/// (decoder process) build and, if the transform may have caused the crash, a digest of the transform. Crash counts
+/// therefore start again from zero with a new kernel build.
 /// </summary>
 /// <param name="Text">
 /// <c>sha256/build</c> or <c>sha256/build/transform</c>, in hexadecimal, at most 100 characters.

@@ -1,11 +1,12 @@
 namespace Millrace.Core.Poison;
 
 /// <summary>
-/// The state of the first-sight gate. Until an image has been converted once without a crash, only one request for that
-/// image is dispatched at a time and the others wait. A poison image that is submitted 100 times concurrently therefore
-/// crashes only one kernel at a time. Not thread-safe.
+/// Limits concurrency for images that have not been seen before. Until an image has been converted once without a
+/// crash, only one request for that image is dispatched at a time and the others wait. An image that crashes the
+/// decoder therefore crashes only one process at a time, even if it is submitted 100 times concurrently. Not
+/// thread-safe.
 /// </summary>
-/// <param name="seenMax">Approximate number of images remembered as harmless. The oldest are evicted first.</param>
+/// <param name="seenMax">Approximate number of images remembered as safe. The oldest are evicted first.</param>
 /// <param name="waitingMax">Maximum number of waiting requests, across all images.</param>
 public sealed class FirstSightTracker(int seenMax, int waitingMax)
 {
@@ -49,7 +50,7 @@ public sealed class FirstSightTracker(int seenMax, int waitingMax)
     }
 
     /// <summary>Removes a waiting request that was cancelled.</summary>
-    /// <returns>False if the request has already been released from the gate.</returns>
+    /// <returns>False if the request is no longer waiting.</returns>
     public bool Leave(string contentHash, Guid request)
     {
         if (!_waiting.TryGetValue(contentHash, out var equals) || !equals.Remove(request)) return false;
@@ -58,7 +59,8 @@ public sealed class FirstSightTracker(int seenMax, int waitingMax)
     }
 
     /// <summary>
-    /// Records a crash caused by an image that was considered harmless, so that the gate applies to the image again.
+    /// Records a crash caused by an image that was considered safe, so that its requests are again dispatched one at a
+    /// time.
     /// </summary>
     public void RecordCrash(string contentHash) => _seen.Remove(contentHash);
 
@@ -70,10 +72,10 @@ public sealed class FirstSightTracker(int seenMax, int waitingMax)
     }
 }
 
-/// <summary>The decision of the first-sight gate for a request.</summary>
+/// <summary>Specifies whether <see cref="FirstSightTracker"/> dispatches, delays or rejects a request.</summary>
 public enum FirstSightDecision
 {
-    /// <summary>The request is dispatched because its image is known to be harmless.</summary>
+    /// <summary>The request is dispatched because its image has already been processed without a crash.</summary>
     Free,
 
     /// <summary>The request is dispatched as the first for its image. The caller must report the outcome.</summary>

@@ -32,16 +32,18 @@ public abstract record PoisonEvent
     }
 
     /// <summary>
-    /// Lifts a worker-loss strike because the same request later succeeded in a quarantine kernel. The event identifies
-    /// the strike by ID, so clock skew and event order cannot cause a different strike to be lifted.
+    /// Records that a worker crash no longer counts against an image, because the same request later succeeded in an
+    /// isolated process. The event identifies the crash by ID, so clock skew and event order cannot cause it to apply
+    /// to a different crash.
     /// </summary>
-    /// <param name="Fingerprint">The fingerprint that the strike counts against.</param>
+    /// <param name="Fingerprint">The fingerprint that the crash was counted against.</param>
     /// <param name="Request">
-    /// The request that succeeded. The event has no effect unless this matches the strike's request.
+    /// The request that succeeded. The event has no effect unless this request was in progress during the crash.
     /// </param>
     /// <param name="Witness">The name of the worker that observed the success.</param>
     /// <param name="At">
-    /// The time of the success. Never earlier than the strike, so that the event is retained as long as the strike.
+    /// The time of the success. Never earlier than the crash, so that this event does not expire before the crash
+    /// record.
     /// </param>
     public sealed record Acquitted(
         Guid Id, Guid StrikeId, Fingerprint Fingerprint, Fingerprint Request, string Witness, DateTimeOffset At)
@@ -54,10 +56,10 @@ public abstract record PoisonEvent
         public override DateTimeOffset Time => At;
 
         /// <summary>
-        /// Creates the event that lifts a strike. The event ID is derived from the strike ID, so reports from several
-        /// workers count once.
+        /// Creates the event that stops a crash from counting against an image. The event ID is derived from the crash
+        /// ID, so reports from several workers count once.
         /// </summary>
-        /// <param name="loss">A strike returned by <see cref="IPoisonLedger.GetLiftableStrikes"/>.</param>
+        /// <param name="loss">A crash returned by <see cref="IPoisonLedger.GetLiftableStrikes"/>.</param>
         /// <param name="witness">The name of the worker that observed the success.</param>
         public static Acquitted Create(Strike loss, string witness, DateTimeOffset now)
         {
@@ -68,7 +70,7 @@ public abstract record PoisonEvent
         }
     }
 
-    /// <summary>Records that an operator cleared all strikes against a fingerprint.</summary>
+    /// <summary>Records that an operator cleared all crashes counted against a fingerprint.</summary>
     public sealed record Released(Guid Id, Fingerprint Fingerprint, string OperatorName, DateTimeOffset At)
         : PoisonEvent
     {

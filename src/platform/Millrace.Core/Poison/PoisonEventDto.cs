@@ -32,8 +32,8 @@ internal sealed class PoisonEventDto
     public string? Request { get; set; }
 
     /// <summary>
-    /// The kind of work. Older builds neither write nor read this field, and count the strike against all of the
-    /// tenant's work.
+    /// The source and output formats. Older builds neither write nor read this field, and count the crash toward the
+    /// tenant's limit for all formats.
     /// </summary>
     [JsonPropertyName("work"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Work { get; set; }
@@ -101,15 +101,15 @@ internal sealed class PoisonEventDto
         if (Id is null || By is null || Kind is null) return "The event is missing the 'id', 'kind' or 'by' field.";
         if (!IsFingerprint(Fingerprint))
             return "The event's fingerprint is missing or has an invalid length.";
-        // The strike lifetime is added to the timestamp, so values near the maximum would overflow.
+        // The expiration time is computed by adding to this timestamp, so values near the maximum would overflow.
         var atMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() / 2;
         return AtMs >= 0 && AtMs <= atMax ? null : "The event's timestamp is missing or out of range.";
     }
 
-    // A strike with an invalid request fingerprint still counts, but cannot be lifted by a later success.
+    // If the request fingerprint is invalid, the crash still counts, but a later success cannot clear it.
     private Fingerprint? GetRequestFingerprint() => IsFingerprint(Request) ? new Fingerprint(Request!) : null;
 
-    // A value that is too long is treated as missing, like in a strike from an older build.
+    // A value that is too long is treated as missing, as it is in events from older builds.
     private WorkKind? GetWorkKind() => Work is { Length: <= WorkKind.LengthMax } ? new WorkKind(Work) : null;
 
     private static bool IsFingerprint(string? text) =>

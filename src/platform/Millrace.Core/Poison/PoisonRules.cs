@@ -6,48 +6,50 @@ namespace Millrace.Core.Poison;
 public sealed record PoisonRules
 {
     /// <summary>
-    /// Number of strikes after which a fingerprint is quarantined. Minimum: 1. Default: 2, because an image can succeed
-    /// on a retry after one crash, and a third attempt would only crash another kernel.
+    /// Number of crashes after which an image is quarantined (no longer processed). Minimum: 1. Default: 2, because an
+    /// image can succeed on a retry after one crash, and a third attempt would only crash another kernel.
     /// </summary>
     public int StrikesToQuarantine { get; init; } = 2;
 
     /// <summary>
-    /// How long a strike remains active, measured from the time reported with the strike. Default: 24 hours. With the
-    /// default, a poison image that is submitted daily crashes two kernels per day, and a false positive expires
+    /// How long a crash counts against an image, measured from the reported time of the crash. Default: 24 hours. With
+    /// the default, a poison image that is submitted daily crashes two kernels per day, and a false positive expires
     /// without operator action.
     /// </summary>
     public TimeSpan StrikeLifetime { get; init; } = TimeSpan.FromHours(24);
 
     /// <summary>
-    /// Maximum number of worker-loss strikes that successful conversions can lift from one fingerprint within
-    /// <see cref="StrikeLifetime"/>. Further strikes always count. Minimum: 0. Default: 2, so an image that crashes its
-    /// worker only occasionally is quarantined after four losses, and a harmless image can recover from two losses per
-    /// day.
+    /// Maximum number of worker crashes per image that later successful conversions can clear within
+    /// <see cref="StrikeLifetime"/>. Further crashes always count. Minimum: 0. Default: 2, so an image that crashes its
+    /// worker only occasionally is quarantined after four crashes, while a valid image is unaffected by two unrelated
+    /// worker crashes per day.
     /// </summary>
     public int AcquittalsMax { get; init; } = 2;
 
     /// <summary>
-    /// Number of crashes that a tenant may cause with one kind of work within <see cref="TenantWindow"/>. Above this
-    /// budget, all of the tenant's work of that kind runs in quarantine kernels. Minimum: 0. Default: 5. Two poison
-    /// images cause four crashes, so only a series of different images exceeds the default.
+    /// Number of crashes that a tenant may cause with one combination of source and output format within
+    /// <see cref="TenantWindow"/>. Above this limit, each of the tenant's conversions with those formats runs in its
+    /// own isolated process. Minimum: 0. Default: 5. Two poison images cause four crashes, so only a series of
+    /// different images exceeds the default.
     /// </summary>
     public int TenantDeaths { get; init; } = 5;
 
     /// <summary>
-    /// Time window in which <see cref="TenantDeaths"/> is counted. A tenant that exceeded the budget returns to normal
-    /// kernels after this much time without a crash from that kind of work. Default: 10 minutes.
+    /// Time window in which <see cref="TenantDeaths"/> is counted. After a tenant has exceeded that limit, its
+    /// conversions run normally again once this much time passes without a crash for the same formats. Default: 10
+    /// minutes.
     /// </summary>
     public TimeSpan TenantWindow { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// Maximum number of fingerprints tracked. The fingerprint with the least recent strike is evicted first. Minimum:
-    /// 1. Default: 100,000, which covers more than one crash per second for a day and uses about 50 MB.
+    /// Maximum number of fingerprints tracked. The fingerprint whose last crash is oldest is evicted first. Minimum: 1.
+    /// Default: 100,000, which covers more than one crash per second for a day and uses about 50 MB.
     /// </summary>
     public int FingerprintsMax { get; init; } = 100_000;
 
     /// <summary>
-    /// Maximum number of crash budgets tracked, one per tenant and kind of work. The budget with the least recent crash
-    /// is evicted first. Minimum: 1. Default: 100,000, the number of tenants in a region.
+    /// Maximum number of tenant crash counters, one per tenant and combination of source and output format. The counter
+    /// whose last crash is oldest is evicted first. Minimum: 1. Default: 100,000, the number of tenants in a region.
     /// </summary>
     public int TenantsMax { get; init; } = 100_000;
 
@@ -57,11 +59,9 @@ public sealed record PoisonRules
     /// </summary>
     public int EventsMax { get; init; } = 100_000;
 
-    /// <summary>
-    /// Maximum number of strikes retained per fingerprint. Only the most recent strikes are retained.
-    /// </summary>
+    /// <summary>Maximum number of crashes retained per fingerprint. Older crashes are discarded.</summary>
     public const int StrikesCountedMax = 16;
 
-    /// <summary>The age after which an event no longer affects any verdict.</summary>
+    /// <summary>The age after which an event no longer affects how any image is processed.</summary>
     public TimeSpan EventLifetime => StrikeLifetime > TenantWindow ? StrikeLifetime : TenantWindow;
 }

@@ -3,9 +3,9 @@ using System.Collections.Immutable;
 namespace Millrace.Core.Poison;
 
 /// <summary>
-/// The state that results from applying poison ledger events in order. The state is immutable, so threads can read
-/// verdicts while another thread applies events. It is also deterministic: processes that apply the same events reach
-/// the same verdicts.
+/// The state that results from applying poison ledger events in order. The state is immutable, so threads can query it
+/// while another thread applies events. It is also deterministic: processes that apply the same events make the same
+/// decisions.
 /// </summary>
 public sealed class PoisonState
 {
@@ -31,14 +31,15 @@ public sealed class PoisonState
     }
 
     /// <summary>
-    /// The latest strikes per fingerprint, sorted by time and ID so that arrival order is irrelevant.
+    /// The latest crashes per fingerprint, sorted by time and ID so that arrival order is irrelevant.
     /// </summary>
     private RecentMap<Fingerprint, ImmutableArray<Strike>> Fingerprints { get; init; }
 
-    // Crashes by tenant and kind of work. The kind is null for strikes that do not specify one.
+    // Crashes by tenant and by source and output format. Work is null for crashes reported without formats.
     private RecentMap<(string Tenant, WorkKind? Work), CrashHistory> Tenants { get; init; }
 
-    // Stored separately from the strikes, because an acquittal can arrive before its strike.
+    // The crashes that a later success has cleared. They are stored separately, because the event that clears a crash
+    // can arrive before the report of the crash.
     private RecentMap<(Guid StrikeId, Fingerprint Request), bool> Acquittals { get; init; }
 
     private RecentMap<Guid, bool> Events { get; init; }
@@ -67,13 +68,16 @@ public sealed class PoisonState
     }
 
     /// <summary>
-    /// Returns the strictest verdict that follows from the two fingerprints and the tenant's crash budget.
+    /// Returns whether a request may be processed normally, only in isolation, or not at all. The crashes of the image,
+    /// the request and the tenant are all checked, and the strictest result applies.
     /// </summary>
     /// <param name="image">The fingerprint from <see cref="Fingerprint.ForImage"/>.</param>
     /// <param name="request">The fingerprint from <see cref="Fingerprint.ForRequest"/>.</param>
-    /// <param name="tenant">The tenant. An exceeded budget makes an image suspect but never quarantines it.</param>
-    /// <param name="work">The kind of work, or null if it is not known yet.</param>
-    /// <param name="now">The current time. Expired strikes are ignored; strikes dated in the future count.</param>
+    /// <param name="tenant">
+    /// The tenant. If it has exceeded its crash limit, its images are isolated but not rejected.
+    /// </param>
+    /// <param name="work">The source and output formats, or null if they are not known yet.</param>
+    /// <param name="now">The current time. Expired crashes are ignored; crashes dated in the future count.</param>
     public PoisonVerdict GetVerdict(
         Fingerprint image, Fingerprint request, string tenant, WorkKind? work, DateTimeOffset now)
     {
@@ -83,7 +87,8 @@ public sealed class PoisonState
     }
 
     /// <summary>
-    /// Returns the verdict for an event's fingerprint. For a strike, the tenant's crash budget is also considered.
+    /// Returns how the image that an event refers to may be processed. If the event reports a crash, the tenant's crash
+    /// limit is also checked.
     /// </summary>
     public PoisonVerdict GetVerdictForEvent(PoisonEvent happened, DateTimeOffset now)
     {
@@ -92,24 +97,25 @@ public sealed class PoisonState
     }
 
     /// <summary>
-    /// Returns whether a tenant has exceeded its crash budget, either for the given kind of work or with strikes that
-    /// specify no kind. The budget resets after <see cref="PoisonRules.TenantWindow"/> without a crash.
+    /// Returns whether a tenant has exceeded its crash limit, either for the given formats or through crashes reported
+    /// without formats. The count resets after <see cref="PoisonRules.TenantWindow"/> without a crash.
     /// </summary>
-    /// <param name="work">The kind of work, or null if it is not known yet.</param>
+    /// <param name="work">The source and output formats, or null if they are not known yet.</param>
     public bool IsOverBudget(string tenant, WorkKind? work, DateTimeOffset now) =>
         IsBudgetExceeded((tenant, null), now) || (work is not null && IsBudgetExceeded((tenant, work), now));
 
     /// <summary>
-    /// Returns the number of active strikes against a fingerprint, at most <see cref="PoisonRules.StrikesCountedMax"/>.
+    /// Returns the number of crashes that currently count against a fingerprint, at most
+    /// <see cref="PoisonRules.StrikesCountedMax"/>.
     /// </summary>
     public int CountStrikes(Fingerprint fingerprint, DateTimeOffset now) =>
         Fingerprints.ContainsKey(fingerprint) ? GetActiveStrikes(fingerprint, now).Count() : 0;
 
     /// <summary>
-    /// Returns the strikes that would be lifted if this request succeeded in a quarantine kernel. The list is empty
-    /// once <see cref="PoisonRules.AcquittalsMax"/> strikes have been lifted.
+    /// Returns the crashes that would no longer count if this request succeeded in an isolated process. The list is
+    /// empty once <see cref="PoisonRules.AcquittalsMax"/> crashes have been cleared in this way.
     /// </summary>
-    /// <param name="image">The fingerprint that the strikes count against.</param>
+    /// <param name="image">The fingerprint that the crashes count against.</param>
     /// <param name="request">The fingerprint from <see cref="Fingerprint.ForRequest"/>.</param>
     public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request, DateTimeOffset now) =>
         GetUnexpiredStrikes(image, now).Count(IsAcquitted) >= _rules.AcquittalsMax
@@ -117,7 +123,7 @@ public sealed class PoisonState
             : [.. GetUnexpiredStrikes(image, now).Where(
                 strike => IsWorkerLossFor(strike, request) && !IsAcquitted(strike))];
 
-    /// <summary>Returns all fingerprints that have active strikes, most recent first.</summary>
+    /// <summary>Returns all fingerprints that currently have crashes counted against them, most recent first.</summary>
     public IReadOnlyList<PoisonEntry> List(DateTimeOffset now) =>
         [.. Fingerprints.Keys.Select(fingerprint => GetActiveStrikes(fingerprint, now).ToList())
             .Where(strikes => strikes.Count > 0)
@@ -125,7 +131,8 @@ public sealed class PoisonState
             .OrderByDescending(entry => entry.LastAt)
             .ThenBy(entry => entry.Fingerprint.Text, StringComparer.Ordinal)];
 
-    // Skips the earliest acquitted strikes, up to the limit, so the result does not depend on event arrival order.
+    // Omits up to AcquittalsMax crashes that a later success has cleared. The earliest are omitted first, so the result
+    // does not depend on the order in which events arrived.
     private IEnumerable<Strike> GetActiveStrikes(Fingerprint fingerprint, DateTimeOffset now)
     {
         var left = _rules.AcquittalsMax;
@@ -145,7 +152,8 @@ public sealed class PoisonState
         strike.Request is { } request && IsWorkerLossFor(strike, request)
             && Acquittals.ContainsKey((strike.Id, request));
 
-    // A crash of the kernel itself is never a worker loss, even if the strike names a request.
+    // Only a worker failure can be cleared by a later success. A crash of the kernel process itself cannot, even if its
+    // record names a request.
     private static bool IsWorkerLossFor(Strike strike, Fingerprint request) =>
         strike.Cause == CrashCause.Worker && strike.Request == request;
 
@@ -181,14 +189,14 @@ public sealed class PoisonState
             latest.Cause, latest.Witness, latest.At, latest.At + _rules.StrikeLifetime);
     }
 
-    // Timestamps are serialized in milliseconds. Truncating them here gives the reporting process the same verdicts as
-    // the processes that read the event.
+    // Timestamps are serialized in milliseconds. Truncating them here ensures that the reporting process makes the same
+    // decisions as the processes that read the event.
     private static DateTimeOffset ToMilliseconds(DateTimeOffset time) =>
         DateTimeOffset.FromUnixTimeMilliseconds(time.ToUnixTimeMilliseconds());
 
     /// <summary>
-    /// The most recent crash times for one tenant and kind of work, in ascending order. Only as many are retained as
-    /// the budget check needs.
+    /// The most recent crash times for one tenant and combination of formats, in ascending order. Only as many are
+    /// retained as are needed to check the tenant's crash limit.
     /// </summary>
     private sealed record CrashHistory(ImmutableArray<DateTimeOffset> Times, bool IsPast)
     {

@@ -17,8 +17,8 @@ public readonly record struct WorkKind(string Text)
     public const int LengthMax = 40;
 
     /// <summary>
-    /// Marks a crash that is not charged to any budget, because the machine, an operator or a large but legitimate
-    /// image may have caused it.
+    /// Marks a crash that does not count toward the tenant's crash limit, because the machine, an operator or a large
+    /// but legitimate image may have caused it.
     /// </summary>
     public static WorkKind None { get; } = new("");
 

@@ -31,8 +31,8 @@ public static class Lanes
     public static IReadOnlyList<Lane> Images { get; } = [Lane.Interactive, Lane.Heavy, Lane.Bulk];
 
     /// <summary>
-    /// Returns whether tickets in the lane must survive the edge that created them. Tickets in other lanes are useless
-    /// once the client connection closes, so the embedded queue holds them only in memory.
+    /// Returns whether tickets in the lane must be retained after the edge that created them stops. Tickets in other
+    /// lanes are useless once the client connection closes, so the embedded queue holds them only in memory.
     /// </summary>
     public static bool IsDurable(this Lane lane) => lane is Lane.Bulk or Lane.Webhook;
 

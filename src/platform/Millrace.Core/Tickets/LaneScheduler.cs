@@ -47,13 +47,14 @@ public readonly record struct LaneScheduler
     public static int GetSlowSlotLimit(int places) => Math.Max(1, places - 1);
 
     /// <summary>
-    /// Returns whether another ticket may be leased. Slow work that started before the slot count was reduced does not
-    /// consume the reserved slot, because such work may be blocked on an unresponsive store.
+    /// Returns whether another ticket may be leased. If the slot count was reduced, slow conversions above the new
+    /// limit are not counted. They may be blocked on an unresponsive store and must not occupy the slot reserved for
+    /// interactive work.
     /// </summary>
     public static bool HasCapacity(int held, int slowHeld, int places) =>
         held - Math.Max(0, slowHeld - GetSlowSlotLimit(places)) < places;
 
-    // A lane does not accumulate credit while it is idle.
+    // An idle lane is advanced to the current virtual time, so it does not gain priority by being idle.
     private long GetPass(Lane lane) => Math.Max(Now, lane switch
     {
         Lane.Interactive => Interactive,

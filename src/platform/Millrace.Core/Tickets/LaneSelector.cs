@@ -13,15 +13,15 @@ public static class LaneSelector
     /// </summary>
     public const long QuickPixelsMax = 25_000_000;
 
-    /// <summary>Maximum number of source pixels for a brief conversion.</summary>
+    /// <summary>Maximum number of source pixels for which <see cref="IsBrief"/> considers a conversion short.</summary>
     public const long BriefPixelsMax = QuickPixelsMax / 2;
 
-    /// <summary>Maximum number of output pixels for a brief conversion.</summary>
+    /// <summary>Maximum number of output pixels for which <see cref="IsBrief"/> considers a conversion short.</summary>
     public const long BriefResultPixelsMax = 1_000_000;
 
     /// <summary>
-    /// Returns whether a conversion is short enough that interactive work can wait behind it, even if the conversion is
-    /// in a slow lane.
+    /// Returns whether a conversion is short enough that it is acceptable for interactive requests to wait for it, even
+    /// if it is in the heavy or bulk lane.
     /// </summary>
     /// <param name="transform">The transform. Its output format must already be resolved (not <c>auto</c>).</param>
     public static bool IsBrief(ImageHeader source, Transform transform) =>

@@ -8,7 +8,7 @@ namespace Millrace.Core.Tickets;
 /// </summary>
 public sealed record Ticket
 {
-    /// <summary>The job ID, a version 7 UUID. Retries and hedges use the same ID.</summary>
+    /// <summary>The job ID, a version 7 UUID. Retries and hedged (duplicate) tickets use the same ID.</summary>
     public required Guid Id { get; init; }
 
     /// <summary>The tenant that submitted the image.</summary>
@@ -48,10 +48,12 @@ public sealed record Ticket
     /// </summary>
     public TimeSpan Remaining { get; init; }
 
-    /// <summary>The attempt number, starting at 1. A hedge has the same number as the ticket it duplicates.</summary>
+    /// <summary>
+    /// The attempt number, starting at 1. A hedged ticket has the same number as the ticket it duplicates.
+    /// </summary>
     public int Attempt { get; init; } = 1;
 
-    /// <summary>The number of strikes against the image when the ticket was created.</summary>
+    /// <summary>The number of crashes recorded for the image when the ticket was created.</summary>
     public int Strikes { get; init; }
 
     /// <summary>

@@ -21,7 +21,10 @@ public interface IUsageLedger
     IAsyncEnumerable<UsageSum> ReadAsync(
         string tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken);
 
-    /// <summary>Registers an epoch or updates its checkpoint. The most advanced checkpoint is retained.</summary>
+    /// <summary>
+    /// Registers an epoch (one run of an edge or worker) or updates its delivery checkpoint. An older checkpoint never
+    /// replaces a newer one.
+    /// </summary>
     Task PutEpochAsync(UsageEpoch epoch, CancellationToken cancellationToken);
 
     /// <summary>Returns the latest checkpoint of each registered epoch.</summary>

@@ -23,7 +23,9 @@ public sealed record UsageBatch
     /// <summary>SHA-256 hash of the records, as 64 lowercase hexadecimal digits.</summary>
     public required string Hash { get; init; }
 
-    /// <summary>Lower bound for the timestamps of the epoch's later records, except those of durable jobs.</summary>
+    /// <summary>
+    /// The earliest timestamp that any record after this batch can have. Does not apply to records of durable jobs.
+    /// </summary>
     public required DateTimeOffset Reaches { get; init; }
 
     /// <summary>Totals for the interactive and heavy lanes, at most one per tenant, minute, lane and class.</summary>
@@ -65,8 +67,8 @@ public sealed record UsageSum
     public required long Pixels { get; init; }
 
     /// <summary>
-    /// Splits a job's totals by result class. The first item has the job's own class and carries the response, byte and
-    /// pixel counts. The other items carry only their result counts.
+    /// Splits a job's totals by pricing class. The first item has the job's overall class and includes the response,
+    /// byte and pixel counts. The other items include only their result counts.
     /// </summary>
     public IEnumerable<UsageSum> Split(ResultCounts counts)
     {

@@ -1,11 +1,14 @@
 namespace Millrace.Core.Usage;
 
-/// <summary>Describes how up to date the usage ledger is, based on the epoch checkpoints.</summary>
+/// <summary>
+/// Describes how up to date the usage ledger is, based on the delivery progress that recorders (edges and workers)
+/// report.
+/// </summary>
 /// <param name="CompleteUntil">
 /// The time up to which usage in the interactive and heavy lanes is complete, or null if no recorder has registered.
 /// The record of a durable job can arrive hours later if its worker crashed.
 /// </param>
-/// <param name="Recorders">Number of recorders that have an active epoch.</param>
+/// <param name="Recorders">Number of recorders that have not yet reported their final record.</param>
 /// <param name="Behind">The lagging recorders, ordered by decreasing lag.</param>
 public sealed record UsageFreshness(
     DateTimeOffset? CompleteUntil, int Recorders, IReadOnlyList<RecorderBehind> Behind)

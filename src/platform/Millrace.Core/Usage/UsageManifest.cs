@@ -1,8 +1,9 @@
 namespace Millrace.Core.Usage;
 
 /// <summary>
-/// Describes a raw usage segment. The manifest is stored after the segment and makes the segment visible to billing. If
-/// the record counts in an epoch's manifests add up to less than the epoch has delivered, records are missing.
+/// Describes a segment (a Parquet file of raw usage records). The manifest is stored after the segment and makes it
+/// visible to billing. Billing detects missing records by comparing the record counts in the manifests with the number
+/// that the edge or worker reported as delivered.
 /// </summary>
 public sealed record UsageManifest
 {

@@ -49,6 +49,6 @@ public readonly record struct EndpointCircuit(int Failures, DateTimeOffset? Open
         return new(failures, now + (open < OpenMax ? open : OpenMax), false);
     }
 
-    /// <summary>Returns the state after the sender aborted a delivery attempt.</summary>
+    /// <summary>Returns the circuit state after the sender aborted a delivery attempt without a result.</summary>
     public EndpointCircuit WithAbortedAttempt() => this with { IsProbing = false };
 }

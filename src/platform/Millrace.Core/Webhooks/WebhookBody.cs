@@ -40,7 +40,7 @@ public static class WebhookBody
         writer.WriteString("expiresAt", FormatTime(record.ExpiresAt));
         writer.WriteNumber("attempts", outcome.Attempts);
 
-        // An expired job is reported as job.failed, because receivers know no event type that fits better.
+        // An expired job is reported as job.failed, because there is no separate event type for expiration.
         if (outcome.IsExpired) writer.WriteString("state", JobState.Expired.Name());
         writer.WriteStartArray("transforms");
         foreach (var transform in outcome.Transforms) WriteTransform(writer, transform);

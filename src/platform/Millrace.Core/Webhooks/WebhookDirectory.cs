@@ -55,8 +55,8 @@ public sealed class WebhookDirectory
     }
 
     /// <summary>
-    /// Creates a directory from the endpoints that management reports for one tenant. If the outbound rules block an
-    /// endpoint's URL, only the endpoint's name and the reason are retained.
+    /// Creates a directory from the endpoints that the management service reports for one tenant. If the outbound rules
+    /// block an endpoint's URL, only the endpoint's name and the reason are retained.
     /// </summary>
     public static WebhookDirectory Create(string tenant, IReadOnlyList<TenantEndpoint> endpoints, OutboundRules rules)
     {

@@ -23,7 +23,7 @@ public readonly record struct WebhookVerdict(WebhookResult Result, TimeSpan? Wai
     /// </summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromHours(1);
 
-    /// <summary>The verdict for an attempt that received no response.</summary>
+    /// <summary>The result of an attempt that received no response.</summary>
     public static WebhookVerdict NoResponse { get; } = new(WebhookResult.Failed, null);
 
     /// <summary>
@@ -61,7 +61,9 @@ public static class WebhookRetries
 
     /// <summary>Returns the delay before the next retry, or null if no retries remain.</summary>
     /// <param name="tries">Number of attempts so far. At least 1.</param>
-    /// <param name="verdict">Verdict of the last attempt. A delay requested by the receiver is a lower bound.</param>
+    /// <param name="verdict">
+    /// The result of the last attempt. If the receiver requested a delay, at least that delay is used.
+    /// </param>
     /// <param name="chance">A random number from 0 to 1.</param>
     public static TimeSpan? GetDelay(int tries, WebhookVerdict verdict, double chance)
     {

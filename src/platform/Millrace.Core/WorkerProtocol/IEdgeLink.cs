@@ -11,19 +11,15 @@ namespace Millrace.Core.WorkerProtocol;
 public interface IEdgeLink
 {
     /// <summary>
-    /// Claims a ticket and fetches its source image. The claim lasts until a result is delivered or this worker is
-    /// lost.
+    /// Claims a ticket and fetches its source image. The claim lasts until a result is delivered or this worker
+    /// disconnects.
     /// </summary>
-    /// <param name="cancellationToken">Cancels the fetch and releases the claim.</param>
-    /// <exception cref="IOException">
-    /// The edge is unreachable or the transfer was interrupted. The ticket was not claimed.
-    /// </exception>
     Task<ClaimResult> FetchAsync(Ticket ticket, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Notifies the edge that the image is being passed to a kernel, so that a later loss of this worker can be
-    /// attributed to the image. Does not wait for an acknowledgment, but the edge processes the notification before it
-    /// processes the loss.
+    /// Notifies the edge that the image is being passed to a kernel, so that a subsequent crash of this worker can be
+    /// attributed to the image. Does not wait for an acknowledgment, but the edge always processes the notification
+    /// before it processes the worker's disconnection.
     /// </summary>
     ValueTask NotifyStartedAsync(Ticket ticket);
 
@@ -35,8 +31,9 @@ public interface IEdgeLink
     Task<bool> DeliverAsync(Ticket ticket, ConversionOutcome outcome, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Releases a claim without an outcome because the ticket is being returned to the queue. If the edge cannot be
-    /// notified directly, it is notified over the session and enqueues the ticket again.
+    /// Releases a claim without an outcome because the ticket is being returned to the queue. If the release request
+    /// fails, the worker reports the release over its WebSocket session instead, and the edge enqueues the ticket
+    /// again.
     /// </summary>
     ValueTask ReleaseClaimAsync(Ticket ticket);
 }
@@ -48,19 +45,20 @@ public enum ClaimStatus
     Granted,
 
     /// <summary>
-    /// The client has received a response, disconnected or timed out. The worker should complete the lease.
+    /// The client has already received a response, disconnected or timed out. The worker should remove the ticket from
+    /// the queue.
     /// </summary>
     Gone,
 
     /// <summary>
-    /// Another connected worker holds the claim. The worker should complete the lease, because the edge handles any
-    /// retry.
+    /// Another connected worker is processing the ticket. This worker should remove the ticket from the queue, because
+    /// the edge handles any retry.
     /// </summary>
     Taken,
 
     /// <summary>
-    /// The edge has deferred the fetch, for example because this worker is slow. The worker should release the lease
-    /// with a delay.
+    /// The edge has deferred the fetch, for example because this worker is slow. The worker should return the ticket to
+    /// the queue with a delay.
     /// </summary>
     Later,
 }

@@ -8,8 +8,8 @@ namespace Millrace.Core.WorkerProtocol;
 /// <list type="bullet">
 /// <item>Session: the worker opens one WebSocket per edge at <see cref="SessionPath"/> and keeps it open. Pings in both
 /// directions detect an unresponsive peer. <see cref="SessionMessages"/> defines the text messages. A worker is
-/// considered lost when its session ends. Unless the session was closed gracefully, each image in the worker's kernels
-/// receives a strike.</item>
+/// considered lost when its session ends. Unless the session was closed gracefully, a crash is recorded for each image
+/// that the worker was processing.</item>
 /// <item>Fetch: <c>GET <see cref="SourcePath"/>{id}</c> returns 200 with the source image followed by the watermark,
 /// and the <see cref="SourceBytes"/> and <see cref="RemainingMs"/> headers. Other statuses are 410 (conversion ended),
 /// 409 (claimed by another worker), 429 (retry later) and 412 (no session).</item>
@@ -45,7 +45,8 @@ public static class WorkerProtocolHttp
     public const string Store = "Millrace-Store";
 
     /// <summary>
-    /// The fetch request header that carries the ticket's attempt number, with the suffix <c>h</c> for a hedge.
+    /// The fetch request header that carries the ticket's attempt number, with the suffix <c>h</c> for a hedged
+    /// (duplicate) ticket.
     /// </summary>
     public const string Attempt = "Millrace-Attempt";
 

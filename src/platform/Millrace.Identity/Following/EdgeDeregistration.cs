@@ -6,9 +6,9 @@ using Millrace.Core.Identity;
 namespace Millrace.Identity.Following;
 
 /// <summary>
-/// Notifies the management service when this process shuts down, so that its fraction of the tenant limits passes to
-/// the other edges immediately instead of after a one-minute timeout. Stops after the HTTP server and the feed
-/// follower.
+/// Notifies the management service when this process shuts down. Tenant limits are divided among the running edges, so
+/// the other edges can then raise their limits immediately instead of after a one-minute timeout. This service stops
+/// after the HTTP server and <see cref="IdentityFollower"/>.
 /// </summary>
 internal sealed partial class EdgeDeregistration(
     IIdentityFeed feed, IdentityCache known, IdentityReader reader, IOptions<IdentityOptions> options,

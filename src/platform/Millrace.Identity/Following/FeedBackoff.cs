@@ -39,8 +39,9 @@ internal sealed class FeedBackoff(Jitter jitter, IOptions<IdentityOptions> optio
     }
 
     /// <summary>
-    /// Records a snapshot attempt and doubles the delay before the next one, until the digests match. If a snapshot
-    /// fails before any table is loaded, use <see cref="RecordFailure"/> instead.
+    /// Records a snapshot attempt and doubles the delay before the next one. The delay keeps growing until
+    /// <see cref="RecordDigestMatch"/> is called. If a snapshot fails before any table is loaded, use
+    /// <see cref="RecordFailure"/> instead.
     /// </summary>
     public void RecordSnapshotAttempt()
     {

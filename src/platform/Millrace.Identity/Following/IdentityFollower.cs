@@ -53,7 +53,8 @@ internal sealed partial class IdentityFollower(
                 await LoadSnapshotAsync(cause, cancellationToken);
             if (known.Table is not { } table) return backoff.RecordFailure();
             var hasMore = await ApplyChangesAsync(table, cancellationToken);
-            // A database that may have been restored does not count as a contact until its snapshot is accepted.
+            // Skip the comparison while a snapshot is required, because the management database may have been restored
+            // from a backup and is not trusted until that snapshot is accepted.
             if (_pendingSnapshot != SnapshotCause.Asked && IsComparisonDue())
                 await CompareDigestsAsync(table, cancellationToken);
             metrics.RecordCall(isAnswered: true);
@@ -78,7 +79,8 @@ internal sealed partial class IdentityFollower(
         }
     }
 
-    // The database may be fixed before the next snapshot is allowed, so keep polling as during an outage.
+    // An operator may repair the management database before the next snapshot is allowed, so keep polling at least as
+    // often as during an outage.
     private TimeSpan GetResyncDelay()
     {
         var wait = backoff.GetSnapshotDelay();
@@ -117,19 +119,21 @@ internal sealed partial class IdentityFollower(
             token => feed.GetChangesAsync(reader, position, _options.Wait, token), _options.Wait, cancellationToken);
         if (page.NeedsSnapshot || page.Head < newest)
         {
-            // The changes were pruned or the database was restored, so the local data has diverged. This response does
-            // not count as a contact, because only a snapshot can show whether the database can be trusted.
+            // The required changes were pruned or the database was restored, so the local data has diverged. The time
+            // of last contact is not updated, because only a snapshot can show whether the database can be trusted.
             _pendingSnapshot = SnapshotCause.Asked;
             return false;
         }
         known.RecordContact(page);
         if (_pendingSnapshot == SnapshotCause.Asked)
         {
-            // The database recognizes the local position again. Compare digests to confirm that the data matches.
+            // The management service accepts the local feed position again. Compare digests to confirm that the data
+            // matches.
             _pendingSnapshot = null;
             ScheduleComparison(TimeSpan.Zero);
         }
-        // A key lookup returned an entry ahead of the feed. Compare digests to confirm that the change still exists.
+        // A key lookup returned an entry that the feed has not delivered yet. Compare digests to confirm that the entry
+        // still exists in the management database.
         if (newest > position.Revision) ScheduleComparison(TimeSpan.Zero);
         // A snapshot file from an older release has no history marker. Do not adopt this database's marker, because the
         // file may come from a different database.

@@ -17,7 +17,7 @@ internal static class DynamoClientFactory
             ConnectTimeout = options.ConnectTimeout,
             MaxConnectionsPerServer = options.ConnectionsMax,
 
-            // StoreRetries handles all retries and per-attempt timeouts.
+            // StoreRetryPolicy handles all retries and per-attempt timeouts.
             MaxErrorRetry = 0,
             MaxStaleConnectionRetries = 0,
             ThrottleRetries = false,

@@ -13,8 +13,9 @@ internal sealed class LedgerRollUp(SqliteConnection connection)
     public const int HourMinutes = 60;
 
     /// <summary>
-    /// The age at which an hour is rolled up. Until then, rows keep their batch or job key so that repeated deliveries
-    /// can be deduplicated. Export receivers do not accept usage older than this.
+    /// The age at which an hour's rows are merged. Until then, rows keep their batch or job key so that repeated
+    /// deliveries can be deduplicated. The external billing systems that receive exports do not accept usage older than
+    /// this.
     /// </summary>
     public static readonly TimeSpan Age = TimeSpan.FromDays(40);
 

@@ -109,7 +109,8 @@ internal sealed class LedgerTables : IDisposable
         _pruneEpochs.Run(before.ToUnixTimeMilliseconds());
         if (_prune.Run(MinuteRange.ToMinuteNumber(before), rowsMax) == rowsMax) return true;
 
-        // Delete the roll-up markers last. Otherwise, an hour's remaining rows would be rolled up again.
+        // Delete from the rolled_up table only after the usage rows are gone. Otherwise, an hour's remaining rows would
+        // be rolled up again.
         _pruneJobs.Run(MinuteRange.ToMinuteNumber(before));
         return false;
     }

@@ -9,7 +9,8 @@ public sealed record SqliteLedgerOptions
 
     /// <summary>
     /// Directory that contains <c>ledger.db</c>. Created if it does not exist. Only one process can write to the
-    /// ledger. Required; <c>serve</c> uses <c>DIR/ledger</c>.
+    /// ledger. Required, except with <c>millrace serve</c>, which ignores this setting and always uses <c>ledger</c> in
+    /// its data directory.
     /// </summary>
     [Required] public string Folder { get; init; } = "";
 

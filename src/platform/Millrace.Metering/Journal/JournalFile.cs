@@ -25,7 +25,8 @@ internal sealed unsafe class JournalFile : IDisposable
     public const int PageBytes = 4096;
 
     /// <summary>
-    /// Number of bytes ahead of the writer that are prefaulted, so that the writer does not block on a page fault.
+    /// Number of bytes ahead of the write position that are touched in advance, so that the writer does not block on a
+    /// page fault.
     /// </summary>
     private const int PrefaultBytes = 1024 * 1024;
 
@@ -57,7 +58,7 @@ internal sealed unsafe class JournalFile : IDisposable
     public int Bytes => Volatile.Read(ref _used);
 
     /// <summary>
-    /// Number of bytes remaining, measured from the next position at which a maximum-size frame fits in a page.
+    /// The free space in bytes, excluding the rest of the current page if a maximum-size frame no longer fits in it.
     /// </summary>
     public int RemainingBytes => _length - GetFrameOffset(Bytes, JournalFrame.BytesMax);
 

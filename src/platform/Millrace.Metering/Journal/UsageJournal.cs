@@ -86,7 +86,8 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
     public long Bytes => Volatile.Read(ref _bytesInOtherFiles) + _file.Bytes;
 
     /// <summary>
-    /// Completes when the epoch is registered in a store. From then on, a loss of its records can be detected.
+    /// Completes when the usage ledger or object store has registered this epoch (process run). From then on, missing
+    /// records can be detected.
     /// </summary>
     internal Task Registered => _registered.Task;
 

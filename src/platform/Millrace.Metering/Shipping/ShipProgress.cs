@@ -18,8 +18,8 @@ internal sealed record ShipProgress(long Done, DateTimeOffset Reaches, ShipmentR
 
     /// <summary>
     /// Returns the range of the next shipment, or null if there is nothing to ship. Call this method only if no
-    /// shipment is pending. If the range ends before <paramref name="last"/>, the caller must correct its timestamp
-    /// bound.
+    /// shipment is pending. If the range ends before <paramref name="last"/>, the caller must correct its
+    /// <see cref="ShipmentRange.Reaches"/> value.
     /// </summary>
     /// <param name="last">Sequence number of the last flushed record.</param>
     /// <param name="reaches">Lower bound for the timestamps of all records after <paramref name="last"/>.</param>
@@ -36,7 +36,9 @@ internal sealed record ShipProgress(long Done, DateTimeOffset Reaches, ShipmentR
     /// <summary>Returns a copy that skips the unacknowledged records up to the specified sequence number.</summary>
     public ShipProgress WithDroppedThrough(long through) => this with { Done = through, Cut = null };
 
-    /// <summary>Returns a copy with an advanced timestamp bound if all records have been shipped.</summary>
+    /// <summary>
+    /// Returns a copy with <see cref="Reaches"/> advanced, provided that all records have been shipped.
+    /// </summary>
     /// <param name="last">Sequence number of the last record.</param>
     /// <param name="reaches">Lower bound for the timestamps of all records after <paramref name="last"/>.</param>
     public ShipProgress WithCheckpointTime(long last, DateTimeOffset reaches) =>

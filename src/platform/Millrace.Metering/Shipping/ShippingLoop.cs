@@ -19,8 +19,8 @@ internal sealed partial class ShippingLoop(
     private volatile string? _lastError;
 
     /// <summary>
-    /// Returns the sequence number up to which an epoch's unacknowledged records are dropped for this store to free
-    /// journal space, or null to drop nothing. Invoked before each iteration and again after each drop.
+    /// Decides which records to skip for this store in order to free journal space. Returns the sequence number of the
+    /// last record to skip, or null to skip none. Invoked before each iteration and again after records are skipped.
     /// </summary>
     public Func<EpochJournal, long?> GetDropLimit { get; init; } = _ => null;
 

@@ -8,8 +8,9 @@ namespace Millrace.Queue.Rabbit;
 
 /// <summary>
 /// The poison ledger on a RabbitMQ stream, which serves as both a durable log and a broadcast. Every edge and worker
-/// reads the whole stream and reaches the same verdicts. An added event counts as stored only after it has been read
-/// back. While the stream is unavailable, each process applies its own events locally and publishes them later.
+/// reads the whole stream and therefore blocks the same images. An added event is considered stored only after it has
+/// been read back from the stream. While the stream is unavailable, each process applies its own events locally and
+/// publishes them later.
 /// </summary>
 public sealed class RabbitPoisonLedger : IPoisonLedger, IAsyncDisposable
 {
@@ -40,7 +41,7 @@ public sealed class RabbitPoisonLedger : IPoisonLedger, IAsyncDisposable
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
         ended.Token.ThrowIfCancellationRequested();
         var state = await _replica.AddAsync(happened).WaitAsync(ended.Token);
-        // A process that has just started must read the whole stream before it returns a verdict.
+        // A process that has just started must read the whole stream before it can decide whether an image is allowed.
         await _tail.WaitForInitialSyncAsync().WaitAsync(ended.Token);
         return state.GetVerdictForEvent(happened, _time.GetUtcNow());
     }

@@ -60,7 +60,7 @@ public sealed record RabbitQueueOptions : IValidatableObject
     /// </summary>
     public string? ServerName { get; init; }
 
-    /// <summary>Number of cells in the region. Range: 1 to 256. Default: 4.</summary>
+    /// <summary>Number of cells (queue partitions) in the region. Range: 1 to 256. Default: 4.</summary>
     [Range(1, CellSelector.CellsMax)] public int Cells { get; init; } = 4;
 
     /// <summary>Prefix of all queue names. The cell and lane are appended to it. Default: <c>millrace.v1</c>.</summary>
@@ -143,14 +143,14 @@ public sealed record RabbitQueueOptions : IValidatableObject
 
     /// <summary>
     /// Retention time of the poison ledger stream. Range: 1 hour to 30 days. Default: 25 hours, which is longer than
-    /// the lifetime of a strike.
+    /// the 24 hours for which a crash counts against an image.
     /// </summary>
     [Range(typeof(TimeSpan), "01:00:00", "30.00:00:00")]
     public TimeSpan PoisonAge { get; init; } = TimeSpan.FromHours(25);
 
     /// <summary>
     /// Maximum size of the poison ledger stream, in bytes. The oldest entries are discarded first. Range: 1 MiB to 1
-    /// TiB. Default: 64 MiB (about 150,000 strikes).
+    /// TiB. Default: 64 MiB (about 150,000 recorded crashes).
     /// </summary>
     [Range(1L << 20, 1L << 40)] public long PoisonBytesMax { get; init; } = 64L << 20;
 

@@ -17,8 +17,8 @@ internal sealed class EventTable : IDisposable
         CREATE INDEX events_by_fingerprint ON events (fingerprint, seq)
         """);
 
-    // An expired release is retained while earlier strikes for its fingerprint remain, because the clock that dated
-    // those strikes may have been ahead. The last statement deletes the oldest rows beyond the row limit.
+    // An expired operator release is retained as long as any crash record that it cleared remains, because a record
+    // from a clock that was ahead expires later. The last statement deletes the oldest rows beyond the row limit.
     private const string PruneSql = """
         DELETE FROM events WHERE at_ms <= $before AND NOT is_release;
         DELETE FROM events WHERE at_ms <= $before AND is_release AND NOT EXISTS (

@@ -69,7 +69,7 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
         }
     }
 
-    /// <summary>Waits for the next ticket for a subscriber and counts it against the subscriber's credit.</summary>
+    /// <summary>Waits for the next ticket for a subscriber and counts it toward the subscriber's lease limit.</summary>
     /// <returns>The ticket, or null if the wait is cancelled or the queue is closed.</returns>
     public ValueTask<WaitingTicket?> TakeAsync(LeaseSubscriber subscriber, CancellationToken cancellationToken)
     {
@@ -83,7 +83,7 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
         }
     }
 
-    /// <summary>Frees the subscriber's credit for a ticket that has been removed from the queue.</summary>
+    /// <summary>Decrements the subscriber's lease count after a ticket has been removed from the queue.</summary>
     public void Free(LeaseSubscriber subscriber, Lane lane)
     {
         lock (_lock)
@@ -105,7 +105,7 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
         }
     }
 
-    /// <summary>Assigns tickets to waiting subscribers after a credit has changed.</summary>
+    /// <summary>Assigns tickets to waiting subscribers after a subscriber's lease limit has changed.</summary>
     public void Match()
     {
         lock (_lock) MatchAll();

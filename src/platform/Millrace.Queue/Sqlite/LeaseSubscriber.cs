@@ -2,7 +2,7 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Queue.Sqlite;
 
-/// <summary>The credit and lease counts of one lease stream. Guarded by the dispatcher's lock.</summary>
+/// <summary>Tracks how many leases one consumer holds and may hold. Guarded by the dispatcher's lock.</summary>
 /// <param name="wanted">The lanes to lease from.</param>
 /// <param name="credit">The limit on concurrent leases.</param>
 internal sealed class LeaseSubscriber(IReadOnlyList<Lane> wanted, LeaseCredit credit)
@@ -16,7 +16,7 @@ internal sealed class LeaseSubscriber(IReadOnlyList<Lane> wanted, LeaseCredit cr
     /// <summary>The pending request for a ticket. It completes with null on cancellation or shutdown.</summary>
     public TaskCompletionSource<WaitingTicket?>? PendingRequest { get; set; }
 
-    /// <summary>Takes the next ticket. Returns null if the credit is exhausted or no ticket is eligible.</summary>
+    /// <summary>Takes the next ticket. Returns null if the lease limit is reached or no ticket is eligible.</summary>
     public WaitingTicket? TryTake(LaneBuffer[] lanes)
     {
         var places = credit.Tickets;

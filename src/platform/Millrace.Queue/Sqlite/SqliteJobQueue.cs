@@ -184,7 +184,8 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
         }
         catch (ObjectDisposedException) when (_dispatcher.IsClosed)
         {
-            // The queue was closed. The ticket remains on disk, and the stream ends at its next request.
+            // The queue was closed. The ticket remains on disk, and the lease stream ends when the consumer requests
+            // the next ticket.
         }
         return null;
     }

@@ -9,7 +9,7 @@ namespace Millrace.Queue.Sqlite;
 
 /// <summary>
 /// The embedded poison ledger for a single process. Events are stored in <c>poison.db</c> and replayed into a
-/// <see cref="PoisonState"/> at startup. Verdicts are computed from memory without blocking.
+/// <see cref="PoisonState"/> at startup. Queries are served from memory without blocking.
 /// </summary>
 public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, IAsyncDisposable
 {

@@ -12,7 +12,7 @@ public sealed record SqliteQueueOptions
 
     /// <summary>
     /// Directory for <c>queue.db</c> and <c>poison.db</c>. It is created if it does not exist, and only one process can
-    /// use it at a time. Required.
+    /// use it at a time. <c>millrace serve</c> ignores this setting and always uses <c>queue</c> in its data directory.
     /// </summary>
     [Required] public string Folder { get; init; } = "";
 

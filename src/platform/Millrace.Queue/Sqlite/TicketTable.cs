@@ -42,7 +42,8 @@ internal sealed class TicketTable : IDisposable
     }
 
     /// <summary>
-    /// Returns all tickets in order, after parking any whose lane is not a durable lane in this build.
+    /// Returns all tickets in order. Tickets whose lane is not a durable lane in this build are first moved to the
+    /// <c>parked</c> table.
     /// </summary>
     public List<StoredTicket> Load()
     {
@@ -66,7 +67,8 @@ internal sealed class TicketTable : IDisposable
     }
 
     /// <summary>
-    /// Increments a ticket's delivery count and returns the ticket. An unreadable ticket is parked instead.
+    /// Increments a ticket's delivery count and returns the ticket. An unreadable ticket is moved to the <c>parked</c>
+    /// table instead.
     /// </summary>
     public MarkedTicket MarkDelivered(long order)
     {

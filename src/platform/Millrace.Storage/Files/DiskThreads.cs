@@ -10,9 +10,9 @@ internal sealed class DiskThreads : IDisposable
 {
     private const int StackBytes = 512 * 1024;
 
-    // RunAsync bounds the queue. Post bypasses the bound, but only to clean up after an admitted call. A monitor is
-    // used because BlockingCollection spins before blocking, which costs 10% of the server's CPU time under a durable
-    // job workload.
+    // RunAsync limits the queue length. Post ignores the limit, but is used only to clean up after an operation that
+    // was already accepted. A monitor is used because BlockingCollection spins before blocking, which costs 10% of the
+    // server's CPU time under a durable job workload.
     private readonly Queue<Action> _waiting = new();
     private bool _isDisposed;
     private readonly int _waitingMax;

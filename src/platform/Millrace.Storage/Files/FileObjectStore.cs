@@ -124,7 +124,8 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
             + "another location, where the older version can still read it.");
     }
 
-    // A file that is being written is protected by both its lock and its age. Either one prevents deletion.
+    // A file that is still being written is never deleted, because it is both locked and too recent. Either condition
+    // alone is sufficient.
     private int Sweep(int folder)
     {
         var old = _files.ListOlderThan(folder, _time.GetUtcNow() - _options.OrphanAge);

@@ -9,7 +9,8 @@ public sealed record FileObjectStoreOptions
 
     /// <summary>
     /// Directory in which objects are stored, created if necessary. Multiple processes running as the same user can
-    /// share it. Required; <c>serve</c> uses <c>DIR/objects</c>.
+    /// share it. Required, except with <c>millrace serve</c>, which ignores this setting and always uses <c>objects</c>
+    /// in its data directory.
     /// </summary>
     [Required] public string Folder { get; init; } = "";
 

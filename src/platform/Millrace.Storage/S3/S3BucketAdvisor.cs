@@ -10,7 +10,7 @@ internal static class S3BucketAdvisor
     public static async Task<IReadOnlyList<string>> GetWarningsAsync(
         IAmazonS3 client, S3ObjectStoreOptions options, CancellationToken cancellationToken)
     {
-        // Versioning is intended in a write-once archive.
+        // In a write-once archive, versioning is enabled deliberately and needs no warning.
         if (options.WriteOnce || !await IsVersioningEnabledAsync(client, options, cancellationToken)) return [];
         if (await GetLifecycleRulesAsync(client, options, cancellationToken) is not { } rules
             || rules.Exists(ExpiresOldVersions))

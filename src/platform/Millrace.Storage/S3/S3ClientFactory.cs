@@ -18,7 +18,7 @@ internal static class S3ClientFactory
             ConnectTimeout = options.ConnectTimeout,
             MaxConnectionsPerServer = options.ConnectionsMax,
 
-            // Disable the SDK's retries and timeout, because StoreRetries handles both.
+            // Disable the SDK's retries and timeout, because StoreRetryPolicy handles both.
             MaxErrorRetry = 0,
             MaxStaleConnectionRetries = 0,
             Timeout = System.Threading.Timeout.InfiniteTimeSpan,

@@ -37,7 +37,8 @@ internal sealed class S3Probe(
         for (var race = 0; race < Races && !options.AllowRacingCreates; race++) await RaceAsync(cancellationToken);
     }
 
-    // A winner that had to retry may not know that it won, so zero winners is acceptable. Two or more is a failure.
+    // At most one of the concurrent writes may report success. None is also acceptable, because a write that succeeded
+    // and was then retried reports that the object already exists.
     private async Task RaceAsync(CancellationToken cancellationToken)
     {
         var name = CreateProbeKey();
@@ -70,7 +71,8 @@ internal sealed class S3Probe(
         }
     }
 
-    // Cloudflare R2 accepts one write per key per second and returns 429 for the rest, which counts as losing the race.
+    // Cloudflare R2 accepts one write per key per second and returns 429 for the rest. Such a response is treated as a
+    // write that did not create the object.
     private async Task<bool> RaceAsync(string name, string text, InactivityTimeout silence)
     {
         try

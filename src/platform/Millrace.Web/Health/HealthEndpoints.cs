@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Millrace.Web.Health;
 
-/// <summary>The liveness and readiness endpoints of every role.</summary>
+/// <summary>The liveness and readiness endpoints that every Millrace service provides.</summary>
 public static class HealthEndpoints
 {
     /// <summary>
@@ -23,7 +23,9 @@ public static class HealthEndpoints
     public static void MapBackgroundHealth(this IEndpointRouteBuilder routes, Func<string?> getNotReadyReason) =>
         Map(routes, [HttpMethods.Get], context => WriteReadinessAsync(context, getNotReadyReason()), []);
 
-    /// <summary>Responds with 503 and the reason as plain text, or with 200 if there is no reason.</summary>
+    /// <summary>
+    /// Responds with 200 if the service is ready (the reason is null), or with 503 and the reason as plain text.
+    /// </summary>
     public static Task WriteReadinessAsync(HttpContext context, string? notReadyReason)
     {
         if (notReadyReason is null) return WriteOkAsync(context);
@@ -31,7 +33,9 @@ public static class HealthEndpoints
         return WriteAsync(context, "text/plain; charset=utf-8", Encoding.UTF8.GetBytes(notReadyReason + "\n"));
     }
 
-    /// <summary>Responds with the problem, or with 200 if there is no problem.</summary>
+    /// <summary>
+    /// Responds with 200 if the service is ready (<paramref name="problem"/> is null), or with the given error.
+    /// </summary>
     public static Task WriteReadinessAsync(HttpContext context, Problem? problem) =>
         problem is null ? WriteOkAsync(context) : ProblemWriter.WriteAsync(context, problem);
 

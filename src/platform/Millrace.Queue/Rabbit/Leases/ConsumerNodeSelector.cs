@@ -12,7 +12,9 @@ namespace Millrace.Queue.Rabbit.Leases;
 internal sealed class ConsumerNodeSelector<T>(int first, TimeProvider time)
     where T : class
 {
-    /// <summary>How long a suspect node is skipped. Its replica may have recovered after this time.</summary>
+    /// <summary>
+    /// How long a node that appears to drop deliveries is skipped. Its replica may have recovered after this time.
+    /// </summary>
     public static readonly TimeSpan SuspectDuration = TimeSpan.FromMinutes(10);
 
     /// <summary>

@@ -3,7 +3,7 @@ using Millrace.Core.Tickets;
 namespace Millrace.Queue.Rabbit.Leases;
 
 /// <summary>
-/// Buffers prefetched deliveries until the worker leases them, within the worker's credit. Lanes are selected by
+/// Buffers prefetched deliveries until the worker has capacity to lease them. Lanes are selected by
 /// <see cref="LaneScheduler"/>, and the cells of a lane are served round-robin.
 /// </summary>
 /// <param name="cells">The number of cells.</param>
@@ -38,8 +38,10 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
         }
     }
 
-    /// <summary>Takes the next lease. Returns null if the credit is exhausted or no ticket is eligible.</summary>
-    /// <param name="places">The worker's current credit.</param>
+    /// <summary>
+    /// Takes the next lease. Returns null if the worker is at its lease limit or no ticket is eligible.
+    /// </summary>
+    /// <param name="places">The maximum number of leases that the worker can currently hold.</param>
     public RabbitLease? TryTake(int places)
     {
         lock (_lock)

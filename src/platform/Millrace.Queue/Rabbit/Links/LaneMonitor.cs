@@ -43,8 +43,8 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
     }
 
     /// <summary>
-    /// How long every poll has found ready messages, up to the last poll. Zero if the queue is empty or no recent poll
-    /// succeeded, which happens when the queue has no leader.
+    /// How long the queue has continuously had ready messages, as of the last poll. Zero if the queue is empty or no
+    /// recent poll succeeded, which happens when the queue has no leader.
     /// </summary>
     public TimeSpan BacklogDuration
     {

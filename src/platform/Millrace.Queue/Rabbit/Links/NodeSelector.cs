@@ -17,7 +17,8 @@ internal readonly record struct NodePublishState(bool IsUsable, TimeSpan Pace);
 internal static class NodeSelector
 {
     /// <summary>
-    /// One in this many messages is a probe. The value is prime so that it does not align with the rotation of cells.
+    /// One in this many messages is sent through another node to measure its latency. The value is prime so that these
+    /// messages do not always fall on the same cell.
     /// </summary>
     public const int ProbeInterval = 17;
 

@@ -87,7 +87,8 @@ public sealed partial class RabbitBroker : IAsyncDisposable
         var turn = (uint)Interlocked.Increment(ref _turn);
         var sessions = Array.ConvertAll(_nodes, node => node.Session is { IsBlocked: false } session ? session : null);
         var paces = Array.ConvertAll(_nodes, node => node.GetConfirmLatency(queue));
-        // A node with an overdue confirm does not need to be probed, because that confirm will signal its recovery.
+        // Prefer nodes without an overdue publisher confirm. The other nodes need no test messages, because the arrival
+        // of the overdue confirm shows that they have recovered.
         return Choose(session => session != not, pace => pace < _options.ConfirmTimeout)
             ?? Choose(session => session != not, _ => true)
             ?? Choose(_ => true, _ => true);

@@ -20,11 +20,11 @@ internal sealed class PoisonReplica(PoisonRules rules)
     private bool _isCaughtUp;
     private int _reading;
 
-    /// <summary>The state from which verdicts are computed, including pending local events.</summary>
+    /// <summary>The current crash records, including local events that have not been stored yet.</summary>
     public PoisonState Known => _known;
 
     /// <summary>Applies a local event and keeps it pending until it is read back from the stream.</summary>
-    /// <returns>The first stored state that includes the event.</returns>
+    /// <returns>The state of the stream immediately after the event was stored.</returns>
     /// <exception cref="IOException">
     /// Too many events are pending. The event applies only locally, until the stream is available again.
     /// </exception>
@@ -94,7 +94,8 @@ internal sealed class PoisonReplica(PoisonRules rules)
             if (reading != _reading) return;
             _stored = _stored.Apply(happened);
             _pending.Remove(happened.EventId, out var pending);
-            // Local events were applied ahead of the stream. Switch to the stream's order so that all processes agree.
+            // Local events were applied before they appeared in the stream. Once none are pending, use the state built
+            // in stream order, so that all processes agree.
             _known = _isCaughtUp && _pending.Count == 0 ? _stored : _known.Apply(happened);
             pending?.Stored.SetResult(_stored);
         }
