@@ -118,9 +118,9 @@ public sealed record ServiceOptions
 
     /// <summary>
     /// Directory for the response counts behind the availability figures. It is created if missing and must not be
-    /// shared with another process. Default: <c>answers</c> in the data directory for <c>serve</c>, the usage
-    /// recorder's directory for an edge or worker, and the SQLite file's directory for management. Otherwise, the
-    /// counts are not saved.
+    /// shared with another process. <c>millrace serve</c> always uses <c>answers</c> in its data directory, and
+    /// management on SQLite always uses the database file's directory. Default: the usage journal's directory for an
+    /// edge or worker. Otherwise, the counts are not saved.
     /// </summary>
     public string? Folder { get; init; }
 
