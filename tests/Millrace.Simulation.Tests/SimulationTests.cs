@@ -14,6 +14,7 @@ public sealed class SimulationTests
     public static TheoryData<PlantedBug> Bugs => [.. Enum.GetValues<PlantedBug>().Except([PlantedBug.None])];
 
     [Fact]
+    [Trait("Length", "slow")]
     public void Sweep_WithoutPlantedBug_ViolatesNoInvariant()
     {
         var result = Sweep.Run(Sweep.FirstSeed, Seeds, PlantedBug.None, Cancel);
@@ -34,6 +35,7 @@ public sealed class SimulationTests
 
     [Theory]
     [MemberData(nameof(Bugs))]
+    [Trait("Length", "slow")]
     public void Sweep_WithPlantedBug_FindsItWithin1000Seeds(PlantedBug bug)
     {
         var result = Sweep.Run(Sweep.FirstSeed, BugSeeds, bug, Cancel);

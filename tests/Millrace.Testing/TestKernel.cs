@@ -31,8 +31,27 @@ internal static class TestKernel
     /// <summary>Starts one kernel in the same way as the pool does.</summary>
     public static Task<KernelProcess> StartAsync(
         string kernelPath, CancellationToken cancellationToken, ImageLimits? limits = null, string? faults = "1") =>
+        StartAsync(KernelProgram.Find(kernelPath), limits, faults, cancellationToken);
+
+    /// <summary>
+    /// Starts a kernel whose <c>/proc</c> entries an ordinary user can read. A kernel is not dumpable, so those entries
+    /// belong to root. This one runs in a user namespace in which the current user is root, without capabilities.
+    /// </summary>
+    public static Task<KernelProcess> StartInspectableAsync(string kernelPath, CancellationToken cancellationToken)
+    {
+        var kernel = KernelProgram.Find(kernelPath);
+        string[] arguments =
+        [
+            "--map-root-user", "/usr/bin/setpriv", "--bounding-set=-all", "--inh-caps=-all", kernel.Path,
+            .. kernel.Arguments,
+        ];
+        return StartAsync(new KernelProgram("/usr/bin/unshare", arguments), null, "1", cancellationToken);
+    }
+
+    private static Task<KernelProcess> StartAsync(
+        KernelProgram program, ImageLimits? limits, string? faults, CancellationToken cancellationToken) =>
         KernelProcess.StartAsync(
-            KernelProgram.Find(kernelPath), new KernelSettings { Limits = limits ?? new ImageLimits() },
+            program, new KernelSettings { Limits = limits ?? new ImageLimits() },
             KernelEnvironment.GetVariables(faults), imageBytesMax: 256 << 20, TimeSpan.FromSeconds(60),
             MemoryCgroup.Current, TimeProvider.System, cancellationToken);
 }

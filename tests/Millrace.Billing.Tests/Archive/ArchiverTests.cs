@@ -108,6 +108,7 @@ public sealed class ArchiverTests : IDisposable
     }
 
     [Fact]
+    [Trait("Length", "slow")]
     public async Task Archive_WhenResumedAfterACrashAtEachStep_LosesNothing()
     {
         await SeedBilledMonthAsync();

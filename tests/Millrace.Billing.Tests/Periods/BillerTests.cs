@@ -271,6 +271,7 @@ public sealed class BillerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Length", "slow")]
     public async Task Bill_WhenResumedAfterACrashAtEachStep_ProducesIdenticalBytes()
     {
         var expected = await BillWithFailureAsync(null);

@@ -17,6 +17,8 @@ public sealed class ImgproxyCompatibleService : IAsyncLifetime
     public async ValueTask InitializeAsync() => Service = await Service.StartAsync(
         [], "{}", ("IMGPROXY_KEY", Key), ("IMGPROXY_SALT", Salt), ("IMGPROXY_AUTO_WEBP", "true"),
         ("IMGPROXY_AUTO_AVIF", "true"), ("IMGPROXY_ENABLE_CLIENT_HINTS", "true"),
+        // On a busy machine, a disk read can exceed the default timeout and count as a cache miss.
+        ("Pictures__Cache__ReadTimeout", "00:00:10"),
         ("IMGPROXY_LOCAL_FILESYSTEM_ROOT", Path.GetDirectoryName(TestFiles.PhotoPath("photo.jpg"))!));
 
     public async ValueTask DisposeAsync() => await Service.DisposeAsync();

@@ -25,6 +25,7 @@ public sealed partial class FirstStartTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Length", "slow")]
     public async Task Serve_KilledAtEachStepOfFirstStartup_StillPrintsAWorkingKey()
     {
         using var data = new TemporaryDirectory();

@@ -57,6 +57,7 @@ public sealed class JobTests
     }
 
     [Fact]
+    [Trait("Length", "slow")]
     public async Task AcceptedJobs_WhenTheServerIsKilledAtRandom_AllSucceed()
     {
         // With one more round, a job that is running during every crash would reach its attempt limit.

@@ -33,13 +33,32 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
 
     // A file watcher on the working directory could end up watching every stored object below it.
     [Fact]
-    public void Serve_WatchesNoDirectories()
+    public async Task Serve_WatchesNoDirectories()
     {
-        var open = Directory.EnumerateFileSystemEntries($"/proc/{_service.Process.Id}/fd")
-            .Select(link => new FileInfo(link).LinkTarget).ToList();
+        // Only root can list the server's file descriptors, so look for the thread that a watcher starts.
+        const string watcherThread = ".NET File Watch";
+        using var directory = new TemporaryDirectory();
+        using var watcher = new FileSystemWatcher(directory.Path) { EnableRaisingEvents = true };
+        await Wait.UntilAsync(
+            () => GetThreadNames(Environment.ProcessId).Contains(watcherThread), "a watcher's thread has this name");
 
-        Assert.Contains(open, target => target?.StartsWith("socket:", StringComparison.Ordinal) ?? false);
-        Assert.DoesNotContain("anon_inode:inotify", open);
+        Assert.DoesNotContain(watcherThread, GetThreadNames(_service.Process.Id));
+
+        static List<string> GetThreadNames(int process) =>
+            [.. Directory.GetDirectories($"/proc/{process}/task").Select(ReadThreadName)];
+
+        static string ReadThreadName(string task)
+        {
+            try
+            {
+                return File.ReadAllText(Path.Combine(task, "comm")).TrimEnd();
+            }
+            catch (IOException)
+            {
+                // The thread has exited.
+                return "";
+            }
+        }
     }
 
     [Fact]

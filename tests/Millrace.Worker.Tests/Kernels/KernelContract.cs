@@ -47,6 +47,8 @@ public abstract class KernelContract : IAsyncLifetime
     [Fact]
     public async Task Start_WhenReady_HasTwoSocketsAndNoSecrets()
     {
+        await _kernel.DisposeAsync();
+        _kernel = await TestKernel.StartInspectableAsync(Path, Cancel);
         await ConvertAsync(TestFiles.Photo("p16-fossa.jpg"), "width=50");
 
         var variables = File.ReadAllText($"/proc/{_kernel.ProcessId}/environ")
@@ -170,6 +172,7 @@ public abstract class KernelContract : IAsyncLifetime
 }
 
 /// <summary>Runs the contract tests against the kernel as a regular .NET process.</summary>
+[Trait("Length", "slow")]
 public sealed class ManagedKernelTests : KernelContract
 {
     protected override string Path => TestFiles.ManagedFaultyKernel;
