@@ -29,7 +29,8 @@ internal sealed class TicketWriter(IJobQueue queue, IOptions<SenderOptions> opti
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException("Enqueuing the ticket timed out. The ticket might still have been stored.");
+            throw new TimeoutException(
+                "Adding the webhook to the queue timed out. The webhook might still have been queued.");
         }
     }
 

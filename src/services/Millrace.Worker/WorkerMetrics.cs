@@ -19,7 +19,7 @@ public sealed class WorkerMetrics
     {
         _meter = factory.Create("Millrace.Worker");
         _queueWait = _meter.CreateHistogram<double>(
-            "millrace.worker.queue.wait", "s", "Time an image waited for a kernel.");
+            "millrace.worker.queue.wait", "s", "Time an image waited for a free decoder process (kernel).");
         _conversion = _meter.CreateHistogram<double>(
             "millrace.worker.conversion.duration", "s",
             "Time spent converting in kernels, by source format, output format and outcome.");

@@ -305,7 +305,7 @@ public sealed class LeaseLoopTests
         await using var worker = await RunningWorker.StartAsync(
             prepare: worker => worker.Queue.Break(streams: int.MaxValue));
 
-        await UntilAsync(() => worker.Health.NotReadyReason == "The lease stream failed.");
+        await UntilAsync(() => worker.Health.NotReadyReason == "Reading from the queue failed.");
     }
 
     [Fact]

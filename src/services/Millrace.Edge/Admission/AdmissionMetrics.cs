@@ -32,7 +32,7 @@ internal sealed class AdmissionMetrics
     public void RegisterGauges(Func<int> tenants, Func<int> edges)
     {
         _meter.CreateObservableUpDownCounter("millrace.admission.tenants", tenants, "{tenant}",
-            "Tenants that have a request in flight or a partially used rate limit.");
+            "Tenants that have a request in flight or recent requests that still count against their rate limit.");
         _meter.CreateObservableGauge("millrace.admission.edges", edges, "{edge}",
             "Number of edges across which tenant limits are divided.");
     }

@@ -25,14 +25,15 @@ internal sealed class DispatchMetrics
         _tickets = _meter.CreateCounter<long>("millrace.dispatch.tickets", "{ticket}", "Tickets enqueued, by lane.")
             .InitializeToZero("lane", Lanes.Images.Select(lane => lane.Name()));
         _retries = _meter.CreateCounter<long>(
-            "millrace.dispatch.retries", "{ticket}", "Tickets enqueued as retries, by cause.")
+            "millrace.dispatch.retries", "{ticket}", "Conversions that were queued again for a retry, by cause.")
             .InitializeToZero("cause", "worker_lost", "no_outcome");
         _hedges = _meter.CreateCounter<long>(
-            "millrace.dispatch.hedges", "{ticket}", "Hedge tickets sent for slow or delayed conversions, by cause.")
+            "millrace.dispatch.hedges", "{ticket}",
+            "Duplicate (hedged) attempts queued for slow or delayed conversions, by cause.")
             .InitializeToZero("cause", "slow", "overtaken");
         _hedgeWins = _meter.CreateCounter<long>(
             "millrace.dispatch.hedge_wins", "{ticket}",
-            "Hedges that finished before the original ticket.").InitializeToZero();
+            "Duplicate (hedged) conversion attempts that finished before the original attempt.").InitializeToZero();
         _expired = _meter.CreateCounter<long>(
             "millrace.dispatch.expired", "{request}", "Requests that timed out without a result.").InitializeToZero();
         _gateWaits = _meter.CreateCounter<long>(

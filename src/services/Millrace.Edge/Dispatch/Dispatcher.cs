@@ -98,7 +98,7 @@ internal sealed partial class Dispatcher : IConverter
     public void Add(OpenConversion conversion)
     {
         if (!_all.TryAdd(conversion.Order.Id, conversion))
-            throw new ArgumentException("A conversion with the same ID is already open.");
+            throw new ArgumentException("A conversion with the same ID is already in progress.");
     }
 
     public void Remove(Guid id) => _all.TryRemove(id, out _);
@@ -191,7 +191,7 @@ internal sealed partial class Dispatcher : IConverter
 
     private OpenConversion? Find(Guid id) => _all.GetValueOrDefault(id);
 
-    [LoggerMessage(3035, LogLevel.Warning, "Timed out enqueuing the ticket for job {Job}. Unhealthy cells: {Cells}.")]
+    [LoggerMessage(3035, LogLevel.Warning, "Timed out adding job {Job} to the queue. Unhealthy queue cells: {Cells}.")]
     private partial void LogUnavailable(Guid job, string cells);
 
     [LoggerMessage(

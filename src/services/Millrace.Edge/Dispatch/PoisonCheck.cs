@@ -135,6 +135,7 @@ internal sealed partial class PoisonCheck(
     [LoggerMessage(3030, LogLevel.Warning, "Worker {Worker} was lost while converting the image for job {Job}.")]
     private partial void LogStrike(Guid job, string worker);
 
-    [LoggerMessage(3031, LogLevel.Error, "Could not write the strike for job {Job} to the poison ledger: {Reason}")]
+    [LoggerMessage(3031, LogLevel.Error,
+        "Could not record that the image of job {Job} may have crashed a worker: {Reason}")]
     private partial void LogStrikeLost(Guid job, string reason);
 }

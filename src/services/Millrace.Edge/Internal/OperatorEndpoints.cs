@@ -49,7 +49,7 @@ internal sealed partial class OperatorEndpoints(
         var name = context.Request.Headers[Operator].ToString();
         if (text.Length is 0 or > Fingerprint.LengthMax || !text.All(c => c == '/' || char.IsAsciiHexDigitLower(c)))
         {
-            await RejectAsync(context, "The fingerprint is not valid.");
+            await RejectAsync(context, "The image fingerprint is not valid.");
             return;
         }
         if (name.Length is 0 or > OperatorLengthMax)
@@ -113,6 +113,7 @@ internal sealed partial class OperatorEndpoints(
         return context.Response.WriteAsync(reason + "\n", context.RequestAborted);
     }
 
-    [LoggerMessage(3044, LogLevel.Information, "Fingerprint {Fingerprint} was released by {Operator}.")]
+    [LoggerMessage(3044, LogLevel.Information,
+        "The image with fingerprint {Fingerprint} was released from quarantine by {Operator}.")]
     private partial void LogReleased(string fingerprint, string @operator);
 }

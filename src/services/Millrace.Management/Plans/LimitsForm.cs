@@ -14,7 +14,9 @@ internal sealed record LimitsForm
     [Description("Maximum number of requests in a burst after an idle period. Minimum: 1.")]
     public required int Burst { get; init; }
 
-    [Description("Maximum number of concurrent conversions in each of the interactive and heavy lanes. Minimum: 1.")]
+    [Description(
+        "Maximum number of concurrent conversions. Interactive and heavy conversions are counted separately. "
+        + "Minimum: 1.")]
     public required int InFlight { get; init; }
 
     [Description("Maximum number of accepted but unfinished durable jobs. Minimum: 1.")]
@@ -26,7 +28,7 @@ internal sealed record LimitsForm
     [Description("Maximum number of pixels in an image, summed over all frames. Minimum: 1.")]
     public required long PixelsMax { get; init; }
 
-    [Description("Allowed lanes: one or more of interactive, heavy and bulk.")]
+    [Description("Allowed request types (lanes): one or more of interactive, heavy and bulk.")]
     public required IReadOnlyList<string> Lanes { get; init; }
 
     [Description("Retention period for the source images and results of durable jobs, in seconds. Minimum: 1.")]
@@ -87,7 +89,7 @@ internal sealed record OverridesForm
     [Description("Overrides the plan's maximum number of pixels per image. Null uses the plan's value.")]
     public long? PixelsMax { get; init; }
 
-    [Description("Overrides the plan's allowed lanes. Null uses the plan's value.")]
+    [Description("Overrides the plan's allowed request types (lanes). Null uses the plan's value.")]
     public IReadOnlyList<string>? Lanes { get; init; }
 
     [Description("Overrides the plan's retention period in seconds. Null uses the plan's value.")]

@@ -237,7 +237,7 @@ internal sealed partial class DeliveryHandler(
         _ => "All delivery attempts failed.",
     };
 
-    [LoggerMessage(6010, LogLevel.Error, "Discarding the webhook ticket for job {Job}: the job has no {Missing}")]
+    [LoggerMessage(6010, LogLevel.Error, "Discarding the queued webhook for job {Job}: the job has no {Missing}")]
     private partial void LogNothingToTell(Guid job, string missing);
 
     [LoggerMessage(6011, LogLevel.Warning,

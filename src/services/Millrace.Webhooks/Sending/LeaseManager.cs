@@ -89,9 +89,10 @@ internal sealed partial class LeaseManager(
     }
 
     [LoggerMessage(6020, LogLevel.Warning,
-        "Processing the webhook for job {Job} failed on queue delivery {Deliveries}; it will be retried")]
+        "Processing the webhook for job {Job} failed on attempt {Deliveries}; it will be retried")]
     private partial void LogFault(Guid job, int deliveries, Exception exception);
 
-    [LoggerMessage(6021, LogLevel.Warning, "The lease on the webhook for job {Job} was lost; it will be retried")]
+    [LoggerMessage(6021, LogLevel.Warning,
+        "This sender lost its reservation of the queued webhook for job {Job}; the webhook will be retried")]
     private partial void LogLost(Guid job, Exception exception);
 }

@@ -105,11 +105,13 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
                 leased = true;
                 StartProcessing(lease);
             }
-            if (!stopping.IsCancellationRequested) ReportFailure("The webhook lease stream ended unexpectedly.", null);
+            if (!stopping.IsCancellationRequested)
+                ReportFailure("The stream of webhooks from the queue ended unexpectedly.", null);
         }
         catch (Exception exception)
         {
-            if (!stopping.IsCancellationRequested) ReportFailure("The webhook lease stream failed.", exception);
+            if (!stopping.IsCancellationRequested)
+                ReportFailure("Receiving webhooks from the queue failed.", exception);
         }
         return leased;
     }

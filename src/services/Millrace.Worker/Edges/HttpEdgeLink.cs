@@ -235,10 +235,12 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         + "(logged at most once per minute)")]
     private partial void LogSecretRefused(string edge);
 
-    [LoggerMessage(2031, LogLevel.Warning, "Dropped ticket {Ticket}: '{Source}' is not an allowed edge address")]
+    [LoggerMessage(2031, LogLevel.Warning,
+        "Dropped queued conversion {Ticket}: '{Source}' is not an allowed edge address")]
     private partial void LogNoAddress(Guid ticket, string source);
 
     [LoggerMessage(2032, LogLevel.Debug,
-        "Could not release the claim on ticket {Ticket} at edge {Edge} over HTTP; using the session instead")]
+        "Could not notify edge {Edge} over HTTP that this worker gave up conversion {Ticket}; using the WebSocket "
+        + "session instead")]
     private partial void LogNotGivenUp(Guid ticket, string edge);
 }

@@ -24,7 +24,11 @@ internal static class SourceResponseReader
         var watermark = total - source;
         var isSound = remaining is not null
             && source >= 0 && source <= limits.BytesMax && watermark >= 0 && watermark <= limits.BytesMax;
-        if (!isSound) throw new IOException("The edge's response has missing or out-of-range length or time headers.");
+        if (!isSound)
+        {
+            throw new IOException(
+                "The edge's response does not have valid headers for the image size and the remaining time.");
+        }
         return await ReadAsync(
             response, (int)source!, (int)watermark!, TimeSpan.FromMilliseconds(remaining!.Value), cancellationToken);
     }

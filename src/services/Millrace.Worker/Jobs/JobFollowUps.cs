@@ -18,7 +18,7 @@ internal sealed class JobFollowUps(IJobQueue queue, Jitter jitter, IOptions<JobO
     {
         var ticket = JobTickets.CreateWebhook(record, SelectCell(record.Tenant), time.GetUtcNow());
         if (await EnqueueAsync(ticket, cancellationToken) != EnqueueOutcome.Stored)
-            throw new IOException("The webhook ticket could not be enqueued because the queue is full.");
+            throw new IOException("The webhook could not be enqueued because the queue is full.");
     }
 
     /// <summary>
@@ -66,7 +66,8 @@ internal sealed class JobFollowUps(IJobQueue queue, Jitter jitter, IOptions<JobO
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException("Enqueueing the ticket timed out. The ticket may still have been stored.");
+            throw new TimeoutException(
+                "Adding the message to the queue timed out. The message might still have been queued.");
         }
     }
 

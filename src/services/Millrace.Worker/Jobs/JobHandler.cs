@@ -247,18 +247,20 @@ internal sealed partial class JobHandler(
     }
 
     [LoggerMessage(2050, LogLevel.Warning,
-        "Requeued job {Job} on delivery {Deliveries} because the object store or the queue failed")]
+        "Requeued job {Job} because the object store or the queue failed (received {Deliveries} times so far)")]
     private partial void LogAgain(Guid job, int deliveries, Exception exception);
 
     [LoggerMessage(2051, LogLevel.Debug, "Job {Job} already has an outcome; deleting the results of this attempt")]
     private partial void LogSecond(Guid job);
 
     [LoggerMessage(2052, LogLevel.Warning,
-        "Job {Job} hit the service failure {Failure} on delivery {Deliveries}; retrying without counting the attempt")]
+        "Job {Job} was interrupted by the server-side error {Failure} (received {Deliveries} times so far); "
+        + "retrying without counting the attempt")]
     private partial void LogFault(Guid job, ConversionFailure failure, int deliveries);
 
     [LoggerMessage(2055, LogLevel.Warning,
-        "Could not revert the start count {Start} of job {Job} after a service failure; the attempt is counted")]
+        "Attempt {Start} of job {Job} failed because of a server-side error, but still counts toward the job's "
+        + "attempt limit because the count could not be updated")]
     private partial void LogNotExcused(Guid job, int start, Exception exception);
 
     [LoggerMessage(2053, LogLevel.Error, "Job {Job} failed permanently after {Starts} attempts: {Failure}")]
@@ -268,6 +270,6 @@ internal sealed partial class JobHandler(
     private partial void LogExpired(Guid job);
 
     [LoggerMessage(2054, LogLevel.Information,
-        "Dropped the ticket for job {Job} because the job was never accepted or has been deleted")]
+        "Removed job {Job} from the queue because the job was never accepted or has been deleted")]
     private partial void LogUnaccepted(Guid job);
 }

@@ -97,8 +97,8 @@ internal sealed partial class KernelSlots
     }
 
     [LoggerMessage(2023, LogLevel.Warning,
-        "Edges report this worker as {Pace:0.#} times slower than the fleet median; limiting it to {Tickets} "
-        + "concurrent tickets")]
+        "Edges report this worker as {Pace:0.#} times slower than the median of all workers; limiting it to "
+        + "{Tickets} concurrent conversions")]
     private partial void LogSlow(double pace, int tickets);
 
     [LoggerMessage(2024, LogLevel.Information,

@@ -192,17 +192,19 @@ internal sealed partial class LeaseHandler(
         wait < ShortestWait ? ShortestWait : wait > LongestWait ? LongestWait : wait;
 
     [LoggerMessage(2010, LogLevel.Warning,
-        "This worker does not process lane {Lane}; requeuing its tickets with a delay of {Delay} "
-        + "(logged at most once per minute)")]
+        "This worker does not process {Lane} requests; requeuing them with a delay of {Delay} (logged at most "
+        + "once per minute)")]
     private partial void LogForeign(string lane, TimeSpan delay);
 
-    [LoggerMessage(2011, LogLevel.Warning, "The transform of ticket {Ticket} could not be parsed")]
+    [LoggerMessage(2011, LogLevel.Warning, "The transform of queued conversion {Ticket} could not be parsed")]
     private partial void LogNoTransform(Guid ticket);
 
     [LoggerMessage(2012, LogLevel.Warning,
-        "Dropped ticket {Ticket} after {Deliveries} deliveries because its edge was unreachable")]
+        "Dropped queued conversion {Ticket} after {Deliveries} attempts because its edge was unreachable")]
     private partial void LogDropped(Guid ticket, int deliveries);
 
-    [LoggerMessage(2013, LogLevel.Debug, "The lease on ticket {Ticket} was lost before it could be completed")]
+    [LoggerMessage(2013, LogLevel.Debug,
+        "This worker lost its reservation of queued conversion {Ticket} before it could mark the conversion as "
+        + "complete")]
     private partial void LogLeaseLost(Guid ticket);
 }

@@ -10,7 +10,7 @@ public sealed class LeaseHealth(KernelPool pool, IJobQueue queue, IOptions<Lease
     private readonly Lock _lock = new();
     private int _inFlight;
     private long _lastProgressAt = time.GetTimestamp();
-    private string? _broken = "The worker has not started leasing tickets yet.";
+    private string? _broken = "The worker has not started consuming the queue yet.";
     private bool _stopping;
 
     /// <summary>The reason why the worker is not ready, or null if it is ready.</summary>
@@ -24,7 +24,7 @@ public sealed class LeaseHealth(KernelPool pool, IJobQueue queue, IOptions<Lease
                 if (_broken is not null) return _broken;
                 var stalled = _inFlight == 0 ? TimeSpan.Zero : time.GetElapsedTime(_lastProgressAt);
                 if (stalled > options.Value.StallTimeout)
-                    return $"The worker holds tickets but has made no progress for {stalled.TotalSeconds:0} s.";
+                    return $"The worker has unfinished work but has made no progress for {stalled.TotalSeconds:0} s.";
             }
             if (pool.ProcessIds.Count == 0) return "No kernel is running.";
             var cells = queue.Health;

@@ -83,11 +83,12 @@ internal sealed partial class LeaseLoop(
                 health.MarkStreamHealthy();
                 StartLease(lease, stopping);
             }
-            if (!stopping.IsCancellationRequested) ReportStreamFailure("The lease stream ended unexpectedly.", null);
+            if (!stopping.IsCancellationRequested)
+                ReportStreamFailure("The stream of work from the queue ended unexpectedly.", null);
         }
         catch (Exception exception)
         {
-            if (!stopping.IsCancellationRequested) ReportStreamFailure("The lease stream failed.", exception);
+            if (!stopping.IsCancellationRequested) ReportStreamFailure("Reading from the queue failed.", exception);
         }
         return leased;
     }
@@ -160,9 +161,10 @@ internal sealed partial class LeaseLoop(
     [LoggerMessage(2017, LogLevel.Error, "{Reason} Reopening the stream")]
     private partial void LogBroken(string reason, Exception? exception);
 
-    [LoggerMessage(2018, LogLevel.Error, "Processing of ticket {Ticket} failed; releasing its lease")]
+    [LoggerMessage(2018, LogLevel.Error, "Processing of conversion {Ticket} failed; returning it to the queue")]
     private partial void LogFailed(Guid ticket, Exception exception);
 
-    [LoggerMessage(2019, LogLevel.Warning, "{Tickets} tickets did not finish within the drain timeout; requeuing them")]
+    [LoggerMessage(2019, LogLevel.Warning,
+        "{Tickets} conversions did not finish within the drain timeout; requeuing them")]
     private partial void LogDrainedLate(int tickets);
 }

@@ -25,14 +25,16 @@ public sealed class LeaseMetrics
         _answers = answers.GetCounter(ServiceDefinition.Worker);
         _meter = factory.Create("Millrace.Worker");
         _leases = _meter.CreateCounter<long>(
-            "millrace.worker.leases", "{lease}", "Number of finished leases, by lane and outcome.")
+            "millrace.worker.leases", "{lease}",
+            "Number of queue messages that the worker has finished handling, by request type (lane) and outcome.")
             .InitializeToZero(("lane", "outcome"), GetOutcomeTagValues());
         _strikes = _meter.CreateCounter<long>(
-            "millrace.worker.strikes", "{strike}", "Number of strikes recorded against images, by cause.")
+            "millrace.worker.strikes", "{strike}", "Number of crashes attributed to source images, by cause.")
             .InitializeToZero("cause", Enum.GetValues<CrashCause>().Select(ToTagValue));
         _acquittals = _meter.CreateCounter<long>(
             "millrace.worker.acquittals", "{acquittal}",
-            "Number of worker-loss strikes lifted after a successful conversion in a quarantine kernel.")
+            "Number of times an image suspected of crashing a worker was cleared by a successful conversion in an "
+            + "isolated process.")
             .InitializeToZero();
         _fetch = _meter.CreateHistogram<double>("millrace.worker.fetch.duration", "s", "Time to fetch a source image.");
         _deliver = _meter.CreateHistogram<double>("millrace.worker.deliver.duration", "s", "Time to deliver a result.");
@@ -42,11 +44,15 @@ public sealed class LeaseMetrics
     internal void Observe(Func<int> credit, Func<double> pace, Func<int> quarantined)
     {
         _meter.CreateObservableGauge(
-            "millrace.worker.lease.credit", credit, "{lease}", "Number of tickets the worker may lease concurrently.");
+            "millrace.worker.lease.credit", credit, "{lease}",
+            "Maximum number of conversions that the worker may take from the queue at a time.");
         _meter.CreateObservableGauge(
-            "millrace.worker.pace", pace, "1", "Conversion time per megapixel, as a multiple of the fleet median.");
+            "millrace.worker.pace", pace, "1",
+            "This worker's conversion time per megapixel, divided by the median of all workers.");
         _meter.CreateObservableGauge(
-            "millrace.worker.quarantine.kernels", quarantined, "{kernel}", "Number of quarantine kernels in use.");
+            "millrace.worker.quarantine.kernels", quarantined, "{kernel}",
+            "Number of isolated decoder processes (quarantine kernels) that are converting images suspected "
+            + "of causing crashes.");
     }
 
     internal void RecordLeaseOutcome(Lane lane, LeaseOutcome outcome)

@@ -160,9 +160,10 @@ internal sealed partial class PendingStrikes(
     private partial void LogBudgetSpent(string tenant, WorkKind work);
 
     [LoggerMessage(2021, LogLevel.Error,
-        "Discarded a strike or acquittal for {Fingerprint} that could not be written to the poison ledger")]
+        "Discarded an update to the crash history of image {Fingerprint} because it could not be saved")]
     private partial void LogLost(Fingerprint fingerprint);
 
-    [LoggerMessage(2022, LogLevel.Debug, "Could not write an event for {Fingerprint} to the poison ledger; retrying")]
+    [LoggerMessage(2022, LogLevel.Debug,
+        "Could not save an update to the crash history of image {Fingerprint}; retrying")]
     private partial void LogAgain(Fingerprint fingerprint, Exception exception);
 }

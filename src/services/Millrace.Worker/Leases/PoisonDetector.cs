@@ -105,10 +105,11 @@ internal sealed partial class PoisonDetector(
     };
 
     [LoggerMessage(2020, LogLevel.Error,
-        "Could not write a strike for {Fingerprint} to the poison ledger; counting it locally and retrying")]
+        "Could not add a crash to the shared crash history of image {Fingerprint}; counting it locally and retrying")]
     private partial void LogNotStored(Fingerprint fingerprint, Exception exception);
 
     [LoggerMessage(2025, LogLevel.Information,
-        "{Fingerprint} was converted in a quarantine kernel; lifting the strike that {Witness} reported at {At}")]
+        "Image {Fingerprint} was converted successfully in an isolated process; the worker failure that {Witness} "
+        + "reported at {At} no longer counts against the image")]
     private partial void LogAcquitted(Fingerprint fingerprint, DateTimeOffset at, string witness);
 }

@@ -265,6 +265,8 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         + "Such images are rejected until you increase Worker:Pool:LargeMemoryBytesMax")]
     private partial void LogMemoryShort(long needed, long allowed);
 
-    [LoggerMessage(2005, LogLevel.Error, "Could not start a quarantine kernel; the image cannot be converted now")]
+    [LoggerMessage(2005, LogLevel.Error,
+        "Could not start an isolated decoder process for an image suspected of causing crashes; the image cannot "
+        + "be converted now")]
     private partial void LogNoQuarantineKernel(Exception exception);
 }

@@ -76,6 +76,7 @@ internal sealed partial class PrestartedKernel(ILogger logger)
     }
 
     [LoggerMessage(2006, LogLevel.Warning,
-        "Could not prestart a quarantine kernel; one will be started when the next suspect image arrives")]
+        "Could not start a spare decoder process for images suspected of causing crashes; one will be started "
+        + "when it is needed")]
     private partial void LogNotStarted(Exception exception);
 }

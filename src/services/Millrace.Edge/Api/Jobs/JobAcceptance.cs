@@ -204,14 +204,15 @@ internal sealed partial class JobAcceptance(
     }
 
     /// <summary>Distinguishes a queue failure from an object store failure.</summary>
-    private sealed class QueueFailedException(Exception inner) : IOException("Could not enqueue the ticket.", inner);
+    private sealed class QueueFailedException(Exception inner)
+        : IOException("Could not add the job to the queue.", inner);
 
     [LoggerMessage(3050, LogLevel.Warning, "Could not accept job {Job}.")]
     private partial void LogNotAccepted(Guid job, Exception exception);
 
     [LoggerMessage(
         3051, LogLevel.Warning,
-        "Could not delete the objects of rejected job {Job}; a later sweep will delete them: {Reason}")]
+        "Could not delete the stored data of rejected job {Job}; the periodic cleanup will delete it: {Reason}")]
     private partial void LogNotUndone(Guid job, string reason);
 
     [LoggerMessage(3052, LogLevel.Information, "Could not update the idempotency entry of job {Job}: {Reason}")]

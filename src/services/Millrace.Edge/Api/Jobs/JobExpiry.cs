@@ -114,7 +114,8 @@ internal sealed partial class JobExpiry(
     [LoggerMessage(3059, LogLevel.Information, "Job {Job} expired before a worker finished it.")]
     private partial void LogExpired(Guid job);
 
-    [LoggerMessage(3058, LogLevel.Warning, "The sweep skipped the unreadable job record {Key}: {Reason}")]
+    [LoggerMessage(3058, LogLevel.Warning,
+        "The cleanup of expired jobs skipped the unreadable job record {Key}: {Reason}")]
     private partial void LogUnreadable(string key, string reason);
 }
 

@@ -41,7 +41,8 @@ internal sealed class JobMetrics
             "millrace.edge.jobs.requests", "{request}", "Requests to the job endpoints, by operation and outcome.")
             .InitializeToZero(("call", "outcome"), GetTagCombinations());
         _swept = meter.CreateCounter<long>(
-            "millrace.edge.jobs.swept", "{job}", "Jobs changed by cleanup sweeps, by action.")
+            "millrace.edge.jobs.swept", "{job}",
+            "Jobs that the periodic cleanup abandoned, marked as expired or deleted, by action.")
             .InitializeToZero("did", "given-up", "expired", "forgotten");
     }
 

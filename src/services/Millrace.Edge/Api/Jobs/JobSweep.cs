@@ -128,6 +128,7 @@ internal sealed partial class JobSweep(
             swept.Select(job => job.QuietUntil).DefaultIfEmpty(DateTimeOffset.MaxValue).Min());
     }
 
-    [LoggerMessage(3056, LogLevel.Warning, "The sweep of expired jobs failed and will resume at the next interval.")]
+    [LoggerMessage(3056, LogLevel.Warning,
+        "The periodic cleanup of expired jobs failed and will resume at the next interval.")]
     private partial void LogBroken(Exception exception);
 }

@@ -69,7 +69,8 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
                 },
             },
             Responses = DescribeResponses(document, [400, 403, 404, 408, 409, 413, 415, 422, 503],
-                ("200", Job(document, "The job has finished. Returned after waiting or for a reused idempotency key.")),
+                ("200", Job(document,
+                    "The job finished within the requested wait time, or the idempotency key matches a finished job.")),
                 ("202", Job(document, "The job was accepted. Poll the Location URL after the Retry-After delay."))),
         };
     }

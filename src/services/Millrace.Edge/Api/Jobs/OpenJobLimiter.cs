@@ -27,7 +27,7 @@ internal sealed class OpenJobLimiter
         (_store, _edges, _metrics, _time, _start) = (store, edges, metrics, time, time.GetTimestamp());
         meters.Create("Millrace.Edge").CreateObservableUpDownCounter(
             "millrace.admission.open_jobs", () => Count, "{job}",
-            "Jobs accepted by this edge for tenants with limits that are not known to have finished.");
+            "Jobs accepted by this edge that still count against their tenant's limit on unfinished jobs.");
     }
 
     private int Count

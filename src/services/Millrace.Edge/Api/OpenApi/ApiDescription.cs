@@ -151,11 +151,14 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
             ["ETag"] = Schemas.ResponseHeader(
                 "A strong ETag, which is the same for the same source image, transform and build."),
             [RateHeaders.Policy] = Schemas.ResponseHeader(
-                "The tenant's rate limit: q requests per w seconds. Sent only to clients that use an API key."),
+                "The tenant's rate limit. The 'q' parameter is the number of requests allowed, and 'w' is the "
+                + "time window in seconds. Sent only to clients that use an API key."),
             [RateHeaders.Remaining] = Schemas.ResponseHeader(
-                "The remaining quota: at most r requests in the next t seconds."),
+                "The remaining quota. The 'r' parameter is the number of requests left, and 't' is the number of "
+                + "seconds for which that number applies."),
             ["Server-Timing"] = Schemas.ResponseHeader(
-                "The durations of auth, admit, read, queue, convert and total, in milliseconds."),
+                "The duration of each processing stage (auth, admit, read, queue, convert) and the total, in "
+                + "milliseconds."),
             [ProblemWriter.JobHeader] = Schemas.ResponseHeader("The request ID, a version 7 UUID."),
             ["Vary"] = Schemas.ResponseHeader(
                 "Set to Accept if the output format was selected from the Accept header."),

@@ -29,8 +29,12 @@ internal sealed class UsageDescription : IOpenApiDocumentTransformer
 
     private static List<IOpenApiParameter> Parameters() =>
     [
-        Query("from", "Start of the range, such as 2026-11-25 or 2026-11-25T12:00:00Z, rounded down to a period."),
-        Query("to", "Exclusive end of the range, rounded up to a period. Default: now."),
+        Query("from",
+            "Start of the range, such as 2026-11-25 or 2026-11-25T12:00:00Z. Rounded down to a whole minute, hour "
+            + "or day, depending on 'granularity'."),
+        Query("to",
+            "Exclusive end of the range. Rounded up to a whole minute, hour or day, depending on 'granularity'. "
+            + "Default: now."),
         Query("granularity", "Length of each period. The range is limited to 1 day for minute, 31 days for hour and "
             + "366 days for day.", Text(null, "hour", "minute", "day")),
         Query("format", "Response format. Defaults to the Accept header, or JSON. CSV responses are not paginated.",
@@ -47,7 +51,7 @@ internal sealed class UsageDescription : IOpenApiDocumentTransformer
             ("freshness", Object(
                 ("completeUntil", Time("The time up to which the data is complete.")), ("recorders", Integer()),
                 ("behind", List(
-                    Object(("completeUntil", Time())), "The recorders that are late in delivering usage.")))),
+                    Object(("completeUntil", Time())), "The server processes whose usage records are delayed.")))),
             ("usage", List(DescribeTotal(), "The totals for each period, lane and class that had usage.")),
             ("next", NextCursor())));
         answer.Content!["text/csv"] = new OpenApiMediaType { Schema = Text("One row per period, lane and class.") };

@@ -17,7 +17,7 @@ internal static class SourceProblems
 
     private static readonly ProblemKind TimedOutKind = ProblemKinds.SourceTimedOut with
     {
-        Advice = "Retry when the source server responds faster.",
+        Advice = "Check that the source server is responding, then retry.",
     };
 
     /// <summary>It may not be named here.</summary>

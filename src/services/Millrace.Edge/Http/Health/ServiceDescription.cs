@@ -36,21 +36,24 @@ internal sealed class ServiceDescription : IOpenApiDocumentTransformer
                     "Information about the service.", ("role", "The role of this process.", JsonSchemaType.String),
                     ("version", "The build version.", JsonSchemaType.String),
                     ("scope", "Either regional or global.", JsonSchemaType.String),
-                    ("tenancy", "The tenants that one instance serves.", JsonSchemaType.String),
+                    ("tenancy", "Describes which tenants share one instance of the service.", JsonSchemaType.String),
                     ("guarantees",
                         "Descriptions of the availability, latency, throughput, consistency and durability guarantees.",
                         JsonSchemaType.Object),
                     ("availability",
-                        "Measured availability. counted, bad and apart describe which responses are counted, which "
-                        + "are failures and which are excluded. objective is the target fraction of good responses. "
-                        + "windows covers the last 5 minutes, 1 hour and 30 days. Each window has its start time "
-                        + "(since), whether it is complete (whole), and the number of good, bad, shed (rejected "
-                        + "because of overload) and unheard (client disconnected) responses. availability is "
-                        + "good / (good + bad). budgetLeft is the remaining error budget: 1 if nothing failed, 0 if "
-                        + "the budget is used up, and negative if it is exceeded. Both are omitted if the window has "
-                        + "no good or bad responses.",
+                        "Measured availability. The fields `counted`, `bad` and `apart` describe which responses "
+                        + "are counted, which are failures and which are excluded. `objective` is the target "
+                        + "fraction of successful responses. `windows` covers the last 5 minutes, 1 hour and 30 "
+                        + "days. Each window has its start time (`since`), whether it is complete (`whole`), and the "
+                        + "number of responses that succeeded (`good`), failed (`bad`), were rejected because of "
+                        + "overload (`shed`) or were lost because the client disconnected (`unheard`). "
+                        + "`availability` is `good / (good + bad)`. `budgetLeft` is the remaining error budget: 1 if "
+                        + "nothing failed, 0 if the budget is used up, and negative if it is exceeded. Both are "
+                        + "omitted if `good` and `bad` are 0.",
                         JsonSchemaType.Object),
-                    ("identity", "The age and state of the tenant and key data. Present if the server uses API keys.",
+                    ("identity",
+                        "The age and state of this server's copy of the tenants and API keys. Present if the "
+                        + "server uses API keys.",
                         JsonSchemaType.Object),
                     ("formats", "The input formats (read) and output formats (written) that all workers support. "
                         + "Present on a worker, and on an edge that has at least one worker.", JsonSchemaType.Object),

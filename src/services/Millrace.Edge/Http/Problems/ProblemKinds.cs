@@ -55,8 +55,8 @@ public static class ProblemKinds
         "The tenant is suspended", "Contact the service operator. The tenant's data has not been deleted.");
 
     public static ProblemKind LaneNotAllowed { get; } = new(403, "lane-not-allowed",
-        "The tenant's plan does not include this lane",
-        "Send a request for one of the lanes in the response's 'allowed' field, or change the plan.");
+        "The tenant's plan does not include this type of request",
+        "Use one of the request types (lanes) in the response's 'allowed' field, or change the plan.");
 
     public static ProblemKind SourceRefused { get; } = new(403, "source-refused",
         "The source is not allowed",

@@ -45,7 +45,7 @@ internal sealed class EdgeMetrics
         _conversion = CreateDurationHistogram(
             meter, "millrace.edge.conversion.duration", "Time spent in kernels, by source and result format.");
         meter.CreateObservableUpDownCounter("millrace.edge.in_flight", () => gate.State.InFlight, "{request}",
-            "Admitted requests whose response is not complete.");
+            "Requests that have been accepted and are still in progress.");
         meter.CreateObservableUpDownCounter("millrace.edge.bytes_held", () => gate.State.BytesHeld, "By",
             "Request body bytes buffered or reserved by requests in flight.");
     }
