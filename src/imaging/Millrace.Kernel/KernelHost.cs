@@ -46,7 +46,7 @@ public static class KernelHost
                 "invalid arguments. This program is started by millrace and cannot be run directly.");
         }
         if (onImage is null && Environment.GetEnvironmentVariable(FaultSwitch) is not null)
-            return ReportUsageError($"fault injection is not available in a production kernel. Unset {FaultSwitch}.");
+            return ReportUsageError($"fault injection is not available in a production build. Unset {FaultSwitch}.");
 
         var missing = KernelSandbox.ApplyLimits(settings);
         var channel = new FrameChannel();

@@ -22,20 +22,22 @@ public sealed class MeteringMetrics
     {
         _meter = factory.Create("Millrace.Metering");
         _failures = _meter.CreateCounter<long>(
-            "millrace.metering.failures", "{failure}", "Failed disk and store operations, by operation.")
+            "millrace.metering.failures", "{failure}",
+            "Failures to write usage records to disk or to upload them, by operation.")
             .InitializeToZero("act", "make room", "flush", "take a record", "ledger", "raw");
         _shipped = _meter.CreateCounter<long>(
-            "millrace.metering.shipped", "{record}", "Usage records acknowledged by a store, by store.")
+            "millrace.metering.shipped", "{record}",
+            "Usage records uploaded, by destination (usage ledger or object store).")
             .InitializeToZero("store", "ledger", "raw");
         _lost = _meter.CreateCounter<long>(
             "millrace.metering.lost", "{record}",
             "Usage records that could not be read from the journal.").InitializeToZero();
         _dropped = _meter.CreateCounter<long>(
             "millrace.metering.spared", "{record}",
-            "Usage records dropped for a store that was unavailable for too long, by store.")
+            "Usage records that were never sent to the usage ledger because it was unavailable for too long.")
             .InitializeToZero("store", "ledger");
         _shipments = _meter.CreateHistogram<double>(
-            "millrace.metering.shipment.duration", "s", "Duration of usage shipments, by store.");
+            "millrace.metering.shipment.duration", "s", "Duration of usage record uploads, by destination.");
         _meter.CreateObservableGauge("millrace.metering.clock.offset", () => Volatile.Read(ref _clockOffset), "s",
             "How far the object store's clock is ahead of the local clock.");
     }
@@ -54,7 +56,7 @@ public sealed class MeteringMetrics
     internal void ObserveAge(string store, Func<TimeSpan> age) => _meter.CreateObservableGauge(
         "millrace.metering.unshipped.age",
         () => new Measurement<double>(age().TotalSeconds, new KeyValuePair<string, object?>("store", store)), "s",
-        "Age of the oldest usage record that a store has not acknowledged, by store.");
+        "Age of the oldest usage record that has not been uploaded yet, by destination.");
 
     internal void RecordFailure(string act) => _failures.Add(1, new KeyValuePair<string, object?>("act", act));
 

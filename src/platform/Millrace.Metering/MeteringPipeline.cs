@@ -168,7 +168,8 @@ public sealed partial class MeteringPipeline : IDisposable
     }
 
     [LoggerMessage(8040, LogLevel.Information,
-        "Recording usage as {Recorder}, epoch {Epoch}; {Earlier} earlier epochs remain to be shipped")]
+        "Recording usage as {Recorder}, epoch {Epoch}; the journals of {Earlier} earlier process runs "
+        + "remain to be uploaded")]
     private partial void LogBegan(string recorder, long epoch, int earlier);
 
     [LoggerMessage(8041, LogLevel.Warning,

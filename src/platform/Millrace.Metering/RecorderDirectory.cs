@@ -63,7 +63,7 @@ internal sealed class RecorderDirectory : IDisposable
         return long.TryParse(File.ReadAllText(path), CultureInfo.InvariantCulture, out var latest)
             ? latest
             : throw new InvalidDataException(
-                $"'{path}' does not contain an epoch number. Verify that the system clock is correct, then remove "
-                + "the file.");
+                $"'{path}' does not contain a valid journal number. Verify that the system clock is correct, then "
+                + "remove the file.");
     }
 }

@@ -21,15 +21,15 @@ public sealed class QueueMetrics
     {
         _meter = factory.Create("Millrace.Queue");
         _enqueued = CreateCounter(
-            "millrace.queue.enqueued", "Number of tickets enqueued.");
+            "millrace.queue.enqueued", "Number of messages added to the queue.");
         _refused = CreateCounter(
-            "millrace.queue.refused", "Number of tickets rejected because their lane was full.");
+            "millrace.queue.refused", "Number of messages rejected because the queue was full.");
         _leased = CreateCounter(
-            "millrace.queue.leased", "Number of tickets delivered to consumers.");
+            "millrace.queue.leased", "Number of queue messages delivered to consumers.");
         _completed = CreateCounter(
-            "millrace.queue.completed", "Number of tickets completed and removed from the queue.");
+            "millrace.queue.completed", "Number of messages completed and removed from the queue.");
         _released = CreateCounter(
-            "millrace.queue.released", "Number of tickets returned to the queue for redelivery.");
+            "millrace.queue.released", "Number of messages returned to the queue for redelivery.");
     }
 
     /// <summary>Registers the gauges for queue depth and for the age of the oldest ticket.</summary>
@@ -38,11 +38,11 @@ public sealed class QueueMetrics
     {
         _meter.CreateObservableGauge(
             "millrace.queue.depth", () => MeasureByLane(health(), lanes => (double)lanes.Sum(lane => lane.Depth)),
-            "{ticket}", "Number of tickets waiting in the queue.");
+            "{ticket}", "Number of messages waiting in the queue.");
         _meter.CreateObservableGauge(
             "millrace.queue.oldest.age",
             () => MeasureByLane(health(), lanes => lanes.Max(lane => lane.OldestAge).TotalSeconds),
-            "s", "Age of the oldest waiting ticket.");
+            "s", "Age of the oldest message waiting in the queue.");
     }
 
     public void RecordEnqueued(Lane lane) => _enqueued.Add(1, LaneTags[(int)lane]);

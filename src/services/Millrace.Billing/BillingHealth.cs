@@ -3,7 +3,7 @@ namespace Millrace.Billing;
 /// <summary>Readiness state of the <c>bill</c> role.</summary>
 public sealed class BillingHealth
 {
-    private volatile string? _unready = "The first sealing run has not finished yet.";
+    private volatile string? _unready = "The first run to finalize hourly usage has not finished yet.";
 
     /// <summary>
     /// The reason why the billing service is not ready, or null if the last attempt to finalize hourly usage succeeded.

@@ -25,17 +25,20 @@ public sealed class BillingMetrics
         _sealing = new(0, 0, time.GetUtcNow());
         var meter = factory.Create("Millrace.Billing");
         _rounds = meter.CreateCounter<long>(
-            "millrace.billing.rounds", "{round}", "Number of sealing and archiving runs, by operation and outcome.")
+            "millrace.billing.rounds", "{round}",
+            "Number of runs that finalize (seal) or archive usage, by operation and outcome.")
             .InitializeToZero(
                 ("act", "outcome"),
                 [("seal", "done"), ("seal", "failed"), ("archive", "done"), ("archive", "failed")]);
         _duration = meter.CreateHistogram<double>(
-            "millrace.billing.round.duration", "s", "Duration of sealing and archiving runs, by operation.");
-        _hours = meter.CreateCounter<long>("millrace.billing.hours", "{hour}", "Hours sealed by this process.")
+            "millrace.billing.round.duration", "s",
+            "Duration of runs that finalize (seal) or archive usage, by operation.");
+        _hours = meter.CreateCounter<long>("millrace.billing.hours", "{hour}",
+            "Hours of usage that this process has finalized for billing.")
             .InitializeToZero();
         _answers = meter.CreateCounter<long>(
             "millrace.billing.answers", "{answer}",
-            "Responses in the hours sealed by this process.").InitializeToZero();
+            "Responses in the usage that this process has finalized for billing.").InitializeToZero();
         RegisterGauges(meter);
     }
 
@@ -62,9 +65,9 @@ public sealed class BillingMetrics
     private void RegisterGauges(Meter meter)
     {
         meter.CreateObservableGauge("millrace.billing.unsealed.age", GetUnsealedAge, "s",
-            "Time since the next unsealed hour became due for sealing, or 0 if no hour is due.");
+            "How long the next hour of usage has been overdue for finalization, or 0 if no hour is overdue.");
         meter.CreateObservableGauge("millrace.billing.complaints", () => Volatile.Read(ref _complaints), "{complaint}",
-            "Number of distinct problems that prevented hours from being sealed in the last run.");
+            "Number of distinct problems that prevented hourly usage from being finalized in the last run.");
         meter.CreateObservableGauge("millrace.billing.archive.left", () => Volatile.Read(ref _daysLeft), "{day}",
             "Number of days that were due for archiving but were skipped in the last run.");
     }

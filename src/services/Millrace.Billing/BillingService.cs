@@ -162,7 +162,7 @@ public sealed class BillingService(
         return new(
             [
                 .. run.Manifests.Select(FormatManifest),
-                $"{run.Manifests.Count} days archived, {run.SegmentsRemoved} segments removed from the hot store",
+                $"{run.Manifests.Count} days archived, {run.SegmentsRemoved} segments removed from the object store",
             ],
             [.. run.SkippedDays.Select(left => $"{left.Day} was not archived: {left.Reason}")]);
     }
@@ -207,7 +207,7 @@ public sealed class BillingService(
     }
 
     private static BillingReport CreateNoColdStoreReport() =>
-        new([], ["No cold store is configured. Add the Archive:Store section."]) { IsRejected = true };
+        new([], ["No archive store is configured. Add the Archive:Store section."]) { IsRejected = true };
 
     private Biller CreateBiller() => new(store, _sealer.Log, plans, billing.Value, time);
 

@@ -80,7 +80,7 @@ public sealed class BillerTests : IDisposable
     public async Task Bill_WhenMonthIsUnfinishedUnsealedOrOutOfOrder_IsRejectedWithTheReason()
     {
         _office.Time.SetUtcNow(BillingFixture.At("2026-12-02T00:00:00Z"));
-        Assert.Contains("No hours have been sealed", await GetRejectionAsync("2026-11"), StringComparison.Ordinal);
+        Assert.Contains("No usage has been finalized", await GetRejectionAsync("2026-11"), StringComparison.Ordinal);
         await SealMonthAsync("2026-11-01", "2026-12-01", edge =>
             edge.Record("acme", BillingFixture.At("2026-11-03T10:00:00Z")));
         Assert.Contains("No usage was recorded before", await GetRejectionAsync("2026-10"), StringComparison.Ordinal);

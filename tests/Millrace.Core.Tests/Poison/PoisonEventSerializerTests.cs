@@ -52,7 +52,7 @@ public sealed class PoisonEventSerializerTests
     [Theory]
     [InlineData("request", null, "no valid request fingerprint")]
     [InlineData("request", "\"abc\"", "no valid request fingerprint")]
-    [InlineData("strike", null, "no strike ID")]
+    [InlineData("strike", null, "no 'strike' field")]
     public void Read_WhenAcquittalLacksField_ReportsField(string field, string? value, string reason)
     {
         var acquittal = PoisonGen.Acquit(200, 1, 2, 1, TimeSpan.FromMinutes(5));

@@ -156,7 +156,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
         var lease = await consumer.NextAsync();
 
         Assert.Equal(2, lease.Ticket.Number());
-        Assert.Contains("not a durable lane", Parked(1), StringComparison.Ordinal);
+        Assert.Contains("does not store on disk", Parked(1), StringComparison.Ordinal);
         Assert.Contains("not a valid ticket", Parked(2), StringComparison.Ordinal);
         Assert.Equal(
             "garbage", QueueDirectory.Execute(_folder.QueueFile, "SELECT CAST(body AS TEXT) FROM parked LIMIT 1"));

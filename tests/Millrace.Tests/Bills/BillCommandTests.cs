@@ -11,13 +11,13 @@ public sealed class BillCommandTests
     [Theory]
     [InlineData(0, "sealed: nothing yet", "bill|status")]
     [InlineData(0, "0 sealed, 0 open", "bill|seal")]
-    [InlineData(2, "No hours have been sealed", "bill|--period|2020-01")]
+    [InlineData(2, "No usage has been finalized", "bill|--period|2020-01")]
     [InlineData(2, "'2020-13' is not a valid month", "bill|--period|2020-13")]
     [InlineData(2, "2199-01 has not ended", "bill|--period|2199-01")]
     [InlineData(2, "No usage ledger is configured", "bill|reconcile|--period|2020-01")]
     [InlineData(1, "edge-9 has no epoch 7", "bill|declare-lost|edge-9|7|--reason|burned")]
-    [InlineData(2, "No cold store is configured", "archive|run")]
-    [InlineData(2, "No cold store is configured", "archive|verify")]
+    [InlineData(2, "No archive store is configured", "archive|run")]
+    [InlineData(2, "No archive store is configured", "archive|verify")]
     [InlineData(2, "'x' is not a valid date", "archive|restore|--date|x")]
     public async Task Commands_OnAnEmptyStore_ReportTheirOutcome(int exitCode, string said, string arguments)
     {

@@ -85,7 +85,7 @@ internal sealed class PlaneScaler : IDisposable
     public Plane TakeResult(bool isTransposed)
     {
         if (_rowsOut < _down.Length || _transposed is not { } plane)
-            throw new InvalidOperationException("The plane is incomplete or has already been returned.");
+            throw new InvalidOperationException("The scaled JPEG color plane is incomplete or was already retrieved.");
         _transposed = null;
         for (var x = 0; _down.IsReversed && x < plane.Height; x++) plane.Row(x).Reverse();
         if (isTransposed) return plane;

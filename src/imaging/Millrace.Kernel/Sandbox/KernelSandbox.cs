@@ -55,7 +55,8 @@ internal static class KernelSandbox
             yield return "root privileges cannot be dropped: run as another user, or add the SETUID and SETGID "
                 + "capabilities";
         }
-        if (Posix.prctl(Posix.PrSetDumpable, 0, 0, 0, 0) != 0) yield return "the dumpable flag cannot be cleared";
+        if (Posix.prctl(Posix.PrSetDumpable, 0, 0, 0, 0) != 0)
+            yield return "core dumps cannot be disabled: prctl(PR_SET_DUMPABLE) failed";
         if (Seccomp.Load() is { } reason) yield return reason;
     }
 

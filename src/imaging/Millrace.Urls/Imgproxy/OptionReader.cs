@@ -89,7 +89,7 @@ internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
         if (option is null) return "a supported option (see the URL option reference)";
         if (!isPreset && !IsAllowed(option)) return "a preset, or an option that this server allows in URLs";
         if (option.IsLimit && !isPreset && !rules.AllowsLimits)
-            return "a URL without this option, or enable Pictures:Url:AllowLimits on the server";
+            return "a URL without this option (the option requires Pictures:Url:AllowLimits on the server)";
         return option.IsSupported ? null : "a URL without this option, which Millrace does not support";
     }
 

@@ -52,7 +52,7 @@ public static partial class UrlOptionCatalogue
             "Maximum width and height of the output, in pixels. A larger result is scaled down proportionally, "
             + "including its padding. Default: 0 (no limit).",
             SetOptionalInteger(Transform.SideMax, (t, v) => t with { SideLimit = v }),
-            "Always allowed in URLs. The server's limits also apply."),
+            "This option is always allowed in URLs. It cannot raise the server's size limits."),
         Create("zoom", ["z"], "a number from 0.01 to 100, or two such numbers as X:Y",
             "Multiplies the image dimensions after resizing. Does not affect padding or offsets. Default: 1.", ReadZoom,
             "Rounded to four decimal places."),

@@ -16,7 +16,7 @@ public static partial class UrlOptionCatalogue
             + "to 1000",
             "Applies an unsharp mask. In auto mode, the mask applies only if the image was scaled down and sharpen is "
             + "not set. A higher WEIGHT (default 1) or a lower DIVIDER (default 24) sharpens more.", ReadUnsharp,
-            "Disabled unless the URL enables it."),
+            "The unsharp mask is applied only if the URL requests it."),
         Create("blur_areas", ["ba"],
             $"SIGMA followed by up to {BlurAreas.AreasMax} groups of :LEFT:TOP:WIDTH:HEIGHT, where SIGMA is 0 or a "
             + "number from 0.3 to 100, and the other values are fractions from 0 to 1",

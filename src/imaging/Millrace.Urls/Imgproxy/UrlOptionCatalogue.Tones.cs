@@ -6,7 +6,8 @@ namespace Millrace.Urls.Imgproxy;
 public static partial class UrlOptionCatalogue
 {
     private const string FactorSyntax = "a number from 0 to 10";
-    private const string ColorDifference = "Colors may differ slightly because imgproxy's formula is not published.";
+    private const string ColorDifference =
+        "Colors may differ slightly from imgproxy's output because its formula is not published.";
 
     private static readonly Color Black = new(0, 0, 0);
     private static readonly Color White = new(255, 255, 255);

@@ -30,15 +30,15 @@ public sealed record ServiceDefinition(string Role, string Scope, string Tenancy
 
     public static ServiceDefinition Worker { get; } = new(
         "worker", "regional", "multi-tenant, one image per kernel", new(
-        "tolerates the loss of any kernel or instance at any time",
+        "tolerates the loss of any decoder process or instance at any time",
         "the conversion time, limited by a deadline for each conversion",
         "at least 95% of the per-core throughput of in-process libvips",
         "not applicable; the service is stateless", "not applicable; the service is stateless"))
     {
         Measure = new(
-            "leases that ended with an outcome for the image",
-            "leases that ended because of a fault in the worker or its stores",
-            "tickets whose deadline had already passed", null),
+            "conversion attempts that produced a result or an error caused by the image",
+            "conversion attempts that failed because of a worker or storage fault",
+            "queued conversions whose deadline had already passed", null),
     };
 
     /// <summary>The definition of the webhook sender.</summary>
@@ -55,15 +55,15 @@ public sealed record ServiceDefinition(string Role, string Scope, string Tenancy
     };
 
     public static ServiceDefinition Billing { get; } = new("bill", "global", "batch, all tenants", new(
-        "can be down for days; pending hours are processed after recovery",
-        "an hour is sealed after all of its recorders have delivered their usage",
+        "can be down for days; the usage backlog is processed after recovery",
+        "each hour's usage is finalized after all processes have uploaded their usage records",
         "one day of a region's usage is processed within an hour",
         "deterministic; the same inputs produce byte-identical output",
         "every step is stored as a write-once object"));
 
     public static ServiceDefinition Management { get; } = new("manage", "global", "multi-tenant", new(
         "an outage does not interrupt image processing", "changes reach every edge within 2 s at p99",
-        "designed for infrequent changes; the feed does a constant amount of work",
+        "designed for infrequent changes to plans, tenants and keys",
         "each change is one transaction, and all changes are totally ordered",
         "provided by the database; an acknowledged change is on disk"))
     {

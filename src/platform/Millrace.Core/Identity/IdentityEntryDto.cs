@@ -51,13 +51,13 @@ internal sealed class IdentityEntryDto
 
     public IdentityParseResult<IdentityEntry> ToEntry()
     {
-        if (Revision < 1) return new(null, "An entry has a missing or invalid revision.");
+        if (Revision < 1) return new(null, "A plan, tenant or key entry has a missing or invalid revision.");
         return Kind switch
         {
             PlanKind => ToPlan(),
             TenantKind => ToTenant(),
             KeyKind => ToKey(),
-            _ => new(null, "An entry has a kind that this version does not support."),
+            _ => new(null, "An identity feed entry has a kind that this version does not support."),
         };
     }
 

@@ -66,11 +66,12 @@ internal sealed class IdentityPageDto : VersionedFeedDto
     public IdentityParseResult<IdentityPage> ToPage()
     {
         if (Reaches is not { } reaches || Head is not { } head || At is not { } at || LiveEdges is not { } edges)
-            return new(null, "The page is missing a required field (reaches, head, at or liveEdges).");
+            return new(null,
+                "The identity feed page is missing a required field ('reaches', 'head', 'at' or 'liveEdges').");
         if (!AreRevisionsValid(reaches, head) || edges < 1)
-            return new(null, "The page has invalid revisions or an invalid edge count.");
+            return new(null, "The identity feed page has invalid revision numbers or an invalid 'liveEdges' value.");
         if (History is not null && !IdentityNames.IsValid(History))
-            return new(null, "The page has an invalid history marker.");
+            return new(null, "The identity feed page has an invalid 'history' field.");
         var entries = Read(Entries);
         return entries.Value is null ? new(null, entries.Reason) : new(
             new IdentityPage
@@ -125,7 +126,8 @@ internal sealed class IdentityDigestDto : VersionedFeedDto
         Revision is { } revision && Entries is { } entries && Sum is { Length: 16 }
             && ulong.TryParse(Sum, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var sum)
                 ? new(new IdentityDigest(revision, entries, sum), "")
-                : new(default, "The digest has a missing or invalid field (revision, entries or sum).");
+                : new(default,
+                    "The tenant data checksum has a missing or invalid 'revision', 'entries' or 'sum' field.");
 }
 
 [JsonSourceGenerationOptions(

@@ -28,10 +28,10 @@ internal sealed class JobClaimDto : VersionedJobDto
     public JobParseResult<JobClaim> ToClaim()
     {
         if (Id is not { } id || At is not { } at || Starts < 0)
-            return new(null, "The claim has no ID, no timestamp or a negative start count.");
+            return new(null, "The job claim record is missing its ID or timestamp, or has a negative start count.");
         return By is { } by && Enum.IsDefined((JobClaimant)by)
             ? new(new JobClaim(id, (JobClaimant)by, Name ?? "", at, Starts), "")
-            : new(null, "The claim has an unknown claimant type.");
+            : new(null, "The job claim record has an unknown owner type in its 'by' field.");
     }
 }
 
@@ -58,7 +58,7 @@ internal sealed class IdempotencyEntryDto : VersionedJobDto
     public JobParseResult<IdempotencyEntry> ToEntry()
     {
         if (Id is not { } id || At is not { } at || !Sha256Text.IsValid(Payload))
-            return new(null, "The idempotency entry has no ID, no timestamp or an invalid payload hash.");
+            return new(null, "The idempotency entry is missing its ID or timestamp, or has an invalid payload hash.");
         return Stage is { } stage && Enum.IsDefined((IdempotencyStage)stage)
             ? new(new IdempotencyEntry(id, Payload!, at, (IdempotencyStage)stage), "")
             : new(null, "The idempotency entry has an unknown stage.");
@@ -90,7 +90,7 @@ internal sealed class DeadJobDto : VersionedJobDto
 
     public JobParseResult<DeadJob> ToDead() => Id is { } id && At is { } at && !string.IsNullOrEmpty(Tenant)
         ? new(new DeadJob(id, Tenant, Reason ?? "", Attempts, at), "")
-        : new(null, "The dead job entry has no ID, tenant or timestamp.");
+        : new(null, "The dead-lettered job record is missing its ID, tenant or timestamp.");
 }
 
 /// <summary>The source-generated JSON context for stored job objects.</summary>

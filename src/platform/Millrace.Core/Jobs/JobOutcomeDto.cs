@@ -40,13 +40,13 @@ internal sealed class JobOutcomeDto : VersionedJobDto
     public JobParseResult<JobOutcome> ToOutcome()
     {
         if (Id is not { } id || string.IsNullOrEmpty(Tenant) || Attempt is not { } attempt)
-            return new(null, "The outcome has no job ID, tenant or attempt ID.");
+            return new(null, "The stored job result is missing its job ID, tenant or attempt ID.");
         if (FinishedAt is not { } finished || Attempts < 0)
-            return new(null, "The outcome has no finish time or a negative attempt count.");
+            return new(null, "The stored job result has no finish time, or its attempt count is negative.");
         var transforms = (Transforms ?? []).ConvertAll(form => form?.ToOutcome());
-        if (transforms.Contains(null)) return new(null, "The outcome contains an invalid transform.");
+        if (transforms.Contains(null)) return new(null, "The stored job result contains an invalid transform.");
         if (Cancelled == (transforms.Count > 0))
-            return new(null, "The outcome must either be canceled or contain transforms, but not both.");
+            return new(null, "The stored job result must either be canceled or contain transforms, but not both.");
         var outcome = new JobOutcome
         {
             Id = id,

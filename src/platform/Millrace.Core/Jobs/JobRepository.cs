@@ -61,7 +61,7 @@ public sealed class JobRepository(IObjectStore store)
         if (put == PutOutcome.Stored) return claim;
         return await ClaimAsync(tenant, claim.Id, cancellationToken)
             ?? throw new ObjectStoreException(
-                ObjectStoreFault.Broken, $"The store reported that the claim '{key}' exists but did not return it.");
+                ObjectStoreFault.Broken, $"The object store reported that '{key}' exists but did not return it.");
     }
 
     /// <summary>Stores a job's outcome unless the job already has one.</summary>
@@ -73,7 +73,7 @@ public sealed class JobRepository(IObjectStore store)
         if (put == PutOutcome.Stored) return outcome;
         return await GetOutcomeAsync(outcome.Tenant, outcome.Id, cancellationToken)
             ?? throw new ObjectStoreException(
-                ObjectStoreFault.Broken, $"The store reported that the outcome '{key}' exists but did not return it.");
+                ObjectStoreFault.Broken, $"The object store reported that '{key}' exists but did not return it.");
     }
 
     private async Task<T?> ReadAsync<T>(

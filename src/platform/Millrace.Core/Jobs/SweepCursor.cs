@@ -21,7 +21,7 @@ public sealed class SweepCursor(IObjectStore store, string prefix)
 
     /// <summary>The key prefix of the current directory.</summary>
     public string DirectoryPrefix =>
-        _folder ?? throw new InvalidOperationException("The sweep has no current directory.");
+        _folder ?? throw new InvalidOperationException("The cleanup scan has not selected a directory yet.");
 
     /// <summary>A key that sorts after every key in the current directory.</summary>
     public ObjectKey End => ObjectKey.Parse(DirectoryPrefix + "~");

@@ -32,7 +32,7 @@ public static class PoisonEventSerializer
         try
         {
             var form = JsonSerializer.Deserialize(text, PoisonJson.Default.PoisonEventDto);
-            return form is null ? Fail("The event is the JSON value null.") : form.ToEvent();
+            return form is null ? Fail("The event must be a JSON object, not null.") : form.ToEvent();
         }
         catch (JsonException exception)
         {

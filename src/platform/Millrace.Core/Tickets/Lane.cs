@@ -48,6 +48,6 @@ public static class Lanes
         Lane.Heavy => "heavy",
         Lane.Bulk => "bulk",
         Lane.Webhook => "webhook",
-        _ => throw new ArgumentOutOfRangeException(nameof(lane), lane, "The value is not a valid lane."),
+        _ => throw new ArgumentOutOfRangeException(nameof(lane), lane, "The value is not a valid queue lane."),
     };
 }

@@ -39,7 +39,7 @@ public static class TicketSerializer
         try
         {
             var form = JsonSerializer.Deserialize(text, TicketJson.Default.TicketDto);
-            return form is null ? Fail("The ticket is the JSON value null.") : form.ToTicket();
+            return form is null ? Fail("The ticket must be a JSON object, not null.") : form.ToTicket();
         }
         catch (JsonException exception)
         {

@@ -44,7 +44,7 @@ public static class UsageSerializer
         var (form, reason) = Read(text, UsageJson.Default.UsageEpochDto, form => form.V);
         if (form?.Epoch is not { } epoch) return (null, reason);
         return string.IsNullOrEmpty(epoch.Recorder) || epoch.Delivered < 0
-            ? (null, "The checkpoint has no recorder name or has a negative sequence number.")
+            ? (null, "The usage checkpoint has no recorder name or has a negative sequence number.")
             : (epoch, "");
     }
 

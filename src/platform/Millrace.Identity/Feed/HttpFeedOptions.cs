@@ -84,6 +84,7 @@ internal sealed class HttpFeedConnectionValidator : IValidateOptions<HttpFeedOpt
         return secret.Length >= SecretLengthMin && secret.All(letter => letter is > ' ' and < '\x7f')
             ? secret
             : throw new InvalidDataException(
-                $"The first line must contain at least {SecretLengthMin} printable ASCII characters and no spaces.");
+                $"The first line of the secret file must contain at least {SecretLengthMin} printable ASCII "
+                + "characters and no spaces.");
     }
 }

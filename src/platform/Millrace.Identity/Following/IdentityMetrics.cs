@@ -19,20 +19,23 @@ internal sealed class IdentityMetrics
     {
         var meter = meters.Create(MeterName);
         _changes = meter.CreateCounter<long>(
-            "millrace.identity.changes", "{entry}", "Entries received as incremental changes.").InitializeToZero();
+            "millrace.identity.changes", "{entry}",
+            "Plan, tenant and key updates received from the management service.").InitializeToZero();
         _calls = meter.CreateCounter<long>("millrace.identity.calls", "{call}", "Identity feed requests, by outcome.")
             .InitializeToZero("outcome", "answered", "failed");
         _snapshots = meter.CreateCounter<long>(
                 "millrace.identity.snapshots", "{snapshot}", "Identity snapshots loaded, by cause.")
             .InitializeToZero("cause", Enum.GetValues<SnapshotCause>().Select(GetTagValue));
         _mismatches = meter.CreateCounter<long>(
-            "millrace.identity.mismatches", "{comparison}", "Digest mismatches with the management service.")
+            "millrace.identity.mismatches", "{comparison}",
+            "Checksum comparisons in which the cached tenant data differed from the management service.")
             .InitializeToZero();
         _lookups = meter.CreateCounter<long>(
             "millrace.identity.asks", "{key}", "Lookups of unknown API keys, by outcome.")
             .InitializeToZero("outcome", "found", "unknown", "failed", "remembered", "shed");
         _fileAccesses = meter.CreateCounter<long>(
-                "millrace.identity.copies", "{copy}", "Reads and writes of the snapshot file, by outcome.")
+                "millrace.identity.copies", "{copy}",
+                "Reads and writes of the file that caches tenant data on disk, by outcome.")
             .InitializeToZero("outcome", "read", "refused", "written", "failed");
         meter.CreateObservableGauge(
             "millrace.identity.age", () => ObserveAge(known), "s",
@@ -41,10 +44,10 @@ internal sealed class IdentityMetrics
             "millrace.identity.behind", () => GetLag(known), "{revision}", "Replication lag, in revisions.");
         meter.CreateObservableUpDownCounter(
             "millrace.identity.entries", () => known.Table?.Count ?? 0, "{entry}",
-            "Plans, tenants and keys in the local table.");
+            "Number of plans, tenants and API keys cached by this process.");
         meter.CreateObservableUpDownCounter(
             "millrace.identity.live_edges", () => known.LiveEdges, "{edge}",
-            "Live edges, as reported by the management service.");
+            "Number of running edge servers, as reported by the management service.");
     }
 
     public void RecordChanges(int entries) => _changes.Add(entries);

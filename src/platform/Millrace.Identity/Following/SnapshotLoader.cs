@@ -61,8 +61,9 @@ internal sealed partial class SnapshotLoader(
     }
 
     [LoggerMessage(10005, LogLevel.Error,
-        "Rejected a snapshot with {Told} plans, tenants and keys because the local table has {Known}. Continuing with "
-        + "cached data. Check that the management service uses the correct database. If it does, set "
+        "Rejected a snapshot with only {Told} plans, tenants and keys, far fewer than the {Known} that this "
+        + "process has cached. Continuing with cached data. "
+        + "Check that the management service uses the correct database. If it does, set "
         + "Identity:SnapshotShareMin to 0 and restart.")]
     private partial void LogDoubted(long told, long known);
 }

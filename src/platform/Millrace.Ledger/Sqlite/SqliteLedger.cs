@@ -92,7 +92,8 @@ public sealed partial class SqliteLedger : IUsageLedger, IUsageRows, IHostedServ
     private partial void LogOpened(string path);
 
     [LoggerMessage(8502, LogLevel.Warning,
-        "The usage ledger skipped {Count} totals and jobs from {Recorder}, epoch {Epoch}, because they are more than "
+        "The usage ledger skipped {Count} usage totals and job records from process {Recorder} "
+        + "(journal epoch {Epoch}) because they are more than "
         + "{Days} days old and may be duplicates. Invoices are not affected")]
     private partial void LogLate(int count, string recorder, long epoch, double days);
 

@@ -132,7 +132,8 @@ internal sealed partial class EpochJournal(EpochStorage storage)
     }
 
     [LoggerMessage(8010, LogLevel.Error,
-        "Usage records {First} to {Last} of {Recorder}, epoch {Epoch}, could not be read from {Folder} and are lost")]
+        "Usage records {First} to {Last} of process {Recorder} (journal epoch {Epoch}) could not be read from "
+        + "{Folder} and are lost")]
     private static partial void LogLost(
         ILogger logger, string recorder, long epoch, long first, long last, string folder);
 }

@@ -18,7 +18,8 @@ internal static class ShipProgressFile
         try
         {
             return JsonSerializer.Deserialize(File.ReadAllBytes(path), ShipJson.Default.ShipProgress)
-                ?? throw new InvalidDataException($"'{path}' contains no progress data. Move its directory elsewhere.");
+                ?? throw new InvalidDataException(
+                    $"'{path}' contains no usage upload progress. Move its directory elsewhere.");
         }
         catch (JsonException exception)
         {

@@ -182,12 +182,14 @@ internal sealed partial class ShippingLoop(
     private partial void LogFailedAgain(string store, int @try, string reason);
 
     [LoggerMessage(8033, LogLevel.Error,
-        "Dropping records from {From} onward for the {Store} store because it is unavailable and the journal is "
+        "Usage records from {From} onward will not be sent to the {Store} store because it is unavailable "
+        + "and the local journal is "
         + "filling up (Metering:JournalBytesMax). Usage queries will be incomplete, but invoices are not affected")]
     private partial void LogSparing(string store, DateTimeOffset from);
 
     [LoggerMessage(8034, LogLevel.Warning,
-        "The {Store} store has all records from {Until} onward; {Records} earlier records were dropped")]
+        "The {Store} store is receiving usage records again, starting at {Until}; {Records} earlier records "
+        + "were dropped during the outage")]
     private partial void LogSpared(string store, long records, DateTimeOffset until);
 
     [LoggerMessage(8032, LogLevel.Information, "Shipping usage to the {Store} store has resumed")]

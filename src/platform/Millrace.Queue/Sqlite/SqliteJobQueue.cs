@@ -226,10 +226,11 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
     [LoggerMessage(4000, LogLevel.Information, "Opened the queue database {Path} with {Count} stored tickets")]
     private partial void LogOpened(string path, int count);
 
-    [LoggerMessage(4001, LogLevel.Error, "An invalid ticket in lane {Lane} was moved to the 'parked' table: {Reason}")]
+    [LoggerMessage(4001, LogLevel.Error,
+        "An invalid message in the {Lane} queue was moved to the 'parked' table: {Reason}")]
     private partial void LogParked(Lane lane, string reason);
 
     [LoggerMessage(4002, LogLevel.Error,
-        "A ticket in lane {Lane} could not be marked as {What}; it will be redelivered after the retry delay")]
+        "A message in the {Lane} queue could not be marked as {What}; it will be redelivered after the retry delay")]
     private partial void LogNotWritten(Exception exception, string what, Lane lane);
 }

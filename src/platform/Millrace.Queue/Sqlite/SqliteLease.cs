@@ -28,6 +28,6 @@ internal sealed class SqliteLease(
     private void End()
     {
         if (Interlocked.Exchange(ref _ended, 1) != 0)
-            throw new InvalidOperationException("The lease has already been completed or released.");
+            throw new InvalidOperationException("The message has already been completed or returned to the queue.");
     }
 }

@@ -132,7 +132,8 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
         _file?.Dispose();
     }
 
-    [LoggerMessage(4010, LogLevel.Information, "Opened the poison ledger {Path}; {Count} fingerprints have strikes")]
+    [LoggerMessage(4010, LogLevel.Information,
+        "Opened the poison ledger {Path}; {Count} images have recorded decoder crashes")]
     private partial void LogOpened(string path, int count);
 
     [LoggerMessage(4011, LogLevel.Warning, "Skipped an unreadable poison ledger event: {Reason}")]

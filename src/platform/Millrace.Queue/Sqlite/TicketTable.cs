@@ -49,7 +49,7 @@ internal sealed class TicketTable : IDisposable
     {
         using var foreign = new Statement(
             _connection, $"{Park} WHERE lane NOT IN (2, 3); DELETE FROM tickets WHERE lane NOT IN (2, 3)", "$reason");
-        foreign.Run("The ticket's lane is not a durable lane in this build.");
+        foreign.Run("The message belongs to a queue that this version does not store on disk.");
         using var all = new Statement(
             _connection, "SELECT seq, lane, deliveries, enqueued_ms FROM tickets ORDER BY seq");
         var tickets = all.Query(reader => new StoredTicket(

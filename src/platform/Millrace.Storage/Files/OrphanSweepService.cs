@@ -40,6 +40,6 @@ internal sealed partial class OrphanSweepService(
     [LoggerMessage(5000, LogLevel.Information, "Deleted {Count} orphaned files from the object store.")]
     private partial void LogSwept(int count);
 
-    [LoggerMessage(5001, LogLevel.Warning, "Could not delete orphaned files; the next sweep will retry. {Reason}")]
+    [LoggerMessage(5001, LogLevel.Warning, "Could not delete orphaned files; the next cleanup will retry. {Reason}")]
     private partial void LogFailed(string reason);
 }

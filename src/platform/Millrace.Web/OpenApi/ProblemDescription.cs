@@ -51,7 +51,8 @@ public static class ProblemDescription
     private static Dictionary<string, IOpenApiHeader> DescribeRetryHeaders() => new()
     {
         ["Retry-After"] = ResponseHeader(
-            "The number of seconds to wait before retrying. At least the t value of the RateLimit header, if present."),
+            "The number of seconds to wait before retrying. If the response has a RateLimit header, this value "
+            + "is not less than that header's reset time (the 't' parameter)."),
     };
 
     private static JsonObject CreateExample(ProblemKind kind) => new()

@@ -46,7 +46,7 @@ internal sealed class ArchiveReader(IObjectStore hot, ColdStore cold)
         async Task PutAsync(ArchiveFile file, byte[] bytes)
         {
             if (await SmallObjects.CreateAsync(hot, ObjectKey.Parse(file.Key), bytes, cancellationToken)) restored++;
-            else faults.Add($"'{file.Key}' was not restored because the hot store has a different version of it.");
+            else faults.Add($"'{file.Key}' was not restored because the object store has a different version of it.");
         }
     }
 

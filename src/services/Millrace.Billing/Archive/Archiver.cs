@@ -77,7 +77,8 @@ internal sealed class Archiver(
     {
         for (var hour = day; hour < day.AddDays(1); hour = hour.AddHours(1))
         {
-            if (!log.IsSealed(hour) && hour >= log.First) return $"the hour starting at {hour:HH}:00 UTC is not sealed";
+            if (!log.IsSealed(hour) && hour >= log.First)
+                return $"usage for the hour starting at {hour:HH}:00 UTC is not sealed (finalized)";
         }
         var close = BillingKeys.Close(Period.FromTime(day));
         return await hot.HeadAsync(close, cancellationToken) is null
@@ -137,7 +138,8 @@ internal sealed class Archiver(
         }
         var faults = await VolumeReader.ReadAsync(cold.Objects, volume, take: null, cancellationToken);
         if (faults.Count > 0)
-            throw new InvalidDataException($"The uploaded volume failed verification: {string.Join(" ", faults)}");
+            throw new InvalidDataException(
+                $"The uploaded archive volume failed verification: {string.Join(" ", faults)}");
     }
 
     // Delete each segment before its manifest. Segments are discovered through their manifests, so a crash in the

@@ -14,7 +14,7 @@ internal static class PeriodRules
     {
         if (now < period.Until) return [$"{period} has not ended yet."];
         if (log.First is not { } first)
-            return ["No hours have been sealed. Check the object store settings and run 'millrace bill status'."];
+            return ["No usage has been finalized. Check the object store settings and run 'millrace bill status'."];
         if (period.Until <= first)
             return [FormattableString.Invariant($"No usage was recorded before {first.UtcDateTime:yyyy-MM-dd'T'HH}Z.")];
         if (ValidateOrder(period, first, billed) is { } order) return [order];

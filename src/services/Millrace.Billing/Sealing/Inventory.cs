@@ -84,7 +84,7 @@ internal sealed class InventoryReader(
         if (_inputs.TryGetValue(seal.Inputs, out var known)) return known;
         var key = BillingKeys.Inputs(seal.Inputs);
         var (inputs, hash) = await SealSerializer.ReadInputsAsync(store, key, cancellationToken)
-            ?? throw new InvalidDataException($"The inputs of seal {seal.Number} ('{key}') are missing.");
+            ?? throw new InvalidDataException($"The usage file list '{key}' of billing seal {seal.Number} is missing.");
         if (hash != seal.Inputs) throw new InvalidDataException($"'{key}' was altered: its SHA-256 hash is {hash}.");
         return _inputs[seal.Inputs] = inputs;
     }

@@ -23,13 +23,17 @@ internal sealed class LossDeclarer(IObjectStore store, Sealer sealer, TimeProvid
         var inventory = await sealer.Inventory.ReadAsync(cancellationToken);
         var id = new EpochId(declaration.Recorder, declaration.Epoch);
         if (inventory.Epochs.FirstOrDefault(epoch => epoch.Id == id) is not { } epoch)
-            return (null, $"Recorder {id.Recorder} has no epoch {id.Epoch}. 'millrace bill status' lists the epochs.");
-        if (epoch.IsGivenUp && declaration.Range is null) return (null, $"Epoch {id} has already been abandoned.");
+            return (null,
+                $"Recorder {id.Recorder} has no epoch {id.Epoch}. "
+                + "Run 'millrace bill status' to list the epochs (process runs).");
+        if (epoch.IsGivenUp && declaration.Range is null)
+            return (null, $"All missing usage records of epoch {id} have already been declared lost.");
         var missing = await sealer.FindMissingAsync(ApplyAbandonment(epoch, declaration), inventory, cancellationToken);
         if (declaration.Range is { } range)
         {
             missing = SequenceRange.Intersect(missing, range);
-            if (missing.Count == 0) return (null, $"Epoch {id} has no missing records in the range {range}.");
+            if (missing.Count == 0)
+                return (null, $"The usage journal of epoch {id} has no missing records in the range {range}.");
         }
         var lost = new LostRecords
         {

@@ -28,8 +28,8 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
     {
         var reason = broker.UnavailableReason
             ?? (Array.Exists(_lanes, lane => lane.IsConfirmOverdue)
-                ? "Publisher confirms from the cell's queues are timing out. The queues may have no leader."
-                : _failures >= FailuresMax ? "The cell's queues are not responding. They may have no leader."
+                ? "RabbitMQ publisher confirms are timing out. The quorum queues may have no leader."
+                : _failures >= FailuresMax ? "The RabbitMQ queues are not responding. They may have no leader."
                 : "");
         return new CellHealth(
             cell, reason.Length == 0, reason,

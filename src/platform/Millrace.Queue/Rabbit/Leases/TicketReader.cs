@@ -36,7 +36,7 @@ internal sealed partial class TicketReader(
     private string? GetRejectionReason(Ticket ticket, int cell, Lane lane, LaneDelivery delivery)
     {
         if (ticket.Cell != cell || ticket.Lane != lane)
-            return $"The ticket belongs to cell {ticket.Cell}, lane {ticket.Lane}, but was found in another queue.";
+            return $"The message is in the wrong queue: it belongs in the {ticket.Lane} queue of cell {ticket.Cell}.";
         return delivery.Deliveries > options.DeliveryLimit
             ? $"The ticket reached the limit of {options.DeliveryLimit} deliveries without being completed."
             : null;

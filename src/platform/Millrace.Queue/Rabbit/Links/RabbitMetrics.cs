@@ -17,10 +17,11 @@ public sealed class RabbitMetrics
     {
         _meter = factory.Create("Millrace.Queue");
         _confirm = _meter.CreateHistogram<double>(
-            "millrace.queue.rabbit.confirm", "s", "Time from publishing a ticket to its publisher confirm, by node.");
+            "millrace.queue.rabbit.confirm", "s",
+            "Time from publishing a message until RabbitMQ confirms it, by node.");
         _republished = _meter.CreateCounter<long>(
             "millrace.queue.rabbit.republished", "{ticket}",
-            "Number of tickets republished because a publisher confirm timed out or was lost.")
+            "Number of messages republished because a publisher confirm timed out or was lost.")
             .InitializeToZero();
         _connects = _meter.CreateCounter<long>(
             "millrace.queue.rabbit.connects", "{connect}", "Number of connection attempts, by node and outcome.")
@@ -47,7 +48,7 @@ public sealed class RabbitMetrics
 
     internal void ObservePoisonLog(Func<bool> isBehind) => _meter.CreateObservableGauge(
         "millrace.queue.rabbit.poison.behind", () => isBehind() ? 1 : 0,
-        description: "1 while this process is not up to date with the poison ledger stream, otherwise 0.");
+        description: "1 while this process is behind in reading the shared log of decoder crashes, otherwise 0.");
 
     internal void RecordDeadLetter() => _parked.Add(1);
 }
