@@ -84,40 +84,56 @@ public sealed class TransformErrorTests
         Parse_WithInvalidValue_ReportsParameterAndAllowedValues(name, values);
 
     [Theory]
-    [InlineData("dpr=2", "dpr", "2", "dpr together with width, height, padding or watermark-margin")]
+    [InlineData("dpr=2", "dpr", "2", "dpr only together with width, height, padding or watermark-margin")]
     [InlineData("dpr=2&width=40000", "dpr", "2", DprAllowed)]
     [InlineData("dpr=0.1&height=4", "dpr", "0.1", DprAllowed)]
     [InlineData("dpr=2&padding=1,2,3,5001", "dpr", "2", DprAllowed)]
-    [InlineData("fit=cover", "fit", "cover", "cover, contain or fill with both width and height")]
-    [InlineData("fit=cover&width=300", "fit", "cover", "cover, contain or fill with both width and height")]
-    [InlineData("fit=contain&height=300", "fit", "contain", "cover, contain or fill with both width and height")]
-    [InlineData("fit=fill&height=300", "fit", "fill", "cover, contain or fill with both width and height")]
-    [InlineData("fit=scale-down", "fit", "scale-down", "scale-down with width or height")]
-    [InlineData("enlarge=1", "enlarge", "1", "enlarge=true with width or height")]
+    [InlineData("fit=cover", "fit", "cover",
+        "fit=cover, fit=contain or fit=fill only when both width and height are set")]
+    [InlineData("fit=cover&width=300", "fit", "cover",
+        "fit=cover, fit=contain or fit=fill only when both width and height are set")]
+    [InlineData("fit=contain&height=300", "fit", "contain",
+        "fit=cover, fit=contain or fit=fill only when both width and height are set")]
+    [InlineData("fit=fill&height=300", "fit", "fill",
+        "fit=cover, fit=contain or fit=fill only when both width and height are set")]
+    [InlineData("fit=scale-down", "fit", "scale-down", "fit=scale-down only when width or height is set")]
+    [InlineData("enlarge=1", "enlarge", "1", "enlarge=true only when width or height is set")]
     [InlineData("enlarge=true&fit=scale-down&width=3", "enlarge", "true",
-        "enlarge=false with fit=scale-down, or fit=inside")]
-    [InlineData("extend=true", "extend", "true", "extend=true with width or height")]
-    [InlineData("gravity=north", "gravity", "north", "gravity with crop=W,H, fit=cover, fit=contain or extend=true")]
+        "fit=inside instead of fit=scale-down to enlarge the image")]
+    [InlineData("extend=true", "extend", "true", "extend=true only when width or height is set")]
+    [InlineData("gravity=north", "gravity", "north",
+        "gravity only together with crop=W,H, fit=cover, fit=contain or extend=true")]
     [InlineData("gravity=smart&crop=1,2,3,4&width=9", "gravity", "smart",
-        "gravity with crop=W,H, fit=cover, fit=contain or extend=true")]
-    [InlineData("watermark-gravity=north", "watermark-gravity", "north", "watermark-gravity together with watermark")]
-    [InlineData("watermark-opacity=50", "watermark-opacity", "50", "watermark-opacity together with watermark")]
-    [InlineData("watermark-scale=100", "watermark-scale", "100", "watermark-scale together with watermark")]
-    [InlineData("watermark-margin=1", "watermark-margin", "1", "watermark-margin together with watermark")]
+        "gravity only together with crop=W,H, fit=cover, fit=contain or extend=true")]
+    [InlineData("watermark-gravity=north", "watermark-gravity", "north",
+        "watermark-gravity only together with watermark")]
+    [InlineData("watermark-opacity=50", "watermark-opacity", "50", "watermark-opacity only together with watermark")]
+    [InlineData("watermark-scale=100", "watermark-scale", "100", "watermark-scale only together with watermark")]
+    [InlineData("watermark-margin=1", "watermark-margin", "1", "watermark-margin only together with watermark")]
     [InlineData("watermark-margin=1&watermark=upload", "watermark-margin", "1",
-        "watermark-margin with a watermark-gravity at an edge or corner, such as south-east")]
-    [InlineData("quality=80&format=png", "quality", "80", "quality with jpeg, webp, avif, heic or jxl")]
-    [InlineData("quality=80&format=gif", "quality", "80", "quality with jpeg, webp, avif, heic or jxl")]
-    [InlineData("quality=80&format=tiff", "quality", "80", "quality with jpeg, webp, avif, heic or jxl")]
-    [InlineData("quality=80&format=webp&lossless=1", "quality", "80", "quality without lossless=true")]
-    [InlineData("progressive=1&format=webp", "progressive", "1", "progressive=true with jpeg, png or gif")]
-    [InlineData("progressive=1&format=avif", "progressive", "1", "progressive=true with jpeg, png or gif")]
-    [InlineData("progressive=1&format=tif", "progressive", "1", "progressive=true with jpeg, png or gif")]
-    [InlineData("lossless=1&format=jpg", "lossless", "1", "lossless=true with png, webp, avif, tiff, heic or jxl")]
-    [InlineData("lossless=1&format=gif", "lossless", "1", "lossless=true with png, webp, avif, tiff, heic or jxl")]
-    [InlineData("effort=5&format=tiff", "effort", "5", "effort with jpeg, png, webp, avif, gif, heic or jxl")]
-    [InlineData("animation=first&frames=2", "frames", "2", "frames=1 with animation=first, or animation=keep")]
-    [InlineData("frames=2&format=avif", "frames", "2", "frames=1, or more frames with webp, gif or png")]
+        "watermark-margin only when watermark-gravity is an edge or a corner, such as south-east")]
+    [InlineData("quality=80&format=png", "quality", "80",
+        "quality only when the output format is jpeg, webp, avif, heic or jxl")]
+    [InlineData("quality=80&format=gif", "quality", "80",
+        "quality only when the output format is jpeg, webp, avif, heic or jxl")]
+    [InlineData("quality=80&format=tiff", "quality", "80",
+        "quality only when the output format is jpeg, webp, avif, heic or jxl")]
+    [InlineData("quality=80&format=webp&lossless=1", "quality", "80", "either quality or lossless=true, but not both")]
+    [InlineData("progressive=1&format=webp", "progressive", "1",
+        "progressive=true only when the output format is jpeg, png or gif")]
+    [InlineData("progressive=1&format=avif", "progressive", "1",
+        "progressive=true only when the output format is jpeg, png or gif")]
+    [InlineData("progressive=1&format=tif", "progressive", "1",
+        "progressive=true only when the output format is jpeg, png or gif")]
+    [InlineData("lossless=1&format=jpg", "lossless", "1",
+        "lossless=true only when the output format is png, webp, avif, tiff, heic or jxl")]
+    [InlineData("lossless=1&format=gif", "lossless", "1",
+        "lossless=true only when the output format is png, webp, avif, tiff, heic or jxl")]
+    [InlineData("effort=5&format=tiff", "effort", "5",
+        "effort only when the output format is jpeg, png, webp, avif, gif, heic or jxl")]
+    [InlineData("animation=first&frames=2", "frames", "2", "more than one frame only together with animation=keep")]
+    [InlineData("frames=2&format=avif", "frames", "2",
+        "more than one frame only when the output format is webp, gif or png")]
     public void Parse_WithConflictingParameters_ReportsRequirement(
         string query, string name, string value, string allowed) =>
         Assert.Equal(new TransformError(name, value, allowed), TransformParser.Parse(query).Refusal);

@@ -171,7 +171,7 @@ public sealed class ExportTests : IAsyncLifetime
         var (evenSo, all, _) = await ExportAsync("--form", "openmeter", "--even-if-incomplete");
 
         Assert.Equal((2, 0), (exitCode, events.Count));
-        Assert.Contains("Lagging recorders: edge-2", errors, StringComparison.Ordinal);
+        Assert.Contains("Waiting for usage from: edge-2", errors, StringComparison.Ordinal);
         Assert.Equal((0, (2 * Minutes) + 1), (evenSo, all.Count));
     }
 
@@ -201,7 +201,7 @@ public sealed class ExportTests : IAsyncLifetime
         Assert.All(hours, one => Assert.EndsWith(":00:00Z", Text(one, "time"), StringComparison.Ordinal));
         Assert.Equal(hours.Select(one => one.GetRawText()), again.Select(one => one.GetRawText()));
         Assert.Equal(2, early);
-        Assert.Contains("sealed only until 2026-12-18 23:00:00Z", refusal, StringComparison.Ordinal);
+        Assert.Contains("finalized only until 2026-12-18 23:00:00Z", refusal, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -172,7 +172,7 @@ internal sealed record ImgproxyVariable(
         ["LOCAL_FILESYSTEM_ROOT"] = "Directory that local:/// source URLs refer to.",
         ["ALLOWED_SOURCES"] =
             "Comma-separated prefixes of allowed source URLs. * matches any characters except a slash. Default: all "
-            + "public addresses and the configured stores.",
+            + "public addresses and the configured image directories and buckets.",
         ["DOWNLOAD_TIMEOUT"] = "Timeout in seconds for downloading a source image. Maximum: 120. Default: 15.",
         ["USE_S3"] = "Whether s3://BUCKET/KEY source URLs are enabled. Default: false.",
         ["S3_ALLOWED_BUCKETS"] =

@@ -98,13 +98,14 @@ internal sealed partial class ResponseCountStore(
         Path.GetFullPath(Path.Combine(folder, $"answers.{service.Role}"));
 
     [LoggerMessage(1050, LogLevel.Warning,
-        "{Path} is corrupt or dated in the future; response counts restart from zero")]
+        "{Path} is corrupt or dated in the future; availability statistics restart from zero")]
     private partial void LogDisbelieved(string path);
 
-    [LoggerMessage(1051, LogLevel.Warning, "{Path} could not be read; response counts restart from zero")]
+    [LoggerMessage(1051, LogLevel.Warning, "{Path} could not be read; availability statistics restart from zero")]
     private partial void LogUnread(string path, Exception exception);
 
-    [LoggerMessage(1052, LogLevel.Warning, "{Path} could not be written; a restart will lose recent response counts")]
+    [LoggerMessage(1052, LogLevel.Warning,
+        "{Path} could not be written; a restart will lose recent availability statistics")]
     private partial void LogUnkept(string path, Exception exception);
 }
 

@@ -48,7 +48,8 @@ internal static class WebhooksRole
 
     private static string? GetIdentityUnreadyReason(WebApplication app) =>
         app.Services.GetService<IdentityCache>() is { Table: null }
-            ? "No tenant data has been received from management yet, and no snapshot file is available."
+            ? "No tenant data has been received from the management service yet, and no locally saved copy is "
+                + "available."
             : null;
 
     private static string GetReadyMessage(WebApplication app, string address) =>

@@ -45,11 +45,12 @@ internal sealed class AdminClient : IDisposable
         }
         catch (HttpRequestException exception)
         {
-            return RoleHost.Fail($"The request to management at {_client.BaseAddress} failed: {exception.Message}");
+            return RoleHost.Fail($"The request to the management API at {_client.BaseAddress} failed: "
+                + $"{exception.Message}");
         }
         catch (TaskCanceledException)
         {
-            return RoleHost.Fail($"Management did not respond within {TimeLimit.TotalSeconds:0} s.");
+            return RoleHost.Fail($"The management API did not respond within {TimeLimit.TotalSeconds:0} s.");
         }
     }
 

@@ -16,8 +16,8 @@ internal static class ArchiveCommand
     public static Command Create()
     {
         var restore = CreateSubcommand(
-            "restore", "Restores archived days to the main object store.", (office, parsed, token) =>
-            office.RestoreAsync(
+            "restore", "Restores the archived usage records of the given days to the main object store.",
+            (office, parsed, token) => office.RestoreAsync(
                 parsed.GetRequiredValue(First), parsed.GetValue(Last) ?? parsed.GetRequiredValue(First), token));
         restore.Add(First);
         restore.Add(Last);
@@ -25,7 +25,8 @@ internal static class ArchiveCommand
         {
             BillOptions.SettingsFile, BillOptions.Data, BillOptions.Plans, restore,
             CreateSubcommand(
-                "run", "Archives billed days that are old enough, verifies the archive, and deletes the originals.",
+                "run", "Archives old usage records that have been billed, verifies the archive, and deletes the "
+                    + "originals.",
                 (office, _, token) => office.ArchiveAsync(token)),
             CreateSubcommand("verify", "Reads the entire archive and reports missing or modified data.",
                 (office, _, token) => office.VerifyAsync(ShowProgress, token)),

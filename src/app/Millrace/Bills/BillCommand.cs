@@ -48,18 +48,19 @@ internal static class BillCommand
 
     private static readonly Argument<string> Recorder = new("recorder")
     {
-        Description = "Name of the recorder (edge or worker) that lost the records.",
+        Description = "Name of the edge or worker process that lost the usage records.",
     };
 
     private static readonly Argument<long> Epoch = new("epoch")
     {
-        Description = "Epoch (process run) of the recorder, as shown by 'millrace bill status'.",
+        Description = "Number that identifies the process run in which the records were lost, shown as the epoch by "
+            + "'millrace bill status'.",
     };
 
     private static readonly Argument<string?> Range = new("range")
     {
-        Description = "Sequence numbers of the lost records, as FROM-TO. Default: all missing records of the epoch; "
-            + "billing then stops waiting for further records from it.",
+        Description = "Sequence numbers of the lost records, as FROM-TO. Default: all missing records of that process "
+            + "run; billing then stops waiting for further records from the run.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -80,10 +81,12 @@ internal static class BillCommand
         var command = new Command("bill", "Seals (finalizes) hourly usage and generates monthly invoices.")
         {
             Month, Tenant, Out, Urls, Log, BillOptions.SettingsFile, BillOptions.Data, BillOptions.Plans,
-            CreateSubcommand("seal", "Seals all hours whose usage is complete, then exits.", (office, _, token) =>
-                office.SealAsync(CreateProgress(), token)),
             CreateSubcommand(
-                "status", "Shows which hours are sealed, which recorders are delaying sealing, and declared losses.",
+                "seal", "Finalizes the usage totals of every hour whose records are complete, then exits.",
+                (office, _, token) => office.SealAsync(CreateProgress(), token)),
+            CreateSubcommand(
+                "status", "Shows which hours of usage are finalized, which processes have yet to deliver usage "
+                    + "records, and which records were declared lost.",
                 (office, _, token) => office.GetStatusAsync(token)),
             CreateDeclareLostCommand(),
             CreateReconcileCommand(),
@@ -101,7 +104,7 @@ internal static class BillCommand
     private static Command CreateDeclareLostCommand()
     {
         var command = CreateSubcommand(
-            "declare-lost", "Declares usage records lost, so that the affected hours can be sealed.",
+            "declare-lost", "Declares usage records lost, so that the affected hours can be finalized and billed.",
             (office, parsed, token) => office.DeclareLostAsync(
                 parsed.GetRequiredValue(Recorder), parsed.GetRequiredValue(Epoch), parsed.GetValue(Range),
                 parsed.GetRequiredValue(Reason), parsed.GetRequiredValue(Operator), token));
@@ -116,7 +119,8 @@ internal static class BillCommand
     private static Command CreateReconcileCommand()
     {
         var command = CreateSubcommand(
-            "reconcile", "Checks that a month's sealed usage matches the usage ledger exactly.",
+            "reconcile",
+            "Checks that a month's finalized usage totals match the usage ledger (the database for usage queries).",
             (office, parsed, token) => office.ReconcileAsync(parsed.GetRequiredValue(ReconcilePeriod)!.Value, token));
         command.Add(ReconcilePeriod);
         return command;

@@ -46,7 +46,8 @@ internal sealed record ConvertArguments
         var parsing = TransformParser.Parse(query);
         return parsing.Transform?.Format == OutputFormat.Auto
             ? new TransformParseResult(
-                null, new TransformError("format", "auto", "a specific format, because auto needs an Accept header"))
+                null, new TransformError("format", "auto",
+                    "a specific format, because 'auto' works only in HTTP requests"))
             : parsing;
     }
 }

@@ -25,8 +25,8 @@ internal static class DoctorCommand
 
     private static readonly Option<string?> Management = new("--management")
     {
-        Description = "Management URLs, separated by commas. With --secret-file, the feed of tenants and keys is also "
-            + "checked.",
+        Description = "Management URLs, separated by commas. With --secret-file, also checks that tenants and API keys "
+            + "can be read from the management service.",
     };
 
     private static readonly Option<FileInfo?> SecretFile = new("--secret-file")

@@ -107,7 +107,7 @@ internal sealed class MemberDiagnostics : IDisposable
     {
         if (!service.TryGetProperty("identity", out var identity)) return null;
         var state = identity.GetProperty("state").GetString();
-        return state == "fresh" ? null : $"its tenant data is {state}. Check that management is reachable";
+        return state == "fresh" ? null : $"its tenant data is {state}. Check that the management service is reachable";
     }
 
     private static bool IsTimeout(Exception exception, CancellationToken cancellationToken) =>

@@ -62,7 +62,8 @@ internal sealed class StoreDiagnostics(IObjectStore store, TimeProvider time)
             return Finding.Error("store", seen + ". The store does not handle create-only writes correctly");
         return winners == 1
             ? Finding.Ok("store", seen)
-            : Finding.Warning("store", seen + ". This store can be used only with Storage:S3:AllowRacingCreates");
+            : Finding.Warning("store", seen + ". Only one should succeed. To use this store anyway, enable "
+                + "Storage:S3:AllowRacingCreates");
     }
 
     private static Finding EvaluateClock(TimeSpan ahead, TimeSpan took)

@@ -43,7 +43,7 @@ internal static class InitCommand
             ? $"{path}: all {region.All.Count} hosts are already configured"
             : $"{path}: wrote settings and secrets for {string.Join(", ", added)}");
         foreach (var file in kept)
-            Console.Out.WriteLine($"kept: {file}; the updated version is in {file}.new");
+            Console.Out.WriteLine($"kept: {file} was not overwritten; the updated version is in {file}.new");
         foreach (var note in region.GetWarnings()) Console.Out.WriteLine("note: " + note);
         Console.Out.WriteLine($"next: run the commands in {Path.Combine(path, "steps.sh")}, one at a time");
         return ExitCode.Done;

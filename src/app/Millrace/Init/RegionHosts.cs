@@ -85,7 +85,8 @@ internal sealed partial record RegionHosts
         if (Store is null)
             yield return "with store=none, durable jobs, webhooks and usage recording are disabled";
         else if (Ledger is null)
-            yield return "without a ledger, tenants cannot query their usage; billing is not affected";
+            yield return "without a usage database (ledger=URL), tenants cannot query their usage; billing is not "
+                + "affected";
         if (Store is not null && GetHosts("webhooks").Count == 0)
             yield return "without a webhooks host, job completion webhooks are not sent";
     }
@@ -106,15 +107,17 @@ internal sealed partial record RegionHosts
         var queue = GetHosts("queue");
         if (queue.Count > 0 && queue.Count % 2 == 0)
         {
-            yield return $"queue has {queue.Count} hosts. The cluster needs a majority, so {queue.Count} hosts "
-                + $"tolerate no more failures than {queue.Count - 1}. Use an odd number of hosts.";
+            yield return $"The RabbitMQ cluster for the queue has {queue.Count} hosts. It needs a majority, so it is "
+                + $"no more fault-tolerant than a cluster of {queue.Count - 1}. Use an odd number of hosts.";
         }
-        if (queue.Count > QueueHostsMax) yield return $"queue has {queue.Count} hosts. The maximum is {QueueHostsMax}.";
+        if (queue.Count > QueueHostsMax) yield return $"The RabbitMQ cluster for the queue has {queue.Count} hosts. "
+            + $"The maximum is {QueueHostsMax}.";
         foreach (var host in queue.Where(host => char.IsAsciiDigit(host[^1]) && Address().IsMatch(host)))
             yield return $"queue: '{host}' is an IP address. Use a host name, which RabbitMQ needs to name the node.";
         if (!RegionName().IsMatch(Region))
             yield return $"region: '{Region}' must be 1 to 32 characters from a-z, 0-9 and '-'.";
-        if (GetHosts("database").Count > 1) yield return "database has more than one host. Specify only the primary.";
+        if (GetHosts("database").Count > 1) yield return "The database has more than one host. Specify only the "
+            + "primary.";
     }
 
     private IEnumerable<string> ValidateStores()
@@ -123,14 +126,15 @@ internal sealed partial record RegionHosts
             GetHosts("ledger").Where(ledger => ledger != None)).Any();
         var wrong = GetHosts("store") switch
         {
-            [] => "store is missing. Specify the URL of an S3-compatible bucket, for example "
+            [] => "The object store is missing. Specify the URL of an S3-compatible bucket, for example "
                 + $"{GetExample("store")}, or use store=none to run without durable jobs and usage recording.",
-            [None] when needsStore => "webhooks, bill and ledger require a store. Specify a store or remove them.",
+            [None] when needsStore => "The 'webhooks', 'bill' and 'ledger' entries require a store. Specify store=URL "
+                + "or remove these entries.",
             [None] => null,
             [var bucket] when !IsValidUrl(bucket) || new Uri(bucket).Segments.Length != 2 =>
                 $"store: '{bucket}' is not a valid bucket URL. Example: https://s3.example.com/millrace.",
             [_] => null,
-            _ => "store has more than one URL. A region has exactly one store.",
+            _ => "store: Specify only one URL. A region has exactly one object store.",
         };
         if (wrong is not null) yield return wrong;
         if (GetHosts("ledger") is not ([] or [None]) and var ledger && !(ledger.Count == 1 && IsValidUrl(ledger[0])))

@@ -39,7 +39,8 @@ internal sealed class BatchJournal : IDisposable
         }
         catch (IOException exception) when (File.Exists(path))
         {
-            throw new IOException($"Another process is using '{folder}', or its journal is not writable.", exception);
+            throw new IOException($"Another process is using '{folder}', or the progress file in that directory is not "
+                + "writable.", exception);
         }
     }
 

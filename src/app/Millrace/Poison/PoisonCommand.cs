@@ -30,17 +30,18 @@ internal static class PoisonCommand
 
     private static readonly Option<string> Operator = new("--operator")
     {
-        Description = "Operator name to record with the release. Default: the current user name.",
+        Description = "Operator name to record as having lifted the quarantine. Default: the current user name.",
         DefaultValueFactory = _ => Environment.UserName,
     };
 
     public static Command Create()
     {
         Edge.Recursive = true;
-        var list = new Command("list", "Lists images that have crashed kernels, most recent first.");
+        var list = new Command("list", "Lists images that have crashed a decoder process, most recent first.");
         list.SetAction((parsed, cancellationToken) => EdgeOperatorClient.RunAsync(
             GetTarget(parsed), asked => asked.ListAsync(cancellationToken)));
-        var release = new Command("release", "Clears an image's strikes and lifts its quarantine in the whole region.")
+        var release = new Command("release",
+            "Resets an image's crash count and lifts its quarantine in the whole region.")
         {
             Fingerprint, Operator,
         };
@@ -48,7 +49,7 @@ internal static class PoisonCommand
             GetTarget(parsed),
             asked => asked.ReleaseAsync(
                 parsed.GetRequiredValue(Fingerprint), parsed.GetRequiredValue(Operator), cancellationToken)));
-        return new Command("poison", "Manages images that have crashed kernels (sandboxed decoder processes).")
+        return new Command("poison", "Manages images that have crashed a decoder process and may be quarantined.")
         {
             Data, Edge, SecretFile, list, release,
         };

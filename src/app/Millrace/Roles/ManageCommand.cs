@@ -35,13 +35,14 @@ internal static class ManageCommand
 
     private static readonly Option<FileInfo?> SecretFile = new("--secret-file")
     {
-        Description = "File that contains the region's shared secret, which edges and webhook senders use to read the "
-            + "feed of tenants and keys. Without this option, they cannot read the feed.",
+        Description = "File that contains the region's shared secret, which edges and webhook senders use to read "
+            + "tenants and API keys from this service. Without this option, their requests are rejected.",
     };
 
     private static readonly Option<bool> ResetToken = new("--reset-token")
     {
-        Description = "Generate a new token for the first owner, print it and exit. The previous token is revoked.",
+        Description = "Generate a new access token for the initial administrator (the first owner), print it and exit. "
+            + "The previous token is revoked.",
     };
 
     private static readonly Option<string?> MetricsUrls = RoleOptions.MetricsUrls();

@@ -11,7 +11,8 @@ namespace Millrace.Top;
 internal static class TopCommand
 {
     private static readonly Option<Uri[]> Servers = RoleOptions.Addresses(
-        "--server", "URLs of the processes to monitor: each one's --metrics-urls if set, otherwise its --urls.",
+        "--server", "URLs of the processes to monitor. Use a process's --metrics-urls address if it has one, or else "
+            + "its --urls address.",
         "http://127.0.0.1:8080");
 
     private static readonly Option<int> Interval = RoleOptions.Integer(
@@ -29,7 +30,7 @@ internal static class TopCommand
 
     public static Command Create()
     {
-        var command = new Command("top", "Shows live request, queue, kernel and memory statistics.")
+        var command = new Command("top", "Shows live request, queue, decoder process and memory statistics.")
         {
             Servers, Interval, Once, Json,
         };

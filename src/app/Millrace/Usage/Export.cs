@@ -83,7 +83,7 @@ internal static class Export
         {
             throw Settings.CreateMissingException(
                 builder.Configuration,
-                "No object store is configured. Sealed hours are read from it. Set the Storage section.");
+                "No object store is configured. Hourly usage totals are read from it. Set the Storage section.");
         }
         builder.Services.AddSealedHours();
     }
@@ -144,8 +144,8 @@ internal static class Export
         var until = await hours.GetCompleteUntilAsync(arguments.From, cancellationToken);
         if (until >= arguments.To) return null;
         var sealedUntil = until is { } time
-            ? $"Hours are sealed only until {time.UtcDateTime:u}"
-            : "No hours are sealed";
+            ? $"Hourly usage is finalized only until {time.UtcDateTime:u}"
+            : "No hourly usage has been finalized yet";
         return $"{sealedUntil}. Use an earlier --to, run 'millrace bill seal' ('millrace bill status' shows what is "
             + "pending), or use --even-if-incomplete.";
     }
@@ -155,7 +155,7 @@ internal static class Export
         var until = freshness.CompleteUntil is { } time ? $"complete only until {time.UtcDateTime:u}" : "incomplete";
         var behind = freshness.Behind.Count == 0
             ? ""
-            : $" Lagging recorders: {string.Join(", ", freshness.Behind.Select(one => one.Recorder))}.";
+            : $" Waiting for usage from: {string.Join(", ", freshness.Behind.Select(one => one.Recorder))}.";
         return $"The usage ledger is {until}. Use an earlier --to, wait, or use --even-if-incomplete.{behind}";
     }
 

@@ -79,7 +79,7 @@ internal static class UsageCommand
 
     private static readonly Option<bool> EvenIfIncomplete = new("--even-if-incomplete")
     {
-        Description = "Export the period even if some of its usage has not been recorded or sealed yet.",
+        Description = "Export the period even if some of its usage has not been recorded or finalized yet.",
     };
 
     private static readonly Option<int> RetryTimeout = RoleOptions.Integer(

@@ -16,8 +16,9 @@ internal static class AutoQualityValue
     private static readonly ParameterValue<int> Qualities = TransformValues.Integer(1, 100);
 
     public static ParameterValue<AutoQuality> Value { get; } = new(
-        $"{Dssim},TARGET,MIN,MAX,ERROR (TARGET from 0.0001 to 0.5) or {Size},BYTES,MIN,MAX, where the quality bounds "
-        + "MIN and MAX (1 to 100) and the tolerance ERROR are optional", Read);
+        $"'{Size},BYTES,MIN,MAX' for a target file size, or '{Dssim},TARGET,MIN,MAX,ERROR' for a target visual "
+        + "difference (0.0001 to 0.5); the quality bounds MIN and MAX (1 to 100) and the tolerance ERROR are "
+        + "optional", Read);
 
     public static string? Format(AutoQuality? value)
     {

@@ -20,7 +20,7 @@ internal static class FilterValues
     private static readonly ParameterValue<int> Degrees = TransformValues.Integer(0, 359);
 
     public static ParameterValue<Unsharp> Unsharp { get; } =
-        new($"WEIGHT,DIVIDER or WEIGHT,DIVIDER,{Always}, where WEIGHT and DIVIDER are each {Strength.Allowed}",
+        new($"'WEIGHT,DIVIDER' or 'WEIGHT,DIVIDER,{Always}', where WEIGHT and DIVIDER are each {Strength.Allowed}",
             ReadUnsharp);
 
     public static ParameterValue<ProgressiveBlur> ProgressiveBlur { get; } =

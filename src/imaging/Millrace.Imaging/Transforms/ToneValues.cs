@@ -16,8 +16,8 @@ internal static class ToneValues
 
     public static ParameterValue<Colorize> Colorize { get; } =
         new(
-            $"OPACITY,COLOR or OPACITY,COLOR,keep-alpha, where OPACITY is {FractionAllowed} and COLOR is a hex color "
-                + $"(rrggbb)",
+            $"'OPACITY,COLOR' or 'OPACITY,COLOR,keep-alpha', where OPACITY is {FractionAllowed} and COLOR is a hex "
+            + "color (rrggbb)",
             ReadColorize);
 
     public static ParameterValue<Gradient> Gradient { get; } = new(

@@ -13,36 +13,39 @@ internal static class TransformConflicts
 
     private static readonly Rule[] Rules =
     [
-        new("dpr", "dpr together with width, height, padding or watermark-margin",
+        new("dpr", "dpr only together with width, height, padding or watermark-margin",
             d => d.Dpr != 1 && !d.HasWidthOrHeight && d.Transform is { MinWidth: null, MinHeight: null }
                 && d.Transform.Padding == default && d.Watermark is { Margin: 0, Size: null, Tiles: null }),
         new("dpr",
             $"a dpr that keeps width and height within 1 to {Transform.SideMax}, and padding and watermark-margin "
             + $"within 0 to {TransformValues.BorderMax}", d => !LengthsInRange(d.ApplyDpr())),
-        new("fit", "cover, contain or fill with both width and height",
+        new("fit", "fit=cover, fit=contain or fit=fill only when both width and height are set",
             d => d.Transform.Fit is Fit.Cover or Fit.Contain or Fit.Fill && !d.HasWidthAndHeight),
-        new("fit", "cover-down or auto with both width and height",
+        new("fit", "fit=cover-down or fit=auto only when both width and height are set",
             d => d.Transform.Fit is Fit.CoverDown or Fit.Auto && !d.HasWidthAndHeight),
-        new("fit", "stretch with width or height", d => d.Transform.Fit == Fit.Stretch && !d.HasWidthOrHeight),
-        new("fit", "scale-down with width or height", d => d.ScaleDown && !d.HasWidthOrHeight),
-        new("enlarge", "enlarge=true with width or height", d => d.Transform.Enlarge && !d.HasWidthOrHeight
+        new("fit",
+            "fit=stretch only when width or height is set", d => d.Transform.Fit == Fit.Stretch && !d.HasWidthOrHeight),
+        new("fit", "fit=scale-down only when width or height is set", d => d.ScaleDown && !d.HasWidthOrHeight),
+        new("enlarge", "enlarge=true only when width or height is set", d => d.Transform.Enlarge && !d.HasWidthOrHeight
             && d.Transform is { Zoom: null, Density: 1 }),
-        new("enlarge", "enlarge=false with fit=scale-down, or fit=inside", d => d.Transform.Enlarge && d.ScaleDown),
-        new("extend", "extend=true with width or height", d => d.Transform.Extend && !d.HasWidthOrHeight),
-        new("extend-ratio", "extend-ratio=true with both width and height",
+        new("enlarge",
+            "fit=inside instead of fit=scale-down to enlarge the image", d => d.Transform.Enlarge && d.ScaleDown),
+        new("extend", "extend=true only when width or height is set", d => d.Transform.Extend && !d.HasWidthOrHeight),
+        new("extend-ratio", "extend-ratio=true only when both width and height are set",
             d => d.Transform.ExtendRatio && !d.HasWidthAndHeight),
-        new("extend-gravity", "extend-gravity with extend=true, extend-ratio=true or fit=contain",
+        new("extend-gravity", "extend-gravity only together with extend=true, extend-ratio=true or fit=contain",
             d => d.Transform.ExtendGravity is not null && !TransformPlacement.Extends(d.Transform)),
-        new("crop-gravity", "crop-gravity with crop=W,H",
+        new("crop-gravity", "crop-gravity only together with crop=W,H",
             d => d.Transform.CropGravity is not null && !TransformPlacement.HasGravityCrop(d.Transform)),
-        new("crop-ratio", "crop-ratio with crop=W,H",
+        new("crop-ratio", "crop-ratio only together with crop=W,H",
             d => d.Transform.CropRatio is not null && !TransformPlacement.HasGravityCrop(d.Transform)),
-        new("trim-color", "trim-color with trim", d => d.Transform is { Trim: null, TrimColor: not null }),
-        new("trim-equal", "trim-equal with trim",
+        new("trim-color",
+            "trim-color only together with trim", d => d.Transform is { Trim: null, TrimColor: not null }),
+        new("trim-equal", "trim-equal only together with trim",
             d => d.Transform is { Trim: null, TrimEqual: not TrimAxes.None }),
-        new("trim-animations", "trim-animations=false with trim",
+        new("trim-animations", "trim-animations=false only together with trim",
             d => d.Transform is { Trim: null, TrimAnimations: false }),
-        new("gravity", "gravity with crop=W,H, fit=cover, fit=contain or extend=true",
+        new("gravity", "gravity only together with crop=W,H, fit=cover, fit=contain or extend=true",
             d => d.Transform.Gravity != Gravity.Center && !TransformPlacement.UsesGravity(d.Transform)),
         WatermarkRule("watermark-gravity", w => w.Gravity != Gravity.Center),
         WatermarkRule("watermark-opacity", w => w.OpacityPercent != 100),
@@ -52,21 +55,22 @@ internal static class TransformConflicts
         WatermarkRule("watermark-tiles", w => w.Tiles is not null),
         WatermarkRule("watermark-rotate", w => w.Rotate != 0),
         WatermarkRule("watermark-shadow", w => w.Shadow != 0),
-        new("watermark-size", "either watermark-size or watermark-scale and watermark-margin",
+        new("watermark-size", "watermark-size only when neither watermark-scale nor watermark-margin is set",
             d => d.Watermark is { Size: not null } and not { ScalePercent: 0, Margin: 0 }),
-        new("watermark-margin", "watermark-margin with a watermark-gravity at an edge or corner, such as south-east",
+        new("watermark-margin",
+            "watermark-margin only when watermark-gravity is an edge or a corner, such as south-east",
             d => d.Watermark.Margin != 0 && !CanonicalTransform.IsEdgeAnchored(d.Watermark.Gravity)),
-        FormatRule("quality", "quality with jpeg, webp, avif, heic or jxl",
+        FormatRule("quality", "quality only when the output format is jpeg, webp, avif, heic or jxl",
             (t, has) => t.Quality is not null && has.Quality is null),
-        FormatRule("quality", "quality without lossless=true",
+        FormatRule("quality", "either quality or lossless=true, but not both",
             (t, has) => t.Quality is not null && t.Lossless && has.Lossless),
-        FormatRule("max-bytes", "max-bytes with jpeg, webp, avif, heic or jxl, without lossless=true",
+        FormatRule("max-bytes", "max-bytes only for lossy jpeg, webp, avif, heic or jxl output",
             (t, has) => t.BytesMax is not null && (has.Quality is null || (t.Lossless && has.Lossless))),
-        FormatRule("auto-quality", "auto-quality with jpeg, webp, avif, heic or jxl, without lossless=true",
+        FormatRule("auto-quality", "auto-quality only for lossy jpeg, webp, avif, heic or jxl output",
             (t, has) => t.AutoQuality is not null && (has.Quality is null || (t.Lossless && has.Lossless))),
         DetailRule("or-format", "jpeg, png, webp or avif", (t, format) =>
             t.OrFormats != FormatSet.None && FormatSets.From(format) == FormatSet.None),
-        DetailRule("near-lossless", "webp, without lossless=true",
+        DetailRule("near-lossless", "webp and lossless=true is not set",
             (t, format) => t.NearLossless && (t.Lossless || format != ImageFormat.Webp)),
         DetailRule("subsampling", "jpeg, avif or heic", (t, format) => t.Subsampling != Subsampling.Auto
             && format is not (ImageFormat.Jpeg or ImageFormat.Avif or ImageFormat.Heic)),
@@ -76,15 +80,15 @@ internal static class TransformConflicts
             t.Jpeg?.OptimizeScans == true && format != ImageFormat.Jpeg),
         DetailRule("quant-table", "jpeg", (t, format) => t.Jpeg?.QuantTable > 0 && format != ImageFormat.Jpeg),
         DetailRule("colors", "png", (t, format) => t.Colors is not null && format != ImageFormat.Png),
-        FormatRule("progressive", "progressive=true with jpeg, png or gif",
+        FormatRule("progressive", "progressive=true only when the output format is jpeg, png or gif",
             (t, has) => t.Progressive && !has.Progressive),
-        FormatRule("lossless", "lossless=true with png, webp, avif, tiff, heic or jxl",
+        FormatRule("lossless", "lossless=true only when the output format is png, webp, avif, tiff, heic or jxl",
             (t, has) => t.Lossless && !has.Lossless && !has.AlwaysLossless),
-        FormatRule("effort", "effort with jpeg, png, webp, avif, gif, heic or jxl",
+        FormatRule("effort", "effort only when the output format is jpeg, png, webp, avif, gif, heic or jxl",
             (t, has) => t.Effort is not null && has.Effort is null),
-        new("frames", "frames=1 with animation=first, or animation=keep",
+        new("frames", "more than one frame only together with animation=keep",
             d => d is { FirstFrame: true, Transform.FramesMax: > 1 }),
-        new("frames", "frames=1, or more frames with webp, gif or png",
+        new("frames", "more than one frame only when the output format is webp, gif or png",
             d => d.Transform.FramesMax > 1 && CanonicalTransform.IsStill(d.Transform.Format)),
     ];
 
@@ -98,7 +102,7 @@ internal static class TransformConflicts
     }
 
     private static Rule WatermarkRule(string parameter, Func<Watermark, bool> isSet) =>
-        new(parameter, $"{parameter} together with watermark",
+        new(parameter, $"{parameter} only together with watermark",
             d => d.Watermark.Source.Length == 0 && isSet(d.Watermark));
 
     private static Rule FormatRule(
@@ -107,7 +111,7 @@ internal static class TransformConflicts
             && broken(d.Transform, EncodingDefaults.GetCapabilities(format)));
 
     private static Rule DetailRule(string parameter, string formats, Func<Transform, ImageFormat, bool> broken) =>
-        new(parameter, $"{parameter} with {formats}",
+        new(parameter, $"{parameter} only when the output format is {formats}",
             d => CanonicalTransform.GetExplicitFormat(d.Transform.Format) is { } format && broken(d.Transform, format));
 
     private static bool LengthsInRange(TransformDraft d) =>

@@ -15,8 +15,8 @@ public static partial class TransformParameters
         Create("fit", Fits.Value,
             "How the image is resized to the target width and height: scaled to fit (inside), cropped (cover), padded "
             + "(contain) or distorted (fill). The other modes are variants of these; the transform parameter reference "
-            + "shows an example of each. inside, scale-down and stretch work with only a width or a height; the other "
-            + "modes require both.",
+            + "shows an example of each. The modes inside, scale-down and stretch need only a width or a height; the "
+            + "other modes require both.",
             "inside", "cover",
             (d, v) => d with { Transform = d.Transform with { Fit = v.Fit }, ScaleDown = v.ScaleDown },
             t => TransformSerializer.Name(Fits, (t.Fit, false), (Fit.Inside, false))),
@@ -32,10 +32,12 @@ public static partial class TransformParameters
             + "proportionally.",
             "none", "1000", Set<int>((t, v) => t with { SideLimit = v }), t => TransformSerializer.Number(t.SideLimit)),
         Create("zoom", Values.Zoom,
-            "Multiplies the image size and the target size after fitting. Does not affect padding or offsets.",
+            "Zoom factor. Multiplies the image size and the target size after the fit mode is applied. Does not affect "
+            + "padding or offsets.",
             "1", "1.5,2", Set<Zoom?>((t, v) => t with { Zoom = v }), t => TransformSerializer.Zoom(t.Zoom)),
         Create("density", Values.TenThousandths(0.01m, 8),
-            "Device pixel ratio like dpr, but limited to the resolution of the source image unless enlarge is true.",
+            "Device pixel ratio. Works like the dpr parameter, but does not scale the image beyond its source "
+            + "resolution unless enlarge is true.",
             "1", "2", Set<decimal>((t, v) => t with { Density = v }),
             t => t.Density == 1 ? null : TransformSerializer.Factor(t.Density)),
         Create("enlarge", Values.Flag, "Enlarges an image that is smaller than the target size.",
@@ -78,7 +80,7 @@ public static partial class TransformParameters
             t => TransformSerializer.ExplicitGravity(t.CropGravity)),
         Create("gravity", Values.Gravity,
             "Selects the part of the image to keep for crop and fit=cover, and the position of the image on an "
-            + "extended canvas. smart detects the most interesting region.",
+            + "extended canvas. The value 'smart' detects the most interesting region.",
             "center", "north", Set<Gravity>((t, v) => t with { Gravity = v }),
             t => TransformSerializer.Gravity(t.Gravity)),
         Create("auto-orient", Values.Flag, "Rotates the image according to its EXIF orientation.",
@@ -132,7 +134,8 @@ public static partial class TransformParameters
 
     private static TransformParameter[] CreateOutputParameters() =>
     [
-        Create("format", Formats.Value, "Output format. auto selects the best format that the Accept header allows.",
+        Create("format", Formats.Value,
+            "Output format. The value 'auto' selects the best format that the Accept header allows.",
             "the source format", "webp", Set<OutputFormat>((t, v) => t with { Format = v }),
             t => TransformSerializer.Name(Formats, t.Format, OutputFormat.Source)),
         Create("quality", Values.Integer(1, 100), "Encoder quality for JPEG, WebP, AVIF, HEIC and JPEG XL output.",
@@ -144,8 +147,8 @@ public static partial class TransformParameters
             "no limit", "50000", Set<int>((t, v) => t with { BytesMax = v }),
             t => TransformSerializer.Number(t.BytesMax)),
         Create("auto-quality", AutoQualityValue.Value,
-            "Selects the quality automatically to reach a target file size or a target DSSIM, calculated as "
-            + "(1 - SSIM) / 2. Encoding can take up to 8 times as long.",
+            "Selects the quality automatically to reach a target file size or a target visual difference (DSSIM), "
+            + "calculated as (1 - SSIM) / 2. Encoding can take up to 8 times as long.",
             "none", "dssim,0.02,70,80", Set<AutoQuality>((t, v) => t with { AutoQuality = v }),
             t => AutoQualityValue.Format(t.AutoQuality)),
         Create("dpi", Values.Integer(1, ushort.MaxValue),
@@ -163,12 +166,12 @@ public static partial class TransformParameters
             DescribeDefaultsByFormat(a => a.Effort), "4", Set<int>((t, v) => t with { Effort = v }),
             t => TransformSerializer.Number(t.Effort)),
         Create("metadata", Metadata.Value,
-            "Controls EXIF, XMP and IPTC metadata. strip removes all metadata, copyright keeps only the copyright and "
-            + "artist fields, and keep preserves the metadata.",
+            "Controls EXIF, XMP and IPTC metadata. 'strip' removes all metadata, 'copyright' keeps only the copyright "
+            + "and artist fields, and 'keep' preserves the metadata.",
             "strip", "copyright", Set<MetadataPolicy>((t, v) => t with { Metadata = v }),
             t => TransformSerializer.Name(Metadata, t.Metadata, MetadataPolicy.Strip)),
         Create("color", Colors.Value,
-            "Color profile handling. srgb converts the image to sRGB, and keep preserves the ICC profile of the "
+            "Color profile handling. 'srgb' converts the image to sRGB, and 'keep' preserves the ICC profile of the "
             + "source.",
             "srgb", "keep", Set<ColorPolicy>((t, v) => t with { Color = v }),
             t => TransformSerializer.Name(Colors, t.Color, ColorPolicy.Srgb)),
@@ -178,13 +181,13 @@ public static partial class TransformParameters
             "Maximum number of animation frames to keep, starting with the first frame.",
             "all", "50", Set<int>((t, v) => t with { FramesMax = v }), t => TransformSerializer.Number(t.FramesMax)),
         Create("palette", Palettes.Value,
-            "Whether PNG output uses a palette of up to 256 colors, which reduces the file size. auto uses a palette "
-            + "if 256 colors are sufficient.",
+            "Whether PNG output uses a palette of up to 256 colors, which reduces the file size. The value 'auto' uses "
+            + "a palette if 256 colors are sufficient.",
             "auto", "false", Set<PaletteUse>((t, v) => t with { Palette = v }),
             t => TransformSerializer.Name(Palettes, t.Palette, PaletteUse.Auto)),
         Create("on-damage", Damages.Value,
-            "How to handle an image with missing or corrupt pixel data. refuse rejects the image. keep converts the "
-            + "readable data and adds the Millrace-Damaged response header.",
+            "How to handle an image with missing or corrupt pixel data. 'refuse' rejects the image. 'keep' converts "
+            + "the readable data and adds the Millrace-Damaged response header.",
             "refuse", "keep", Set<bool>((t, v) => t with { KeepsDamaged = v }),
             t => TransformSerializer.Name(Damages, t.KeepsDamaged, false)),
     ];

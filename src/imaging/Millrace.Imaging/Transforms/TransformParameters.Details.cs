@@ -23,7 +23,7 @@ public static partial class TransformParameters
     private static TransformParameter[] CreateFilterParameters() =>
     [
         Create("unsharp", FilterValues.Unsharp,
-            "Applies an unsharp mask. A higher WEIGHT or a lower DIVIDER sharpens more. Unless always is specified, "
+            "Applies an unsharp mask. A higher WEIGHT or a lower DIVIDER sharpens more. Unless 'always' is specified, "
             + "the mask applies only if the image was scaled down and sharpen is not set.",
             "none", "1,24", Set<Unsharp>((t, v) => t with { Unsharp = v }), t => FilterValues.Format(t.Unsharp)),
         Create("blur-areas", FilterValues.BlurAreas,
@@ -55,7 +55,7 @@ public static partial class TransformParameters
             "none", "0.8,000040,ffffe0", SetTone<Duotone>((t, v) => t with { Duotone = v }),
             t => ToneValues.Format(t.Tones?.Duotone)),
         Create("colorize", ToneValues.Colorize,
-            "Overlays the image with a color. keep-alpha preserves the original transparency.",
+            "Overlays the image with a color. Add 'keep-alpha' to preserve the original transparency.",
             "none", "0.3,ff0000", SetTone<Colorize>((t, v) => t with { Colorize = v }),
             t => ToneValues.Format(t.Tones?.Colorize)),
         Create("gradient", ToneValues.Gradient, "Overlays a gradient from transparent at START to COLOR at STOP.",
@@ -66,8 +66,8 @@ public static partial class TransformParameters
     private static TransformParameter[] CreateWatermarkParameters() =>
     [
         Create("watermark", WatermarkValues.Source,
-            "Adds an image or text as a watermark. upload uses the multipart field named watermark. sha256:HASH also "
-            + "uses that field, and requires the given SHA-256 checksum. text:TEXT draws the text.",
+            "Adds an image or text as a watermark. 'upload' uses the multipart field named watermark. 'sha256:HASH' "
+            + "also uses that field, and requires the given SHA-256 checksum. 'text:TEXT' draws the text.",
             "none", "upload", SetWatermark<string>((w, v) => w with { Source = v }), t => t.Watermark?.Source),
         Create("watermark-gravity", Values.Position, "Position of the watermark on the output.",
             "center", "south-east", SetWatermark<Gravity>((w, v) => w with { Gravity = v }),
@@ -111,8 +111,8 @@ public static partial class TransformParameters
             "none", "png,webp", Set<FormatSet>((t, v) => t with { OrFormats = v }),
             t => FormatSets.ToText(t.OrFormats)),
         Create("depth", Depths.Value,
-            "Bit depth per channel. keep preserves a source depth above 8 bits in PNG, TIFF or AVIF output, unless the "
-            + "transform uses filters, trim, padding, extend, background or watermark.",
+            "Bit depth per channel. The value 'keep' preserves a source depth above 8 bits in PNG, TIFF or AVIF "
+            + "output, unless the transform uses filters, trim, padding, extend, background or watermark.",
             "8", "keep", Set<bool>((t, v) => t with { KeepsDepth = v }), t => t.KeepsDepth ? "keep" : null),
         Create("near-lossless", Values.Flag,
             "Uses near-lossless WebP compression, which adjusts pixel values slightly before lossless encoding. A "
@@ -120,7 +120,7 @@ public static partial class TransformParameters
             "false", "true", Set<bool>((t, v) => t with { NearLossless = v }),
             t => TransformSerializer.Switch(t.NearLossless)),
         Create("subsampling", Subsamplings.Value,
-            "Chroma subsampling for JPEG, AVIF and HEIC output. auto enables subsampling below quality 90.",
+            "Chroma subsampling for JPEG, AVIF and HEIC output. The value 'auto' enables subsampling below quality 90.",
             "auto", "off", Set<Subsampling>((t, v) => t with { Subsampling = v }),
             t => TransformSerializer.Name(Subsamplings, t.Subsampling, Subsampling.Auto)),
         Create("trellis", Values.Flag,

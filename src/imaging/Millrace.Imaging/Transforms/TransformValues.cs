@@ -16,7 +16,7 @@ internal static class TransformValues
     public const int IntegerMax = 999_999_999;
 
     private const string ExtentAllowed = "pixels (1 to 65535) or a percentage of the image size (0.01% to 100%)";
-    private const string Offsets = "one of these names with offsets in pixels or percent (NAME,X,Y)";
+    private const string Offsets = "a position name followed by offsets in pixels or percent (NAME,X,Y)";
     private const int DigitsMax = 9;
 
     public static ParameterValue<bool> Flag { get; } =
@@ -39,7 +39,8 @@ internal static class TransformValues
             ReadCrop);
 
     public static ParameterValue<Padding> Padding { get; } = new(
-        $"one, two or four integers from 0 to {BorderMax}: ALL, or VERTICAL,HORIZONTAL, or TOP,RIGHT,BOTTOM,LEFT",
+        "one integer for all sides, two (VERTICAL,HORIZONTAL) or four (TOP,RIGHT,BOTTOM,LEFT), each from 0 to "
+        + $"{BorderMax}",
         ReadPadding);
 
     public static ParameterValue<Color?> Background { get; } =
