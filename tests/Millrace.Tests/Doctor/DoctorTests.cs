@@ -168,7 +168,8 @@ public sealed class DoctorTests
         other.Start();
         var port = ((IPEndPoint)other.LocalEndpoint).Port;
 
-        var (code, said) = await RunAsync("--urls", $"http://127.0.0.1:{port};http://127.0.0.1:0;http://192.0.2.1:8080");
+        var (code, said) = await RunAsync(
+            "--urls", $"http://127.0.0.1:{port};http://127.0.0.1:0;http://192.0.2.1:8080");
 
         Assert.Equal(1, code);
         Assert.Contains($"BAD  address: http://127.0.0.1:{port} is in use", said);

@@ -42,8 +42,10 @@ internal static class ExampleImageUrl
             : options.SigningPairs is [var pair, ..] ? "/" + Sign(path, pair, options.SignatureSize)
             : null;
         if (signature is null)
+        {
             return "image URLs must be signed: set Pictures:SigningPairs:0:Key and Pictures:SigningPairs:0:Salt, or "
                 + "start with --open";
+        }
         return (found is null ? $"no images found in '{folder.FullName}'. Add {PlaceholderName} to try this " : "")
             + $"example image URL: {address}{prefix}{signature}{path}";
     }

@@ -36,8 +36,10 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
     public static WorkList Create(ConvertArguments arguments, Transform transform)
     {
         if (arguments is { InPlace: true, Continue: true })
+        {
             return FromError("--continue cannot be used with --in-place, because converted files cannot be "
                 + "distinguished from unconverted ones.");
+        }
         var list = Build(arguments, transform);
         if (list.Refusal is null && FindOverwriteError(list.Items, arguments) is { } harm) return FromError(harm);
         return arguments.Continue ? list with { Items = [.. list.Items.Where(item => !IsUpToDate(item))] } : list;

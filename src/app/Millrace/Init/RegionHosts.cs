@@ -83,10 +83,14 @@ internal sealed partial record RegionHosts
         if (GetHosts("queue").Count == 1)
             yield return "with one RabbitMQ host, conversions stop while it is down; three hosts tolerate one failure";
         if (Store is null)
+        {
             yield return "with store=none, durable jobs, webhooks and usage recording are disabled";
+        }
         else if (Ledger is null)
+        {
             yield return "without a usage database (ledger=URL), tenants cannot query their usage; billing is not "
                 + "affected";
+        }
         if (Store is not null && GetHosts("webhooks").Count == 0)
             yield return "without a webhooks host, job completion webhooks are not sent";
     }
@@ -110,14 +114,20 @@ internal sealed partial record RegionHosts
             yield return $"The RabbitMQ cluster for the queue has {queue.Count} hosts. It needs a majority, so it is "
                 + $"no more fault-tolerant than a cluster of {queue.Count - 1}. Use an odd number of hosts.";
         }
-        if (queue.Count > QueueHostsMax) yield return $"The RabbitMQ cluster for the queue has {queue.Count} hosts. "
-            + $"The maximum is {QueueHostsMax}.";
+        if (queue.Count > QueueHostsMax)
+        {
+            yield return $"The RabbitMQ cluster for the queue has {queue.Count} hosts. "
+                + $"The maximum is {QueueHostsMax}.";
+        }
         foreach (var host in queue.Where(host => char.IsAsciiDigit(host[^1]) && Address().IsMatch(host)))
             yield return $"queue: '{host}' is an IP address. Use a host name, which RabbitMQ needs to name the node.";
         if (!RegionName().IsMatch(Region))
             yield return $"region: '{Region}' must be 1 to 32 characters from a-z, 0-9 and '-'.";
-        if (GetHosts("database").Count > 1) yield return "The database has more than one host. Specify only the "
-            + "primary.";
+        if (GetHosts("database").Count > 1)
+        {
+            yield return "The database has more than one host. Specify only the "
+                + "primary.";
+        }
     }
 
     private IEnumerable<string> ValidateStores()

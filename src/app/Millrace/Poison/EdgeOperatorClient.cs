@@ -55,8 +55,10 @@ internal sealed class EdgeOperatorClient : IDisposable
         request.Headers.Add("Millrace-Operator", operatorName);
         using var response = await _client.SendAsync(request, cancellationToken);
         if (response.StatusCode == HttpStatusCode.NotFound)
+        {
             return RoleHost.Fail($"'{fingerprint}' is not in the list of images that crashed a decoder. See 'millrace "
                 + "poison list'.");
+        }
         if (response.StatusCode == HttpStatusCode.BadRequest)
             return RoleHost.Fail((await response.Content.ReadAsStringAsync(cancellationToken)).Trim());
         response.EnsureSuccessStatusCode();

@@ -82,7 +82,7 @@ public sealed record IdentityPage
     /// <summary>The entries, in ascending revision order.</summary>
     public required IReadOnlyList<IdentityEntry> Entries { get; init; }
 
-    /// <summary>The revision up to which a reader has all changes after applying this page.</summary>
+    /// <summary>The last revision that this page covers. A reader continues from this revision.</summary>
     public required long Reaches { get; init; }
 
     /// <summary>

@@ -66,8 +66,10 @@ internal sealed class IdentityPageDto : VersionedFeedDto
     public IdentityParseResult<IdentityPage> ToPage()
     {
         if (Reaches is not { } reaches || Head is not { } head || At is not { } at || LiveEdges is not { } edges)
+        {
             return new(null,
                 "The identity feed page is missing a required field ('reaches', 'head', 'at' or 'liveEdges').");
+        }
         if (!AreRevisionsValid(reaches, head) || edges < 1)
             return new(null, "The identity feed page has invalid revision numbers or an invalid 'liveEdges' value.");
         if (History is not null && !IdentityNames.IsValid(History))

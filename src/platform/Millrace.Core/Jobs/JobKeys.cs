@@ -76,8 +76,8 @@ public static class JobKeys
     }
 
     /// <summary>
-    /// Returns a segment that sorts after IDs created later than the given time and before all other IDs. A listing
-    /// that starts at this segment skips newer objects.
+    /// Returns the key segment at which a listing must start to skip objects created after the given time. Keys sort
+    /// from newest to oldest.
     /// </summary>
     public static string GetIdBoundary(DateTimeOffset time) => EncodeId(Guid.CreateVersion7(time))[..12];
 

@@ -75,7 +75,7 @@ public sealed class FirstSightTracker(int seenMax, int waitingMax)
 /// <summary>Specifies whether <see cref="FirstSightTracker"/> dispatches, delays or rejects a request.</summary>
 public enum FirstSightDecision
 {
-    /// <summary>The request is dispatched because its image has already been processed without a crash.</summary>
+    /// <summary>The request can run without waiting, because its image is known not to crash a kernel.</summary>
     Free,
 
     /// <summary>The request is dispatched as the first for its image. The caller must report the outcome.</summary>

@@ -138,8 +138,10 @@ internal sealed class Archiver(
         }
         var faults = await VolumeReader.ReadAsync(cold.Objects, volume, take: null, cancellationToken);
         if (faults.Count > 0)
+        {
             throw new InvalidDataException(
                 $"The uploaded archive volume failed verification: {string.Join(" ", faults)}");
+        }
     }
 
     // Delete each segment before its manifest. Segments are discovered through their manifests, so a crash in the

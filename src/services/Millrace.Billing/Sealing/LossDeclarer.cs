@@ -23,9 +23,11 @@ internal sealed class LossDeclarer(IObjectStore store, Sealer sealer, TimeProvid
         var inventory = await sealer.Inventory.ReadAsync(cancellationToken);
         var id = new EpochId(declaration.Recorder, declaration.Epoch);
         if (inventory.Epochs.FirstOrDefault(epoch => epoch.Id == id) is not { } epoch)
+        {
             return (null,
                 $"Recorder {id.Recorder} has no epoch {id.Epoch}. "
                 + "Run 'millrace bill status' to list the epochs (process runs).");
+        }
         if (epoch.IsGivenUp && declaration.Range is null)
             return (null, $"All missing usage records of epoch {id} have already been declared lost.");
         var missing = await sealer.FindMissingAsync(ApplyAbandonment(epoch, declaration), inventory, cancellationToken);

@@ -250,7 +250,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         public async ValueTask DisposeAsync()
         {
             await pool._supervisor.TerminateAsync(kernel);
-            // The next kernel is started only now, so that its startup does not compete with the conversion for CPU
+            // Start the replacement process after the conversion has finished, so that the two do not compete for CPU
             // time.
             pool._supervisor.PrestartQuarantineKernel();
         }
