@@ -37,6 +37,25 @@ public sealed class SecretEncryptorTests : IDisposable
     public void Create_WhenTheKeyFileCannotBeCreated_Throws() =>
         Assert.ThrowsAny<IOException>(() => CreateEncryptor(Path.Combine(_folder, "no", "folder", "x.seal")));
 
+    // Requests and the identity feed use the same instance concurrently.
+    [Fact]
+    public async Task EncryptAndDecrypt_FromSeveralThreads_RoundTrip()
+    {
+        using var encryptor = CreateEncryptor(Path.Combine(_folder, "key"));
+
+        await Task.WhenAll(Enumerable.Range(1, 4).Select(thread => Task.Factory.StartNew(
+            () => RoundTrip(encryptor, thread), TestContext.Current.CancellationToken,
+            TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+    }
+
+    private static void RoundTrip(SecretEncryptor encryptor, int seed)
+    {
+        var secret = new byte[4096];
+        new Random(seed).NextBytes(secret);
+        for (var round = 0; round < 10_000; round++)
+            Assert.True(encryptor.Decrypt(encryptor.Encrypt(secret, "owner"), "owner").AsSpan().SequenceEqual(secret));
+    }
+
     private static SecretEncryptor CreateEncryptor(string path) =>
         new(Options.Create(new StoreOptions { SealFile = path }));
 }

@@ -6,7 +6,7 @@ namespace Millrace.Management.Store;
 
 /// <summary>
 /// Encrypts secrets before they are stored, so that a copy of the database alone does not reveal them. Uses AES-256-GCM
-/// with a random nonce per value and the owner's ID as associated data.
+/// with a random nonce per value and the owner's ID as associated data. Thread-safe.
 /// </summary>
 internal sealed partial class SecretEncryptor : IDisposable
 {
@@ -16,6 +16,8 @@ internal sealed partial class SecretEncryptor : IDisposable
     private const byte Version = 1;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
+    // AesGcm has a single native context. Concurrent use fails, or produces a value that cannot be decrypted.
+    private readonly Lock _cipherLock = new();
     private readonly AesGcm _cipher;
 
     /// <summary>Reads the encryption key, and creates the key file if it does not exist.</summary>
@@ -36,9 +38,12 @@ internal sealed partial class SecretEncryptor : IDisposable
         whole[0] = Version;
         var nonce = whole.AsSpan(1, NonceBytes);
         RandomNumberGenerator.Fill(nonce);
-        _cipher.Encrypt(
-            nonce, text, whole.AsSpan(1 + NonceBytes + TagBytes), whole.AsSpan(1 + NonceBytes, TagBytes),
-            GetAssociatedData(owner));
+        lock (_cipherLock)
+        {
+            _cipher.Encrypt(
+                nonce, text, whole.AsSpan(1 + NonceBytes + TagBytes), whole.AsSpan(1 + NonceBytes, TagBytes),
+                GetAssociatedData(owner));
+        }
         return whole;
     }
 
@@ -53,9 +58,12 @@ internal sealed partial class SecretEncryptor : IDisposable
             if (whole.Length < 1 + NonceBytes + TagBytes || whole[0] != Version)
                 throw new InvalidDataException($"The encrypted data for '{owner}' has an unknown format.");
             var text = new byte[whole.Length - 1 - NonceBytes - TagBytes];
-            _cipher.Decrypt(
-                whole.Slice(1, NonceBytes), whole[(1 + NonceBytes + TagBytes)..],
-                whole.Slice(1 + NonceBytes, TagBytes), text, GetAssociatedData(owner));
+            lock (_cipherLock)
+            {
+                _cipher.Decrypt(
+                    whole.Slice(1, NonceBytes), whole[(1 + NonceBytes + TagBytes)..],
+                    whole.Slice(1 + NonceBytes, TagBytes), text, GetAssociatedData(owner));
+            }
             return text;
         }
         catch (CryptographicException exception)
