@@ -1,4 +1,3 @@
-using Millrace.Testing;
 using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Telemetry;
