@@ -15,7 +15,7 @@ internal static class SmallObjects
         await using var stored = await store.GetAsync(key, range: null, cancellationToken);
         if (stored is null) return null;
         if (stored.Head.Length > bytesMax)
-            throw new InvalidDataException($"'{key}' has {stored.Head.Length} bytes; the limit is {bytesMax}.");
+            throw new InvalidDataException($"'{key}' is {stored.Head.Length} bytes; the limit is {bytesMax}.");
         var bytes = new byte[stored.Head.Length];
         await stored.Content.ReadExactlyAsync(bytes, cancellationToken);
         return bytes;

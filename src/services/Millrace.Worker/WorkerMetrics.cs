@@ -22,11 +22,11 @@ public sealed class WorkerMetrics
             "millrace.worker.queue.wait", "s", "Time an image waited for a free decoder process (kernel).");
         _conversion = _meter.CreateHistogram<double>(
             "millrace.worker.conversion.duration", "s",
-            "Time spent converting in kernels, by source format, output format and outcome.");
+            "Time spent converting images, by source format, output format and outcome.");
         _start = _meter.CreateHistogram<double>(
-            "millrace.worker.kernel.start", "s", "Time to start and warm up a kernel.");
+            "millrace.worker.kernel.start", "s", "Time taken to start and warm up a decoder process (kernel).");
         _deaths = _meter.CreateCounter<long>(
-            "millrace.worker.kernel.deaths", "{kernel}", "Number of kernel terminations, by cause.")
+            "millrace.worker.kernel.deaths", "{kernel}", "Number of decoder processes (kernels) that exited, by cause.")
             .InitializeToZero("cause", Enum.GetValues<KernelTerminationCause>().Select(ToTagValue));
     }
 
@@ -35,9 +35,9 @@ public sealed class WorkerMetrics
     {
         _meter.CreateObservableGauge("millrace.worker.queue.depth", waiting, "{image}", "Images waiting for a kernel.");
         _meter.CreateObservableGauge(
-            "millrace.worker.kernels", () => kernels().Count, "{kernel}", "Number of running kernels.");
+            "millrace.worker.kernels", () => kernels().Count, "{kernel}", "Number of running decoder processes.");
         _meter.CreateObservableGauge(
-            "millrace.worker.kernel.memory", () => kernels().Bytes, "By", "Resident memory of all kernels.");
+            "millrace.worker.kernel.memory", () => kernels().Bytes, "By", "Resident memory of all decoder processes.");
     }
 
     internal void RecordQueueWait(TimeSpan time) => _queueWait.Record(time.TotalSeconds);

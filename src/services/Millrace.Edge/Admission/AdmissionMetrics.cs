@@ -32,9 +32,9 @@ internal sealed class AdmissionMetrics
     public void RegisterGauges(Func<int> tenants, Func<int> edges)
     {
         _meter.CreateObservableUpDownCounter("millrace.admission.tenants", tenants, "{tenant}",
-            "Tenants that have a request in flight or recent requests that still count against their rate limit.");
+            "Number of tenants whose current or recent requests still count toward their limits.");
         _meter.CreateObservableGauge("millrace.admission.edges", edges, "{edge}",
-            "Number of edges across which tenant limits are divided.");
+            "Number of edge servers that share each tenant's limits.");
     }
 
     /// <summary>Counts an admitted request.</summary>

@@ -16,7 +16,7 @@ internal sealed class SingleFlight
     {
         var meter = meters.Create("Millrace.Edge");
         meter.CreateObservableUpDownCounter("millrace.pictures.works", () => Count().Works, "{picture}",
-            "Number of images that are being processed for image URLs.");
+            "Number of images currently being processed in response to image URL requests.");
         meter.CreateObservableUpDownCounter("millrace.pictures.requests", () => Count().Holders, "{request}",
             "Number of image URL requests that are waiting for a result or sending a response.");
     }

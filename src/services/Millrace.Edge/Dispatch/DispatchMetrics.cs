@@ -38,7 +38,7 @@ internal sealed class DispatchMetrics
             "millrace.dispatch.expired", "{request}", "Requests that timed out without a result.").InitializeToZero();
         _gateWaits = _meter.CreateCounter<long>(
             "millrace.dispatch.gate_waits", "{request}",
-            "Requests that waited for the first conversion of an identical image.").InitializeToZero();
+            "Requests that waited for another request to convert the same image first.").InitializeToZero();
         _lost = _meter.CreateCounter<long>(
             "millrace.dispatch.lost_workers", "{worker}",
             "Worker sessions that ended unexpectedly.").InitializeToZero();
@@ -49,7 +49,7 @@ internal sealed class DispatchMetrics
             "millrace.dispatch.workers", () => fleet.Count, "{worker}", "Workers connected to this edge.");
         _meter.CreateObservableUpDownCounter(
             "millrace.dispatch.gate_waiting", () => gate.Waiting, "{request}",
-            "Requests currently waiting for the first conversion of an identical image.");
+            "Requests currently waiting for another request to convert the same image first.");
     }
 
     /// <summary>Registers the gauge of conversions in flight.</summary>

@@ -132,7 +132,8 @@ internal sealed partial class PoisonCheck(
         return new Guid(SHA256.HashData(named).AsSpan(0, idBytes));
     }
 
-    [LoggerMessage(3030, LogLevel.Warning, "Worker {Worker} was lost while converting the image for job {Job}.")]
+    [LoggerMessage(3030, LogLevel.Warning,
+        "Lost contact with worker {Worker} while it was converting the image for job {Job}.")]
     private partial void LogStrike(Guid job, string worker);
 
     [LoggerMessage(3031, LogLevel.Error,

@@ -21,7 +21,8 @@ internal sealed class InternalFiles : IValidateOptions<InternalOptions>
             if (options.ClientAuthority.Length > 0) LoadClientAuthority(options);
             return options.Advertised.Length == 0 && IsWildcard(addresses[0])
                 ? Fail(
-                    $"Advertised must be set because workers cannot connect to the wildcard address '{options.Urls}'")
+                    "The Advertised setting is required because workers cannot connect to the wildcard address "
+                    + $"'{options.Urls}'")
                 : ValidateOptionsResult.Success;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or FormatException

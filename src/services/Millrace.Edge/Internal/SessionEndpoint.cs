@@ -60,7 +60,7 @@ internal sealed partial class SessionEndpoint(
         LogLeft(worker.Name, worker.Instance, end.Reason);
     }
 
-    [LoggerMessage(3041, LogLevel.Warning, "{Peer} opened a worker session but did not send a valid hello message.")]
+    [LoggerMessage(3041, LogLevel.Warning, "{Peer} opened a worker session but did not send a valid handshake.")]
     private partial void LogNoHello(string peer);
 
     [LoggerMessage(

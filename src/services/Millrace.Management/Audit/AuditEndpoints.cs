@@ -60,7 +60,7 @@ internal sealed record AuditForm
     [Description("Time of the change.")]
     public required DateTimeOffset At { get; init; }
 
-    [Description("Who made the change: token:NAME, oidc:SUBJECT or key:ID.")]
+    [Description("The caller who made the change, in the form token:NAME, oidc:SUBJECT or key:ID.")]
     public required string Actor { get; init; }
 
     [Description("Action performed, for example key.revoke.")]

@@ -12,7 +12,7 @@ internal sealed record KeyBody
     [Description("Display name, at most 200 characters.")]
     public required string Name { get; init; }
 
-    [Description("One or more of convert, jobs, usage and account.")]
+    [Description("The key's scopes: one or more of convert, jobs, usage and account.")]
     public required IReadOnlyList<string> Scopes { get; init; }
 
     [Description("Expiration time. Omit or set to null for a key that never expires.")]
@@ -28,7 +28,7 @@ internal record KeyForm
     [Description("Display name.")]
     public required string Name { get; init; }
 
-    [Description("One or more of convert, jobs, usage and account.")]
+    [Description("The key's scopes: one or more of convert, jobs, usage and account.")]
     public required IReadOnlyList<string> Scopes { get; init; }
 
     [Description("Creation time.")]

@@ -71,28 +71,28 @@ internal sealed record LimitsForm
 /// <summary>The API representation of <see cref="LimitOverrides"/>.</summary>
 internal sealed record OverridesForm
 {
-    [Description("Overrides the plan's request rate per second. Null uses the plan's value.")]
+    [Description("Overrides the plan's request rate per second. If null, the plan's value applies.")]
     public double? RequestsPerSecond { get; init; }
 
-    [Description("Overrides the plan's burst size. Null uses the plan's value.")]
+    [Description("Overrides the plan's burst size. If null, the plan's value applies.")]
     public int? Burst { get; init; }
 
-    [Description("Overrides the plan's maximum number of concurrent conversions. Null uses the plan's value.")]
+    [Description("Overrides the plan's maximum number of concurrent conversions. If null, the plan's value applies.")]
     public int? InFlight { get; init; }
 
-    [Description("Overrides the plan's maximum number of unfinished jobs. Null uses the plan's value.")]
+    [Description("Overrides the plan's maximum number of unfinished jobs. If null, the plan's value applies.")]
     public int? JobsOpen { get; init; }
 
-    [Description("Overrides the plan's maximum image size in bytes. Null uses the plan's value.")]
+    [Description("Overrides the plan's maximum image size in bytes. If null, the plan's value applies.")]
     public long? BytesMax { get; init; }
 
-    [Description("Overrides the plan's maximum number of pixels per image. Null uses the plan's value.")]
+    [Description("Overrides the plan's maximum number of pixels per image. If null, the plan's value applies.")]
     public long? PixelsMax { get; init; }
 
-    [Description("Overrides the plan's allowed request types (lanes). Null uses the plan's value.")]
+    [Description("Overrides the plan's allowed request types (lanes). If null, the plan's value applies.")]
     public IReadOnlyList<string>? Lanes { get; init; }
 
-    [Description("Overrides the plan's retention period in seconds. Null uses the plan's value.")]
+    [Description("Overrides the plan's retention period in seconds. If null, the plan's value applies.")]
     public long? RetentionSeconds { get; init; }
 
     public static OverridesForm? From(LimitOverrides? overrides) => overrides is null ? null : new()

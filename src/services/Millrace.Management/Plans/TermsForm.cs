@@ -19,7 +19,7 @@ internal record TermsForm
     [Description("Fixed fee per calendar month, in millionths of the currency unit. Minimum: 0.")]
     public long MonthlyMicros { get; set; }
 
-    [Description("Usage-based charges, at most one per unit. Units that are not listed are free.")]
+    [Description("Usage-based charges, at most one for each billing unit. Units that are not listed are free.")]
     public IReadOnlyList<ChargeForm> Charges { get; set; } = [];
 
     public Problem? Parse(out PlanTerms terms)
@@ -89,7 +89,8 @@ internal sealed record ChargeForm
 /// <summary>The API representation of a <see cref="PriceTier"/>.</summary>
 internal sealed record TierForm
 {
-    [Description("Upper bound of the tier in units per month, counting the included units. Omit for no bound.")]
+    [Description("Upper bound of the tier in units per month, counting the units included in the monthly fee. "
+        + "Omit for a tier with no upper bound.")]
     public long? UpToUnits { get; init; }
 
     [Description("Price for the number of units given by perUnits, in millionths of the currency unit. Minimum: 0.")]

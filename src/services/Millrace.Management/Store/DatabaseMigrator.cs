@@ -138,7 +138,8 @@ internal sealed partial class DatabaseMigrator(
         catch (InvalidDataException exception)
         {
             throw new ManagementStoreException(
-                "The key in Management:Store:SealFile does not match this database. Restore the original key file.",
+                "The key file specified by Management:Store:SealFile does not match this database. "
+                + "Restore the original key file.",
                 exception);
         }
     }

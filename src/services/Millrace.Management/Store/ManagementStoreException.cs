@@ -43,16 +43,18 @@ public sealed class ManagementStoreException : Exception
 
     private static string GetAdvice(Exception cause) => cause switch
     {
-        SqliteException { SqliteErrorCode: SqliteFull } => "Free up space on the disk used by Management:Store:File",
+        SqliteException { SqliteErrorCode: SqliteFull } =>
+            "Free up space on the disk that contains the file specified by Management:Store:File",
         SqliteException { SqliteErrorCode: SqliteCannotOpen or SqliteReadOnly } =>
             "Set Management:Store:File to a path in a directory that this user can write to",
         SqliteException { SqliteErrorCode: SqliteCorrupt or SqliteNotADatabase } =>
-            "The database in Management:Store:File is corrupt; restore it from a backup",
-        SqliteException { SqliteErrorCode: SqliteInputOutput } => "Check the disk used by Management:Store:File",
+            "The database file specified by Management:Store:File is corrupt; restore it from a backup",
+        SqliteException { SqliteErrorCode: SqliteInputOutput } =>
+            "Check the disk that contains the file specified by Management:Store:File",
         SqliteException { SqliteErrorCode: SqliteBusy } => "Check whether another process has locked "
-            + "Management:Store:File",
-        SqliteException => "Check the database file in Management:Store:File",
+            + "the file specified by Management:Store:File",
+        SqliteException => "Check the database file specified by Management:Store:File",
         IOException or UnauthorizedAccessException => "Check the Management:Store settings",
-        _ => "Check that the server in Management:Store:Postgres is reachable",
+        _ => "Check that the server specified by Management:Store:Postgres is reachable",
     };
 }

@@ -85,8 +85,9 @@ internal sealed partial class SecretEncryptor : IDisposable
         return text.Length == KeyBytes * 2 && text.All(char.IsAsciiHexDigit)
             ? Convert.FromHexString(text)
             : throw new IOException(
-                $"Management:Store:SealFile '{path}' must contain {KeyBytes * 2} hexadecimal digits. Restore the file "
-                + "from a backup. Delete it to generate a new key only if the database has never stored a secret.");
+                $"The key file '{path}' (Management:Store:SealFile) must contain {KeyBytes * 2} hexadecimal digits. "
+                + "Restore the file from a backup. "
+                + "Delete it to generate a new key only if the database has never stored a secret.");
     }
 
     // If two processes create the key concurrently, one succeeds and both read that key.
@@ -118,7 +119,7 @@ internal sealed partial class SecretEncryptor : IDisposable
         if (!OperatingSystem.IsWindows())
         {
             if (Link(draft, path) == 0 || File.Exists(path)) return;
-            throw new IOException($"Cannot create Management:Store:SealFile '{path}': error "
+            throw new IOException($"Cannot create the key file '{path}' (Management:Store:SealFile): error "
                 + FormattableString.Invariant($"{Marshal.GetLastPInvokeError()}."));
         }
         try

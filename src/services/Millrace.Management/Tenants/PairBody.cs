@@ -93,7 +93,8 @@ internal sealed record SourceForm
 /// <summary>A tenant's named transforms.</summary>
 internal sealed record PresetsForm
 {
-    [Description("Maps each preset name to a query string accepted by images:convert. At most 100 presets.")]
+    [Description("Maps each preset name to a query string in the format used by the images:convert endpoint. "
+        + "At most 100 presets are allowed.")]
     public required IReadOnlyDictionary<string, string> Presets { get; init; }
 }
 
@@ -108,7 +109,8 @@ internal sealed record HostsForm
 /// <summary>The directories in the operator's storage from which a tenant may load source images.</summary>
 internal sealed record OriginalsForm
 {
-    [Description("At most 20 directories, each in the form " + OriginalDirectories.FormatDescription + ".")]
+    [Description("Source image directories (at most 20). Each must have the form "
+        + OriginalDirectories.FormatDescription + ".")]
     public required IReadOnlyList<string> Originals { get; init; }
 }
 

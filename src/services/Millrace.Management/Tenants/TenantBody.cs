@@ -48,7 +48,7 @@ internal sealed record TenantForm
     [Description("Overrides of the plan's limits. Omitted if there are none.")]
     public OverridesForm? Overrides { get; init; }
 
-    [Description("Effective limits, with overrides applied. Included only when getting a single tenant.")]
+    [Description("Effective limits, with overrides applied. Included only when a single tenant is requested.")]
     public LimitsForm? Limits { get; init; }
 
     [Description("Creation time.")]

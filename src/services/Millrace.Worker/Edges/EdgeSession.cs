@@ -125,7 +125,7 @@ internal sealed class EdgeSession : IAsyncDisposable
         EdgeTimeAtWelcome = await ReceiveAsync(cancellationToken) is { } text
             && SessionMessages.ParseWelcome(text) is { } now
             ? now
-            : throw new IOException("The edge did not send a valid welcome message.");
+            : throw new IOException("The edge did not send a valid handshake response.");
     }
 
     private async Task SendAsync(string message, CancellationToken cancellationToken)

@@ -250,7 +250,7 @@ internal sealed partial class JobHandler(
         "Requeued job {Job} because the object store or the queue failed (received {Deliveries} times so far)")]
     private partial void LogAgain(Guid job, int deliveries, Exception exception);
 
-    [LoggerMessage(2051, LogLevel.Debug, "Job {Job} already has an outcome; deleting the results of this attempt")]
+    [LoggerMessage(2051, LogLevel.Debug, "Job {Job} has already finished; deleting the results of this attempt")]
     private partial void LogSecond(Guid job);
 
     [LoggerMessage(2052, LogLevel.Warning,

@@ -97,7 +97,7 @@ internal sealed partial class KernelSlots
     }
 
     [LoggerMessage(2023, LogLevel.Warning,
-        "Edges report this worker as {Pace:0.#} times slower than the median of all workers; limiting it to "
+        "Edges report that this worker is {Pace:0.#} times slower than the median of all workers; limiting it to "
         + "{Tickets} concurrent conversions")]
     private partial void LogSlow(double pace, int tickets);
 

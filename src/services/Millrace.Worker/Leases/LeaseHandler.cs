@@ -204,7 +204,7 @@ internal sealed partial class LeaseHandler(
     private partial void LogDropped(Guid ticket, int deliveries);
 
     [LoggerMessage(2013, LogLevel.Debug,
-        "This worker lost its reservation of queued conversion {Ticket} before it could mark the conversion as "
+        "This worker lost its reservation for queued conversion {Ticket} before it could mark the conversion as "
         + "complete")]
     private partial void LogLeaseLost(Guid ticket);
 }

@@ -33,7 +33,7 @@ public sealed class LeaseMetrics
             .InitializeToZero("cause", Enum.GetValues<CrashCause>().Select(ToTagValue));
         _acquittals = _meter.CreateCounter<long>(
             "millrace.worker.acquittals", "{acquittal}",
-            "Number of times an image suspected of crashing a worker was cleared by a successful conversion in an "
+            "Number of times an image suspected of crashing a worker was later converted successfully in an "
             + "isolated process.")
             .InitializeToZero();
         _fetch = _meter.CreateHistogram<double>("millrace.worker.fetch.duration", "s", "Time to fetch a source image.");

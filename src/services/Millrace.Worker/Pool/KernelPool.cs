@@ -257,11 +257,12 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     }
 
     [LoggerMessage(2000, LogLevel.Information,
-        "Started {Kernels} sandboxed kernels and {Spares} spare (build {Build})")]
+        "Started {Kernels} sandboxed kernels and {Spares} spare kernels (build {Build})")]
     private partial void LogStarted(int kernels, int spares, string build);
 
     [LoggerMessage(2007, LogLevel.Warning,
-        "The largest allowed images need about {Needed} bytes of memory, but kernels are limited to {Allowed} bytes. "
+        "The largest allowed images need about {Needed} bytes of memory, but decoder processes are "
+        + "limited to {Allowed} bytes. "
         + "Such images are rejected until you increase Worker:Pool:LargeMemoryBytesMax")]
     private partial void LogMemoryShort(long needed, long allowed);
 

@@ -256,7 +256,7 @@ internal sealed partial class KernelSupervisor(
     private partial void LogDeath(
         int processId, KernelTerminationCause cause, string exit, long conversions, string stderr);
 
-    [LoggerMessage(2004, LogLevel.Debug, "Kernel {ProcessId} was retired after {Conversions} images")]
+    [LoggerMessage(2004, LogLevel.Debug, "Kernel {ProcessId} was retired after converting {Conversions} images")]
     private partial void LogRetired(int processId, long conversions);
 
     [LoggerMessage(2002, LogLevel.Error, "Could not start a kernel; retrying in {Backoff}")]

@@ -42,7 +42,7 @@ internal sealed class JobMetrics
             .InitializeToZero(("call", "outcome"), GetTagCombinations());
         _swept = meter.CreateCounter<long>(
             "millrace.edge.jobs.swept", "{job}",
-            "Jobs that the periodic cleanup abandoned, marked as expired or deleted, by action.")
+            "Number of jobs that the periodic cleanup abandoned, marked as expired or deleted, by action.")
             .InitializeToZero("did", "given-up", "expired", "forgotten");
     }
 

@@ -17,7 +17,7 @@ internal static class JobRequestParser
         ["source", "transform", "transforms", JobRequest.WebhookField, JobRequest.KeepField];
 
     private const string TransformAllowed =
-        "a query string such as \"width=300&format=webp\", or an object of its parameters";
+        "a query string such as \"width=300&format=webp\", or a JSON object with the same parameters";
 
     /// <summary>Parses a UTF-8 request body.</summary>
     /// <param name="problem">The error, or null if the body is valid.</param>

@@ -77,7 +77,7 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
 
     private static OpenApiSchema DescribeRequest() => Object(
         ("source", Text("The source image: upload:ID from an earlier upload, s3://bucket/key, or an allowed URL.")),
-        ("transform", Text("A query string or an object of parameters. Specify either transform or transforms.")),
+        ("transform", Text("The transform, as a query string or a JSON object. Cannot be combined with 'transforms'.")),
         ("transforms", new OpenApiSchema
         {
             Type = JsonSchemaType.Object,
@@ -91,8 +91,8 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
 
     private static IEnumerable<IOpenApiParameter> SubmitHeaders() =>
     [
-        Header(IdempotencyKey.Name, "A string in double quotes. For 24 hours, requests with the same key and payload "
-            + "return the same job."),
+        Header(IdempotencyKey.Name, "A unique key in double quotes. For 24 hours, requests with the same key and "
+            + "payload return the same job."),
         Header("Prefer", "Set to wait=N to wait up to N seconds for the job to finish."),
     ];
 
@@ -171,7 +171,8 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
         },
         Responses = DescribeResponses(document, [400, 408, 411, 413, 415, 503],
             ("201", Json("The image was stored.", Object(
-                ("id", Text()), ("source", Text("The upload:ID value to use as a job's source.")), ("bytes", Integer()),
+                ("id", Text()), ("source", Text("The upload's identifier (upload:ID), for use as a job's source.")),
+                ("bytes", Integer()),
                 ("sha256", Text()),
                 ("expiresAt", Time())).WithRequired("id", "source", "bytes", "sha256", "expiresAt")))),
     };
@@ -182,8 +183,8 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
         ("href", Text("The URL of the job.")),
         ("acceptedAt", Time()),
         ("expiresAt", Time("The time until which the source image and results are retained.")),
-        ("finishedAt", Time("The time at which the job finished. Present only for finished jobs.")),
-        ("attempts", Integer("The number of times the job was started. Present only for finished jobs.")),
+        ("finishedAt", Time("The time at which the job finished. Omitted until the job has finished.")),
+        ("attempts", Integer("The number of times the job was started. Omitted until the job has finished.")),
         ("webhook", Text("The URL or endpoint name to notify when the job finishes.")),
         ("source", Object(DescribeImageProperties())),
         ("results", List(DescribeJobResult(document))))
@@ -193,7 +194,7 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
     [
         ("name", Text("The transform name.")),
         ("transform", Text("The transform in canonical form.")),
-        ("href", Text("The URL of the result. Present while the result is available.")),
+        ("href", Text("The URL of the result. Included only while the result is available.")),
         .. DescribeImageProperties(),
         ("damaged", Flag("True if the source image had missing or corrupt pixel data.")),
         ("etag", Text()),

@@ -149,7 +149,7 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
         Headers = new Dictionary<string, IOpenApiHeader>
         {
             ["ETag"] = Schemas.ResponseHeader(
-                "A strong ETag, which is the same for the same source image, transform and build."),
+                "A strong ETag that depends on the source image, the transform and the server build."),
             [RateHeaders.Policy] = Schemas.ResponseHeader(
                 "The tenant's rate limit. The 'q' parameter is the number of requests allowed, and 'w' is the "
                 + "time window in seconds. Sent only to clients that use an API key."),
@@ -161,7 +161,7 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
                 + "milliseconds."),
             [ProblemWriter.JobHeader] = Schemas.ResponseHeader("The request ID, a version 7 UUID."),
             ["Vary"] = Schemas.ResponseHeader(
-                "Set to Accept if the output format was selected from the Accept header."),
+                "Contains 'Accept' if the output format was chosen based on the request's Accept header."),
             [ConvertEndpoint.DamagedHeader] = Schemas.ResponseHeader(
                 "Set to true if the source image had missing or corrupt pixel data."),
         },

@@ -26,7 +26,7 @@ internal sealed class InfoDescription : IOpenApiDocumentTransformer
             OperationId = "tellImage",
             Summary = "Get image metadata",
             Description = "Returns the size, format, metadata, colors and checksums of the image in the request body "
-                + "as JSON. The response is the same as for /info/ image URLs.",
+                + "as JSON. The response has the same format as the response to an /info/ URL.",
             Tags = new HashSet<OpenApiTagReference>(),
             Parameters = [.. InfoOptions.All.Where(option => option.IsSupported).Select(Describe)],
             RequestBody = convert.RequestBody,

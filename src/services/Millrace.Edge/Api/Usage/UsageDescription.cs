@@ -16,8 +16,9 @@ internal sealed class UsageDescription : IOpenApiDocumentTransformer
         {
             OperationId = "readUsage",
             Summary = "Get the tenant's usage",
-            Description = "Returns usage totals by period (in UTC), lane and class. Recent usage may be delayed. "
-                + "freshness.completeUntil is the time up to which interactive and heavy usage is complete.",
+            Description = "Returns usage totals by period (in UTC), request type (lane) and class. Recent usage "
+                + "may be delayed. Usage in the interactive and heavy lanes is complete up to the time given in the "
+                + "freshness.completeUntil field.",
             Tags = new HashSet<OpenApiTagReference>(),
             Parameters = Parameters(),
             Responses = new OpenApiResponses { ["200"] = DescribeResponse() }
@@ -37,7 +38,8 @@ internal sealed class UsageDescription : IOpenApiDocumentTransformer
             + "Default: now."),
         Query("granularity", "Length of each period. The range is limited to 1 day for minute, 31 days for hour and "
             + "366 days for day.", Text(null, "hour", "minute", "day")),
-        Query("format", "Response format. Defaults to the Accept header, or JSON. CSV responses are not paginated.",
+        Query("format", "Response format. If omitted, the Accept header determines the format, and the default "
+            + "is JSON. CSV responses are not paginated.",
             Text(null, "json", "csv")),
         Query("limit", "Maximum number of periods per page. Range: 1 to 1,440. Default: 1,000.", Integer()),
         Query("cursor", "The value of 'next' from the previous response. Also pass that response's 'from' and 'to'."),
@@ -47,12 +49,12 @@ internal sealed class UsageDescription : IOpenApiDocumentTransformer
     {
         var answer = Json("The usage recorded so far.", Object(
             ("tenant", Text("The tenant.")), ("from", Time("The start of the first period.")),
-            ("to", Time("The end of the last period.")), ("granularity", Text("One of minute, hour or day.")),
+            ("to", Time("The end of the last period.")), ("granularity", Text("Period length: minute, hour or day.")),
             ("freshness", Object(
                 ("completeUntil", Time("The time up to which the data is complete.")), ("recorders", Integer()),
                 ("behind", List(
                     Object(("completeUntil", Time())), "The server processes whose usage records are delayed.")))),
-            ("usage", List(DescribeTotal(), "The totals for each period, lane and class that had usage.")),
+            ("usage", List(DescribeTotal(), "The totals for each period, request type (lane) and class.")),
             ("next", NextCursor())));
         answer.Content!["text/csv"] = new OpenApiMediaType { Schema = Text("One row per period, lane and class.") };
         return answer;

@@ -281,11 +281,11 @@ internal sealed partial class ImageCache : IDisposable
     private partial void LogDamaged(string name, string reason);
 
     [LoggerMessage(3102, LogLevel.Warning,
-        "Cannot read the image cache in {Folder}. Images are converted again instead; retrying every {Rest}")]
+        "Cannot read the image cache in {Folder}. Bypassing the cache and retrying every {Rest}")]
     private partial void LogUnreadable(string folder, TimeSpan rest, Exception exception);
 
     [LoggerMessage(3103, LogLevel.Warning,
-        "Reads from the image cache in {Folder} are too slow. Images are converted again instead; retrying every "
+        "Reads from the image cache in {Folder} are too slow. Bypassing the cache and retrying every "
         + "{Rest}")]
     private partial void LogSlow(string folder, TimeSpan rest);
 

@@ -224,7 +224,7 @@ internal sealed partial class SharedImageCache : BackgroundService
     private partial void LogDamaged(string reason);
 
     [LoggerMessage(3109, LogLevel.Warning,
-        "The shared image cache failed or timed out. Images are converted again instead; retrying every {Rest}")]
+        "The shared image cache failed or timed out. Bypassing the cache and retrying every {Rest}")]
     private partial void LogAway(TimeSpan rest, Exception exception);
 
     [LoggerMessage(3110, LogLevel.Warning, "Could not purge all matching entries from the shared image cache")]

@@ -52,13 +52,15 @@ internal sealed class ServiceDescription : IOpenApiDocumentTransformer
                         + "omitted if `good` and `bad` are 0.",
                         JsonSchemaType.Object),
                     ("identity",
-                        "The age and state of this server's copy of the tenants and API keys. Present if the "
-                        + "server uses API keys.",
+                        "The age and state of this server's copy of the tenants and API keys. This field is "
+                        + "included only if the server uses API keys.",
                         JsonSchemaType.Object),
-                    ("formats", "The input formats (read) and output formats (written) that all workers support. "
-                        + "Present on a worker, and on an edge that has at least one worker.", JsonSchemaType.Object),
-                    ("workerStores", "Whether the workers use the same object store as the edge: same, differs, or "
-                        + "unverified if a worker runs an older build. Present on an edge with durable jobs.",
+                    ("formats", "The input and output formats that all workers support. "
+                        + "This field is included only if the server is a worker, or an edge with at "
+                        + "least one connected worker.", JsonSchemaType.Object),
+                    ("workerStores", "Whether the workers use the same object store as the edge. The value is "
+                        + "'same', 'differs' or 'unverified' (a worker runs an older build). This field is included "
+                        + "only if the server is an edge with durable jobs enabled.",
                         JsonSchemaType.String)),
             },
         },

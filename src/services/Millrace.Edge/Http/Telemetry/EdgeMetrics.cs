@@ -37,13 +37,13 @@ internal sealed class EdgeMetrics
         _refusals = meter.CreateCounter<long>(
             "millrace.edge.refusals", "{request}", "Conversion requests that ended with an error, by error code.")
             .InitializeToZero("reason", ProblemKinds.All.Select(kind => kind.Code));
-        _bytesIn = meter.CreateCounter<long>("millrace.edge.body.in", "By", "Image and watermark bytes read.")
+        _bytesIn = meter.CreateCounter<long>("millrace.edge.body.in", "By", "Image and watermark bytes received.")
             .InitializeToZero();
         _bytesOut = meter.CreateCounter<long>("millrace.edge.body.out", "By", "Result bytes sent.").InitializeToZero();
         _queueWait = CreateDurationHistogram(
-            meter, "millrace.edge.queue.wait", "Time spent waiting for a free kernel.");
+            meter, "millrace.edge.queue.wait", "Time spent waiting for a free decoder process (kernel).");
         _conversion = CreateDurationHistogram(
-            meter, "millrace.edge.conversion.duration", "Time spent in kernels, by source and result format.");
+            meter, "millrace.edge.conversion.duration", "Time spent converting images, by source and output format.");
         meter.CreateObservableUpDownCounter("millrace.edge.in_flight", () => gate.State.InFlight, "{request}",
             "Requests that have been accepted and are still in progress.");
         meter.CreateObservableUpDownCounter("millrace.edge.bytes_held", () => gate.State.BytesHeld, "By",
