@@ -27,7 +27,7 @@ public sealed class SourceCheckTests
         var verdict = SourceCheck.Check(new byte[1001], 1, Limits with { BytesMax = 1000 });
 
         Assert.Equal(new(null, ConversionFailure.TooManyBytes,
-            "The image has 1,001 bytes; at most 1,000 are allowed."), verdict);
+            "The image is 1,001 bytes; the limit is 1,000 bytes."), verdict);
     }
 
     [Fact]

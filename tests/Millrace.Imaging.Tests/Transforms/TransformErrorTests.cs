@@ -4,8 +4,8 @@ namespace Millrace.Imaging.Tests.Transforms;
 
 public sealed class TransformErrorTests
 {
-    private const string DprAllowed = "a dpr that keeps width and height within 1 to 65535, and padding and "
-        + "watermark-margin within 0 to 10000";
+    private const string DprAllowed = "a dpr that keeps width and height between 1 and 65535, and padding and "
+        + "watermark-margin between 0 and 10000";
 
     [Theory]
     [InlineData("width", "", "0", "-1", "+1", "65536", "1.5", "1e3", " 1", "1\0", "9999999999", "\u0661")]

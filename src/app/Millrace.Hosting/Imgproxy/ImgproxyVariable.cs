@@ -98,8 +98,8 @@ internal sealed record ImgproxyVariable(
 
     private static readonly Dictionary<string, string> Descriptions = new(StringComparer.Ordinal)
     {
-        ["KEY"] = "Keys for URL signatures, in hexadecimal and separated by commas. Each key needs a matching salt.",
-        ["SALT"] = "Salts for URL signatures, in hexadecimal and separated by commas, in the same order as the keys.",
+        ["KEY"] = "Comma-separated hexadecimal keys for URL signatures. Each key needs a matching salt.",
+        ["SALT"] = "Comma-separated hexadecimal salts for URL signatures, in the same order as the keys.",
         ["SIGNATURE_SIZE"] = "Number of bytes to which signatures are truncated. Range: 1 to 32. Default: 32.",
         ["TRUSTED_SIGNATURES"] = "Comma-separated signatures that are accepted without verification.",
         ["TTL"] = "Time in seconds for which browsers and CDNs can cache an image. Default: one year.",
@@ -122,8 +122,8 @@ internal sealed record ImgproxyVariable(
         ["PATH_PREFIX"] = "Path prefix that precedes the signature in image URLs, for example /images.",
         ["BASE_URL"] = "Prefix added to each source URL that does not already start with it.",
         ["URL_REPLACEMENTS"] =
-            "Rules that rewrite the start of source URLs, in the format PATTERN=REPLACEMENT and separated by "
-            + "semicolons.",
+            "Semicolon-separated rules that rewrite the start of source URLs. Each rule has the format "
+            + "PATTERN=REPLACEMENT.",
         ["SOURCE_URL_ENCRYPTION_KEY"] = "Key for encrypted source URLs: 32, 48 or 64 hexadecimal digits.",
         ["PRESETS"] = "Presets in the format NAME=OPTIONS, separated by IMGPROXY_PRESETS_SEPARATOR.",
         ["PRESETS_SEPARATOR"] = "Separator between the entries of IMGPROXY_PRESETS. Default: a comma.",
@@ -166,7 +166,8 @@ internal sealed record ImgproxyVariable(
         ["AUTO_ROTATE"] = "Whether to rotate images according to their EXIF orientation.",
         ["RETURN_ATTACHMENT"] =
             "Whether images are served as attachments, which browsers download instead of displaying.",
-        ["MAX_ANIMATION_FRAMES"] = "Maximum number of animation frames to keep. Cannot raise the server's own limit.",
+        ["MAX_ANIMATION_FRAMES"] = "Maximum number of animation frames to keep. The server's own frame limit still "
+            + "applies.",
         ["SKIP_PROCESSING_FORMATS"] =
             "Comma-separated source formats that are served unprocessed when the output format would be the same.",
         ["LOCAL_FILESYSTEM_ROOT"] = "Directory that local:/// source URLs refer to.",
@@ -183,10 +184,11 @@ internal sealed record ImgproxyVariable(
         ["S3_ENDPOINT_USE_PATH_STYLE"] =
             "Whether S3 requests put the bucket in the path instead of the host name. Default: true.",
         ["MAX_SRC_RESOLUTION"] = "Maximum resolution of a source image, in megapixels.",
-        ["MAX_SRC_FILE_SIZE"] = "Maximum size of a source image, in bytes. 0 keeps Millrace's default limit.",
+        ["MAX_SRC_FILE_SIZE"] = "Maximum size of a source image, in bytes. If the value is 0, Millrace's default limit "
+            + "applies.",
         ["WORKERS"] = "Number of concurrent conversions. Default: the number of CPUs plus one.",
         ["CONCURRENCY"] = "Legacy name of IMGPROXY_WORKERS. Ignored if that variable is set.",
-        ["BIND"] = "Listen address as HOST:PORT or :PORT, or a Unix socket path. The --urls option takes precedence.",
+        ["BIND"] = "Address to listen on (HOST:PORT, :PORT or a Unix socket path). The --urls option takes precedence.",
         ["NETWORK"] = "Network type of IMGPROXY_BIND: tcp or unix. Default: tcp.",
         ["USE_ETAG"] = "Accepted but has no effect. ETag support is always enabled.",
         ["USE_LAST_MODIFIED"] = "Accepted but has no effect. Last-Modified support is always enabled.",
@@ -195,7 +197,8 @@ internal sealed record ImgproxyVariable(
 
     private static readonly Dictionary<string, string> Hints = new(StringComparer.Ordinal)
     {
-        ["SECRET"] = " Any client that can reach the server can request signed URLs. Restrict access to your proxy.",
+        ["SECRET"] = " Any client that can reach the server can request signed URLs. Allow connections only from your "
+            + "proxy.",
         ["ALLOW_LOOPBACK_SOURCE_ADDRESSES"] = NetworksHint,
         ["ALLOW_LINK_LOCAL_SOURCE_ADDRESSES"] = NetworksHint,
         ["ALLOW_PRIVATE_SOURCE_ADDRESSES"] = NetworksHint,

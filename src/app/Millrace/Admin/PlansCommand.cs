@@ -16,7 +16,7 @@ internal static class PlansCommand
     private static readonly Argument<FileInfo> File = new("file")
     {
         Description = "JSON file with the plan's limits and prices, in the format printed by 'millrace plans show "
-            + "--json'. The fields plan, version and from are ignored.",
+            + "--json'. The 'plan', 'version' and 'from' fields are ignored.",
     };
 
     public static Command Create()

@@ -66,7 +66,8 @@ internal static class TenantsCommand
                 "delete", "Deletes a tenant. It can be restored during the grace period (30 days by default).",
                 (client, parsed, token) => client.DeleteAsync(
                     GetTenantPath(parsed),
-                    $"Deleted {parsed.GetValue(Tenant)}. To undo, run 'millrace tenants resume' in the grace period.",
+                    $"Deleted {parsed.GetValue(Tenant)}. To undo, run 'millrace tenants resume' during the grace "
+                    + "period.",
                     token)),
         });
     }

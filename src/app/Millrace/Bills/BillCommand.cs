@@ -30,12 +30,13 @@ internal static class BillCommand
 
     private static readonly Option<DirectoryInfo?> Out = new("--out")
     {
-        Description = "Directory for copies of the invoices (JSON, CSV and HTML) and the monthly report. They are "
-            + "always saved in the object store.",
+        Description = "Directory for copies of the invoices (JSON, CSV and HTML) and the monthly report. The originals "
+            + "are always saved in the object store.",
     };
 
     private static readonly Option<string> Urls =
-        RoleOptions.Urls("Listen URLs for health and metrics, separated by semicolons.", "http://127.0.0.1:9400");
+        RoleOptions.Urls(
+            "Semicolon-separated URLs on which to serve health checks and metrics.", "http://127.0.0.1:9400");
 
     private static readonly Option<string> Log = RoleOptions.Log();
 
@@ -53,20 +54,20 @@ internal static class BillCommand
 
     private static readonly Argument<long> Epoch = new("epoch")
     {
-        Description = "Number that identifies the process run in which the records were lost, shown as the epoch by "
-            + "'millrace bill status'.",
+        Description = "Number that identifies the run of the process that lost the records. 'millrace bill status' "
+            + "shows this number as the epoch.",
     };
 
     private static readonly Argument<string?> Range = new("range")
     {
-        Description = "Sequence numbers of the lost records, as FROM-TO. Default: all missing records of that process "
-            + "run; billing then stops waiting for further records from the run.",
+        Description = "Range of sequence numbers of the lost records, in the format FROM-TO. If omitted, all missing "
+            + "records from that run of the process are declared lost, and billing stops waiting for more.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     private static readonly Option<string> Reason = new("--reason")
     {
-        Description = "Reason for the loss. Included in the monthly report.",
+        Description = "Reason why the usage records were lost. The reason appears in the monthly report.",
         Required = true,
     };
 

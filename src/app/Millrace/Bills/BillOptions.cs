@@ -18,7 +18,7 @@ internal static class BillOptions
     public static readonly Option<FileInfo?> Plans = AsRecursive(new Option<FileInfo?>("--plans")
     {
         Description = "JSON file that defines plans and assigns them to tenants (see docs/operate/billing.md). "
-            + "Default: the plan file or management database in the settings.",
+            + "Default: the plan file or management database specified in the settings.",
     });
 
     public static BillArguments Read(ParseResult parsed) => new()

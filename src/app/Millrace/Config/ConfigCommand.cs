@@ -16,7 +16,8 @@ internal static class ConfigCommand
 
     private static readonly Option<DirectoryInfo?> Data = new("--data")
     {
-        Description = "Data directory of a server on this machine. Its millrace.json file is read.",
+        Description = "Data directory of a server on this machine. Settings are read from millrace.json in this "
+            + "directory.",
     };
 
     private static readonly Option<bool> Given = new("--given")

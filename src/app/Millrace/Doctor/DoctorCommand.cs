@@ -25,8 +25,8 @@ internal static class DoctorCommand
 
     private static readonly Option<string?> Management = new("--management")
     {
-        Description = "Management URLs, separated by commas. With --secret-file, also checks that tenants and API keys "
-            + "can be read from the management service.",
+        Description = "Comma-separated URLs of the management service. If --secret-file is given, the command also "
+            + "checks that tenants and API keys can be read from the management service.",
     };
 
     private static readonly Option<FileInfo?> SecretFile = new("--secret-file")
@@ -36,13 +36,14 @@ internal static class DoctorCommand
 
     private static readonly Option<string?> Members = new("--members")
     {
-        Description = "URLs of running Millrace processes to check, separated by commas: edges, and the health URLs of "
-            + "workers, webhook senders, management and billing.",
+        Description = "Comma-separated URLs of running Millrace processes to check. For workers, webhook senders and "
+            + "the management and billing services, use the health URL.",
     };
 
     private static readonly Option<string?> Urls = new("--urls")
     {
-        Description = "Listen URLs, separated by semicolons. Checks that each address and port is free.",
+        Description = "Listen URLs, separated by semicolons. The command checks that each address and port is "
+            + "available.",
     };
 
     public static Command Create()

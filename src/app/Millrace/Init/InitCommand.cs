@@ -9,10 +9,10 @@ internal static class InitCommand
 {
     private static readonly Option<string?> Hosts = new("--hosts")
     {
-        Description = "Hosts for each role and the store URLs, as ROLE=VALUE pairs or a file that contains them. "
-            + "Required: edge, worker, queue (RabbitMQ), manage, database (PostgreSQL) and store (S3-compatible URL, "
-            + "or none). Optional: webhooks, bill, ledger (DynamoDB-compatible URL) and region (the region's name). "
-            + $"Example: '{RegionHosts.Example}'",
+        Description = "Hosts and storage services of the region. Specify ROLE=VALUE pairs, or the path of a file that "
+            + "contains the pairs. Required entries: edge, worker, queue (RabbitMQ), manage, database (PostgreSQL) "
+            + "and store (S3-compatible URL, or none). Optional entries: webhooks, bill, ledger (DynamoDB-compatible "
+            + $"URL) and region (the region's name). Example: '{RegionHosts.Example}'",
     };
 
     private static readonly Option<DirectoryInfo> Out = new("--out")

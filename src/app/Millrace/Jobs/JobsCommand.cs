@@ -54,12 +54,14 @@ internal static class JobsCommand
         most: 256);
 
     private static readonly Option<int> RetryTimeout = RoleOptions.Integer(
-        "--patience", "Seconds to keep retrying while the server is unavailable or overloaded, from 1 to 86400.",
+        "--patience", "Number of seconds to keep retrying while the server is unavailable or overloaded, from 1 to "
+            + "86400.",
         otherwise: 600, least: 1, most: 86_400);
 
     public static Command Create()
     {
-        var submit = new Command("submit", "Submits a directory of images as jobs and can download the results.")
+        var submit = new Command("submit", "Submits a directory of images as jobs and optionally downloads the "
+            + "results.")
         {
             Folder, Transforms, Output, Server, Watch, KeyFile, Tenant, Webhook, Concurrency, RetryTimeout,
         };

@@ -30,7 +30,7 @@ internal static class PoisonCommand
 
     private static readonly Option<string> Operator = new("--operator")
     {
-        Description = "Operator name to record as having lifted the quarantine. Default: the current user name.",
+        Description = "Name of the operator who lifts the quarantine. Default: the current user name.",
         DefaultValueFactory = _ => Environment.UserName,
     };
 
@@ -41,7 +41,7 @@ internal static class PoisonCommand
         list.SetAction((parsed, cancellationToken) => EdgeOperatorClient.RunAsync(
             GetTarget(parsed), asked => asked.ListAsync(cancellationToken)));
         var release = new Command("release",
-            "Resets an image's crash count and lifts its quarantine in the whole region.")
+            "Resets an image's crash count and releases the image from quarantine throughout the region.")
         {
             Fingerprint, Operator,
         };

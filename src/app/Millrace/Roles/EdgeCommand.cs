@@ -16,8 +16,8 @@ internal static class EdgeCommand
 
     private static readonly Option<string> InternalUrls = new("--internal-urls")
     {
-        Description = "Listen URLs for workers and operators, separate from client traffic. HTTPS requires a "
-            + "certificate.",
+        Description = "URLs of the internal listener, which serves workers and operators but not clients. HTTPS "
+            + "requires a certificate.",
         DefaultValueFactory = _ => "http://127.0.0.1:9000",
     };
 

@@ -14,8 +14,8 @@ internal sealed class FollowerOptions
 
     private readonly Option<DirectoryInfo?> _folder = new("--identity")
     {
-        Description = "Directory for this process's snapshot of tenants and keys, created if missing. The snapshot "
-            + "allows the process to start while management is down.",
+        Description = "Directory for this process's snapshot of tenants and API keys. The directory is created if it "
+            + "does not exist. The snapshot allows the process to start while the management service is down.",
     };
 
     /// <summary>Adds the options to a command.</summary>

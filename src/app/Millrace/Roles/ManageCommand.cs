@@ -10,14 +10,14 @@ namespace Millrace.Roles;
 internal static class ManageCommand
 {
     private static readonly Option<string> Urls = RoleOptions.Urls(
-        "Listen URLs for the management API, which operators, tenants and edges use, separated by semicolons. "
+        "Semicolon-separated URLs on which the management API listens. Operators, tenants and edges use this API. "
         + "HTTPS requires a certificate.",
         "http://127.0.0.1:9300");
 
     private static readonly Option<string> Database = new("--database")
     {
-        Description = "SQLite file path, for a single instance, or PostgreSQL connection string (Host=…;Database=…), "
-            + "for any number of replicas.",
+        Description = "Path of a SQLite file, or a PostgreSQL connection string (Host=…;Database=…). SQLite supports a "
+            + "single instance; PostgreSQL supports any number of replicas.",
         Required = true,
     };
 
@@ -29,8 +29,8 @@ internal static class ManageCommand
 
     private static readonly Option<FileInfo?> SealFile = new("--seal-file")
     {
-        Description = "File that contains the key that encrypts secrets in the database. Created if missing. All "
-            + "replicas must use the same key. Default: the SQLite file path with .seal appended.",
+        Description = "File that contains the encryption key for secrets in the database. The file is created if it "
+            + "does not exist. All replicas must use the same key. Default: the SQLite file path with .seal appended.",
     };
 
     private static readonly Option<FileInfo?> SecretFile = new("--secret-file")

@@ -16,8 +16,8 @@ internal static class RoleOptions
 
     public static Option<string?> MetricsUrls() => new("--metrics-urls")
     {
-        Description = "Listen URLs for metrics, separate from client traffic. By default, metrics are served at "
-            + "/metrics on --urls, with broker addresses omitted.",
+        Description = "URLs of a separate listener for metrics. By default, metrics are served at /metrics on the "
+            + "addresses specified by --urls, and the metrics omit RabbitMQ addresses.",
     };
 
     /// <summary>Creates an option for a server URL. System.CommandLine has no built-in parser for URIs.</summary>
@@ -108,8 +108,8 @@ internal static class RoleOptions
     {
         var option = new Option<string>("--sandbox")
         {
-            Description = "Behavior if a sandbox feature is unavailable: fail to start (required) or continue without "
-                + "the feature (best-effort).",
+            Description = "Action to take if a sandbox feature is unavailable. With 'required', startup fails. With "
+                + "'best-effort', the process continues without the feature.",
             DefaultValueFactory = _ => "required",
         };
         option.AcceptOnlyFromAmong("required", "best-effort");

@@ -15,8 +15,8 @@ internal static class ServeCommand
 
     private static readonly Option<DirectoryInfo> Data = new("--data")
     {
-        Description = "Data directory for the server's state, created if missing. Settings are read from "
-            + "millrace.json in this directory, if the file exists.",
+        Description = "Directory for the server's data. The directory is created if it does not exist. Settings are "
+            + "read from millrace.json in this directory, if the file exists.",
         Required = true,
     };
 

@@ -10,18 +10,20 @@ namespace Millrace.Roles;
 internal static class WebhooksCommand
 {
     private static readonly Option<string> Urls =
-        RoleOptions.Urls("Listen URLs for health and metrics, separated by semicolons.", "http://127.0.0.1:9200");
+        RoleOptions.Urls(
+            "Semicolon-separated URLs on which to serve health checks and metrics.", "http://127.0.0.1:9200");
 
     private static readonly Option<string> Brokers = RoleOptions.Brokers();
     private static readonly Option<FileInfo?> SecretFile = new("--secret-file")
     {
-        Description = "File that contains the region's shared secret, used to authenticate to management. Required "
-            + "unless --open is given.",
+        Description = "File that contains the region's shared secret, which is used to authenticate to the management "
+            + "service. Required unless --open is given.",
     };
 
     private static readonly Option<bool> Open = new("--open")
     {
-        Description = "Read webhook endpoints from the settings instead of management. Use when edges run with --open.",
+        Description = "Read webhook endpoints from the settings instead of from the management service. Use this "
+            + "option when edges run with --open.",
     };
 
     private static readonly FollowerOptions Follower = new();

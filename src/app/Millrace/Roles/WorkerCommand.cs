@@ -13,7 +13,8 @@ namespace Millrace.Roles;
 internal static class WorkerCommand
 {
     private static readonly Option<string> Urls =
-        RoleOptions.Urls("Listen URLs for health and metrics, separated by semicolons.", "http://127.0.0.1:9100");
+        RoleOptions.Urls(
+            "Semicolon-separated URLs on which to serve health checks and metrics.", "http://127.0.0.1:9100");
 
     private static readonly Option<string> Brokers = RoleOptions.Brokers();
     private static readonly Option<FileInfo> SecretFile = RoleOptions.SecretFile();

@@ -25,7 +25,7 @@ internal static class TopCommand
 
     private static readonly Option<bool> Json = new("--json")
     {
-        Description = "Print one line of JSON per refresh instead of the full-screen view.",
+        Description = "Print one line of JSON per refresh instead of showing the full-screen view.",
     };
 
     public static Command Create()

@@ -10,11 +10,13 @@ internal static class UsageCommand
 {
     private static readonly Option<DateTimeOffset> From =
         CreateTimeOption(
-            "--from", "Start of the period, inclusive, for example 2026-11-25. UTC unless an offset is given.");
+            "--from", "Start of the period, inclusive, for example 2026-11-25. The time is in UTC unless it includes "
+                + "an offset.");
 
     private static readonly Option<DateTimeOffset> To =
         CreateTimeOption(
-            "--to", "End of the period, exclusive, for example 2026-11-25T12:00:00Z. UTC unless an offset is given.");
+            "--to", "End of the period, exclusive, for example 2026-11-25T12:00:00Z. The time is in UTC unless it "
+                + "includes an offset.");
 
     private static readonly Option<string> Form = CreateChoiceOption(
         "--form", "Export format: openmeter (CloudEvents 1.0 for OpenMeter) or stripe (Stripe API v2 meter events).",
@@ -38,8 +40,8 @@ internal static class UsageCommand
 
     private static readonly Option<FileInfo?> SettingsFile = new("--settings")
     {
-        Description = "JSON settings file that configures the usage ledger or, with --by hour, the object store. "
-            + "Environment variables take precedence over it.",
+        Description = "JSON settings file that configures the usage database (or the object store, if --by hour is "
+            + "given). Environment variables take precedence over it.",
     };
 
     private static readonly Option<Uri> Post = RoleOptions.Address(
@@ -47,7 +49,7 @@ internal static class UsageCommand
 
     private static readonly Option<FileInfo?> TokenFile = new("--token-file")
     {
-        Description = "File that contains the bearer token for --post requests on its first line.",
+        Description = "File whose first line contains the bearer token for --post requests.",
     };
 
     private static readonly Option<string[]> Headers = new("--header")
@@ -83,7 +85,8 @@ internal static class UsageCommand
     };
 
     private static readonly Option<int> RetryTimeout = RoleOptions.Integer(
-        "--patience", "Seconds to keep retrying a failed --post request, from 1 to 86400.", otherwise: 300, least: 1,
+        "--patience", "Number of seconds to keep retrying a failed --post request, from 1 to "
+            + "86400.", otherwise: 300, least: 1,
         most: 86_400);
 
     public static Command Create()

@@ -35,7 +35,7 @@ public static class SourceCheck
         if (source.Length > limits.BytesMax)
         {
             return new(null, ConversionFailure.TooManyBytes,
-                FormatInvariant($"The image has {source.Length:N0} bytes; at most {limits.BytesMax:N0} are allowed."));
+                FormatInvariant($"The image is {source.Length:N0} bytes; the limit is {limits.BytesMax:N0} bytes."));
         }
         var probed = HeaderProbe.Read(source);
         return probed.Header is { } header

@@ -6,9 +6,9 @@ namespace Millrace.Imaging.Transforms;
 internal static class FilterValues
 {
     private const string Always = "always";
-    private const string Sigma = "SIGMA is from 0.3 to 100 with at most two decimal places";
-    private const string FadeAllowed = "DIRECTION is down, left, up, right or an angle from 0 to 359 degrees clockwise "
-        + "from down, and START and STOP are positions from 0 to 1 with START less than STOP";
+    private const string Sigma = "SIGMA is a number from 0.3 to 100 with at most two decimal places";
+    private const string FadeAllowed = "DIRECTION is 'down', 'left', 'up', 'right' or an angle (0 to 359 degrees, "
+        + "clockwise from 'down'); START and STOP are positions from 0 to 1 (START must be less than STOP)";
 
     private static readonly (string Name, int Angle)[] Directions =
         [("down", 0), ("left", 90), ("up", 180), ("right", 270)];
@@ -24,11 +24,11 @@ internal static class FilterValues
             ReadUnsharp);
 
     public static ParameterValue<ProgressiveBlur> ProgressiveBlur { get; } =
-        new($"SIGMA,DIRECTION,START,STOP, where {Sigma}, {FadeAllowed}", ReadProgressive);
+        new($"SIGMA,DIRECTION,START,STOP, where {Sigma}; {FadeAllowed}", ReadProgressive);
 
     public static ParameterValue<BlurAreas> BlurAreas { get; } = new(
-        $"SIGMA followed by 1 to {Transforms.BlurAreas.AreasMax} groups of LEFT,TOP,WIDTH,HEIGHT, where {Sigma}, and "
-        + "the other values are fractions of the source size from 0 to 1", ReadAreas);
+        $"SIGMA followed by 1 to {Transforms.BlurAreas.AreasMax} groups of LEFT,TOP,WIDTH,HEIGHT, where {Sigma}; the "
+        + "other values are fractions (0 to 1) of the source size", ReadAreas);
 
     /// <summary>The description of the direction, start and stop fields, for error messages.</summary>
     public static string FadesAllowed => FadeAllowed;

@@ -3,25 +3,25 @@ namespace Millrace.Imaging.Transforms;
 /// <summary>Parses and formats the comma-separated values of the color adjustment parameters.</summary>
 internal static class ToneValues
 {
-    private const string FractionAllowed = "from 0.0001 to 1 with at most four decimal places";
+    private const string FractionAllowed = "a number from 0.0001 to 1 with at most four decimal places";
 
     private static readonly ParameterValue<decimal> Opacity = TransformValues.TenThousandths(0.0001m, 1);
 
     public static ParameterValue<Monochrome> Monochrome { get; } =
-        new($"INTENSITY,COLOR, where INTENSITY is {FractionAllowed} and COLOR is a hex color (rrggbb)", ReadMonochrome);
+        new($"INTENSITY,COLOR, where INTENSITY is {FractionAllowed}; COLOR is a hex color (rrggbb)", ReadMonochrome);
 
     public static ParameterValue<Duotone> Duotone { get; } =
-        new($"INTENSITY,DARK,LIGHT, where INTENSITY is {FractionAllowed}, and DARK and LIGHT are hex colors (rrggbb)",
+        new($"INTENSITY,DARK,LIGHT, where INTENSITY is {FractionAllowed}; DARK and LIGHT are hex colors (rrggbb)",
             ReadDuotone);
 
     public static ParameterValue<Colorize> Colorize { get; } =
         new(
-            $"'OPACITY,COLOR' or 'OPACITY,COLOR,keep-alpha', where OPACITY is {FractionAllowed} and COLOR is a hex "
-            + "color (rrggbb)",
+            $"'OPACITY,COLOR' or 'OPACITY,COLOR,keep-alpha', where OPACITY is {FractionAllowed}; COLOR is a hex color "
+            + "(rrggbb)",
             ReadColorize);
 
     public static ParameterValue<Gradient> Gradient { get; } = new(
-        $"OPACITY,COLOR,DIRECTION,START,STOP, where OPACITY is {FractionAllowed}, COLOR is a hex color (rrggbb), "
+        $"OPACITY,COLOR,DIRECTION,START,STOP, where OPACITY is {FractionAllowed}; COLOR is a hex color (rrggbb); "
         + $"{FilterValues.FadesAllowed}", ReadGradient);
 
     public static string? Format(Monochrome? value) =>

@@ -17,8 +17,8 @@ internal static class TransformConflicts
             d => d.Dpr != 1 && !d.HasWidthOrHeight && d.Transform is { MinWidth: null, MinHeight: null }
                 && d.Transform.Padding == default && d.Watermark is { Margin: 0, Size: null, Tiles: null }),
         new("dpr",
-            $"a dpr that keeps width and height within 1 to {Transform.SideMax}, and padding and watermark-margin "
-            + $"within 0 to {TransformValues.BorderMax}", d => !LengthsInRange(d.ApplyDpr())),
+            $"a dpr that keeps width and height between 1 and {Transform.SideMax}, and padding and watermark-margin "
+            + $"between 0 and {TransformValues.BorderMax}", d => !LengthsInRange(d.ApplyDpr())),
         new("fit", "fit=cover, fit=contain or fit=fill only when both width and height are set",
             d => d.Transform.Fit is Fit.Cover or Fit.Contain or Fit.Fill && !d.HasWidthAndHeight),
         new("fit", "fit=cover-down or fit=auto only when both width and height are set",

@@ -71,11 +71,11 @@ public static partial class TransformParameters
             "the whole image", "10%,0,80%,100%", Set<Crop>((t, v) => t with { Crop = v }),
             t => TransformSerializer.Crop(t.Crop)),
         Create("crop-ratio", Values.CropRatio,
-            "Adjusts the area of crop=W,H to an aspect ratio (width divided by height). The area shrinks by default. "
-            + "With grow, the area grows as far as the source image allows.",
+            "Adjusts the area selected by crop=W,H to an aspect ratio (width divided by height). The area shrinks by "
+            + "default. With 'grow', the area grows as far as the source image allows.",
             "no adjustment", "1.5", Set<CropRatio>((t, v) => t with { CropRatio = v }),
             t => TransformSerializer.CropRatio(t.CropRatio)),
-        Create("crop-gravity", Values.Gravity, "Position of the area for crop=W,H.",
+        Create("crop-gravity", Values.Gravity, "Position of the crop area when crop specifies only a width and height.",
             "the value of gravity", "north,0,20", Set<Gravity>((t, v) => t with { CropGravity = v }),
             t => TransformSerializer.ExplicitGravity(t.CropGravity)),
         Create("gravity", Values.Gravity,
@@ -107,8 +107,8 @@ public static partial class TransformParameters
             "true", "false", Set<bool>((t, v) => t with { TrimAnimations = v }),
             t => t.TrimAnimations ? null : "false"),
         Create("padding", Values.Padding,
-            "Adds padding around the output, in pixels multiplied by dpr. The padding is filled with the background "
-            + "color.",
+            "Adds padding around the output. The values are in pixels and are multiplied by dpr. The padding is filled "
+            + "with the background color.",
             "0", "10,20,10,20", Set<Padding>((t, v) => t with { Padding = v }),
             t => TransformSerializer.Padding(t.Padding)),
         Create("background", Values.Background,
@@ -119,9 +119,11 @@ public static partial class TransformParameters
 
     private static TransformParameter[] CreateEffectParameters() =>
     [
-        Create("blur", Values.Sigma(0.3m, 100), "Applies a Gaussian blur with this sigma, in output pixels.",
+        Create("blur", Values.Sigma(0.3m, 100), "Applies a Gaussian blur. The value is the standard deviation (sigma) "
+            + "in output pixels.",
             "0", "2.5", Set<decimal>((t, v) => t with { Blur = v }), t => TransformSerializer.NumberUnlessZero(t.Blur)),
-        Create("sharpen", Values.Sigma(0.3m, 10), "Sharpens the image with this sigma, in output pixels.",
+        Create("sharpen", Values.Sigma(0.3m, 10), "Sharpens the image. The value is the standard deviation (sigma) of "
+            + "the filter in output pixels.",
             "0", "1", Set<decimal>((t, v) => t with { Sharpen = v }),
             t => TransformSerializer.NumberUnlessZero(t.Sharpen)),
         Create("pixelate", Values.Pixelate, "Pixelates the image with blocks of this size, in output pixels.",

@@ -7,11 +7,12 @@ public static partial class TransformParameters
     private static TransformParameter[] CreateSourceParameters() =>
     [
         Create("page", Values.Integer(0, 99_999),
-            "Zero-based index of the PDF or TIFF page to use. For an animation with still output (animation=first, or "
-            + "a format without animation support), selects the frame.",
+            "Zero-based index of the PDF or TIFF page to use. If an animation is converted to a still image (with "
+            + "animation=first, or to a format without animation support), this parameter selects the frame.",
             "0", "2", Set<int>((t, v) => t with { Page = v }), t => TransformSerializer.NumberUnlessZero(t.Page)),
         Create("pages", Values.Integer(1, 100),
-            "Number of pages or frames to use, starting at page. The pages are stacked vertically.",
+            "Number of pages or frames to use, starting at the index specified by the page parameter. The pages are "
+            + "stacked vertically.",
             "1", "3", Set<int>((t, v) => t with { Pages = v }),
             t => t.Pages == 1 ? null : TransformSerializer.Number(t.Pages)),
         Create("thumbnail", Values.Flag,
@@ -32,7 +33,8 @@ public static partial class TransformParameters
             "none", "10,0.25,0.1,0.5,0.3", Set<BlurAreas>((t, v) => t with { BlurAreas = v }),
             t => FilterValues.Format(t.BlurAreas)),
         Create("progressive-blur", FilterValues.ProgressiveBlur,
-            "Applies a Gaussian blur that increases from zero at START to SIGMA at STOP.",
+            "Applies a Gaussian blur whose strength increases from zero at the START position to SIGMA at the STOP "
+            + "position.",
             "none", "10,down,0.5,1", Set<ProgressiveBlur>((t, v) => t with { ProgressiveBlur = v }),
             t => FilterValues.Format(t.ProgressiveBlur)),
         Create("brightness", Values.SignedInteger(255),
@@ -58,7 +60,8 @@ public static partial class TransformParameters
             "Overlays the image with a color. Add 'keep-alpha' to preserve the original transparency.",
             "none", "0.3,ff0000", SetTone<Colorize>((t, v) => t with { Colorize = v }),
             t => ToneValues.Format(t.Tones?.Colorize)),
-        Create("gradient", ToneValues.Gradient, "Overlays a gradient from transparent at START to COLOR at STOP.",
+        Create("gradient", ToneValues.Gradient, "Overlays a gradient that changes from transparent at the START "
+            + "position to COLOR at the STOP position.",
             "none", "0.7,000000,down,0.5,1", SetTone<Gradient>((t, v) => t with { Gradient = v }),
             t => ToneValues.Format(t.Tones?.Gradient)),
     ];
@@ -67,7 +70,7 @@ public static partial class TransformParameters
     [
         Create("watermark", WatermarkValues.Source,
             "Adds an image or text as a watermark. 'upload' uses the multipart field named watermark. 'sha256:HASH' "
-            + "also uses that field, and requires the given SHA-256 checksum. 'text:TEXT' draws the text.",
+            + "uses the same field and verifies its SHA-256 checksum. 'text:TEXT' draws the text.",
             "none", "upload", SetWatermark<string>((w, v) => w with { Source = v }), t => t.Watermark?.Source),
         Create("watermark-gravity", Values.Position, "Position of the watermark on the output.",
             "center", "south-east", SetWatermark<Gravity>((w, v) => w with { Gravity = v }),
@@ -80,7 +83,8 @@ public static partial class TransformParameters
             SetWatermark<int>((w, v) => w with { ScalePercent = v }),
             t => TransformSerializer.NumberUnlessZero(t.Watermark?.ScalePercent ?? 0)),
         Create("watermark-margin", Values.Integer(0, Values.BorderMax),
-            "Distance between the watermark and the edges selected by watermark-gravity, in pixels multiplied by dpr.",
+            "Distance between the watermark and the edges selected by watermark-gravity. The value is in pixels and is "
+            + "multiplied by dpr.",
             "0", "16", SetWatermark<int>((w, v) => w with { Margin = v }),
             t => TransformSerializer.NumberUnlessZero(t.Watermark?.Margin ?? 0)),
     ];
@@ -100,7 +104,8 @@ public static partial class TransformParameters
             "0", "45", SetWatermark<int>((w, v) => w with { Rotate = v }),
             t => TransformSerializer.NumberUnlessZero(t.Watermark?.Rotate ?? 0)),
         Create("watermark-shadow", Values.Sigma(0.3m, 100),
-            "Adds a black shadow behind the watermark, blurred with this sigma in pixels.",
+            "Adds a black shadow behind the watermark. The value is the standard deviation (sigma) of the shadow's "
+            + "blur in pixels.",
             "0", "3", SetWatermark<decimal>((w, v) => w with { Shadow = v }),
             t => TransformSerializer.NumberUnlessZero(t.Watermark?.Shadow ?? 0)),
     ];

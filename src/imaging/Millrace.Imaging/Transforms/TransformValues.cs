@@ -15,7 +15,8 @@ internal static class TransformValues
     /// <summary>The largest integer that a parameter accepts.</summary>
     public const int IntegerMax = 999_999_999;
 
-    private const string ExtentAllowed = "pixels (1 to 65535) or a percentage of the image size (0.01% to 100%)";
+    private const string ExtentAllowed = "a number of pixels (1 to 65535) or a percentage of the image size (0.01% to "
+        + "100%)";
     private const string Offsets = "a position name followed by offsets in pixels or percent (NAME,X,Y)";
     private const int DigitsMax = 9;
 
@@ -35,7 +36,7 @@ internal static class TransformValues
         new("a number from 0.01 to 100 with at most four decimal places, or two such numbers as X,Y", ReadZoom);
 
     public static ParameterValue<Crop> Crop { get; } =
-        new($"W,H or X,Y,W,H, where each value is in {ExtentAllowed}; X and Y can be 0 and must be below 100%",
+        new($"W,H or X,Y,W,H, where each value is {ExtentAllowed}; X and Y can be 0 and must be below 100%",
             ReadCrop);
 
     public static ParameterValue<Padding> Padding { get; } = new(
