@@ -16,8 +16,7 @@ internal static class BatchDirectory
     {
         if (!Directory.Exists(folder)) return Refused($"'{folder}' is not a directory.");
         if (FileIdentity.FromPath(folder) == FileIdentity.FromPath(output))
-            return Refused("--output must differ from the input directory, or the next run would submit the results as "
-                + "input images.");
+            return Refused("--output must differ from the input directory, or the next run would submit the results.");
         var content = DirectoryContent.Scan(folder, output);
         content.PrintSkipped();
         var paths = content.Images.Select(path => Path.GetRelativePath(folder, path)).ToList();
