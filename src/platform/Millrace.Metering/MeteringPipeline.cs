@@ -168,7 +168,7 @@ public sealed partial class MeteringPipeline : IDisposable
     }
 
     [LoggerMessage(8040, LogLevel.Information,
-        "Recording usage as {Recorder}, epoch {Epoch}; the journals of {Earlier} earlier process runs "
+        "Recording usage as {Recorder}, journal epoch {Epoch}; the journals of {Earlier} earlier process runs "
         + "remain to be uploaded")]
     private partial void LogBegan(string recorder, long epoch, int earlier);
 

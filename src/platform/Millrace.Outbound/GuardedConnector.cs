@@ -120,7 +120,8 @@ internal sealed class GuardedConnector(
 
 /// <summary>Thrown when a host has no allowed IP address.</summary>
 public sealed class ForbiddenAddressException(string host, AddressKind kind)
-    : IOException($"The host '{host}' has no allowed IP address. Its first address is classified as {kind}.")
+    : IOException(
+        $"The host '{host}' does not resolve to an allowed IP address. Its first address is classified as {kind}.")
 {
     /// <summary>The classification of the host's first IP address.</summary>
     public AddressKind Kind { get; } = kind;

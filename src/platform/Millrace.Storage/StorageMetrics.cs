@@ -16,7 +16,8 @@ public sealed class StorageMetrics
         var meter = factory.Create("Millrace.Storage");
         _duration = meter.CreateHistogram<double>(
             "millrace.storage.duration", "s",
-            "Duration of object store operations. For get and list, the time to the first result.");
+            "Duration of object store operations. For get and list operations, this is the time until the first "
+            + "result arrives.");
         _bytes = meter.CreateCounter<long>("millrace.storage.bytes", "By", "Object bytes transferred, by direction.")
             .InitializeToZero("direction", "write", "read");
         _retries = meter.CreateCounter<long>("millrace.storage.retries", "{try}", "Retries of object store operations.")

@@ -38,7 +38,8 @@ public sealed class BillingMetrics
             .InitializeToZero();
         _answers = meter.CreateCounter<long>(
             "millrace.billing.answers", "{answer}",
-            "Responses in the usage that this process has finalized for billing.").InitializeToZero();
+            "Number of responses counted in the usage records that this process has finalized for billing.")
+            .InitializeToZero();
         RegisterGauges(meter);
     }
 
@@ -65,7 +66,7 @@ public sealed class BillingMetrics
     private void RegisterGauges(Meter meter)
     {
         meter.CreateObservableGauge("millrace.billing.unsealed.age", GetUnsealedAge, "s",
-            "How long the next hour of usage has been overdue for finalization, or 0 if no hour is overdue.");
+            "Time since the oldest unfinalized hour of usage was due to be finalized, or 0 if no hour is overdue.");
         meter.CreateObservableGauge("millrace.billing.complaints", () => Volatile.Read(ref _complaints), "{complaint}",
             "Number of distinct problems that prevented hourly usage from being finalized in the last run.");
         meter.CreateObservableGauge("millrace.billing.archive.left", () => Volatile.Read(ref _daysLeft), "{day}",

@@ -49,7 +49,7 @@ public sealed class TicketSerializerTests
     [InlineData("transform", null, "'transform'")]
     [InlineData("source", null, "'source'")]
     [InlineData("lane", "9", "lane '9' is unknown")]
-    [InlineData("cell", "-1", "cell is missing or negative")]
+    [InlineData("cell", "-1", "'cell' field is missing or negative")]
     [InlineData("sha256", "\"ABC\"", "'sha256'")]
     [InlineData("attempt", "0", "'attempt'")]
     [InlineData("deadlineMs", "9223372036854775807", "deadline is out of range")]

@@ -19,7 +19,8 @@ internal static class WatermarkValues
         ReadSize);
 
     public static ParameterValue<WatermarkGaps> Gaps { get; } = new(
-        "X,Y, each in pixels (0 to 65535) or as a percentage of the output size (0.01% to 1000%)", ReadGaps);
+        "X,Y, where each value is a number of pixels (0 to 65535) or a percentage of the output size (0.01% to "
+        + "1000%)", ReadGaps);
 
     public static string? Format(WatermarkSize? size) => size switch
     {

@@ -30,8 +30,8 @@ public static class InfoOptions
         CreateFlagOption("dimensions", ["d"], "Returns the width, height and orientation. Enabled by default.",
             InfoParts.Dimensions),
         CreateFlagOption("exif", [],
-            "Returns EXIF metadata. Enabled by default. A second boolean argument selects the field names from the "
-            + "EXIF standard.",
+            "Returns EXIF metadata. Enabled by default. A second boolean argument enables the field names defined by "
+            + "the EXIF standard.",
             InfoParts.Exif, InfoParts.ExifNames),
         CreateFlagOption("iptc", [], "Returns IPTC metadata. Enabled by default.", InfoParts.Iptc),
         CreateFlagOption("xmp", [], "Returns XMP metadata. Enabled by default.", InfoParts.Xmp),
@@ -41,18 +41,18 @@ public static class InfoOptions
             "sample_format", ["sf"], "Returns the numeric format of the pixel samples.", InfoParts.SampleFormat),
         CreateFlagOption("pages_number", ["pn"], "Returns the number of pages or frames.", InfoParts.Pages),
         CreateFlagOption("alpha", ["a"],
-            "Returns whether the image has an alpha channel. A second boolean argument also checks whether any pixel "
-            + "is transparent.",
+            "Returns whether the image has an alpha channel. If the second argument is true, also reports whether any "
+            + "pixel is transparent.",
             InfoParts.Alpha, InfoParts.Transparency),
         Create("palette", ["p"], "0 (disabled) or an integer from 2 to 256",
             "Returns a palette with at most this many colors.",
             (ref d, ref a) => a.ReadInteger(ref d.Info.PaletteMax, 0, 256) && d.Info.PaletteMax != 1),
         CreateFlagOption("average", ["avg"],
-            "Returns the average color. A second boolean argument, enabled by default, ignores transparent pixels.",
+            "Returns the average color. If the second argument is true (the default), transparent pixels are ignored.",
             InfoParts.Average, InfoParts.OpaqueAverage),
         CreateFlagOption("dominant_colors", ["dc"],
-            "Returns the dominant colors. A second boolean argument derives missing colors from the colors that were "
-            + "found.",
+            "Returns the dominant colors. If the second argument is true, any missing colors are derived from the "
+            + "colors that were found.",
             InfoParts.DominantColors, InfoParts.AllDominantColors),
         Create("blurhash", ["bh"], "X:Y, where both are integers from 1 to 9, or 0:0 to disable",
             "Returns a BlurHash with X horizontal and Y vertical components.", ReadBlurhash),

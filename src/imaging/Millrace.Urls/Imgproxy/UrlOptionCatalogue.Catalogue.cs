@@ -11,19 +11,20 @@ public static partial class UrlOptionCatalogue
     private const string BooleanSyntax = "1, t or true to enable (any other value disables)";
     private const string GravitySyntax =
         "a position (no, so, ea, we, noea, nowe, soea, sowe or ce) with optional offsets :X:Y (values of 1 or more are "
-        + "pixels; smaller values are a fraction of the image size), or a focus point fp:X:Y with coordinates from 0 "
-        + "to 1";
+        + "pixels; smaller values are a fraction of the image size); or a focus point (fp:X:Y, where X and Y are from "
+        + "0 to 1)";
 
     private static UrlOption[] CreateSizeOptions() =>
     [
         Create("resize", ["rs"],
-            "TYPE:WIDTH:HEIGHT:ENLARGE:EXTEND:EXTEND_GRAVITY, with the values described for resizing_type and size",
+            "TYPE:WIDTH:HEIGHT:ENLARGE:EXTEND:EXTEND_GRAVITY, where the arguments are the same as for the "
+            + "resizing_type and size options",
             "Shorthand for resizing_type and size. EXTEND_GRAVITY positions the image on the extended canvas. To "
             + "select the part of the image to keep when cropping, use the gravity option.",
             (ref d, ref a) => ReadResizingType(ref d, ref a) && ReadSize(ref d, ref a), mayBeEmpty: true),
         Create("size", ["s"],
-            "WIDTH:HEIGHT:ENLARGE:EXTEND:EXTEND_GRAVITY, with the values described for width, height, enlarge and "
-            + "extend",
+            "WIDTH:HEIGHT:ENLARGE:EXTEND:EXTEND_GRAVITY, where the arguments are the same as for the width, height, "
+            + "enlarge and extend options",
             "Shorthand for width, height, enlarge and extend. EXTEND_GRAVITY is the GRAVITY argument of extend, which "
             + "positions the image on the extended canvas. To select the part of the image to keep when cropping, use "
             + "the gravity option.", ReadSize, mayBeEmpty: true),
@@ -65,7 +66,7 @@ public static partial class UrlOptionCatalogue
         Create("extend", ["ex"], $"EXTEND:GRAVITY, where EXTEND is 1 or 0 and GRAVITY is {GravitySyntax}",
             "Extends the canvas to the requested size if the resized image is smaller. GRAVITY positions the image on "
             + "the canvas. Default: 0:ce.", ReadExtend),
-        Create("extend_aspect_ratio", ["extend_ar", "exar"], "EXTEND:GRAVITY, with the values described for extend",
+        Create("extend_aspect_ratio", ["extend_ar", "exar"], "EXTEND:GRAVITY, as in the extend option",
             "Extends the canvas to the aspect ratio of the requested size. Default: 0:ce.", ReadExtendRatio),
     ];
 

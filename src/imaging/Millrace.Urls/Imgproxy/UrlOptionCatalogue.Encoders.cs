@@ -8,9 +8,9 @@ public static partial class UrlOptionCatalogue
     private static UrlOption[] CreateEncoderOptions() =>
     [
         Create("autoquality", ["aq"],
-            "METHOD:TARGET:MIN:MAX:ERROR, where METHOD is none, size or dssim, TARGET is a size in bytes or a DSSIM "
-            + "from 0.0001 to 0.5, MIN and MAX are qualities from 1 to 100, and ERROR is the allowed deviation from "
-            + "the DSSIM target",
+            "METHOD:TARGET:MIN:MAX:ERROR, where METHOD is none, size or dssim; TARGET is a size in bytes or a DSSIM "
+            + "value (0.0001 to 0.5); MIN and MAX are quality levels (1 to 100); and ERROR is the allowed deviation "
+            + "from the DSSIM target",
             "Selects the quality automatically to reach a target file size or a target DSSIM, calculated as "
             + "(1 - SSIM) / 2. For dssim, TARGET defaults to 0.02 and ERROR to 0.001.", ReadAutoQuality,
             "The ml method is not supported because it requires a machine learning model."),

@@ -6,8 +6,8 @@ namespace Millrace.Urls.Imgproxy;
 public static partial class UrlOptionCatalogue
 {
     private const string FadeSyntax =
-        "DIRECTION is down, left, up, right or an angle in degrees clockwise from down, and "
-        + "START and STOP are positions from 0 to 1 with START less than STOP";
+        "DIRECTION is down, left, up, right or an angle in degrees (clockwise from down); START and STOP are "
+        + "positions from 0 to 1 (START must be less than STOP)";
 
     private static UrlOption[] CreateFilterOptions() =>
     [
@@ -24,7 +24,7 @@ public static partial class UrlOptionCatalogue
             + "orientation is applied.", ReadBlurAreas,
             $"At most {BlurAreas.AreasMax} areas are allowed."),
         Create("progressive_blur", ["pbl"],
-            $"SIGMA:DIRECTION:START:STOP, where SIGMA is 0 or a number from 0.3 to 100, {FadeSyntax}",
+            $"SIGMA:DIRECTION:START:STOP, where SIGMA is 0 or a number from 0.3 to 100; {FadeSyntax}",
             "Applies a blur that increases from zero at START to SIGMA at STOP. By default, the blur increases from "
             + "the top edge to the bottom edge.", ReadProgressiveBlur),
     ];

@@ -11,17 +11,18 @@ public static partial class UrlOptionCatalogue
     private static UrlOption[] CreateGeometryOptions() =>
     [
         Create("page", ["pg"], "an integer from 0 to 99999",
-            "Zero-based index of the PDF or TIFF page to use. For an animation with still output, selects the frame. "
-            + "Default: 0.",
+            "Zero-based index of the PDF or TIFF page to use. When an animation is converted to a still image, this "
+            + "option selects the frame. Default: 0.",
             SetInteger(0, 99_999, (t, v) => t with { Page = v }),
-            "Animated PNG images always use the first frame."),
+            "For an animated PNG, the first frame is always used."),
         Create("pages", ["pgs"], "an integer from 1 to 100",
-            "Number of pages or frames to use, starting at page. The pages are stacked vertically. Default: 1.",
+            "Number of pages or frames to use, starting at the index specified by the page option. The pages are "
+            + "stacked vertically. Default: 1.",
             SetInteger(1, 100, (t, v) => t with { Pages = v }), "Only one page of a PDF is used."),
         Create("enforce_thumbnail", ["eth"], BooleanSyntax,
             "Uses the embedded thumbnail of an AVIF image, if present, instead of the main image. Default: false.",
             SetBoolean((t, v) => t with { Thumbnail = v }), "HEIC thumbnails are not used."),
-        Create("gravity", ["g"], $"sm without offsets, {GravitySyntax}",
+        Create("gravity", ["g"], $"sm (smart crop, without offsets); {GravitySyntax}",
             "Selects the part of the image to keep when cropping. sm (smart) detects the most interesting region. "
             + "Default: ce (center).",
             (ref d, ref a) => a.ReadGravity(ref d.Gravity)),
@@ -53,7 +54,7 @@ public static partial class UrlOptionCatalogue
             "Flips the image horizontally, vertically or both. Default: 0:0.",
             (ref d, ref a) => a.ReadBoolean(ref d.FlipHorizontal) && a.ReadBoolean(ref d.FlipVertical)),
         Create("background", ["bg"],
-            "R:G:B with values from 0 to 255, 3 or 6 hex digits, or an empty value for no background",
+            "R:G:B (each from 0 to 255), a hex color (3 or 6 digits), or an empty value (no background)",
             "Background color for transparent pixels, the extended canvas and padding. Default: transparent, or white "
             + "if the output format does not support transparency.",
             ReadBackground, mayBeEmpty: true),

@@ -35,7 +35,7 @@ public static partial class UrlOptionCatalogue
             "URL of the image to return if the source image cannot be fetched or processed.",
             ReadFallback, mayBeEmpty: true),
         Create("bypass_cache", ["bc"], BooleanSyntax,
-            "Neither reads from nor writes to the result cache. Default: false.",
+            "Bypasses the result cache for both reads and writes. Default: false.",
             (ref d, ref a) => a.ReadBoolean(ref d.BypassesCache)),
         Create("cache_tags", ["ct"], "a colon-separated list of tags",
             "Tags that can be used to purge the result from the cache.",

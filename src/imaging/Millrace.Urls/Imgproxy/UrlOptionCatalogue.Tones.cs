@@ -15,7 +15,8 @@ public static partial class UrlOptionCatalogue
 
     private static UrlOption[] CreateColorOptions() =>
     [
-        Create("adjust", ["a"], "BRIGHTNESS:CONTRAST:SATURATION, with the values described for those options",
+        Create("adjust", ["a"],
+            "BRIGHTNESS:CONTRAST:SATURATION, where each argument is the same as for the option of that name",
             "Shorthand for brightness, contrast and saturation.",
             (ref d, ref a) => ReadBrightness(ref d, ref a) && ReadContrast(ref d, ref a)
                 && ReadSaturation(ref d, ref a)),
@@ -39,7 +40,7 @@ public static partial class UrlOptionCatalogue
             "Overlays the image with a color (default 000000). KEEP_ALPHA preserves the original transparency.",
             ReadColorize),
         Create("gradient", ["gr"],
-            "OPACITY:COLOR:DIRECTION:START:STOP, where OPACITY is from 0 to 1, COLOR is 3 or 6 hex digits, "
+            "OPACITY:COLOR:DIRECTION:START:STOP, where OPACITY is from 0 to 1; COLOR is 3 or 6 hex digits; "
             + FadeSyntax,
             "Overlays a gradient from transparent at START to COLOR (default 000000) at STOP. By default, the gradient "
             + "runs from the top edge to the bottom edge.", ReadGradient),

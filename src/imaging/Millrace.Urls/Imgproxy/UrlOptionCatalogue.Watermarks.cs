@@ -8,9 +8,9 @@ public static partial class UrlOptionCatalogue
     private static UrlOption[] CreateWatermarkOptions() =>
     [
         Create("watermark", ["wm"],
-            "OPACITY:POSITION:X:Y:SCALE, where OPACITY is from 0 to 1, POSITION is ce, no, so, ea, we, noea, nowe, "
-            + "soea, sowe or re, X and Y are offsets (values of 1 or more are pixels; smaller values are a fraction of "
-            + "the image size), and SCALE is from 0 to 10",
+            "OPACITY:POSITION:X:Y:SCALE, where OPACITY is from 0 to 1; POSITION is one of ce, no, so, ea, we, noea, "
+            + "nowe, soea, sowe or re; X and Y are offsets (in pixels, or a fraction of the image size if less than "
+            + "1); and SCALE is from 0 to 10",
             "Adds a watermark. POSITION defaults to ce (center); re tiles the watermark with gaps of X and Y. SCALE is "
             + "the watermark size relative to the output; 0 (the default) keeps the original size.",
             ReadWatermark, "The request is rejected if no watermark is configured."),

@@ -18,9 +18,9 @@ public sealed record ServiceDefinition(string Role, string Scope, string Tenancy
     public static ServiceDefinition Edge { get; } = new("edge", "regional", "multi-tenant", new(
         "99.9%; the service is stateless and tolerates the loss of any instance",
         "at most 5 ms at p99, excluding queue and conversion time",
-        "limited by worker capacity; excess requests are rejected within 1 ms",
+        "throughput is limited by worker capacity; excess requests are rejected within 1 ms",
         "not applicable; the service is stateless",
-        "provided by the object store and the queue, which hold all accepted durable jobs"))
+        "all accepted durable jobs are persisted in the object store and the queue"))
     {
         Measure = new(
             "responses under /v1 (except /v1/service) and responses to authorized image URLs",
@@ -31,7 +31,7 @@ public sealed record ServiceDefinition(string Role, string Scope, string Tenancy
     public static ServiceDefinition Worker { get; } = new(
         "worker", "regional", "multi-tenant, one image per kernel", new(
         "tolerates the loss of any decoder process or instance at any time",
-        "the conversion time, limited by a deadline for each conversion",
+        "latency equals the conversion time, and each conversion has a deadline",
         "at least 95% of the per-core throughput of in-process libvips",
         "not applicable; the service is stateless", "not applicable; the service is stateless"))
     {
@@ -65,7 +65,7 @@ public sealed record ServiceDefinition(string Role, string Scope, string Tenancy
         "an outage does not interrupt image processing", "changes reach every edge within 2 s at p99",
         "designed for infrequent changes to plans, tenants and keys",
         "each change is one transaction, and all changes are totally ordered",
-        "provided by the database; an acknowledged change is on disk"))
+        "the database writes each change to disk before it is acknowledged"))
     {
         Measure = new(
             "responses from the operator, tenant and edge endpoints",

@@ -61,7 +61,7 @@ internal sealed class IdempotencyEntryDto : VersionedJobDto
             return new(null, "The idempotency entry is missing its ID or timestamp, or has an invalid payload hash.");
         return Stage is { } stage && Enum.IsDefined((IdempotencyStage)stage)
             ? new(new IdempotencyEntry(id, Payload!, at, (IdempotencyStage)stage), "")
-            : new(null, "The idempotency entry has an unknown stage.");
+            : new(null, "The stored idempotency key record has an unknown value in its 'stage' field.");
     }
 }
 

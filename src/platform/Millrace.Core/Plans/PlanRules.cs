@@ -53,7 +53,7 @@ public static class PlanRules
         if (limits.Retention <= TimeSpan.Zero || limits.Retention > RetentionMax)
             failures.Add($"retention must be greater than 0 and at most {RetentionMax.TotalDays} days.");
         if (!AreLanesValid(limits.Lanes))
-            failures.Add("lanes must contain one or more of interactive, heavy and bulk, without duplicates.");
+            failures.Add("lanes must list at least one queue ('interactive', 'heavy' or 'bulk'), without duplicates.");
         return failures;
     }
 
@@ -63,8 +63,8 @@ public static class PlanRules
     private static IEnumerable<string> Validate(PlanCharge charge)
     {
         if (!Enum.IsDefined(charge.Unit)) yield return "charges contains an unknown unit.";
-        if (charge.IncludedUnits < 0) yield return $"charges: includedUnits of {charge.Unit} must be at least 0.";
-        if (charge.PerUnits < 1) yield return $"charges: perUnits of {charge.Unit} must be at least 1.";
+        if (charge.IncludedUnits < 0) yield return $"charges: includedUnits for {charge.Unit} must be at least 0.";
+        if (charge.PerUnits < 1) yield return $"charges: perUnits for {charge.Unit} must be at least 1.";
         if (!AreTiersValid(charge.Tiers))
         {
             yield return $"charges: {charge.Unit} must have 1 to {TiersMax} tiers with ascending upper bounds. "

@@ -82,13 +82,13 @@ internal sealed class PoisonEventDto
         return Kind switch
         {
             Strike when string.IsNullOrEmpty(Tenant) || Cause is null =>
-                PoisonEventSerializer.Fail("The event that records a decoder crash has no tenant or no cause."),
+                PoisonEventSerializer.Fail("The decoder crash event is missing its tenant or cause."),
             Strike => new(new PoisonEvent.Struck(
                 new(Id!.Value, subject, Tenant!, ToKnownCause(Cause!.Value), By!, at, GetRequestFingerprint(),
                     GetWorkKind())), ""),
             Acquittal when StrikeId is null || GetRequestFingerprint() is null =>
                 PoisonEventSerializer.Fail(
-                    "The event that clears a recorded crash has no 'strike' field "
+                    "The event that clears a recorded crash has no 'strike' field (the crash ID) "
                     + "or no valid request fingerprint."),
             Acquittal => new(
                 new PoisonEvent.Acquitted(Id!.Value, StrikeId!.Value, subject, GetRequestFingerprint()!.Value, By!, at),

@@ -101,7 +101,7 @@ internal sealed class TicketDto
         if (Id is null || string.IsNullOrEmpty(Tenant) || Transform is null || string.IsNullOrEmpty(Source))
             return "The ticket is missing the 'id', 'tenant', 'transform' or 'source' field.";
         if (Lane is not { } lane || !Enum.IsDefined((Lane)lane)) return $"The ticket's lane '{Lane}' is unknown.";
-        if (Cell is not >= 0) return "The ticket's cell is missing or negative.";
+        if (Cell is not >= 0) return "The ticket's 'cell' field is missing or negative.";
         if (Sha256 is not { Length: 64 } hash || !hash.All(char.IsAsciiHexDigitLower))
             return "The ticket's 'sha256' field must be 64 lowercase hexadecimal digits.";
         return GetRangeError();

@@ -34,7 +34,7 @@ public static class UsageSerializer
         var isSound = IsValid(manifest.Recorder, manifest.Hash) && manifest.First >= 1
             && manifest.First <= manifest.Last && manifest.Records >= 1 && manifest.Bytes >= 1
             && manifest.EarliestAt <= manifest.LatestAt;
-        return isSound ? (manifest, "") : (null, "The manifest has an invalid range, count or hash.");
+        return isSound ? (manifest, "") : (null, "The usage segment manifest has an invalid range, count or hash.");
     }
 
     /// <summary>Parses an epoch checkpoint without throwing exceptions.</summary>

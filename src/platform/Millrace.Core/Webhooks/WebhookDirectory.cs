@@ -87,7 +87,8 @@ public sealed class WebhookDirectory
             .MaxBy(each => each.Url.AbsolutePath.Length);
         return above is not null
             ? new(above, url, "")
-            : new(null, null, "The webhook URL must equal or be under the URL of one of the tenant's endpoints.");
+            : new(null, null,
+                "The webhook URL must match the URL of one of the tenant's endpoints or be a subpath of that URL.");
     }
 
     private static IEnumerable<string> Validate(WebhookEndpointSettings endpoint, OutboundRules rules)

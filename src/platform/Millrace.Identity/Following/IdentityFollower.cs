@@ -204,8 +204,8 @@ internal sealed partial class IdentityFollower(
     private partial void LogSnapshot(long entries, long revision, SnapshotCause cause);
 
     [LoggerMessage(10001, LogLevel.Warning,
-        "The cached tenant data differs from the management service at revision {Revision} ({Ours} local entries, "
-        + "{Theirs} remote entries). A new snapshot will be loaded.")]
+        "The cached tenant data differs from the management service's data at revision {Revision} ({Ours} local "
+        + "entries, {Theirs} remote entries). A new snapshot will be loaded.")]
     private partial void LogMismatch(long revision, long ours, long theirs);
 
     [LoggerMessage(10002, LogLevel.Warning,

@@ -28,7 +28,7 @@ internal sealed class IdentityMetrics
             .InitializeToZero("cause", Enum.GetValues<SnapshotCause>().Select(GetTagValue));
         _mismatches = meter.CreateCounter<long>(
             "millrace.identity.mismatches", "{comparison}",
-            "Checksum comparisons in which the cached tenant data differed from the management service.")
+            "Number of times the checksum of the cached tenant data did not match the management service's checksum.")
             .InitializeToZero();
         _lookups = meter.CreateCounter<long>(
             "millrace.identity.asks", "{key}", "Lookups of unknown API keys, by outcome.")

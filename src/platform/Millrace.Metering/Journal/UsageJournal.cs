@@ -65,7 +65,10 @@ public sealed partial class UsageJournal : IUsageRecorder, IDisposable
                 return "Waiting to register with the usage ledger or object store before usage can be recorded.";
             if (_buffer.Count * 2 > _options.HeldMax) return $"Usage cannot be recorded: {_diskError}";
             if (IsFlushOverdue())
-                return "Flushing the usage journal is overdue. Check the disk that contains Metering:Folder.";
+            {
+                return "The usage journal has not been flushed to disk in time. Check the disk that contains the "
+                    + "directory specified by Metering:Folder.";
+            }
             return Bytes > _options.JournalBytesMax
                 ? "The usage journal is full (Metering:JournalBytesMax). Check that the object store is reachable."
                 : null;

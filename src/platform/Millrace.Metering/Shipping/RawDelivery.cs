@@ -112,8 +112,8 @@ internal sealed partial class RawDelivery(
             ? bytes
             : throw new ObjectStoreException(
                 ObjectStoreFault.Broken,
-                $"'{key}' contains different records. Either two recorders have the same name or the object was "
-                + "altered.");
+                $"The object '{key}' already exists and contains different records. Either two processes use the same "
+                + "Metering:Recorder name, or the object was altered.");
     }
 
     private UsageManifest CreateManifest(EpochName epoch, SegmentBuilder segment, ReadOnlySpan<byte> bytes) => new()

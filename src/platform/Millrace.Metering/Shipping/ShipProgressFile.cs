@@ -19,7 +19,7 @@ internal static class ShipProgressFile
         {
             return JsonSerializer.Deserialize(File.ReadAllBytes(path), ShipJson.Default.ShipProgress)
                 ?? throw new InvalidDataException(
-                    $"'{path}' contains no usage upload progress. Move its directory elsewhere.");
+                    $"The usage upload progress file '{path}' is invalid. Move its directory elsewhere.");
         }
         catch (JsonException exception)
         {

@@ -136,6 +136,7 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
         "Opened the poison ledger {Path}; {Count} images have recorded decoder crashes")]
     private partial void LogOpened(string path, int count);
 
-    [LoggerMessage(4011, LogLevel.Warning, "Skipped an unreadable poison ledger event: {Reason}")]
+    [LoggerMessage(4011, LogLevel.Warning,
+        "Skipped an unreadable event in the poison ledger (decoder crash log): {Reason}")]
     private partial void LogUnread(string reason);
 }

@@ -17,6 +17,6 @@ internal sealed class DiskSpaceGuard(FileObjectStoreOptions options)
             ? null
             : new ObjectStoreException(
                 ObjectStoreFault.Full, $"Not enough disk space to store {bytes} bytes: {free} bytes are free, and "
-                + $"Storage:Files:FreeBytesMin reserves {options.FreeBytesMin}. Free up disk space.");
+                + $"Storage:Files:FreeBytesMin reserves {options.FreeBytesMin} bytes. Free up disk space.");
     }
 }

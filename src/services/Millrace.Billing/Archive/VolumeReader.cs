@@ -20,7 +20,7 @@ internal static class VolumeReader
         await using var stored = await cold.GetAsync(ObjectKey.Parse(volume.Key), range: null, cancellationToken);
         if (stored is null) return [$"The volume '{volume.Key}' is missing."];
         if (stored.Head.Length != volume.Bytes)
-            return [$"The volume '{volume.Key}' has {stored.Head.Length} bytes; expected {volume.Bytes}."];
+            return [$"The volume '{volume.Key}' is {stored.Head.Length} bytes long; expected {volume.Bytes} bytes."];
         var faults = new List<string>();
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var place = 0L;

@@ -73,8 +73,9 @@ internal sealed class InvoiceRun(
             .OrderBy(month => month.Key.From);
         foreach (var month in months)
         {
-            var then = before.FirstOrDefault(each => each.Period == month.Key.ToString()) ?? throw new
-                InvalidDataException($"{month.Key} has sealed usage but has not been billed. Bill that month first.");
+            var then = before.FirstOrDefault(each => each.Period == month.Key.ToString())
+                ?? throw new InvalidDataException(
+                    $"{month.Key} has finalized usage but has not been billed. Bill that month first.");
             var earlier = before.SelectMany(each => each.Seals).Where(seal => Period.FromTime(seal.Hour) == month.Key)
                 .ToList();
             var more = await _reading.ReadAsync(month, then.PlanPeriods, cancellationToken);

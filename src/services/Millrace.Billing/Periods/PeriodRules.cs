@@ -24,7 +24,8 @@ internal static class PeriodRules
             "yyyy-MM-dd'T'HH'Z'", System.Globalization.CultureInfo.InvariantCulture));
         return [
             $"{open.Count} hours of {period} are not sealed: {string.Join(", ", named)}"
-            + (open.Count > HoursNamedMax ? ", … " : ". ") + "Run 'millrace bill seal' to see what blocks them.",
+            + (open.Count > HoursNamedMax ? ", … " : ". ")
+            + "Run 'millrace bill seal' to see why they cannot be finalized.",
         ];
     }
 

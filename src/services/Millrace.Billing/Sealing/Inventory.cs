@@ -84,7 +84,8 @@ internal sealed class InventoryReader(
         if (_inputs.TryGetValue(seal.Inputs, out var known)) return known;
         var key = BillingKeys.Inputs(seal.Inputs);
         var (inputs, hash) = await SealSerializer.ReadInputsAsync(store, key, cancellationToken)
-            ?? throw new InvalidDataException($"The usage file list '{key}' of billing seal {seal.Number} is missing.");
+            ?? throw new InvalidDataException(
+                $"'{key}', which lists the usage files finalized by billing seal {seal.Number}, is missing.");
         if (hash != seal.Inputs) throw new InvalidDataException($"'{key}' was altered: its SHA-256 hash is {hash}.");
         return _inputs[seal.Inputs] = inputs;
     }

@@ -29,13 +29,13 @@ internal sealed class LossDeclarer(IObjectStore store, Sealer sealer, TimeProvid
                 + "Run 'millrace bill status' to list the epochs (process runs).");
         }
         if (epoch.IsGivenUp && declaration.Range is null)
-            return (null, $"All missing usage records of epoch {id} have already been declared lost.");
+            return (null, $"All missing usage records from process run {id} have already been declared lost.");
         var missing = await sealer.FindMissingAsync(ApplyAbandonment(epoch, declaration), inventory, cancellationToken);
         if (declaration.Range is { } range)
         {
             missing = SequenceRange.Intersect(missing, range);
             if (missing.Count == 0)
-                return (null, $"The usage journal of epoch {id} has no missing records in the range {range}.");
+                return (null, $"The usage journal for process run {id} has no missing records in the range {range}.");
         }
         var lost = new LostRecords
         {
@@ -49,7 +49,7 @@ internal sealed class LossDeclarer(IObjectStore store, Sealer sealer, TimeProvid
         };
         return await StoreAsync(lost, cancellationToken)
             ? (lost, null)
-            : (null, $"Epoch {id} has reached the limit of {DeclarationsMax} loss declarations.");
+            : (null, $"Records from process run {id} cannot be declared lost more than {DeclarationsMax} times.");
     }
 
     // If the operator declares that no more records will arrive from a process, records that reached the usage ledger

@@ -48,7 +48,8 @@ public sealed class RabbitMetrics
 
     internal void ObservePoisonLog(Func<bool> isBehind) => _meter.CreateObservableGauge(
         "millrace.queue.rabbit.poison.behind", () => isBehind() ? 1 : 0,
-        description: "1 while this process is behind in reading the shared log of decoder crashes, otherwise 0.");
+        description:
+            "Whether this process has fallen behind in reading the shared log of decoder crashes (1) or not (0).");
 
     internal void RecordDeadLetter() => _parked.Add(1);
 }

@@ -123,7 +123,8 @@ internal sealed partial class PoisonChannel(
         else LogUnread(offset, reading.Reason);
     }
 
-    [LoggerMessage(4121, LogLevel.Warning, "Skipped the poison ledger entry at stream offset {Offset}: {Reason}")]
+    [LoggerMessage(4121, LogLevel.Warning,
+        "Skipped the poison ledger (decoder crash log) entry at stream offset {Offset}: {Reason}")]
     private partial void LogUnread(long offset, string reason);
 
     private sealed record Entry(string Id, byte[] Body, Task ReadBack);
