@@ -82,7 +82,7 @@ internal sealed class PoisonEventDto
         return Kind switch
         {
             Strike when string.IsNullOrEmpty(Tenant) || Cause is null =>
-                PoisonEventSerializer.Fail("The decoder crash event is missing its tenant or cause."),
+                PoisonEventSerializer.Fail("The decoder crash event has no tenant or no cause."),
             Strike => new(new PoisonEvent.Struck(
                 new(Id!.Value, subject, Tenant!, ToKnownCause(Cause!.Value), By!, at, GetRequestFingerprint(),
                     GetWorkKind())), ""),
