@@ -18,7 +18,7 @@ public sealed record SqliteQueueOptions
 
     /// <summary>
     /// Maximum number of waiting tickets in each in-memory lane (interactive and heavy). Range: 1 to 100,000. Default:
-    /// 256, which is about two seconds of work for two kernels.
+    /// 256, which two CPU cores convert in about two seconds.
     /// </summary>
     [Range(1, 100_000)] public int MemoryTicketsMax { get; init; } = 256;
 

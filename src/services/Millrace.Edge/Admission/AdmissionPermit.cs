@@ -64,7 +64,9 @@ internal sealed class AdmissionPermit(AdmissionGate gate, TenantLimits? plan, Im
 
     internal void Begin(AdmissionSlot place, in Caller caller) => (_place, _caller) = (place, caller);
 
-    /// <summary>Cancels the shed request's pending operations on a thread pool thread.</summary>
+    /// <summary>
+    /// Cancels a request that was dropped because of overload. The cancellation runs on the thread pool.
+    /// </summary>
     internal void CancelAsShed() => ThreadPool.UnsafeQueueUserWorkItem(
         static shed => shed.Cancel(), _shed, preferLocal: false);
 }

@@ -41,8 +41,10 @@ internal sealed class PoisonReplica(PoisonRules rules)
             if (_pending.TryGetValue(happened.EventId, out var pending)) return pending.Stored.Task;
             _known = _known.Apply(happened);
             if (_pending.Count >= PendingMax)
+            {
                 throw new IOException(
                     $"{PendingMax} events are already waiting to be written to the poison ledger (decoder crash log).");
+            }
             pending = new PendingEvent(happened, new(TaskCreationOptions.RunContinuationsAsynchronously));
             _pending.Add(happened.EventId, pending);
             _added.TrySetResult();
