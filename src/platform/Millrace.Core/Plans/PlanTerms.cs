@@ -18,7 +18,7 @@ public sealed record PlanTerms
 
 /// <summary>The pricing of one usage unit.</summary>
 /// <param name="IncludedUnits">The number of units per month included in the monthly fee. At least 0.</param>
-/// <param name="PerUnits">The number of units that a tier's price pays for, for example 1,000. At least 1.</param>
+/// <param name="PerUnits">The number of units that each price applies to, for example 1,000. At least 1.</param>
 /// <param name="Tiers">
 /// The prices for usage beyond the included units: 1 to <see cref="PlanRules.TiersMax"/> tiers in ascending order of
 /// upper bound. The last tier is unbounded.

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Millrace.Billing.Periods;
 
-/// <summary>The operator's summary of a billed month. The text must be reproducible byte for byte.</summary>
+/// <summary>A summary of one month's billing, for operators. The text must be reproducible byte for byte.</summary>
 /// <param name="Lines">The summary lines.</param>
 /// <param name="Failures">Problems that need the operator's attention.</param>
 internal sealed record PeriodReport(IReadOnlyList<string> Lines, IReadOnlyList<string> Failures)

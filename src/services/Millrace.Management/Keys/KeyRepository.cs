@@ -83,7 +83,7 @@ public sealed class KeyRepository
             each => each.Id == tenant && !each.IsRemoved, change.CancellationToken);
         if (row is null) return ManagementError.NotFound("tenant");
         if (row.State == TenantState.Deleted)
-            return ManagementError.Conflict("The tenant is pending deletion and must be resumed first.");
+            return ManagementError.Conflict("The tenant is pending deletion. Restore it with :resume first.");
         var now = change.Now;
         var live = await change.Db.Keys.CountAsync(
             each => each.Tenant == tenant && !each.IsRemoved && (each.ExpiresAt == null || each.ExpiresAt > now),

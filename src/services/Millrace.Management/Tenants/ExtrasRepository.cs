@@ -70,7 +70,7 @@ public sealed class ExtrasRepository
         Change change, TenantRow row, Func<TenantExtras, Outcome<TenantExtras>> edit)
     {
         if (row.State == TenantState.Deleted)
-            return ManagementError.Conflict("The tenant is pending deletion and must be resumed first.");
+            return ManagementError.Conflict("The tenant is pending deletion. Restore it with :resume first.");
         var before = Decrypt(row);
         var outcome = edit(before);
         if (outcome.Error is { } refused) return refused;

@@ -196,7 +196,7 @@ public sealed class TenantRepository
     private static async Task<ManagementError?> ApplyAsync(Change change, TenantRow row, TenantChange wanted)
     {
         if (row.State == TenantState.Deleted)
-            return ManagementError.Conflict("The tenant is pending deletion and must be resumed first.");
+            return ManagementError.Conflict("The tenant is pending deletion. Restore it with :resume first.");
         if (wanted.Name is { } name && CheckName(name) is { } wrong) return wrong;
         var plan = wanted.Plan ?? row.Plan;
         var planRow = await change.Db.Plans.AsNoTracking().SingleOrDefaultAsync(
@@ -237,7 +237,7 @@ public sealed class TenantRepository
                 if (row.State == TenantState.Deleted && state == TenantState.Suspended)
                 {
                     return Task.FromResult<ManagementError?>(
-                        ManagementError.Conflict("The tenant is pending deletion and must be resumed first."));
+                        ManagementError.Conflict("The tenant is pending deletion. Restore it with :resume first."));
                 }
                 var before = row.State;
                 ApplyState(row, state, change.Now);
