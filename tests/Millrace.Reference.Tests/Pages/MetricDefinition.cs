@@ -58,6 +58,14 @@ internal sealed record MetricDefinition(string Name, string Type, string Unit, s
     }
 
     private static List<string> GetLiterals(IEnumerable<ArgumentSyntax> arguments) =>
-        [.. arguments.Select(argument => argument.Expression).OfType<LiteralExpressionSyntax>()
-            .Select(literal => literal.Token.Value).OfType<string>()];
+        [.. arguments.Select(argument => GetText(argument.Expression)).OfType<string>()];
+
+    // Returns the value of a string literal or of a concatenation of literals, or null for any other expression.
+    private static string? GetText(ExpressionSyntax expression) => expression switch
+    {
+        LiteralExpressionSyntax literal => literal.Token.Value as string,
+        BinaryExpressionSyntax { OperatorToken.Text: "+" } sum
+            when GetText(sum.Left) is { } left && GetText(sum.Right) is { } right => left + right,
+        _ => null,
+    };
 }
