@@ -48,7 +48,8 @@ internal sealed partial class ImageSources(
     public async Task<SourceFetchResult> FetchAsync(
         SourceRequest request, SourceVersion known, ByteReservation held, CancellationToken gone)
     {
-        if (IsUnchanged(request, known)) return SourceFetchResult.Unchanged(known with { SaidAt = time.GetUtcNow() });
+        if (IsUnchanged(request, known))
+            return new SourceFetchResult.NotModified(known with { SaidAt = time.GetUtcNow() });
         var limit = options.Value.Timeout;
         using var timeout = new CancellationTokenSource(limit, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, gone);
@@ -56,34 +57,31 @@ internal sealed partial class ImageSources(
         {
             if (SourceAllowList.IsWeb(request.Source))
             {
-                var narrowed = request with
-                {
-                    Source = SourceAllowList.Escape(request.Source),
-                    Allows = url => IsAllowed(request, url),
-                };
-                return await web.FetchAsync(narrowed, known, held, gone, linked.Token);
+                var escaped = request with { Source = SourceAllowList.Escape(request.Source) };
+                return await web.FetchAsync(escaped, url => IsAllowed(request, url), known, held, gone, linked.Token);
             }
             return FindStore(request) is var (store, folder)
                 ? await ReadAsync(store, request.Source[store.Scheme.Length..], folder, known, held, linked.Token)
-                : SourceFetchResult.FromProblem(SourceProblems.NotAllowed());
+                : new SourceFetchResult.Failed(SourceProblems.NotAllowed(), SourceFailure.Rejected);
         }
         catch (OperationCanceledException) when (!gone.IsCancellationRequested)
         {
-            return SourceFetchResult.FromProblem(SourceProblems.TimedOut(
-                $"The source image was not received within {limit.TotalSeconds:0.###} s."));
+            return new SourceFetchResult.Failed(
+                SourceProblems.TimedOut($"The source image was not received within {limit.TotalSeconds:0.###} s."),
+                SourceFailure.Unavailable);
         }
     }
 
     private bool IsAllowed(SourceRequest request, Uri url) =>
-        request.Listed is { } listed ? listed.Any(source => source.Matches(url)) : _allowed.Allows(url);
+        request.Policy.IsServer ? _allowed.Allows(url) : request.Policy.Sources.Any(source => source.Matches(url));
 
     // And the folder of it that must be kept within; empty: all of the store.
     private (IOriginalStore Store, string Folder)? FindStore(SourceRequest request)
     {
         var store = Array.Find(_stores, each => request.Source.StartsWith(each.Scheme, StringComparison.Ordinal));
         if (store is null) return null;
-        if (request.Listed is null) return _allowed.Allows(request.Source) ? (store, "") : null;
-        return OriginalDirectories.Find(request.Originals, request.Source) is { } folder
+        if (request.Policy.IsServer) return _allowed.Allows(request.Source) ? (store, "") : null;
+        return OriginalDirectories.Find(request.Policy.Directories, request.Source) is { } folder
             ? (store, folder[store.Scheme.Length..])
             : null;
     }
@@ -95,23 +93,24 @@ internal sealed partial class ImageSources(
         try
         {
             await using var found = await store.OpenAsync(path, folder, cancellationToken);
-            if (found is null) return SourceFetchResult.FromProblem(SourceProblems.NotFound());
+            if (found is null) return new SourceFetchResult.Failed(SourceProblems.NotFound(), SourceFailure.Gone);
             var version = new SourceVersion
             {
                 Tag = found.Version,
                 ModifiedAt = found.ModifiedAt,
                 SaidAt = time.GetUtcNow(),
             };
-            if (version.Tag is not null && version.Tag == known.Tag) return SourceFetchResult.Unchanged(version);
+            if (version.Tag is not null && version.Tag == known.Tag) return new SourceFetchResult.NotModified(version);
             await held.WaitAsync(found.Length, cancellationToken);
             var reading = await ImageStreamReader.ReadAsync(found.Content, found.Length, held, cancellationToken);
-            return new(reading.Upload, version with { MediaType = GetMediaType(path) }, reading.Problem);
+            return SourceFetchResult.FromBody(
+                reading.Upload, reading.Problem, version with { MediaType = GetMediaType(path) });
         }
         catch (IOException exception)
         {
             LogUnreadable(store.Scheme, exception);
-            return SourceFetchResult.FromProblem(
-                SourceProblems.Failed("The source image cannot be read from storage."));
+            return new SourceFetchResult.Failed(
+                SourceProblems.Failed("The source image cannot be read from storage."), SourceFailure.Unavailable);
         }
     }
 

@@ -1,54 +1,37 @@
-using Microsoft.AspNetCore.Http;
 using Millrace.Edge.Http.Uploads;
 
 namespace Millrace.Edge.Delivery.Sources;
 
-/// <summary>
-/// What came of asking for a source: its bytes, a problem, or neither when it is as it was known.
-/// </summary>
-/// <param name="Upload">The bytes; the receiver disposes them.</param>
-/// <param name="Version">Which bytes they are, as the source reports.</param>
-/// <param name="Problem">Why there are none.</param>
-internal readonly record struct SourceFetchResult(Upload? Upload, SourceVersion Version, Problem? Problem)
+/// <summary>The result of fetching a source image.</summary>
+internal abstract record SourceFetchResult
 {
-    /// <summary>There is no picture.</summary>
-    public static SourceFetchResult FromProblem(Problem problem) => new(null, SourceVersion.None, problem);
+    private SourceFetchResult()
+    {
+    }
 
-    /// <summary>Whether its server did answer, that there is no picture.</summary>
-    public bool IsFinal { get; init; }
+    /// <summary>The source was downloaded. The caller must dispose <paramref name="Upload"/>.</summary>
+    public sealed record Fetched(Upload Upload, SourceVersion Version) : SourceFetchResult;
 
-    /// <summary>Whether it could not be asked, so that what was known of it may still hold.</summary>
-    public bool IsUnavailable => !IsFinal
-        && Problem?.Kind.Status is StatusCodes.Status502BadGateway or StatusCodes.Status504GatewayTimeout;
+    /// <summary>The known version is still current. <paramref name="Version"/> has its updated metadata.</summary>
+    public sealed record NotModified(SourceVersion Version) : SourceFetchResult;
 
-    /// <summary>Whether it has no picture any more that could be shown.</summary>
-    public bool IsGone => IsFinal || Problem?.Kind.Status < StatusCodes.Status500InternalServerError;
+    /// <summary>The source could not be fetched.</summary>
+    public sealed record Failed(Problem Problem, SourceFailure Kind) : SourceFetchResult;
 
-    /// <summary>It is as it was.</summary>
-    public static SourceFetchResult Unchanged(SourceVersion version) => new(null, version, null);
+    /// <summary>Converts the result of reading a source's body.</summary>
+    public static SourceFetchResult FromBody(Upload? upload, Problem? problem, SourceVersion version) =>
+        upload is null ? new Failed(problem!, SourceFailure.Rejected) : new Fetched(upload, version);
 }
 
-/// <summary>What a source says of itself beside its bytes.</summary>
-internal sealed record SourceVersion
+/// <summary>The reason for a failed fetch, which determines whether a cached image may still be served.</summary>
+internal enum SourceFailure
 {
-    /// <summary>Nothing.</summary>
-    public static SourceVersion None { get; } = new();
+    /// <summary>The origin has no image for this server: any 4xx status except 408 and 429, or a missing file.</summary>
+    Gone,
 
-    /// <summary>Its validator, as the source writes it; null: it has none.</summary>
-    public string? Tag { get; init; }
+    /// <summary>A temporary failure: status 5xx, 408 or 429, a timeout or a network error.</summary>
+    Unavailable,
 
-    /// <summary>When it was changed last; null: it does not say.</summary>
-    public DateTimeOffset? ModifiedAt { get; init; }
-
-    /// <summary>Its own Cache-Control; null: it has none.</summary>
-    public string? CacheControl { get; init; }
-
-    /// <summary>When it said this, by our clock; null: it has not.</summary>
-    public DateTimeOffset? SaidAt { get; init; }
-
-    /// <summary>Its media type, as the source says; null: it does not.</summary>
-    public string? MediaType { get; init; }
-
-    /// <summary>Whether it can be asked whether this still holds.</summary>
-    public bool CanBeAskedFor => Tag is not null || ModifiedAt is not null;
+    /// <summary>The source violates this server's rules or limits.</summary>
+    Rejected,
 }

@@ -20,19 +20,20 @@ internal sealed class WebSources(
     /// <param name="gone">Nobody waits any more: no fault of the host's.</param>
     /// <param name="cancellationToken">That, or the time is over.</param>
     public async Task<SourceFetchResult> FetchAsync(
-        SourceRequest requested, SourceVersion known, ByteReservation held, CancellationToken gone,
-        CancellationToken cancellationToken)
+        SourceRequest requested, Func<Uri, bool> allows, SourceVersion known, ByteReservation held,
+        CancellationToken gone, CancellationToken cancellationToken)
     {
         if (!Uri.TryCreate(requested.Source, UriKind.Absolute, out var url))
-            return SourceFetchResult.FromProblem(SourceProblems.Rejected("The source is not a valid URL."));
+            return Reject(SourceProblems.Rejected("The source is not a valid URL."));
         using var turn = await hosts.EnterAsync(requested.Tenant, url.Authority, cancellationToken);
-        if (turn is null) return SourceFetchResult.FromProblem(SourceProblems.Failed(SuspendedMessage));
+        if (turn is null) return Unavailable(SourceProblems.Failed(SuspendedMessage));
         try
         {
-            using var answer = await client.SendAsync(CreateCall(requested, known, held), cancellationToken);
+            var call = CreateCall(requested, known, held) with { Allows = allows };
+            using var answer = await client.SendAsync(call, cancellationToken);
             turn.IsHealthy = IsHealthy(answer);
             return answer.Fault is { } fault
-                ? SourceFetchResult.FromProblem(ToProblem(fault))
+                ? fault.Kind == OutboundFaultKind.Refused ? Reject(ToProblem(fault)) : Unavailable(ToProblem(fault))
                 : await ReadAsync(answer.Response!, turn, known, held, cancellationToken);
         }
         catch (OperationCanceledException)
@@ -49,7 +50,6 @@ internal sealed class WebSources(
         Timeout = options.Value.Timeout,
         BodyBytesMax = held.Limits.BytesMax,
         RedirectsMax = OutboundCall.RedirectsLimit,
-        Allows = requested.Allows,
     };
 
     private static HttpRequestMessage CreateRequest(Uri url, SourceVersion known)
@@ -69,7 +69,7 @@ internal sealed class WebSources(
         var version = GetVersion(response);
         if (response.Status == HttpStatusCode.NotModified && known.CanBeAskedFor)
         {
-            return SourceFetchResult.Unchanged(known with
+            return new SourceFetchResult.NotModified(known with
             {
                 CacheControl = version.CacheControl ?? known.CacheControl,
                 SaidAt = version.SaidAt,
@@ -77,31 +77,35 @@ internal sealed class WebSources(
         }
         if (ToProblem(response.Status) is { } refused)
         {
-            return SourceFetchResult.FromProblem(
-                refused) with
-            { IsFinal = response.Status < HttpStatusCode.InternalServerError };
+            return (int)response.Status is >= 500 or 408 or 429
+                ? Unavailable(refused)
+                : new SourceFetchResult.Failed(refused, SourceFailure.Gone);
         }
         var (length, bytesMax) = (response.ContentHeaders.ContentLength, held.Limits.BytesMax);
-        if (length > bytesMax) return SourceFetchResult.FromProblem(HashedBuffer.TooManyBytes(bytesMax));
+        if (length > bytesMax) return Reject(HashedBuffer.TooManyBytes(bytesMax));
         turn.IsWaitingForCapacity = true;
         await held.WaitAsync(length ?? HashedBuffer.InitialBytes, cancellationToken);
         turn.IsWaitingForCapacity = false;
         try
         {
             var reading = await ImageStreamReader.ReadAsync(response.Content, length, held, cancellationToken);
-            return new(reading.Upload, version, reading.Problem);
+            return SourceFetchResult.FromBody(reading.Upload, reading.Problem, version);
         }
         catch (TooManyBytesException)
         {
-            return SourceFetchResult.FromProblem(HashedBuffer.TooManyBytes(bytesMax));
+            return Reject(HashedBuffer.TooManyBytes(bytesMax));
         }
         catch (Exception exception) when (exception is IOException or HttpRequestException)
         {
             turn.IsHealthy = false;
-            return SourceFetchResult.FromProblem(SourceProblems.Failed(
+            return Unavailable(SourceProblems.Failed(
                 "The connection was interrupted while downloading the source image."));
         }
     }
+
+    private static SourceFetchResult.Failed Reject(Problem problem) => new(problem, SourceFailure.Rejected);
+
+    private static SourceFetchResult.Failed Unavailable(Problem problem) => new(problem, SourceFailure.Unavailable);
 
     private SourceVersion GetVersion(OutboundResponse response) => new()
     {
