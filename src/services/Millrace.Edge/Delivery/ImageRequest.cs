@@ -13,10 +13,9 @@ namespace Millrace.Edge.Delivery;
 internal sealed record ImageRequest(ImageUrlOwner Owner, ImageUrl Url, string Accept, string Vary)
 {
     /// <summary>Its source, or another in its place.</summary>
-    public SourceRequest Source { get; init; } = new(Owner.Caller.Tenant, Url.Source, Owner.Sources)
-    {
-        Originals = Owner.Originals,
-    };
+    public SourceRequest Source { get; init; } = new(
+        Owner.Caller.Tenant, Url.Source,
+        Owner.Sources is null ? SourcePolicy.Server : SourcePolicy.ForTenant(Owner.Sources, Owner.Originals));
 
     /// <summary>What is told of the picture in its place; null: it is shown.</summary>
     public InfoUrl? Info { get; init; }

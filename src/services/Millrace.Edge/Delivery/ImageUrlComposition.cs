@@ -6,7 +6,6 @@ using Millrace.Configuration;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Sources;
-using Millrace.Outbound;
 using Millrace.Urls;
 
 namespace Millrace.Edge.Delivery;
@@ -22,18 +21,14 @@ internal static class ImageUrlComposition
     {
         services.AddSettings<ImageServingOptions>();
         services.AddSingleton<IValidateOptions<ImageServingOptions>, ImageServingListsValidator>();
-        services.AddSettings<SourceOptions>();
         services.AddSettings<ImageCacheOptions>();
         services.AddSingleton<IValidateOptions<ImageCacheOptions>, SharedStoreValidator>();
         services.AddSingleton<SharedImageCache>();
         services.AddHostedService(provider => provider.GetRequiredService<SharedImageCache>());
         services.AddSingleton<ImageCache>();
         services.TryAddSingleton(ImageUrlRules.Default);
-        services.AddOutbound();
-        services.AddSingleton<HostGate>();
+        services.AddImageSources();
         services.AddSingleton<KnownSources>();
-        services.AddSingleton<WebSources>();
-        services.AddSingleton<ImageSources>();
         services.AddSingleton<SingleFlight>();
         services.AddSettings<WatermarkOptions>();
         services.AddSingleton<IValidateOptions<WatermarkOptions>, WatermarkOptionsValidator>();

@@ -108,7 +108,7 @@ internal sealed class SourceInspector(
         if (kept is null || request.IsRefresh || !sources.IsSourceAllowed(request.Source)) return null;
         var (source, terms, now) = (GetCachedSource(kept, before!), caching.Value, time.GetUtcNow());
         if (source == before && CacheFreshness.IsFresh(source.Version, terms, now))
-            return FromKnown(request, call, held, source, SourceFetchResult.Unchanged(source.Version));
+            return FromKnown(request, call, held, source, new SourceFetchResult.NotModified(source.Version));
         return CacheFreshness.AllowsStaleWhileRevalidate(source.Version, terms, now)
             || (before!.IsAway && AllowsStaleIfError(source))
                 ? FromStale(request, call, held, source)
@@ -121,8 +121,8 @@ internal sealed class SourceInspector(
     {
         var reply = await sources.FetchAsync(request.Source, before?.Version ?? SourceVersion.None, held, gone);
         if (before is not null) RecordAvailability(request, before, reply);
-        if (reply.Upload is { } upload) return Read(request, call, held, upload, reply.Version);
-        return reply.IsUnavailable && kept is not null && !request.IsRefresh
+        if (reply is SourceFetchResult.Fetched(var upload, var version)) return Read(request, call, held, upload, version);
+        return reply is SourceFetchResult.Failed { Kind: SourceFailure.Unavailable } && kept is not null && !request.IsRefresh
             && AllowsStaleIfError(GetCachedSource(kept, before!))
             ? FromStale(request, call, held, GetCachedSource(kept, before!))
             : FromKnown(request, call, held, before, reply);
@@ -131,11 +131,13 @@ internal sealed class SourceInspector(
     // Whoever comes next does not wait for one that is away, and is not shown what is gone.
     private void RecordAvailability(ImageRequest request, KnownSource before, SourceFetchResult reply)
     {
-        if (!reply.IsGone && before.IsAway == reply.IsUnavailable) return;
-        var version = reply.IsGone ? SourceVersion.None : before.Version;
+        var isGone = reply is SourceFetchResult.Failed { Kind: not SourceFailure.Unavailable };
+        var isAway = reply is SourceFetchResult.Failed { Kind: SourceFailure.Unavailable };
+        if (!isGone && before.IsAway == isAway) return;
+        var version = isGone ? SourceVersion.None : before.Version;
         known.Set(
             request.Source.Tenant, request.Source.Source,
-            before with { Version = version, IsAway = reply.IsUnavailable });
+            before with { Version = version, IsAway = isAway });
     }
 
     private bool AllowsStaleIfError(KnownSource source) =>
@@ -157,12 +159,13 @@ internal sealed class SourceInspector(
         ImageRequest request, ConversionContext call, ByteReservation held, KnownSource? before,
         SourceFetchResult reply)
     {
-        if (reply.Problem is { } problem) return new(call, held) { Problem = problem };
+        if (reply is SourceFetchResult.Failed failed) return new(call, held) { Problem = failed.Problem };
+        var version = ((SourceFetchResult.NotModified)reply).Version;
         call.Header = before!.Header;
         if (!request.Url.IsRaw) ResolveFormat(request, call, before.Header);
         call.Tag = ComputeETag(before.Hash, request, call);
-        known.Set(call.Tenant, request.Source.Source, before with { Version = reply.Version, IsAway = false });
-        return new(call, held) { Version = reply.Version };
+        known.Set(call.Tenant, request.Source.Source, before with { Version = version, IsAway = false });
+        return new(call, held) { Version = version };
     }
 
     private InspectedSource Read(

@@ -51,7 +51,7 @@ internal sealed class WatermarkCache(
     private async Task<WatermarkResult> GetDefaultAsync(string tenant, CancellationToken cancellationToken)
     {
         if (options.Value.Source.Length > 0)
-            return await FindAsync(new SourceRequest(tenant, options.Value.Source, Listed: null), cancellationToken);
+            return await FindAsync(new(tenant, options.Value.Source, SourcePolicy.Server), cancellationToken);
         if (_kept.Get<CachedWatermark>("") is { } kept) return new(kept, null);
         var (path, data) = (options.Value.Path, options.Value.Data);
         if (path.Length + data.Length == 0) return new(null, ImageUrlProblems.ForMissingWatermark());
@@ -83,11 +83,13 @@ internal sealed class WatermarkCache(
                 requested.Tenant, limits with { BytesMax = Math.Min(BytesMax, limits.BytesMax) });
             var reply = await sources.FetchAsync(
                 requested, kept?.Version ?? SourceVersion.None, held, CancellationToken.None);
-            using var upload = reply.Upload;
-            if (upload is not null) return new(Store(key, upload.Source.ToArray(), reply.Version), null);
+            using var upload = (reply as SourceFetchResult.Fetched)?.Upload;
+            if (reply is SourceFetchResult.Fetched fetched)
+                return new(Store(key, upload!.Source.ToArray(), fetched.Version), null);
+            var failed = reply as SourceFetchResult.Failed;
             // One that was there goes on to hold while its source is away, and not where that says that it is gone.
-            var isOver = kept is null || reply is { Problem: not null, IsGone: true };
-            return isOver ? new(null, reply.Problem) : new(Store(key, kept!.Bytes, kept.Version), null);
+            var isOver = kept is null || failed is { Kind: not SourceFailure.Unavailable };
+            return isOver ? new(null, failed!.Problem) : new(Store(key, kept!.Bytes, kept.Version), null);
         }
         finally
         {
