@@ -101,7 +101,7 @@ public sealed class MetadataTests
 
     private static string Write(InfoParts parts, ImageMetadata found) => Encoding.UTF8.GetString(InfoSerializer.Write(
         parts, new ImageHeader(ImageFormat.Jpeg, 40, 30), 123, ImageMetadata.Read(found.ToBytes())!,
-        new Dictionary<string, string>()));
+        new Dictionary<string, string>(), includeLocation: true));
 
     private static byte[] Resolution => [0, 240, 0, 0, 0, 1, 0, 1, 0, 72, 0x80, 0, 0, 1, 0, 2];
 

@@ -1,5 +1,7 @@
 using System.Text;
+using System.Text.Json;
 using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 using Millrace.Imaging.Info;
 using Millrace.Testing;
 
@@ -55,6 +57,31 @@ public sealed class ImageInspectionTests(Kernels kernels)
 
         Assert.Equal(ConversionFailure.Damaged, outcome.Failure);
         Assert.Equal(ConversionFailure.TransformImpossible, (await kernels.InspectAsync(photo, "nothing")).Failure);
+    }
+
+    // ExifTool 12.57 wrote the metadata of geotagged.jpg. Apart from a make, a byline and a title, it consists of GPS
+    // fields and place names in Exif, IPTC and XMP.
+    [Fact]
+    public async Task Inspect_WithGeotaggedPhotograph_SerializesLocationOnlyIfIncluded()
+    {
+        const InfoParts parts = InfoParts.Exif | InfoParts.Iptc | InfoParts.Xmp;
+        var path = Path.Combine(TestFiles.Root, "tests", "Millrace.Kernel.Tests", "Info", "geotagged.jpg");
+        var source = await File.ReadAllBytesAsync(path, TestContext.Current.CancellationToken);
+        var found = await InspectAsync(source, new InfoRequest(parts, 0, 0, 0));
+
+        var (complete, filtered) = (Serialize(includeLocation: true), Serialize(includeLocation: false));
+
+        Assert.True(complete.GetProperty("exif").TryGetProperty("Latitude", out _));
+        Assert.Equal("HiddenCity", complete.GetProperty("iptc").GetProperty("City").GetString());
+        Assert.True(complete.GetProperty("xmp").TryGetProperty("drone-dji", out _));
+        Assert.Equal("Pinhole", filtered.GetProperty("exif").GetProperty("Manufacturer").GetString());
+        Assert.DoesNotMatch("GPS|itude|Hidden|4321", filtered.GetProperty("exif").GetRawText());
+        Assert.Equal("""{"Byline":["Anna"]}""", filtered.GetProperty("iptc").GetRawText());
+        Assert.Equal("""{"dc":{"title":"Sea"}}""", filtered.GetProperty("xmp").GetRawText());
+
+        JsonElement Serialize(bool includeLocation) => JsonElement.Parse(InfoSerializer.Write(
+            parts, new ImageHeader(ImageFormat.Jpeg, 1, 1), source.Length, found, new Dictionary<string, string>(),
+            includeLocation));
     }
 
     private async Task<ImageMetadata> InspectAsync(byte[] source, InfoRequest request)

@@ -15,9 +15,12 @@ public static class InfoSerializer
     /// <param name="bytes">The file size in bytes.</param>
     /// <param name="found">The metadata that the kernel returned.</param>
     /// <param name="hashes">The hexadecimal hashes of the file, by algorithm name.</param>
+    /// <param name="includeLocation">
+    /// If false, GPS coordinates, place names and opaque blocks that could contain them are omitted.
+    /// </param>
     public static byte[] Write(
         InfoParts parts, ImageHeader header, long bytes, ImageMetadata found,
-        IReadOnlyDictionary<string, string> hashes)
+        IReadOnlyDictionary<string, string> hashes, bool includeLocation)
     {
         using var text = new MemoryStream();
         using (var json = new Utf8JsonWriter(text, Options))
@@ -25,7 +28,7 @@ public static class InfoSerializer
             json.WriteStartObject();
             WriteFile(json, parts, header, bytes, found);
             WriteNumbers(json, parts, header, found);
-            WriteMetadata(json, parts, found);
+            WriteMetadata(json, parts, found, includeLocation);
             WriteColors(json, found);
             if (hashes.Count > 0) WriteStrings(json, "hashsums", hashes);
             json.WriteEndObject();
@@ -60,21 +63,24 @@ public static class InfoSerializer
         if (found.HasTransparency is { } transparency) json.WriteBoolean("has_transparency", transparency);
     }
 
-    private static void WriteMetadata(Utf8JsonWriter json, InfoParts parts, ImageMetadata found)
+    private static void WriteMetadata(Utf8JsonWriter json, InfoParts parts, ImageMetadata found, bool includeLocation)
     {
         if (parts.HasFlag(InfoParts.Exif))
         {
-            var fields = ExifFields.Read(
-                found.Exif ?? new Dictionary<string, string>(), parts.HasFlag(InfoParts.ExifNames));
-            WriteStrings(json, "exif", fields);
+            var exif = found.Exif ?? new Dictionary<string, string>();
+            if (!includeLocation) exif = LocationFilter.FilterExif(exif);
+            WriteStrings(json, "exif", ExifFields.Read(exif, parts.HasFlag(InfoParts.ExifNames)));
         }
         if (parts.HasFlag(InfoParts.Iptc))
         {
             var iptc = IptcBlock.Read(found.Iptc);
-            WriteValue(json, "iptc", iptc.Fields);
+            WriteValue(json, "iptc", Filter(iptc.Fields));
             if (iptc.Resolution is { } resolution) Write(json, resolution);
         }
-        if (parts.HasFlag(InfoParts.Xmp)) WriteValue(json, "xmp", XmpFields.Read(found.Xmp ?? []));
+        if (parts.HasFlag(InfoParts.Xmp)) WriteValue(json, "xmp", Filter(XmpFields.Read(found.Xmp ?? [])));
+
+        IReadOnlyDictionary<string, object> Filter(IReadOnlyDictionary<string, object> fields) =>
+            includeLocation ? fields : LocationFilter.Filter(fields);
     }
 
     private static void WriteColors(Utf8JsonWriter json, ImageMetadata found)

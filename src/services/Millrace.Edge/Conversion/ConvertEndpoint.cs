@@ -109,7 +109,10 @@ internal sealed class ConvertEndpoint(
     private async Task<Problem?> SendAsync(HttpContext context, ConversionContext call, ConvertedImage image)
     {
         var response = context.Response;
-        var bytes = call.Info is { } info ? InfoResponse.Write(call, info, image) : image.Bytes;
+        // The caller uploaded the image, so the location data discloses nothing new.
+        var bytes = call.Info is { } info
+            ? InfoResponse.Write(info, call.Header!, call.BytesIn, call.Hashes, image, includeLocation: true)
+            : image.Bytes;
         response.ContentType = call.Info is null ? image.Format.MediaType() : InfoResponse.MediaType;
         response.ContentLength = bytes.Length;
         if (image.IsDamaged) response.Headers[DamagedHeader] = "true";

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 using Millrace.Imaging.Info;
 using Millrace.Imaging.Transforms;
 using Millrace.Urls;
@@ -23,12 +24,18 @@ internal static class InfoResponse
             CryptographicOperations.HashData(new HashAlgorithmName(name.ToUpperInvariant()), source.Span)));
 
     /// <summary>Serializes the response body.</summary>
-    /// <param name="call">The request state, with the image header, file size and checksums set.</param>
-    /// <param name="found">The kernel's result for the info transform.</param>
+    /// <param name="header">The probed header of the source image.</param>
+    /// <param name="sourceBytes">The size of the source file.</param>
+    /// <param name="hashes">The result of <see cref="ComputeHashes"/>.</param>
+    /// <param name="found">The kernel's result, which always includes location data.</param>
+    /// <param name="includeLocation">Whether the response may contain GPS coordinates and place names.</param>
     /// <exception cref="InvalidDataException">The kernel's result is not valid image metadata.</exception>
-    public static byte[] Write(ConversionContext call, InfoUrl info, ConvertedImage found) => InfoSerializer.Write(
-        info.Parts, call.Header!, call.BytesIn,
-        ImageMetadata.Read(found.Bytes.Span) ?? throw new InvalidDataException(
-        "The kernel did not return valid image metadata."),
-        call.Hashes);
+    public static byte[] Write(
+        InfoUrl info, ImageHeader header, long sourceBytes, IReadOnlyDictionary<string, string> hashes,
+        ConvertedImage found, bool includeLocation)
+    {
+        var metadata = ImageMetadata.Read(found.Bytes.Span)
+            ?? throw new InvalidDataException("The kernel did not return valid image metadata.");
+        return InfoSerializer.Write(info.Parts, header, sourceBytes, metadata, hashes, includeLocation);
+    }
 }

@@ -113,7 +113,9 @@ internal sealed class ImageUrlEndpoint(
             return unrecorded;
         context.Response.ContentType = request.Info is null ? image.Format.MediaType() : InfoResponse.MediaType;
         if (image.IsDamaged) context.Response.Headers[ConvertEndpoint.DamagedHeader] = "true";
-        var bytes = request.Info is { } info ? InfoResponse.Write(call, info, image) : image.Bytes;
+        var bytes = request.Info is { } info
+            ? InfoResponse.Write(info, call.Header!, call.BytesIn, call.Hashes, image, includeLocation: false)
+            : image.Bytes;
         await WriteAsync(context, call, request, made.Seen, bytes, image.Format);
         if (isNew)
         {
