@@ -21,8 +21,8 @@ internal static class Converters
 
     public static ConversionOutcome Success(ConversionRequest request, Action? released = null)
     {
-        var format = CanonicalTransform.GetExplicitFormat(request.Transform.Format) ?? ImageFormat.Png;
-        var bytes = request.Transform.InfoQuery is null
+        var format = CanonicalTransform.GetExplicitFormat(request.Workload.Format) ?? ImageFormat.Png;
+        var bytes = request.Operation == KernelOperation.Convert
             ? System.Text.Encoding.UTF8.GetBytes(request.Transform.ToString())
             : new ImageMetadata().ToBytes();
         var header = new ImageHeader(ImageFormat.Png, 40, 30);

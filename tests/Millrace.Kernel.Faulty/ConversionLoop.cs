@@ -20,7 +20,7 @@ internal static class ConversionLoop
     {
         var limits = new ImageLimits();
         var converter = new Converter(limits, new JpegFastPath(limits).Convert);
-        var transform = TransformSerializer.Read(text).Transform
+        var transform = TransformParser.Parse(text).Transform
             ?? throw new ArgumentException($"'{text}' is not a valid transform.");
         var source = File.ReadAllBytes(path);
         for (var left = int.Parse(times, CultureInfo.InvariantCulture); left > 0; left--)

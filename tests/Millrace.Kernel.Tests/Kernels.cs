@@ -1,6 +1,6 @@
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Transforms;
+using Millrace.Imaging.Info;
 using Millrace.Kernel.Tests.Samples;
 using Millrace.Testing;
 using Millrace.Worker.Pool;
@@ -43,8 +43,8 @@ public sealed class Kernels : IAsyncLifetime
     }
 
     /// <summary>Requests information about an image instead of converting it.</summary>
-    internal Task<ConversionOutcome> InspectAsync(byte[] source, string what) => _running.Pool.ConvertAsync(
-        new ConversionRequest(source, Transform.ForInfo(what)), TestContext.Current.CancellationToken);
+    internal Task<ConversionOutcome> InspectAsync(byte[] source, InfoRequest info) => _running.Pool.ConvertAsync(
+        ConversionRequest.CreateInspection(source, info), TestContext.Current.CancellationToken);
 
     internal Task<ConversionOutcome> TryAsync(byte[] source, string transform, byte[]? watermark = null) =>
         _running.Pool.ConvertAsync(

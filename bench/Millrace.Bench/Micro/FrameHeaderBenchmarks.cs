@@ -1,4 +1,5 @@
 using BenchmarkDotNet.Attributes;
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
 
@@ -13,7 +14,7 @@ public class FrameHeaderBenchmarks
     [Benchmark]
     public bool Request()
     {
-        new KernelRequestHeader(1, 40, 250_000, 0).Write(_request);
+        new KernelRequestHeader(1, 40, 250_000, 0, KernelOperation.Convert).Write(_request);
         return KernelRequestHeader.Read(_request, BytesMax) is not null;
     }
 

@@ -1,6 +1,11 @@
+using System.Security.Cryptography;
+using Millrace.Core.Tickets;
+using Millrace.Core.Usage;
+using Millrace.Edge.Conversion;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Info;
+using Millrace.Urls.Imgproxy;
 
 namespace Millrace.Edge.Tests.Conversion;
 
@@ -19,5 +24,28 @@ public sealed class InfoUploadTests
             "/v1/images:info", FakeImages.Body(), TestContext.Current.CancellationToken);
 
         Assert.Contains("\"Latitude\":\"54\"", await response.TextAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task PostInfo_WithAnimationOverFrameLimit_IsInspectedAndMeteredAsOneFrame()
+    {
+        await using var server = await EdgeServer.StartAsync(Converters.Echo);
+        using var body = FakeImages.Body(FakeImages.Gif(4, 3, new ImageLimits().FramesMax + 1));
+
+        using var response = await server.Client.PostAsync(
+            "/v1/images:info", body, TestContext.Current.CancellationToken);
+
+        var record = Assert.Single(server.Usage.Records);
+        Assert.Equal(200, (int)response.StatusCode);
+        Assert.Equal((Lane.Interactive, UsageClass.Standard, 12L), (record.Lane, record.Class, record.Pixels));
+    }
+
+    [Fact]
+    public void ETag_ForInfo_MatchesVersion02()
+    {
+        var info = InfoUrlReader.ReadQuery("?exif=0&iptc=0&xmp=0&blurhash=4:3").Url!;
+        var expected = SHA256.HashData([1, .. "build\ntell:7-0-4-3"u8]);
+
+        Assert.Equal($"\"{System.Convert.ToHexStringLower(expected, 0, 16)}\"", ResultETag.Compute([1], info, "build"));
     }
 }

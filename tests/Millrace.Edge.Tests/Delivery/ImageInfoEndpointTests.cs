@@ -15,10 +15,10 @@ public sealed class ImageInfoEndpointTests
     [Fact]
     public async Task GetInfo_ReturnsRequestedFieldsAndIsCacheable()
     {
-        var asked = "";
+        var asked = default(InfoRequest);
         await using var server = await ImageUrlServer.StartAsync((request, _) =>
         {
-            asked = request.Transform.InfoQuery!;
+            asked = request.Info;
             return Task.FromResult(CreateInfoOutcome(request, new ImageMetadata { Orientation = 3, Blurhash = "abc" }));
         });
 
@@ -34,7 +34,7 @@ public sealed class ImageInfoEndpointTests
             await answer.TextAsync());
         Assert.Equal("public, max-age=31536000", answer.Headers.CacheControl!.ToString());
         Assert.Equal(304, (int)unchanged.StatusCode);
-        Assert.Equal((4, 3), (InfoRequest.Read(asked)!.Value.BlurhashX, InfoRequest.Read(asked)!.Value.BlurhashY));
+        Assert.Equal((4, 3), (asked.BlurhashX, asked.BlurhashY));
         Assert.True(server.Edge.Usage.Records[0].IsBillable);
     }
 
@@ -90,7 +90,7 @@ public sealed class ImageInfoEndpointTests
 
     private static ConversionOutcome CreateInfoOutcome(ConversionRequest request, ImageMetadata found)
     {
-        Assert.NotNull(request.Transform.InfoQuery);
+        Assert.Equal(KernelOperation.Inspect, request.Operation);
         var header = new ImageHeader(ImageFormat.Png, 40, 30);
         return ConversionOutcome.From(
             new ConvertedImage(found.ToBytes(), ImageFormat.Jpeg, 40, 30, 1, header, null), default);

@@ -2,7 +2,6 @@ using Millrace.Core.Poison;
 using Millrace.Edge.Dispatch;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Transforms;
 
 namespace Millrace.Edge.Tests.Dispatch;
 
@@ -30,11 +29,19 @@ public sealed class PoisonCheckTests
         Assert.Null(request);
     }
 
+    [Fact]
+    public void GetLossFingerprints_ForInspection_MatchesVersion02()
+    {
+        var (_, request) = PoisonCheck.GetLossFingerprints(Order("tell:7-0-4-3", []), "kernel 1");
+
+        Assert.Equal(Fingerprint.ForRequest(Hash, "kernel 1", "tell:7-0-4-3"), request);
+    }
+
     private static ConversionOrder Order(string transform, byte[] watermark) => new()
     {
         Id = Guid.Parse("01980000-0000-7000-8000-000000000001"),
         Tenant = "tenant",
-        Request = new ConversionRequest(new byte[1], TransformParser.Parse(transform).Transform!, watermark),
+        Request = OperationSerializer.Read(transform, new byte[1], watermark)!,
         ContentHash = Hash,
         Header = new ImageHeader(ImageFormat.Jpeg, 1, 1),
         Remaining = TimeSpan.FromSeconds(10),

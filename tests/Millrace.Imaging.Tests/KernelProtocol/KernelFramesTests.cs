@@ -1,4 +1,5 @@
 using CsCheck;
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
 
@@ -23,12 +24,36 @@ public sealed class KernelFramesTests
     [Fact]
     public void Request_WhenValid_RoundTrips() => Gen.Select(
         Gen.ULong, Gen.Int[0, KernelFrames.TextBytesMax], Gen.Int[0, (int)BodyMax], Gen.Int[0, (int)BodyMax],
-        (sequence, text, source, mark) => new KernelRequestHeader(sequence, text, source, mark)).Sample(header =>
+        Gen.Enum<KernelOperation>(),
+        (sequence, text, source, mark, operation) => new KernelRequestHeader(sequence, text, source, mark, operation))
+        .Sample(header =>
         {
             var bytes = new byte[KernelFrames.RequestHeaderBytes];
             header.Write(bytes);
             Assert.Equal(header, KernelRequestHeader.Read(bytes, BodyMax));
         });
+
+    [Fact]
+    public void Request_WithUnknownOperation_IsRejected()
+    {
+        var bytes = new byte[KernelFrames.RequestHeaderBytes];
+        new KernelRequestHeader(1, 0, 1, 0, (KernelOperation)2).Write(bytes);
+
+        Assert.Null(KernelRequestHeader.Read(bytes, BodyMax));
+    }
+
+    [Theory]
+    [InlineData(KernelOperation.Convert, "width=10\nwidth=20", true)]
+    [InlineData(KernelOperation.Convert, "width=10\nwidth=none", false)]
+    [InlineData(KernelOperation.Convert, "tell:7-0-4-3", false)]
+    [InlineData(KernelOperation.Inspect, "7-0-4-3", true)]
+    [InlineData(KernelOperation.Inspect, "width=10", false)]
+    public void Arguments_RoundTripOnlyIfValidForOperation(KernelOperation operation, string text, bool isValid)
+    {
+        var request = KernelArguments.Read(operation, text, [], []);
+
+        Assert.Equal(isValid ? text : null, request is null ? null : KernelArguments.Write(request));
+    }
 
     [Fact]
     public void Reply_WhenValid_RoundTrips() => Images.Sample(header =>

@@ -28,9 +28,8 @@ public sealed class TransformCompletenessTests
     {
         var examples = TransformExamples.All.Select(example => select(example.Transform)).OfType<T>().ToList();
 
-        // Info transforms are created by Transform.ForInfo, not by a parameter.
         var unset = typeof(T).GetProperties()
-            .Where(property => property.CanWrite && property.Name != nameof(Transform.InfoQuery))
+            .Where(property => property.CanWrite)
             .Where(property => examples.All(example => Equals(property.GetValue(example), property.GetValue(defaults))))
             .Select(property => property.Name)
             .ToList();

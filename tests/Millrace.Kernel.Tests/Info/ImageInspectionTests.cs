@@ -49,14 +49,13 @@ public sealed class ImageInspectionTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task Inspect_WithDamagedImageOrInvalidRequest_Fails()
+    public async Task Inspect_WithDamagedImage_Fails()
     {
         var photo = TestFiles.Photo(TestFiles.Photos[0]);
 
-        var outcome = await kernels.InspectAsync(photo[..(photo.Length / 2)], new InfoRequest(All, 5, 4, 3).ToString());
+        var outcome = await kernels.InspectAsync(photo[..(photo.Length / 2)], new InfoRequest(All, 5, 4, 3));
 
         Assert.Equal(ConversionFailure.Damaged, outcome.Failure);
-        Assert.Equal(ConversionFailure.TransformImpossible, (await kernels.InspectAsync(photo, "nothing")).Failure);
     }
 
     // ExifTool 12.57 wrote the metadata of geotagged.jpg. Apart from a make, a byline and a title, it consists of GPS
@@ -86,7 +85,7 @@ public sealed class ImageInspectionTests(Kernels kernels)
 
     private async Task<ImageMetadata> InspectAsync(byte[] source, InfoRequest request)
     {
-        var outcome = await kernels.InspectAsync(source, request.ToString());
+        var outcome = await kernels.InspectAsync(source, request);
         using var image = outcome.Image;
         Assert.True(image is not null, $"{outcome.Failure}: {outcome.Reason}");
         return ImageMetadata.Read(image.Bytes.Span)!;

@@ -2,6 +2,8 @@ using Millrace.Core.Availability;
 using Millrace.Core.Tickets;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Info;
 using Millrace.Testing;
 using Millrace.Worker.Leases;
 using Millrace.Worker.Pool;
@@ -34,6 +36,17 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
+    public async Task Lease_WithInfoTicketFromVersion02_DeliversMetadata()
+    {
+        await using var worker = await RunningWorker.StartAsync();
+
+        var image = (await worker.ConvertAsync(worker.Ticket(Good, "tell:7-0-4-3"))).Image!;
+
+        Assert.Equal(ImageFormat.Jpeg, image.Format);
+        Assert.Equal(28, ImageMetadata.Read(image.Bytes.Span)!.Blurhash!.Length);
+    }
+
+    [Fact]
     public async Task Leases_AreCountedByCauseOfOutcome()
     {
         await using var worker = await RunningWorker.StartAsync();
@@ -56,6 +69,7 @@ public sealed class LeaseLoopTests
     [Theory]
     [InlineData("width=nonsense")]
     [InlineData("%%%")]
+    [InlineData("tell:nothing")]
     [InlineData("width=100&format=auto")]
     public async Task Lease_WithInvalidTransform_DeliversFailure(string transform)
     {

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Imaging.KernelProtocol;
@@ -6,16 +7,16 @@ namespace Millrace.Imaging.KernelProtocol;
 /// <summary>
 /// The frame protocol between a worker and its kernel, over a Unix stream socket. A frame consists of a fixed-size
 /// little-endian header followed by the bodies whose lengths it declares. After warm-up and sandboxing, the kernel
-/// sends one hello frame. The worker then sends one request at a time, and the kernel sends one reply per transform.
-/// Both sides validate all lengths.
+/// sends one hello frame. The worker then sends one request at a time, and the kernel sends one reply per transform,
+/// or one reply for an inspection. Both sides validate all lengths.
 /// </summary>
 public static class KernelFrames
 {
     /// <summary>
-    /// The magic number "MRK2". Change it whenever the frame format changes, so that the worker detects an incompatible
+    /// The magic number "MRK3". Change it whenever the frame format changes, so that the worker detects an incompatible
     /// kernel at startup.
     /// </summary>
-    public const uint Magic = 0x324B524D;
+    public const uint Magic = 0x334B524D;
 
     /// <summary>The size of a request header in bytes.</summary>
     public const int RequestHeaderBytes = 32;
@@ -23,21 +24,21 @@ public static class KernelFrames
     /// <summary>The size of a reply header in bytes.</summary>
     public const int ReplyHeaderBytes = 64;
 
-    /// <summary>The maximum size of a frame's text body (transforms or an error message), in UTF-8 bytes.</summary>
+    /// <summary>The maximum size of a frame's text body (arguments or an error message), in UTF-8 bytes.</summary>
     public const int TextBytesMax = 8 * 1024;
 
     /// <summary>The separator between the transforms of a request. It never occurs in a canonical transform.</summary>
     public const char TransformSeparator = '\n';
 }
 
-/// <summary>The header of a request. It is followed by the transforms, the source image and the watermark.</summary>
+/// <summary>The header of a request. It is followed by the arguments, the source image and the watermark.</summary>
 /// <param name="Sequence">The request number for this kernel, starting at 1. Replies carry the same number.</param>
-/// <param name="TextBytes">
-/// The length of the canonical transforms, in UTF-8 and separated by <see cref="KernelFrames.TransformSeparator"/>.
-/// </param>
+/// <param name="TextBytes">The UTF-8 length of the operation's <see cref="KernelArguments"/>.</param>
 /// <param name="SourceBytes">The length of the encoded source image.</param>
 /// <param name="WatermarkBytes">The length of the encoded watermark, or 0 if there is none.</param>
-public readonly record struct KernelRequestHeader(ulong Sequence, int TextBytes, int SourceBytes, int WatermarkBytes)
+/// <param name="Operation">What the kernel does with the source image.</param>
+public readonly record struct KernelRequestHeader(
+    ulong Sequence, int TextBytes, int SourceBytes, int WatermarkBytes, KernelOperation Operation)
 {
     /// <summary>Writes <see cref="KernelFrames.RequestHeaderBytes"/> bytes.</summary>
     public void Write(Span<byte> target)
@@ -48,9 +49,10 @@ public readonly record struct KernelRequestHeader(ulong Sequence, int TextBytes,
         BinaryPrimitives.WriteUInt64LittleEndian(target[8..], Sequence);
         BinaryPrimitives.WriteInt32LittleEndian(target[16..], SourceBytes);
         BinaryPrimitives.WriteInt32LittleEndian(target[20..], WatermarkBytes);
+        BinaryPrimitives.WriteInt32LittleEndian(target[24..], (int)Operation);
     }
 
-    /// <summary>Parses a header. Returns null if the magic number or a length is invalid.</summary>
+    /// <summary>Parses a header. Returns null if the magic number, the operation or a length is invalid.</summary>
     /// <param name="source">At least <see cref="KernelFrames.RequestHeaderBytes"/> bytes.</param>
     /// <param name="bodyBytesMax">The maximum accepted length of the source image or watermark.</param>
     public static KernelRequestHeader? Read(ReadOnlySpan<byte> source, long bodyBytesMax)
@@ -60,8 +62,10 @@ public readonly record struct KernelRequestHeader(ulong Sequence, int TextBytes,
             BinaryPrimitives.ReadUInt64LittleEndian(source[8..]),
             BinaryPrimitives.ReadInt32LittleEndian(source[4..]),
             BinaryPrimitives.ReadInt32LittleEndian(source[16..]),
-            BinaryPrimitives.ReadInt32LittleEndian(source[20..]));
-        var sound = header.TextBytes is >= 0 and <= KernelFrames.TextBytesMax
+            BinaryPrimitives.ReadInt32LittleEndian(source[20..]),
+            (KernelOperation)BinaryPrimitives.ReadInt32LittleEndian(source[24..]));
+        var sound = Enum.IsDefined(header.Operation)
+            && header.TextBytes is >= 0 and <= KernelFrames.TextBytesMax
             && header.SourceBytes >= 0 && header.SourceBytes <= bodyBytesMax
             && header.WatermarkBytes >= 0 && header.WatermarkBytes <= bodyBytesMax;
         return sound ? header : null;
@@ -71,11 +75,11 @@ public readonly record struct KernelRequestHeader(ulong Sequence, int TextBytes,
 /// <summary>The header of a hello frame or a reply. It is followed by the text and the image.</summary>
 /// <param name="Sequence">The sequence number of the request, or 0 for a hello frame.</param>
 /// <param name="Failure">
-/// A <see cref="Conversions.ConversionFailure"/> value, or 0 for success or a hello frame.
+/// A <see cref="ConversionFailure"/> value, or 0 for success or a hello frame.
 /// </param>
 /// <param name="TextBytes">The UTF-8 length of the hello text or the error message. 0 if there is an image.</param>
 /// <param name="ImageBytes">The length of the encoded output, or 0 if there is none.</param>
-/// <param name="Format">The output format.</param>
+/// <param name="Format">The output format. It has no meaning in the reply to an inspection, which is JSON.</param>
 /// <param name="Width">The output width in pixels.</param>
 /// <param name="Height">The height of one output frame in pixels.</param>
 /// <param name="Frames">The number of output frames.</param>

@@ -259,16 +259,6 @@ public sealed record Transform
     /// <summary>When PNG output uses a palette of up to 256 colors.</summary>
     public PaletteUse Palette { get; init; }
 
-    /// <summary>
-    /// The serialized request for image metadata, or null for a normal conversion. No query parameter sets this
-    /// property.
-    /// </summary>
-    public string? InfoQuery { get; init; }
-
-    /// <summary>Creates a transform that returns image metadata instead of an image.</summary>
-    /// <param name="what">The encoded metadata request, consisting of letters, digits and hyphens.</param>
-    public static Transform ForInfo(string what) => None with { Format = OutputFormat.Jpeg, InfoQuery = what };
-
     /// <summary>Returns the canonical text: a query string of the non-default parameters, in a fixed order.</summary>
     public override string ToString() => TransformSerializer.Write(this);
 }

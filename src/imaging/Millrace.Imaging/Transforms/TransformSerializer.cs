@@ -11,10 +11,6 @@ namespace Millrace.Imaging.Transforms;
 /// </summary>
 public static class TransformSerializer
 {
-    // Parameter names never contain a colon, so this prefix cannot conflict with a query string.
-    private const string InfoPrefix = "tell:";
-    private const int InfoLengthMax = 64;
-
     private static readonly SearchValues<char> UnescapedCharacters =
         SearchValues.Create("-.,:0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
@@ -22,7 +18,6 @@ public static class TransformSerializer
     /// <param name="transform">A canonical transform from the parser or <see cref="CanonicalTransform"/>.</param>
     public static string Write(Transform transform)
     {
-        if (transform.InfoQuery is { } told) return InfoPrefix + told;
         var text = new StringBuilder();
         foreach (var parameter in TransformParameters.All)
         {
@@ -46,18 +41,6 @@ public static class TransformSerializer
             if (UnescapedCharacters.Contains((char)letter)) text.Append((char)letter);
             else text.Append('%').Append(letter.ToString("X2", CultureInfo.InvariantCulture));
         }
-    }
-
-    /// <summary>
-    /// Parses the output of <see cref="Write"/>, including info transforms, which a query string cannot request.
-    /// </summary>
-    public static TransformParseResult Read(string text)
-    {
-        if (!text.StartsWith(InfoPrefix, StringComparison.Ordinal)) return TransformParser.Parse(text);
-        var told = text[InfoPrefix.Length..];
-        return told.Length <= InfoLengthMax && told.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-')
-            ? new(Transform.ForInfo(told), null)
-            : new(null, TransformError.Create("tell", text, "letters, digits and hyphens"));
     }
 
     internal static string? Number(int? value) => value?.ToString(CultureInfo.InvariantCulture);

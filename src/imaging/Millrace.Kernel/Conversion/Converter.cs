@@ -47,14 +47,14 @@ internal sealed class Converter
         TiffWarnings.Listen();
     }
 
-    /// <summary>Applies the main transform of a request.</summary>
+    /// <summary>Inspects the source image or applies the main transform, as the request specifies.</summary>
     /// <param name="request">The request. The caller submits its additional transforms separately.</param>
     /// <param name="pixels">
     /// The decode cache shared by all results of this source image, or null for a single result.
     /// </param>
     public ConversionOutcome Convert(ConversionRequest request, DecodeCache? pixels = null)
     {
-        var check = SourceCheck.Check(request.Source.Span, request.Transform, _limits);
+        var check = SourceCheck.Check(request.Source.Span, request.Workload, _limits);
         if (check.Failure is { } refused) return ConversionOutcome.From(refused, check.Reason);
         var outcome = Convert(request, check.Header!, pixels, keepsDamaged: false);
         return request.Transform.KeepsDamaged && outcome.Failure == ConversionFailure.Damaged
@@ -68,7 +68,9 @@ internal sealed class Converter
         try
         {
             TiffWarnings.DamageDetected = false;
-            var outcome = RunPipeline(request, header, pixels, keepsDamaged);
+            var outcome = request.Operation == KernelOperation.Inspect
+                ? ImageInspector.Inspect(GetArray(request.Source), header, request.Info)
+                : RunPipeline(request, header, pixels, keepsDamaged);
             return TiffWarnings.DamageDetected && !keepsDamaged ? Damaged : outcome;
         }
         catch (ImageDecodeException exception)
@@ -85,7 +87,6 @@ internal sealed class Converter
         ConversionRequest request, ImageHeader header, DecodeCache? pixels, bool keepsDamaged)
     {
         var transform = request.Transform;
-        if (transform.InfoQuery is { } told) return ImageInspector.Inspect(GetArray(request.Source), header, told);
         if (CheckTransform(transform, header) is { } impossible) return impossible;
         var bytes = GetArray(request.Source);
         if (!keepsDamaged && _convertPlanes(bytes, header, transform, pixels) is { } resized)

@@ -27,21 +27,14 @@ internal static class ImageInspector
         Format = OutputFormat.Png,
     };
 
-    /// <summary>A transform that requests all metadata, used by <see cref="WarmUp"/>.</summary>
-    public static string FullInfoTransform { get; } = Transform.ForInfo(
-        $"{new InfoRequest(AllParts, 8, 4, 3)}").ToString();
+    /// <summary>A request for all metadata, used by <see cref="WarmUp"/>.</summary>
+    public static InfoRequest FullRequest { get; } = new(AllParts, 8, 4, 3);
 
     /// <summary>Returns the requested metadata as JSON.</summary>
     /// <param name="bytes">The encoded image.</param>
-    /// <param name="told">A serialized <see cref="InfoRequest"/>.</param>
     /// <exception cref="VipsException">The image is damaged.</exception>
-    public static ConversionOutcome Inspect(byte[] bytes, ImageHeader header, string told)
+    public static ConversionOutcome Inspect(byte[] bytes, ImageHeader header, InfoRequest request)
     {
-        if (InfoRequest.Read(told) is not { } request)
-        {
-            return ConversionOutcome.From(
-                ConversionFailure.TransformImpossible, "The image info request is invalid.");
-        }
         var (readable, inner) = ExternalCodecs.Open(bytes, header, Small, framesUsed: 1);
         using var image = Image.NewFromBuffer(readable, access: Enums.Access.Sequential);
         var found = Read(image, request);
@@ -49,6 +42,7 @@ internal static class ImageInspector
             found = found with { HasTransparency = IsTransparent(readable) };
         if (request.NeedsPixels) found = AnalyzePixels(readable, inner, request, found);
         var json = found.ToBytes();
+        // Every result needs a format. Edges and usage records of all versions expect JPEG for an inspection.
         return ConversionOutcome.From(
             new ConvertedImage(json, ImageFormat.Jpeg, header.Width, header.Height, 1, header, null), default);
     }

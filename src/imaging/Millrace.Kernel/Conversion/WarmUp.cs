@@ -58,16 +58,20 @@ internal static class WarmUp
         }
         if (CopyrightNotices.FilterXmp(Notice) is null)
             throw new InvalidOperationException("Warm-up failed: the sample XMP copyright notice was not recognized.");
-        Convert(converter, mark, mark, ImageInspector.FullInfoTransform);
+        Execute(converter, ConversionRequest.CreateInspection(mark, ImageInspector.FullRequest));
         LoadReferences();
         ConvertInvalid(converter, []);
         ConvertInvalid(converter, "plain text"u8.ToArray());
         ConverterMemory.Release();
     }
 
-    private static void Convert(Converter converter, byte[] sample, byte[] mark, string text)
+    private static void Convert(Converter converter, byte[] sample, byte[] mark, string text) =>
+        Execute(converter, new ConversionRequest(sample, Parse(text), mark));
+
+    private static void Execute(Converter converter, ConversionRequest request)
     {
-        var outcome = converter.Convert(new ConversionRequest(sample, Parse(text), mark));
+        var text = OperationSerializer.Write(request);
+        var outcome = converter.Convert(request);
         if (outcome.Failure is { } failure)
             throw new InvalidOperationException($"Warm-up '{text}' failed: {failure}: {outcome.Reason}");
     }
@@ -93,7 +97,7 @@ internal static class WarmUp
         }
     }
 
-    private static Transform Parse(string text) => TransformSerializer.Read(text).Transform
+    private static Transform Parse(string text) => TransformParser.Parse(text).Transform
         ?? throw new InvalidOperationException($"The warm-up transform '{text}' is invalid.");
 
     private static byte[] CreateSample(ImageFormat format)

@@ -2,7 +2,6 @@ using System.Text;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
-using Millrace.Imaging.Transforms;
 
 namespace Millrace.Kernel.Frames;
 
@@ -50,14 +49,8 @@ internal sealed class FrameChannel
         {
             return new ReceivedRequest(null, 0, Closed: true);
         }
-        var transforms = Encoding.UTF8.GetString(text).Split(KernelFrames.TransformSeparator)
-            .Select(one => TransformSerializer.Read(one).Transform).OfType<Transform>().ToList();
-        var isWhole = transforms.Count == 1 + text.Count((byte)KernelFrames.TransformSeparator);
-        return isWhole
-            ? new ReceivedRequest(
-                new ConversionRequest(source, transforms[0], watermark) { Further = transforms[1..] }, header.Sequence,
-                Closed: false)
-            : new ReceivedRequest(null, 0, Closed: false);
+        var request = KernelArguments.Read(header.Operation, Encoding.UTF8.GetString(text), source, watermark);
+        return new ReceivedRequest(request, header.Sequence, Closed: false);
     }
 
     private void SendText(KernelReplyHeader header, string text)

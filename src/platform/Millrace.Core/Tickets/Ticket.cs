@@ -19,7 +19,10 @@ public sealed record Ticket
     /// <summary>The zero-based index of the cell in which the ticket is enqueued.</summary>
     public required int Cell { get; init; }
 
-    /// <summary>The canonical text of the transform.</summary>
+    /// <summary>
+    /// The operation and its arguments, as written by <see cref="Imaging.Conversions.OperationSerializer"/>. For a
+    /// conversion, this is the canonical text of the transform.
+    /// </summary>
     public required string Transform { get; init; }
 
     /// <summary>

@@ -44,6 +44,9 @@ internal sealed class ConversionContext(TimeProvider time)
     /// <summary>The requested metadata for an info request, or null for a conversion.</summary>
     public InfoUrl? Info { get; set; }
 
+    /// <summary>The transform that determines the lane, the frame limits and the usage class.</summary>
+    public Transform Workload => Info is null ? Transform : ConversionRequest.InspectionWorkload;
+
     /// <summary>The requested checksums of the source file, by algorithm name.</summary>
     public IReadOnlyDictionary<string, string> Hashes { get; set; } = new Dictionary<string, string>();
 

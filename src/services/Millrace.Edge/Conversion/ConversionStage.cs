@@ -21,7 +21,10 @@ internal sealed partial class ConversionStage(
 {
     private readonly ConvertOptions _options = options.Value;
 
-    /// <summary>Converts the image and returns the result or an error.</summary>
+    /// <summary>
+    /// Converts the image, or inspects it if <see cref="ConversionContext.Info"/> is set. Returns the result or an
+    /// error.
+    /// </summary>
     /// <param name="call">The request state, with a resolved transform. This method sets its timing.</param>
     /// <param name="upload">
     /// The image data. The buffers are abandoned instead of pooled if a worker could still read them after this method
@@ -35,7 +38,7 @@ internal sealed partial class ConversionStage(
         ConversionContext call, Upload upload, AdmissionPermit admitted, CancellationToken aborted,
         CancellationToken cancellationToken)
     {
-        if (written.Check(call) is { } unwritten) return new(null, unwritten);
+        if (call.Info is null && written.Check(call) is { } unwritten) return new(null, unwritten);
         var outcome = await ConvertAsync(call, upload, aborted, cancellationToken);
         admitted.Converted = call.Timing.Converted;
         if (admitted.Pin() is { } shed)
@@ -75,7 +78,9 @@ internal sealed partial class ConversionStage(
     {
         Id = Guid.Parse(call.Job),
         Tenant = call.Tenant,
-        Request = new ConversionRequest(upload.Source, call.Transform, upload.Watermark),
+        Request = call.Info is { } info
+            ? ConversionRequest.CreateInspection(upload.Source, info.ToRequest())
+            : new ConversionRequest(upload.Source, call.Transform, upload.Watermark),
         ContentHash = System.Convert.ToHexStringLower(upload.SourceHash),
         Header = call.Header!,
         Remaining = _options.RequestTimeout,

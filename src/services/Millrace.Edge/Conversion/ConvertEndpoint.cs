@@ -81,8 +81,10 @@ internal sealed class ConvertEndpoint(
     {
         var accept = context.Request.Headers.Accept.ToString();
         if (SourceResolution.Resolve(accept, call, upload, call.Limits) is { } problem) return problem;
-        if (admitted.SwitchLane(LaneSelector.SelectLane(call.Header!, call.Transform)) is { } barred) return barred;
-        call.Tag = ResultETag.Compute(upload.SourceHash, call.Transform, _options.Build);
+        if (admitted.SwitchLane(LaneSelector.SelectLane(call.Header!, call.Workload)) is { } barred) return barred;
+        call.Tag = call.Info is { } info
+            ? ResultETag.Compute(upload.SourceHash, info, _options.Build)
+            : ResultETag.Compute(upload.SourceHash, call.Transform, _options.Build);
         if (ResultETag.Matches(context.Request.Headers.IfNoneMatch, call.Tag)) return RespondNotModified(context, call);
         call.Hashes = InfoResponse.ComputeHashes(upload.Source, call.Info);
         var end = await conversion.RunAsync(call, upload, admitted, context.RequestAborted, cancellationToken);

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Info;
-using Millrace.Imaging.Transforms;
 using Millrace.Urls;
 
 namespace Millrace.Edge.Conversion;
@@ -11,9 +10,6 @@ namespace Millrace.Edge.Conversion;
 internal static class InfoResponse
 {
     public const string MediaType = "application/json";
-
-    /// <summary>Creates the transform that makes a kernel return the requested metadata.</summary>
-    public static Transform CreateTransform(InfoUrl info) => Transform.ForInfo(info.ToRequest().ToString());
 
     /// <summary>
     /// Computes the requested checksums of a source file, in hexadecimal, by algorithm name. Returns an empty

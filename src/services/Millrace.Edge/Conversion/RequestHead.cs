@@ -45,7 +45,6 @@ internal static class RequestHead
             });
         }
         call.Info = reading.Url!;
-        call.Transform = InfoResponse.CreateTransform(call.Info);
         return null;
     }
 

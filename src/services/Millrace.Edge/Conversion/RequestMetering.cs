@@ -67,14 +67,14 @@ internal sealed class RequestMetering(IUsageRecorder recorder, TimeProvider time
     private UsageRecord CreateRecord(ConversionContext call, int status)
     {
         var header = call.Transform.Format == OutputFormat.Auto ? null : call.Header;
-        var frames = header is null ? 1 : UsageClasses.CountFrames(header, call.Transform);
+        var frames = header is null ? 1 : UsageClasses.CountFrames(header, call.Workload);
         return new UsageRecord
         {
             Id = Guid.Parse(call.Job),
             Tenant = call.Tenant,
             At = DateTimeOffset.FromUnixTimeMilliseconds(time.GetUtcNow().ToUnixTimeMilliseconds()),
-            Lane = header is null ? call.RequestedLane : LaneSelector.SelectLane(header, call.Transform),
-            Class = header is null ? UsageClass.Standard : UsageClasses.Classify(header, call.Transform),
+            Lane = header is null ? call.RequestedLane : LaneSelector.SelectLane(header, call.Workload),
+            Class = header is null ? UsageClass.Standard : UsageClasses.Classify(header, call.Workload),
             Source = call.Header?.Format,
             BytesIn = call.BytesIn,
             BytesOut = 0,

@@ -2,7 +2,9 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Transforms;
+using Millrace.Urls;
 
 namespace Millrace.Edge.Conversion;
 
@@ -15,9 +17,16 @@ internal static class ResultETag
     private const int HashLength = 16;
 
     /// <summary>Returns the ETag, including its quotation marks.</summary>
-    public static string Compute(byte[] sourceHash, Transform transform, string build)
+    public static string Compute(byte[] sourceHash, Transform transform, string build) =>
+        Compute(sourceHash, transform.ToString(), build);
+
+    /// <summary>Returns the ETag of an info response, including its quotation marks.</summary>
+    public static string Compute(byte[] sourceHash, InfoUrl info, string build) =>
+        Compute(sourceHash, OperationSerializer.Write(info.ToRequest()), build);
+
+    private static string Compute(byte[] sourceHash, string operation, string build)
     {
-        var text = Encoding.UTF8.GetBytes(build + "\n" + transform);
+        var text = Encoding.UTF8.GetBytes(build + "\n" + operation);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         hash.AppendData(sourceHash);
         hash.AppendData(text);

@@ -43,7 +43,7 @@ internal static class SourceResolution
     {
         var source = call.Header!;
         settleFormat(source);
-        return ToProblem(SourceCheck.Check(source, call.Transform.GetMaxDecodedFrames(source.Format), limits));
+        return ToProblem(SourceCheck.Check(source, call.Workload.GetMaxDecodedFrames(source.Format), limits));
     }
 
     /// <summary>Replaces <c>format=auto</c> with the format that the Accept header prefers.</summary>

@@ -1,6 +1,7 @@
-using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Sources;
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 using Millrace.Urls;
 
 namespace Millrace.Edge.Delivery;
@@ -33,8 +34,10 @@ internal sealed record ImageRequest(ImageUrlOwner Owner, ImageUrl Url, string Ac
         : null;
 
     /// <summary>Equal for requests that one conversion answers.</summary>
-    public ImageKey Key =>
-        new(Source.Tenant, Source.Source, GetOperationKey(Url) + string.Concat(Info?.Hashes ?? []), Accept);
+    public ImageKey Key => new(
+        Source.Tenant, Source.Source,
+        Info is null ? GetOperationKey(Url) : OperationSerializer.Write(Info.ToRequest()) + string.Concat(Info.Hashes),
+        Accept);
 
     /// <summary>A request to be told of a picture.</summary>
     public static ImageRequest ForInfo(ImageUrlOwner owner, InfoUrl info) => new(
@@ -42,7 +45,7 @@ internal sealed record ImageRequest(ImageUrlOwner Owner, ImageUrl Url, string Ac
         new ImageUrl
         {
             Source = info.Source,
-            Transform = InfoResponse.CreateTransform(info),
+            Transform = Transform.None,
             Format = ImageFormat.Jpeg,
             ExpiresAt = info.ExpiresAt,
             // They are of the source's bytes, which are not kept.

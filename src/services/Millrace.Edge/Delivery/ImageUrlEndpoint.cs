@@ -38,7 +38,7 @@ internal sealed class ImageUrlEndpoint(
     private async Task<Problem?> ProcessAsync(HttpContext context, ConversionContext call)
     {
         var request = context.Features.GetRequiredFeature<ImageRequest>();
-        call.Transform = request.Url.Transform;
+        (call.Transform, call.Info) = (request.Url.Transform, request.Info);
         var problem = await ServeAsync(context, call, request);
         if (problem is null) return null;
         problem = ImageUrlProblems.AdaptForImageUrl(problem);

@@ -79,6 +79,7 @@ internal sealed class SourceInspector(
             Tenant = request.Source.Tenant,
             Limits = request.Url.Limits.Restrict(PlanErrors.GetEffectiveLimits(limits, request.Owner.Caller.Limits)),
             Transform = request.Url.Transform,
+            Info = request.Info,
         };
         var held = sources.CreateReservation(request.Source.Tenant, call.Limits);
         var isTaken = false;
@@ -193,8 +194,10 @@ internal sealed class SourceInspector(
         };
     }
 
-    private string ComputeETag(byte[] hash, ImageRequest request, ConversionContext call) => ResultETag.Compute(
-        hash, call.Transform, request.Url.IsRaw || IsSkipped(request, call) ? "" : convert.Value.Build);
+    private string ComputeETag(byte[] hash, ImageRequest request, ConversionContext call) => call.Info is { } info
+        ? ResultETag.Compute(hash, info, convert.Value.Build)
+        : ResultETag.Compute(
+            hash, call.Transform, request.Url.IsRaw || IsSkipped(request, call) ? "" : convert.Value.Build);
 
     private static void ResolveFormat(ImageRequest request, ConversionContext call, ImageHeader source)
     {

@@ -161,7 +161,7 @@ internal sealed partial class OpenConversion
     {
         if (outcome.Image is not { } image) return;
         _dispatcher.Hedging.RecordLatency(Lane, Now());
-        var transform = Order.Request.Transform;
+        var transform = Order.Request.Workload;
         var frames = Math.Min(Order.Header.Frames, transform.GetMaxDecodedFrames(Order.Header.Format));
         if (outcome.Timing.Attempts == 1)
         {

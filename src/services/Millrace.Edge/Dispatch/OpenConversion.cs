@@ -33,7 +33,7 @@ internal sealed partial class OpenConversion : IDisposable
     {
         (Order, _permit, _dispatcher) = (order, permit, edge);
         _stopped = _stop.Token;
-        Lane = LaneSelector.SelectLane(order.Header, order.Request.Transform);
+        Lane = LaneSelector.SelectLane(order.Header, order.Request.Workload);
         _startedAt = edge.Time.GetTimestamp();
         _deadline = order.Remaining - GetResponseReserve(order.Remaining);
         _timer = edge.Time.CreateTimer(

@@ -26,14 +26,14 @@ internal sealed partial class PoisonCheck(
     {
         var builds = Builds();
         if (builds.Count == 0) return PoisonVerdict.Clear;
-        var transform = order.Request.Transform.ToString();
-        var work = WorkKind.From(order.Header.Format, order.Request.Transform);
+        var operation = OperationSerializer.Write(order.Request);
+        var work = WorkKind.From(order.Header.Format, order.Request.Workload);
         var (quarantined, clear) = (0, 0);
         foreach (var build in builds)
         {
             var verdict = ledger.GetVerdict(
                 Fingerprint.ForImage(order.ContentHash, build),
-                Fingerprint.ForRequest(order.ContentHash, build, transform),
+                Fingerprint.ForRequest(order.ContentHash, build, operation),
                 order.Tenant,
                 work);
             if (verdict == PoisonVerdict.Quarantined) quarantined++;
@@ -112,7 +112,7 @@ internal sealed partial class PoisonCheck(
     /// </summary>
     public static (Fingerprint Subject, Fingerprint? Request) GetLossFingerprints(ConversionOrder order, string build)
     {
-        var request = Fingerprint.ForRequest(order.ContentHash, build, order.Request.Transform.ToString());
+        var request = Fingerprint.ForRequest(order.ContentHash, build, OperationSerializer.Write(order.Request));
         return order.Request.Watermark.IsEmpty
             ? (Fingerprint.ForImage(order.ContentHash, build), request)
             : (request, null);

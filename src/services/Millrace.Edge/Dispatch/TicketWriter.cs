@@ -20,7 +20,7 @@ internal sealed class TicketWriter(IJobQueue queue, EdgeAddress address, TimePro
         Tenant = order.Tenant,
         Lane = lane,
         Cell = SelectCell(order.Tenant),
-        Transform = order.Request.Transform.ToString(),
+        Transform = OperationSerializer.Write(order.Request),
         Source = address.Source,
         ContentHash = order.ContentHash,
         SourceBytes = order.Request.Source.Length,

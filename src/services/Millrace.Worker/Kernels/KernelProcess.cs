@@ -213,9 +213,10 @@ internal sealed class KernelProcess : IAsyncDisposable
 
     private async Task SendAsync(ConversionRequest request)
     {
-        var transforms = string.Join(KernelFrames.TransformSeparator, request.Further.Prepend(request.Transform));
-        var text = Encoding.UTF8.GetBytes(transforms, _sent.AsSpan(KernelFrames.RequestHeaderBytes));
-        new KernelRequestHeader(_sequence, text, request.Source.Length, request.Watermark.Length).Write(_sent);
+        var text = Encoding.UTF8.GetBytes(
+            KernelArguments.Write(request), _sent.AsSpan(KernelFrames.RequestHeaderBytes));
+        new KernelRequestHeader(_sequence, text, request.Source.Length, request.Watermark.Length, request.Operation)
+            .Write(_sent);
         await SendAllAsync(_sent.AsMemory(0, KernelFrames.RequestHeaderBytes + text));
         await SendAllAsync(request.Source);
         await SendAllAsync(request.Watermark);

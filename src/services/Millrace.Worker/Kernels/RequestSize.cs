@@ -44,7 +44,7 @@ internal static class RequestSize
     private static ImageHeader? ProbeHeader(ConversionRequest request) => HeaderProbe.Read(request.Source.Span).Header;
 
     private static IEnumerable<Transform> GetTransforms(ConversionRequest request) =>
-        request.Further.Prepend(request.Transform);
+        request.Further.Prepend(request.Workload);
 
     private static long GetMaxPixels(ImageHeader source, Transform transform) =>
         Math.Max(source.GetPixelCount(GetFrameCount(source, transform)), GetResultPixels(source, transform));

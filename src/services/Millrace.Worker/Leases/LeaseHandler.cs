@@ -128,16 +128,16 @@ internal sealed partial class LeaseHandler(
 
     private async Task<ConversionOutcome?> ConvertAsync(LeasedImage image, ClaimResult fetched, CancellationToken wait)
     {
-        var parsing = TransformSerializer.Read(image.Ticket.Transform);
-        if (parsing.Transform is not { Format: not OutputFormat.Auto } transform)
+        var request = OperationSerializer.Read(image.Ticket.Transform, fetched.Source, fetched.Watermark);
+        if (request is not { Transform.Format: not OutputFormat.Auto })
         {
             LogNoTransform(image.Ticket.Id);
             return ConversionOutcome.From(
                 ConversionFailure.TransformImpossible, "The transform could not be parsed.");
         }
-        image.Request = new ConversionRequest(fetched.Source, transform, fetched.Watermark);
+        image.Request = request;
         if (HeaderProbe.DetectFormat(fetched.Source.Span) is { } format)
-            image.Suspect = image.Suspect.WithWorkKind(format, transform);
+            image.Suspect = image.Suspect.WithWorkKind(format, request.Workload);
         return await scheduler.ConvertAsync(image, wait);
     }
 

@@ -42,8 +42,8 @@ internal sealed record PoisonSuspect(
             Fingerprint.ForRequest(ticket.ContentHash, build, ticket.Transform),
             ticket.Tenant,
             IsTold: ticket.Strikes > 0 || starts >= SuspectDeliveries);
-        return source is { } format && TransformSerializer.Read(ticket.Transform).Transform is { } transform
-            ? judged.WithWorkKind(format, transform)
+        return source is { } format && OperationSerializer.Read(ticket.Transform, default, default) is { } request
+            ? judged.WithWorkKind(format, request.Workload)
             : judged;
     }
 

@@ -49,7 +49,7 @@ internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
     };
 
     private static bool KeepsDamaged(JobTransform transform) =>
-        TransformSerializer.Read(transform.Transform).Transform is { KeepsDamaged: true };
+        TransformParser.Parse(transform.Transform).Transform is { KeepsDamaged: true };
 
     // An embedded thumbnail has its own end marker, so only a marker after the last scan counts.
     private static bool LacksEndMarker(ReadOnlySpan<byte> jpeg)
