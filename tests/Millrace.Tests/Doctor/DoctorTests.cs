@@ -67,6 +67,18 @@ public sealed class DoctorTests
     }
 
     [Fact]
+    public async Task Doctor_WithTooLittleSpaceForTheImageCache_Warns()
+    {
+        using var folder = new TemporaryDirectory();
+        folder.Write("settings.json", Encoding.UTF8.GetBytes(
+            $$"""{"Pictures:Cache:Folder": "{{folder.Path}}", "Pictures:Cache:FreeBytesMin": {{1L << 50}}}"""));
+
+        var (_, said) = await RunAsync("--settings", Path.Combine(folder.Path, "settings.json"));
+
+        Assert.Matches("image cache: .*Pictures:Cache:FreeBytesMin", said);
+    }
+
+    [Fact]
     public async Task Doctor_WithMissingOrInvalidSettings_ReportsThemAndContinues()
     {
         using var folder = new TemporaryDirectory();

@@ -31,7 +31,7 @@ internal sealed class DataDirectory : IDisposable
     public string ObjectsPath => Path.Combine(_path, "objects");
 
     /// <summary>The directory of the image cache. All of its contents can be regenerated.</summary>
-    public string ImageCachePath => Path.Combine(_path, "pictures");
+    public string ImageCachePath => GetImageCachePath(_path);
 
     /// <summary>The directory of the embedded usage ledger.</summary>
     public string LedgerPath => GetLedgerPath(_path);
@@ -89,6 +89,9 @@ internal sealed class DataDirectory : IDisposable
 
     /// <summary>Returns the path of the usage ledger in a data directory.</summary>
     public static string GetLedgerPath(string folder) => Path.Combine(folder, "ledger");
+
+    /// <summary>Returns the default path of the image cache in a data directory.</summary>
+    public static string GetImageCachePath(string folder) => Path.Combine(folder, "pictures");
 
     /// <summary>Returns the management URL and the owner token file of the server that uses a data directory.</summary>
     /// <exception cref="IOException">No server with API keys enabled is running with this directory.</exception>

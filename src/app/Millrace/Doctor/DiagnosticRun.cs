@@ -68,6 +68,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
                 $"disk of {name}", token => DirectoryDiagnostics.RunAsync(name, path, TimeProvider.System, token),
                 cancellationToken);
         }
+        if (ImageCacheDiagnostics.Run(settings, arguments.Data) is { } cache) yield return cache;
         using var clocks = new ClockDiagnostics(TimeProvider.System);
         foreach (var (name, setting) in Clocks)
         {
