@@ -3,7 +3,6 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
-using Millrace.Edge.Delivery;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Conversions;
@@ -38,7 +37,10 @@ internal sealed class NumberedImageCache(
     public static string GetSource(int number) =>
         string.Create(CultureInfo.InvariantCulture, $"https://example.com/{number}.png");
 
-    public static ImageKey GetKey(int number) => new(Tenant, GetSource(number), "width=20", "");
+    public static CacheLabels GetLabels(int number, params string[] tags) =>
+        CacheLabels.Create(Tenant, GetSource(number), tags);
+
+    public CacheLease Begin(int number, params string[] tags) => Cache.Begin((UInt128)number, GetLabels(number, tags));
 
     /// <summary>Generates the content of an image, which is 10,000 to 70,000 bytes long.</summary>
     public static byte[] GetBytes(int number)
@@ -49,7 +51,7 @@ internal sealed class NumberedImageCache(
     }
 
     /// <summary>Creates an in-memory cache entry, which the caller must dispose.</summary>
-    public static CacheEntry CreateEntry(int number, string? cacheControl = null, params string[] tags)
+    public static CacheEntry CreateEntry(int number, string? cacheControl = null)
     {
         var header = new ImageHeader(ImageFormat.Png, 40, 30);
         var source = new KnownSource(new SourceVersion { Tag = "\"1\"", CacheControl = cacheControl }, [1, 2], header);
@@ -57,16 +59,13 @@ internal sealed class NumberedImageCache(
         {
             IsDamaged = IsDamaged(number),
         };
-        return new CacheEntry(image, GetTag(number), 1_000, source)
-        {
-            Tags = [.. tags.Select(tag => CacheFileInfo.HashTag(Tenant, tag))],
-        };
+        return new CacheEntry(image, GetTag(number), 1_000, source, "build");
     }
 
     public void Offer(int number, string? cacheControl = null, params string[] tags)
     {
-        using var picture = CreateEntry(number, cacheControl, tags);
-        Cache.Offer(GetKey(number), picture, Cache.Purges);
+        using var picture = CreateEntry(number, cacheControl);
+        Cache.Store(Begin(number, tags), picture);
     }
 
     /// <summary>Offers an image to the cache and waits until it can be read from disk.</summary>
@@ -84,11 +83,11 @@ internal sealed class NumberedImageCache(
     }
 
     /// <summary>Returns whether an image is cached. Throws if the cached entry has the wrong content.</summary>
-    public async Task<bool> HasAsync(int number)
+    public async Task<bool> HasAsync(int number, params string[] tags)
     {
-        using var found = await Cache.FindAsync(GetKey(number));
+        using var found = await Cache.FindAsync(Begin(number, tags));
         if (found is null) return false;
-        if (found.Tag != GetTag(number) || !found.Image.Bytes.Span.SequenceEqual(GetBytes(number))
+        if (found.ETag != GetTag(number) || !found.Image.Bytes.Span.SequenceEqual(GetBytes(number))
             || found.Image is not { Format: ImageFormat.Webp, Width: 20, Height: 15, Frames: 1 }
             || found.Image.IsDamaged != IsDamaged(number)
             || found.Source is not { Version.Tag: "\"1\"", Hash: [1, 2], Header.Width: 40 })

@@ -30,14 +30,14 @@ async Task FillAsync()
     for (var number = 1; number < 4; number++)
     {
         pictures.Offer(number);
-        time.Step(DiskBackoff.Length);
+        time.Step(FailureBackoff.Length);
     }
     while (!EventIdLogger.Any) await Task.Delay(TimeSpan.FromMilliseconds(2), TimeProvider.System);
     Console.Out.WriteLine($"full {await pictures.HasAsync(0)} {await pictures.HasAsync(1)}");
     FileLimit.Lift();
     while (!await pictures.HasAsync(5))
     {
-        time.Step(DiskBackoff.Length);
+        time.Step(FailureBackoff.Length);
         pictures.Offer(5);
         await pictures.Cache.FlushAsync();
     }

@@ -80,13 +80,13 @@ public sealed record ImageUrl
     /// </summary>
     public bool IsBest { get; init; }
 
+    /// <summary>The value of the <c>cachebuster</c> option, or null. Each value has its own cache entry.</summary>
+    public string? CacheBuster { get; init; }
+
     /// <summary>
-    /// The part of the cache key for options that affect the response but are not in the transform. Empty if there are
-    /// no such options.
+    /// Whether presets or default options were applied, so that a change of settings can change the result.
     /// </summary>
-    public string CacheKeySuffix => Choices == default && Hash is null && Limits == default && !IsBest
-        ? ""
-        : $"&{Choices}&{Hash}&{Limits}&{IsBest}";
+    public bool DependsOnSettings { get; init; }
 
     /// <summary>
     /// Returns the final transform for a source image. The transform has either the format from

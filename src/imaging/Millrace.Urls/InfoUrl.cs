@@ -17,6 +17,9 @@ public sealed record InfoUrl
     /// <inheritdoc cref="ImageUrl.ExpiresAt"/>
     public DateTimeOffset? ExpiresAt { get; init; }
 
+    /// <inheritdoc cref="ImageUrl.CacheBuster"/>
+    public string? CacheBuster { get; init; }
+
     /// <summary>The metadata items to return.</summary>
     public InfoParts Parts { get; init; }
 

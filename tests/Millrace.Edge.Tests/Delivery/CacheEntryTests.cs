@@ -97,7 +97,7 @@ public sealed class CacheEntryTests : IDisposable
     }
 
     [Fact]
-    public async Task Get_WhenCacheDirectoryIsUnusable_ConvertsEachTimeAndLogsOnce()
+    public async Task Get_WhenCacheDirectoryIsUnusable_ServesFromMemoryAndLogsOnce()
     {
         var file = Path.Combine(_folder, "file");
         await File.WriteAllTextAsync(file, "not a directory", TestContext.Current.CancellationToken);
@@ -109,7 +109,7 @@ public sealed class CacheEntryTests : IDisposable
             Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
         }
 
-        Assert.Equal(5, _conversions);
+        Assert.Equal(1, _conversions);
         var told = server.Edge.Log.All.Count(line => line.Text.StartsWith("3104 ", StringComparison.Ordinal));
         Assert.InRange(told, 0, 1);
     }

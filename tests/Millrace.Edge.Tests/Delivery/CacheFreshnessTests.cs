@@ -29,14 +29,31 @@ public sealed class CacheFreshnessTests
     [InlineData("max-age=5, proxy-revalidate", 5, 0, 0)]
     [InlineData("no-cache, stale-while-revalidate=100", 0, 0, 0)]
     [InlineData("max-age=5, stale-while-revalidate=soon", 5, 25, 35)]
+    [InlineData("no-cache, max-age=60", 0, 0, 0)]
+    [InlineData("max-age=soon, PRIVATE", 0, 0, 0)]
+    [InlineData("max-age=soon", 0, 20, 30)]
     [InlineData("max-age=0, stale-while-revalidate=99999999999999999999", 0, int.MaxValue, 30)]
     public void Freshness_FollowsSourceCacheControl(string? terms, int held, int whileAsked, int onError)
     {
         var source = new SourceVersion { CacheControl = terms, SaidAt = Noon };
 
-        Check(held, now => CacheFreshness.IsFresh(source, Settings, now));
-        Check(whileAsked, now => CacheFreshness.AllowsStaleWhileRevalidate(source, Settings, now));
-        Check(onError, now => CacheFreshness.AllowsStaleIfError(source, Settings, now));
+        Check(held, now => Freshness.Evaluate(source, Settings, now).IsFresh);
+        Check(whileAsked, now => Freshness.Evaluate(source, Settings, now).AllowsStaleWhileRevalidate);
+        Check(onError, now => Freshness.Evaluate(source, Settings, now).AllowsStaleIfError);
+    }
+
+    [Fact]
+    public void Parse_RandomText_NeverThrowsOrOverlooksPrivate()
+    {
+        var random = new Random(32);
+        string[] parts = ["max-age", "s-maxage", "=", ",", ";", "\"", " ", "-1", "99999999999", "no-cache", "\0", "é"];
+
+        for (var round = 0; round < 5_000; round++)
+        {
+            var noise = string.Concat(random.GetItems(parts, random.Next(12)));
+            Assert.False(CacheDirectives.Parse(noise + ", private").IsStorable, noise);
+            Assert.True(CacheDirectives.Parse(noise).IsStorable, noise);
+        }
     }
 
     private static void Check(int seconds, Func<DateTimeOffset, bool> holds)

@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using Millrace.Edge.Delivery.Cache;
-using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Victim;
 
 namespace Millrace.Edge.Tests.Delivery;
@@ -99,7 +97,6 @@ public sealed class ImageCacheTests : IDisposable
         {
             pictures.Offer(1, "no-store");
             pictures.Offer(2, "private, max-age=60");
-            pictures.Offer(3, null, [.. Enumerable.Range(0, CacheFileInfo.TagsMax + 1).Select(tag => $"{tag}")]);
         }
 
         Assert.Empty(Files);
@@ -144,24 +141,34 @@ public sealed class ImageCacheTests : IDisposable
         }
     }
 
-    [Theory]
-    [InlineData("max-age=60", 59, true)]
-    [InlineData("max-age=60", 60, false)]
-    [InlineData("public, max-age=600, s-maxage=30", 31, false)]
-    [InlineData("no-cache, max-age=60", 1, false)]
-    [InlineData("max-age=60", -1, false)]
-    [InlineData("public", 9, true)]
-    [InlineData(null, 9, true)]
-    [InlineData(null, 10, false)]
-    public void IsFresh_FollowsSourceCacheControl(string? cacheControl, int seconds, bool holds)
+    [Fact]
+    public async Task Store_ManySmallEntries_IsLimitedOnlyByBytes()
     {
-        var said = new DateTimeOffset(2026, 12, 21, 0, 0, 0, TimeSpan.Zero);
-        var source = new SourceVersion { CacheControl = cacheControl, SaidAt = said };
+        const int count = 300;
+        using var pictures = Open(bytesMax: count * 12 * 1024);
 
-        var options = new ImageCacheOptions { SourceTtl = TimeSpan.FromSeconds(10) };
+        // Each of these images has 10,000 bytes, and occupies three blocks.
+        for (var number = 0; number < count; number++) await pictures.StoreAsync(number * 7);
 
-        Assert.Equal(holds, CacheFreshness.IsFresh(source, options, said.AddSeconds(seconds)));
-        Assert.False(CacheFreshness.IsFresh(source with { SaidAt = null }, options, said));
+        Assert.Equal(count, Files.Length);
+    }
+
+    [Theory]
+    [InlineData(NumberedImageCache.Tenant, null, false)]
+    [InlineData(NumberedImageCache.Tenant, "HTTPS://Example.com/%31.png", false)]
+    [InlineData(NumberedImageCache.Tenant, "https://example.com/2.png", true)]
+    [InlineData("bert", null, true)]
+    public async Task Store_AfterPurgeDuringWork_IsDroppedOnlyIfPurgeMatches(
+        string tenant, string? source, bool isStored)
+    {
+        using var pictures = Open();
+        using var entry = NumberedImageCache.CreateEntry(1);
+        var lease = pictures.Begin(1);
+
+        await pictures.Cache.PurgeAsync(tenant, source, null);
+        pictures.Cache.Store(lease, entry);
+
+        Assert.Equal(isStored, await pictures.HasAsync(1));
     }
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

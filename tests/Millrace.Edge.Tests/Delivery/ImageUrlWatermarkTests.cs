@@ -60,7 +60,7 @@ public sealed class ImageUrlWatermarkTests
         using var first = await server.GetAsync(path);
         server.Originals["/mark.png"] = Other;
         using var second = await server.GetAsync(path);
-        time.Advance(WatermarkCache.Lifetime);
+        time.Advance(WatermarkResolver.Lifetime);
         using var third = await server.GetAsync(path);
 
         Assert.Contains(Hash(Mark), await first.TextAsync(), StringComparison.Ordinal);

@@ -2,10 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Microsoft.Extensions.Time.Testing;
 using Millrace.Edge.Delivery.Cache;
-using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Victim;
-using Millrace.Imaging.Conversions;
-using Millrace.Imaging.Formats;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Delivery;
@@ -47,7 +44,7 @@ public sealed class SharedImageCacheTests : IDisposable
         await using var two = await EdgeAsync("two");
         for (var number = 1; number <= 4; number++) one.Pictures.Offer(number, null, number < 3 ? ["low"] : []);
         await UntilAsync(() => _store.Keys.Count == 6);
-        Assert.True(await two.Pictures.HasAsync(1));
+        Assert.True(await two.Pictures.HasAsync(1, "low"));
         await two.Pictures.Cache.FlushAsync();
 
         foreach (var edge in new[] { one, two })
@@ -55,10 +52,14 @@ public sealed class SharedImageCacheTests : IDisposable
 
         Assert.Equal(2, _store.Keys.Count);
         Assert.False(await one.Pictures.HasAsync(1));
-        // The shared cache is bypassed briefly after a purge, because other edges may not have been purged yet.
-        Assert.False(await two.Pictures.HasAsync(3));
-        _time.Advance(TimeSpan.FromSeconds(11));
         Assert.True(await two.Pictures.HasAsync(3));
+        // Matching entries are ignored briefly, because an edge that has not been purged yet may have written them.
+        one.Pictures.Offer(1, null, "low");
+        await UntilAsync(() => _store.Keys.Count == 4);
+        Assert.False(await two.Pictures.HasAsync(1, "low"));
+        _time.Advance(TimeSpan.FromSeconds(11));
+        Assert.True(await two.Pictures.HasAsync(1, "low"));
+        await one.Pictures.Cache.PurgeAsync(NumberedImageCache.Tenant, null, "low");
         await one.Pictures.Cache.PurgeAsync(NumberedImageCache.Tenant, NumberedImageCache.GetSource(3), null);
         await one.Pictures.Cache.PurgeAsync("nobody", null, null);
         Assert.Single(_store.Keys);
@@ -99,19 +100,57 @@ public sealed class SharedImageCacheTests : IDisposable
     }
 
     [Fact]
-    public async Task Offer_WhenOneWriteThrows_DoesNotAffectOthers()
+    public async Task Store_WhenOneWriteThrows_DoesNotAffectOthers()
     {
         await using var one = await EdgeAsync("one");
-        var header = new ImageHeader(ImageFormat.Png, 40, 30);
-        using var image = new ConvertedImage(NumberedImageCache.GetBytes(1), ImageFormat.Webp, 20, 15, 1, header, null);
-        var picture = new CacheEntry(image, "\"1\"", 1_000, new KnownSource(SourceVersion.None, [1, 2], header));
+        using var entry = NumberedImageCache.CreateEntry(1);
 
-        one.Shared.Offer(
-            NumberedImageCache.GetKey(1), picture, () => throw new InvalidOperationException("Injected fault."));
+        // Null tags make the background write throw.
+        one.Shared.Store(one.Pictures.Begin(1) with { Labels = new(1, 2, null!) }, entry);
         one.Pictures.Offer(2);
 
         await UntilAsync(() => _store.Keys.Count == 1);
         Assert.True(await one.Pictures.HasAsync(2));
+    }
+
+    [Fact]
+    public async Task Purge_ByTag_DeletesEntryWithManyTags()
+    {
+        await using var one = await EdgeAsync("one");
+        one.Pictures.Offer(1, null, [.. Enumerable.Range(0, 30).Select(tag => $"tag{tag}")]);
+        await UntilAsync(() => _store.Keys.Count == 2);
+
+        await one.Pictures.Cache.PurgeAsync(NumberedImageCache.Tenant, null, "tag29");
+
+        Assert.Empty(_store.Keys);
+    }
+
+    [Fact]
+    public async Task Invalidate_OnEdgeWithoutLocalCopy_DeletesSharedEntry()
+    {
+        await using var one = await EdgeAsync("one");
+        await using var two = await EdgeAsync("two");
+        one.Pictures.Offer(1);
+        await UntilAsync(() => _store.Keys.Count == 1);
+
+        await two.Pictures.Cache.InvalidateAsync(NumberedImageCache.GetLabels(1));
+
+        Assert.Empty(_store.Keys);
+    }
+
+    [Fact]
+    public async Task Store_WhenPurgedBeforeWrite_LeavesNoEntry()
+    {
+        await using var one = await EdgeAsync("one");
+        using var entry = NumberedImageCache.CreateEntry(1);
+        var lease = one.Pictures.Begin(1);
+        await one.Pictures.Cache.PurgeAsync(NumberedImageCache.Tenant, NumberedImageCache.GetSource(1), null);
+
+        one.Shared.Store(lease, entry);
+        one.Pictures.Offer(2);
+
+        await UntilAsync(() => _store.Keys.Any(key => key.ToString().EndsWith("02", StringComparison.Ordinal)));
+        Assert.Single(_store.Keys);
     }
 
     private static async Task UntilAsync(Func<bool> holds)

@@ -46,10 +46,13 @@ public sealed class StaleImageTests : IDisposable
         Assert.False(_asked.Reader.TryRead(out _));
         Assert.Equal(made, _conversions);
         hold.SetResult();
-        while ((await GetAsync(server, origin)).Headers.ETag!.ToString() == tag) await Task.Yield();
+        // The refresh records its usage after it has stored the new entry.
+        using var patience = new CancellationTokenSource(EdgeServer.WaitTimeout);
+        while (server.Edge.Usage.Records.Count(record => record.IsBillable) <= made)
+            await Task.Delay(TimeSpan.FromMilliseconds(2), TimeProvider.System, patience.Token);
+        using var refreshed = await GetAsync(server, origin);
+        Assert.NotEqual(tag, refreshed.Headers.ETag!.ToString());
         Assert.Equal(made + 1, _conversions);
-        // The new entry becomes visible before the refresh records its usage.
-        while (server.Edge.Usage.Records.Count(record => record.IsBillable) <= made) await Task.Yield();
         Assert.Equal(made + 1, server.Edge.Usage.Records.Count(record => record.IsBillable));
         Assert.Contains(server.Edge.Usage.Records, record => record.Class == UsageClass.Hit);
 

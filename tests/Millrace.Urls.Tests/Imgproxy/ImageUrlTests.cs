@@ -22,7 +22,6 @@ public sealed class ImageUrlTests
 
         Assert.True(found.Matches("abc"u8));
         Assert.False(found.Matches("abd"u8));
-        Assert.NotEqual(Read("w:1").CacheKeySuffix, Read($"hs:{hash}").CacheKeySuffix);
         Assert.Null(Read($"hs:{hash}/hs:none").Hash);
     }
 
@@ -93,7 +92,7 @@ public sealed class ImageUrlTests
         var transform = url.ResolveTransform(accept, new ImageHeader(ImageFormat.Gif, 10, 10, frames));
 
         Assert.Equal(TransformParser.Parse(query + "&metadata=copyright").Transform, transform);
-        Assert.Equal(url.CacheKeySuffix, ImageUrlReader.Read($"/s{Photo}@best", rules).Url!.CacheKeySuffix);
+        Assert.True(ImageUrlReader.Read($"/s{Photo}@best", rules).Url!.IsBest);
     }
 
     [Fact]

@@ -76,6 +76,8 @@ public static class ImageUrlReader
             ExpiresAt = draft.ExpiresAt,
             IsRaw = draft.IsRaw,
             BypassesCache = draft.BypassesCache,
+            CacheBuster = draft.CacheBuster,
+            DependsOnSettings = draft.DependsOnSettings,
             CacheTags = draft.CacheTags ?? ImageUrl.NoTags,
             SkipFormats = draft.SkipFormats ?? ImageUrl.NoFormats,
             FallbackSource = draft.FallbackSource,

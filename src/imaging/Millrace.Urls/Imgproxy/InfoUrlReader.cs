@@ -69,6 +69,7 @@ public static class InfoUrlReader
         Path = path,
         Source = source,
         ExpiresAt = draft.ExpiresAt,
+        CacheBuster = draft.CacheBuster,
         Parts = draft.Info.Parts,
         PaletteMax = draft.Info.PaletteMax,
         Blurhash = (draft.Info.BlurhashX, draft.Info.BlurhashY),

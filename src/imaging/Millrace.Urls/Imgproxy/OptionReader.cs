@@ -27,6 +27,7 @@ internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
     /// <summary>Parses the options and advances <paramref name="path"/> to the start of the source URL.</summary>
     public ImageUrlError? Read(ref ReadOnlySpan<char> path, ref UrlDraft draft)
     {
+        draft.DependsOnSettings = rules.Defaults.Length > 0;
         if (ReadAll(rules.Defaults, ref draft) is { } wrongDefault) return wrongDefault;
         if (rules.Presets.ContainsKey(DefaultPreset) && ReadPreset(DefaultPreset, ref draft) is { } wrongPreset)
             return wrongPreset;
@@ -109,6 +110,7 @@ internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
     {
         if (!rules.Presets.TryGetValue(name, out var options))
             return ImageUrlError.Create(UrlOptionCatalogue.Preset.Name, name, "the name of an existing preset");
+        draft.DependsOnSettings = true;
         _presets ??= [];
         // Ignore direct and indirect recursive references, so that the preset is applied only once.
         if (_presets.Contains(name)) return null;

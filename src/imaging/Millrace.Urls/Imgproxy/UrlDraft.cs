@@ -58,6 +58,8 @@ internal struct UrlDraft()
     public string? FileName;
     public bool IsAttachment;
     public bool BypassesCache;
+    public bool DependsOnSettings;
+    public string? CacheBuster;
     public List<string>? CacheTags;
     public string? FallbackSource;
     public SourceHash? Hash;

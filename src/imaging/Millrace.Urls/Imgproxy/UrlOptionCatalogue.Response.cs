@@ -21,8 +21,8 @@ public static partial class UrlOptionCatalogue
         Create("raw", [], BooleanSyntax, "Returns the source file unprocessed. Default: false.",
             (ref d, ref a) => a.ReadBoolean(ref d.IsRaw)),
         Create("cachebuster", ["cb"], "any text",
-            "Changes the URL without affecting the result, so that browsers and CDNs fetch the image again.",
-            ReadIgnoredText, mayBeEmpty: true),
+            "Changes the URL without affecting the result, so that no cache returns an older copy.",
+            ReadCacheBuster, mayBeEmpty: true),
         Create("expires", ["exp"], "a Unix timestamp in seconds",
             "Expiration time of the URL. Requests for an expired URL return 404.", ReadExpires),
         Create("filename", ["fn"], $"a percent-encoded name, or NAME:1 with NAME in {Base64}",
@@ -104,9 +104,9 @@ public static partial class UrlOptionCatalogue
         ("video_thumbnail_tile", ["vtt"], NoVideo),
         ("video_thumbnail_animation", ["vta"], NoVideo));
 
-    private static bool ReadIgnoredText(ref UrlDraft draft, ref OptionArguments arguments)
+    private static bool ReadCacheBuster(ref UrlDraft draft, ref OptionArguments arguments)
     {
-        arguments.ReadNext();
+        draft.CacheBuster = arguments.ReadNext().ToString();
         return true;
     }
 

@@ -25,6 +25,9 @@ internal sealed class AdmissionGate
     private readonly long _start;
     private readonly Lock _lock = new();
 
+    // Completed when the next request finishes, to wake the requests that are waiting for capacity.
+    private TaskCompletionSource? _finished;
+
     public AdmissionGate(
         IOptions<AdmissionOptions> options, LiveEdges edges, ImageLimits images, AdmissionMetrics metrics,
         TimeProvider time)
@@ -68,25 +71,30 @@ internal sealed class AdmissionGate
     /// <returns>A permit to dispose when the request ends, or null if the request is rejected.</returns>
     public AdmissionPermit? Enter(in Caller caller, Lane lane, long bytes, TimeSpan deadline, out Problem? refusal)
     {
-        var limits = caller.Limits;
-        if (limits is not null && PlanErrors.CheckLane(limits, lane, isKnown: lane != Lane.Interactive) is { } barred)
+        refusal = CheckLane(caller, lane, isKnown: lane != Lane.Interactive);
+        if (refusal is not null) return null;
+        var permit = TryEnter(caller, lane, bytes, deadline, out var step);
+        if (permit is null) refusal = CreateRejection(step.Verdict, step.RetryAfter, caller.Limits, lane);
+        return permit;
+    }
+
+    /// <summary>
+    /// Admits a request whose final lane is known, and waits while the edge or the tenant has no capacity. After
+    /// cancellation, returns the error of the last attempt. The caller must limit the number of waiting requests.
+    /// </summary>
+    public async Task<(AdmissionPermit? Permit, Problem? Refusal)> EnterWhenFreeAsync(
+        Caller caller, Lane lane, long bytes, TimeSpan deadline, CancellationToken cancellationToken)
+    {
+        if (CheckLane(caller, lane, isKnown: true) is { } barred) return (null, barred);
+        while (true)
         {
-            _metrics.Rejected(barred);
-            refusal = barred;
-            return null;
+            Task finished;
+            lock (_lock) finished = (_finished ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+            if (TryEnter(caller, lane, bytes, deadline, out var step) is { } permit) return (permit, null);
+            await finished.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (cancellationToken.IsCancellationRequested)
+                return (null, CreateRejection(step.Verdict, step.RetryAfter, caller.Limits, lane));
         }
-        var admitted = new AdmissionPermit(this, limits, PlanErrors.GetEffectiveLimits(_images, limits));
-        var requested = new AdmissionRequest(
-            caller.Tenant, limits?.InFlight ?? OpenWeight, lane, LaneMax(caller, lane), bytes, deadline,
-            admitted.CancelAsShed);
-        SlotStep step;
-        lock (_lock) step = _slots.Arrive(requested, Now());
-        NotifyShed(step);
-        refusal = step.Place is null ? CreateRejection(step.Verdict, step.RetryAfter, limits, lane) : null;
-        if (step.Place is null) return null;
-        admitted.Begin(step.Place, caller);
-        _metrics.Admitted();
-        return admitted;
     }
 
     /// <summary>Returns the retry delay for a request that is rejected after admission.</summary>
@@ -105,11 +113,7 @@ internal sealed class AdmissionGate
     internal Problem? SwitchLane(AdmissionSlot place, Lane lane, in Caller caller)
     {
         if (caller.Limits is not { } limits) return null;
-        if (PlanErrors.CheckLane(limits, lane, isKnown: true) is { } barred)
-        {
-            _metrics.Rejected(barred);
-            return barred;
-        }
+        if (CheckLane(caller, lane, isKnown: true) is { } barred) return barred;
         AdmissionVerdict verdict;
         var laneMax = LaneMax(caller, lane);
         lock (_lock) verdict = TenantSlots.SwitchLane(place, lane, laneMax);
@@ -129,7 +133,34 @@ internal sealed class AdmissionGate
 
     internal bool Finish(AdmissionSlot place, TimeSpan converted)
     {
-        lock (_lock) return _slots.Finish(place, Now(), converted);
+        lock (_lock)
+        {
+            _finished?.SetResult();
+            _finished = null;
+            return _slots.Finish(place, Now(), converted);
+        }
+    }
+
+    private Problem? CheckLane(in Caller caller, Lane lane, bool isKnown)
+    {
+        var problem = caller.Limits is { } limits ? PlanErrors.CheckLane(limits, lane, isKnown) : null;
+        if (problem is not null) _metrics.Rejected(problem);
+        return problem;
+    }
+
+    private AdmissionPermit? TryEnter(in Caller caller, Lane lane, long bytes, TimeSpan deadline, out SlotStep step)
+    {
+        var limits = caller.Limits;
+        var permit = new AdmissionPermit(this, limits, PlanErrors.GetEffectiveLimits(_images, limits));
+        var request = new AdmissionRequest(
+            caller.Tenant, limits?.InFlight ?? OpenWeight, lane, LaneMax(caller, lane), bytes, deadline,
+            permit.CancelAsShed);
+        lock (_lock) step = _slots.Arrive(request, Now());
+        NotifyShed(step);
+        if (step.Place is null) return null;
+        permit.Begin(step.Place, caller);
+        _metrics.Admitted();
+        return permit;
     }
 
     private Problem CreateRejection(AdmissionVerdict verdict, TimeSpan retryAfter, TenantLimits? limits, Lane lane)

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Edge.Admission.State;
 using Millrace.Edge.Http.Callers;
@@ -20,14 +21,24 @@ internal sealed class RateGate(AdmissionGate gate, AdmissionMetrics metrics)
     /// <summary>Passes the request to the next middleware, or rejects it if the rate limit is exceeded.</summary>
     public Task HandleAsync(HttpContext context, RequestDelegate next)
     {
-        if (context.Features.Get<AuthenticatedCaller>()?.Caller is not { Limits: { } limits } caller)
-            return next(context);
+        var caller = context.Features.Get<AuthenticatedCaller>()?.Caller;
+        return caller is not null && Check(context, caller.Value) is { } problem
+            ? ProblemWriter.WriteAsync(context, problem)
+            : next(context);
+    }
+
+    /// <summary>
+    /// Counts the request and sets the rate limit headers. Returns an error if the limit is exceeded.
+    /// </summary>
+    public Problem? Check(HttpContext context, in Caller caller)
+    {
+        if (caller.Limits is not { } limits) return null;
         var step = gate.TakeToken(caller);
         SetHeaders(context.Response.Headers, limits, step);
-        if (step.IsTaken) return next(context);
+        if (step.IsTaken) return null;
         var problem = PlanErrors.RateExceeded(limits, step.RetryAfter) with { ClosesConnection = HasBody(context) };
         metrics.Rejected(problem);
-        return ProblemWriter.WriteAsync(context, problem);
+        return problem;
     }
 
     // The policy header reports the tenant's regional limit. The remaining count refers to this edge's quota only.

@@ -89,7 +89,11 @@ internal sealed class ConvertEndpoint(
         call.Hashes = InfoResponse.ComputeHashes(upload.Source, call.Info);
         var end = await conversion.RunAsync(call, upload, admitted, context.RequestAborted, cancellationToken);
         if (end.Image is not { } image) return end.Problem;
-        using (image) return usage.RecordConversion(call, image) ?? await SendAsync(context, call, image);
+        using (image)
+        {
+            return usage.RecordConversion(call, image.Format, image.Bytes.Length)
+                ?? await SendAsync(context, call, image);
+        }
     }
 
     private AdmissionPermit? Admit(HttpContext context, ConversionContext call, out Problem? refusal)

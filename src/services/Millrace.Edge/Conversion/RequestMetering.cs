@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
 using Millrace.Edge.Http.Problems;
-using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Edge.Conversion;
@@ -23,29 +23,31 @@ internal sealed class RequestMetering(IUsageRecorder recorder, TimeProvider time
 
     /// <summary>Records a billable conversion. Call this method before sending the first byte of the image.</summary>
     /// <returns>Null on success, or the error to send instead of the image.</returns>
-    public Problem? RecordConversion(ConversionContext call, ConvertedImage image)
+    public Problem? RecordConversion(ConversionContext call, ImageFormat result, long bytesOut)
     {
         var record = CreateRecord(call, StatusCodes.Status200OK) with
         {
-            Result = image.Format,
-            BytesOut = image.Bytes.Length,
+            Result = result,
+            BytesOut = bytesOut,
             Results = 1,
             IsBillable = true,
         };
         return Record(call, record);
     }
 
-    /// <summary>Records a response served from the cache or from another request's conversion.</summary>
+    /// <summary>
+    /// Records a response that needed no conversion of its own: a cached or shared result, or an unprocessed source.
+    /// </summary>
     /// <returns>Null on success, or the error to send instead of the image.</returns>
-    public Problem? RecordCacheHit(ConversionContext call, ConvertedImage image)
+    public Problem? RecordCacheHit(ConversionContext call, int status, ImageFormat? result, long bytesOut)
     {
-        var record = CreateRecord(call, StatusCodes.Status200OK) with
+        var record = CreateRecord(call, status) with
         {
             Lane = Lane.Interactive,
             Class = UsageClass.Hit,
-            Result = image.Format,
+            Result = result,
             BytesIn = 0,
-            BytesOut = image.Bytes.Length,
+            BytesOut = bytesOut,
             Pixels = 0,
         };
         return Record(call, record);

@@ -6,55 +6,58 @@ using Millrace.Edge.Delivery.Cache;
 namespace Millrace.Edge.Delivery;
 
 /// <summary>
-/// Makes kept pictures again whose sources may have changed, behind the answers that show the old ones: each once at a
-/// time. What is converted for it is recorded as any picture that is made. Safe for any number of threads.
+/// Refreshes stale cache entries in the background. If the source has changed, the new conversion is billed.
+/// Thread-safe.
 /// </summary>
 internal sealed partial class CacheRefresher(
-    ImageOperationFactory works, ImageCache cache, RequestMetering usage, TimeProvider time,
-    ILogger<CacheRefresher> log)
+    ImagePipeline pipeline, ImageCache cache, RequestMetering metering, TimeProvider time, ILogger<CacheRefresher> log)
     : IAsyncDisposable
 {
-    // Further ones are begun by whoever asks next.
-    private const int OpenMax = 64;
+    // A refresh beyond these limits is skipped, and the next request for the entry tries again.
+    private const int RefreshesMax = 256;
+    private const int RefreshesPerTenantMax = 32;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<ImageKey, Task> _open = [];
+    private readonly Dictionary<UInt128, (string Tenant, Task Task)> _running = [];
     private readonly CancellationTokenSource _stopping = new();
 
-    /// <summary>Begins with a picture, unless that is under way or too many are.</summary>
-    public void Begin(ImageRequest request)
+    /// <summary>Starts a refresh, unless one is already running for the entry.</summary>
+    public void Start(ImageRequest request, UInt128 key)
     {
+        var tenant = request.Owner.Caller.Tenant;
         lock (_lock)
         {
-            if (_stopping.IsCancellationRequested || _open.Count >= OpenMax || _open.ContainsKey(request.Key)) return;
-            _open[request.Key] = RunAsync(request with { IsRefresh = true });
+            if (_stopping.IsCancellationRequested || _running.ContainsKey(key) || _running.Count >= RefreshesMax
+                || _running.Values.Count(refresh => refresh.Tenant == tenant) >= RefreshesPerTenantMax)
+            {
+                return;
+            }
+            _running[key] = (tenant, Task.Run(() => RunAsync(request, key)));
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        Task[] open;
+        Task[] running;
         lock (_lock)
         {
             _stopping.Cancel();
-            open = [.. _open.Values];
+            running = [.. _running.Values.Select(refresh => refresh.Task)];
         }
-        await Task.WhenAll(open);
+        await Task.WhenAll(running);
         _stopping.Dispose();
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "Background task: the next request starts another refresh.")]
-    private async Task RunAsync(ImageRequest request)
+    private async Task RunAsync(ImageRequest request, UInt128 key)
     {
-        // The answer does not wait for this.
-        await Task.Yield();
         try
         {
-            await RefreshAsync(request);
+            await RefreshAsync(request, key);
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
-            // What was kept is there after the next start.
+            // The entry is refreshed after the restart.
         }
         catch (Exception exception)
         {
@@ -62,18 +65,27 @@ internal sealed partial class CacheRefresher(
         }
         finally
         {
-            lock (_lock) _open.Remove(request.Key);
+            lock (_lock) _running.Remove(key);
         }
     }
 
-    private async Task RefreshAsync(ImageRequest request)
+    private async Task RefreshAsync(ImageRequest request, UInt128 key)
     {
-        var name = new OperationIdentity(Guid.CreateVersion7(time.GetUtcNow()).ToString(), "");
-        await using var work = works.Begin(request, name, mayBeKnown: true, _ => { });
-        var made = await work.ProduceAsync(_stopping.Token);
-        if (made.Image is not { } image || !made.TryClaimConversion()) return;
-        usage.RecordConversion(made.Seen.Call, image);
-        await cache.FlushAsync();
+        var identity = new RequestIdentity(Guid.CreateVersion7(time.GetUtcNow()).ToString(), "");
+        var usage = request.CreateContext(identity, time);
+        var work = new ImageWork(request, key, identity, default) { IsRefresh = true };
+        using var result = await pipeline.RunAsync(work, cache.Begin(key, request.GetLabels()), _stopping.Token);
+        if (result is not ImageResult.Ready
+            {
+                Charge: not null,
+                Representation: { Source: { } source } converted
+            } ready)
+        {
+            return;
+        }
+        (usage.Header, usage.BytesIn, usage.Transform) =
+            (source, converted.SourceBytes, request.ResolveTransform(source));
+        metering.RecordConversion(usage, ready.Body.Format!.Value, bytesOut: 0);
     }
 
     [LoggerMessage(3107, LogLevel.Error, "Failed to refresh a cached image")]

@@ -1,37 +1,30 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Millrace.Urls;
-using Millrace.Urls.Imgproxy;
 
 namespace Millrace.Edge.Delivery;
 
 /// <summary>
-/// What a browser says of the place that a picture will have: its width in device pixels, and how many of them make one
-/// of the page's. A URL that names these itself comes first.
+/// The client hints that describe how a browser will display an image. Options in the URL take precedence over them.
 /// </summary>
-/// <param name="Width">Null: it does not say.</param>
-/// <param name="Dpr">Null: it does not say.</param>
+/// <param name="Width">The width in device pixels, or null if not sent.</param>
+/// <param name="Dpr">The device pixel ratio, or null if not sent.</param>
 internal sealed record ClientHints(double? Width, double? Dpr)
 {
-    /// <summary>The headers that are read.</summary>
+    /// <summary>The header names, for the Vary header.</summary>
     public const string Names = "Sec-CH-DPR, Sec-CH-Width, DPR, Width";
 
     private const double DprMax = 8;
 
-    // Of a URL that names neither, these change the size.
-    private static readonly ClientHints ProbeHints = new(30, 3);
+    /// <summary>Arbitrary hints for testing whether hints affect a URL's result.</summary>
+    public static ClientHints Sample { get; } = new(30, 3);
 
-    /// <summary>Reads them; what is malformed counts as not there.</summary>
+    /// <summary>Reads the hints. Malformed values are ignored.</summary>
     public static ClientHints From(IHeaderDictionary headers) => new(
         ParseNumber(headers, "Sec-CH-Width", "Width", Imaging.Transforms.Transform.SideMax),
         ParseNumber(headers, "Sec-CH-DPR", "DPR", DprMax));
 
-    /// <summary>Whether hints can decide on a URL's picture.</summary>
-    public static bool AffectResult(string path, ImageUrlRules rules) =>
-        ImageUrlReader.Read(path, ProbeHints.Apply(rules)).Url?.Transform
-            != ImageUrlReader.Read(path, rules).Url?.Transform;
-
-    /// <summary>The rules with these as defaults.</summary>
+    /// <summary>Returns the rules with the hints added as default options.</summary>
     public ImageUrlRules Apply(ImageUrlRules rules)
     {
         var options = new List<string>();

@@ -1,36 +1,77 @@
-using Millrace.Edge.Admission;
+using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Delivery;
 
-/// <summary>How the making ended, for all who wait for it. Disposing it gives everything back.</summary>
-/// <param name="seen">What it was made of.</param>
-/// <param name="problem">Why there is no picture; null when there is one.</param>
-internal sealed class ImageResult(InspectedSource seen, Problem? problem) : IDisposable
+/// <summary>The outcome of an image request. Disposing it releases the body.</summary>
+internal abstract record ImageResult : IDisposable
 {
-    private int _answers;
-
-    /// <summary>What it was made of.</summary>
-    public InspectedSource Seen => seen;
-
-    /// <summary>Why there is no picture; null when there is one.</summary>
-    public Problem? Problem => problem;
-
-    /// <summary>The picture; null where there is a problem, and where what is passed on is no image.</summary>
-    public ConvertedImage? Image { get; init; }
-
-    /// <summary>
-    /// Whether this answer is the first with a picture that was made for it; all others are hits. True once.
-    /// </summary>
-    public bool TryClaimConversion() => seen.Cached is null && Interlocked.Exchange(ref _answers, 1) == 0;
-
-    /// <summary>Its place at the edge, held until the last answer has ended.</summary>
-    public AdmissionPermit? Place { get; init; }
-
-    public void Dispose()
+    private ImageResult()
     {
-        Image?.Dispose();
-        Place?.Dispose();
-        seen.Dispose();
     }
+
+    public void Dispose() => (this as Ready)?.Body.Owner.Dispose();
+
+    /// <summary>The response body is available.</summary>
+    /// <param name="Charge">The conversion that produced the body, or null if no conversion was needed.</param>
+    public sealed record Ready(
+        Representation Representation, CacheStatus Status, ImageBody Body, ConversionCharge? Charge = null)
+            : ImageResult;
+
+    /// <summary>No body was produced, because the client that started the work already has it.</summary>
+    public sealed record NotModified(Representation Representation, CacheStatus Status) : ImageResult;
+
+    /// <summary>There is no image.</summary>
+    /// <param name="Source">The header of the source image, if it was read.</param>
+    /// <param name="SourceBytes">The size of the source file, if it was read.</param>
+    public sealed record Failed(Problem Problem, ImageHeader? Source = null, long SourceBytes = 0) : ImageResult;
+}
+
+/// <summary>Describes a result without its body.</summary>
+/// <param name="Version">The validators and caching directives of the source.</param>
+/// <param name="Source">The header of the source image, or null for a raw file that is not an image.</param>
+/// <param name="SourceBytes">The size of the source file, or 0 if unknown.</param>
+internal sealed record Representation(string ETag, SourceVersion Version, ImageHeader? Source, long SourceBytes);
+
+/// <summary>A response body.</summary>
+/// <param name="Format">The image format, or null for a raw file that is not an image.</param>
+/// <param name="Owner">Releases the memory of <paramref name="Bytes"/> when it is disposed.</param>
+internal sealed record ImageBody(ReadOnlyMemory<byte> Bytes, string MediaType, ImageFormat? Format, IDisposable Owner)
+{
+    /// <inheritdoc cref="ConvertedImage.IsDamaged"/>
+    public bool IsDamaged { get; init; }
+}
+
+/// <summary>How the cache took part in a response.</summary>
+internal enum CacheStatus
+{
+    /// <summary>A fresh entry was served.</summary>
+    Hit,
+
+    /// <summary>An expired entry was served, and must be refreshed.</summary>
+    Stale,
+
+    /// <summary>The origin confirmed that the source of an expired entry is unchanged.</summary>
+    Revalidated,
+
+    /// <summary>An entry existed, but was outdated.</summary>
+    Replaced,
+
+    /// <summary>No entry existed.</summary>
+    Miss,
+
+    /// <summary>The response is of a kind that is never cached.</summary>
+    Bypass,
+}
+
+/// <summary>Ensures that a conversion is billed to only one of the requests that share it. Thread-safe.</summary>
+internal sealed class ConversionCharge(ConversionTiming timing)
+{
+    private int _claims;
+
+    public ConversionTiming Timing => timing;
+
+    /// <summary>Returns true to the first caller only.</summary>
+    public bool TryClaim() => Interlocked.Exchange(ref _claims, 1) == 0;
 }

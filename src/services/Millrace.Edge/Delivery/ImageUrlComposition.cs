@@ -7,45 +7,44 @@ using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Urls;
+using Millrace.Urls.Imgproxy;
 
 namespace Millrace.Edge.Delivery;
 
-/// <summary>Adds pictures by URL to an edge.</summary>
+/// <summary>Adds image URLs to an edge.</summary>
 internal static class ImageUrlComposition
 {
     /// <summary>
-    /// Adds all that they need. Options come from the sections <c>Pictures</c> and <c>Pictures:Sources</c>; how URLs
-    /// are read, from a <see cref="ImageUrlRules"/> that is registered beside it.
+    /// Registers the services. Register an <see cref="ImageUrlRules"/> to override the default URL rules.
     /// </summary>
     public static IServiceCollection AddImageUrls(this IServiceCollection services)
     {
         services.AddSettings<ImageServingOptions>();
         services.AddSingleton<IValidateOptions<ImageServingOptions>, ImageServingListsValidator>();
-        services.AddSettings<ImageCacheOptions>();
-        services.AddSingleton<IValidateOptions<ImageCacheOptions>, SharedStoreValidator>();
-        services.AddSingleton<SharedImageCache>();
-        services.AddHostedService(provider => provider.GetRequiredService<SharedImageCache>());
-        services.AddSingleton<ImageCache>();
-        services.TryAddSingleton(ImageUrlRules.Default);
-        services.AddImageSources();
-        services.AddSingleton<KnownSources>();
-        services.AddSingleton<SingleFlight>();
+        services.AddSettings<ImageInfoOptions>();
         services.AddSettings<WatermarkOptions>();
         services.AddSingleton<IValidateOptions<WatermarkOptions>, WatermarkOptionsValidator>();
-        services.AddSingleton<WatermarkCache>();
-        services.AddSingleton<ImageUrlOwners>();
-        services.AddSingleton<SourceInspector>();
-        services.AddSingleton<ImageProducer>();
-        services.AddSingleton<ImageOperationFactory>();
-        services.AddSingleton<CacheRefresher>();
-        services.AddSingleton<ImageUrlEndpoint>();
-        services.AddSingleton<ImageUrlGate>();
+        services.TryAddSingleton(ImageUrlRules.Default);
+        services.AddImageSources();
+        AddCache(services);
+        services.AddSingleton<IUrlDialect, ImgproxyDialect>();
+        services.AddSingleton<OwnerPolicies>();
+        services.AddSingleton<ImageRequestParser>();
+        services.AddSingleton<WatermarkResolver>();
+        services.AddSingleton<SingleFlight>();
+        services.AddSingleton<ImagePipeline>();
+        services.AddSingleton<AdmissionQueue>();
+        services.AddSingleton<ImageProcessor>();
+        services.AddSingleton<ResultFactory>();
+        services.AddSingleton<ResponseBodyWriter>();
+        services.AddSingleton<ImageResponder>();
+        services.AddSingleton<ImageUrlHandler>();
         services.AddCors();
         return services;
     }
 
     /// <summary>
-    /// Puts their gate before that of callers, and says at all addresses which sites' pages may read answers.
+    /// Adds CORS for all routes, and the image URL handler. Call this before adding API key authentication.
     /// </summary>
     public static void Use(WebApplication app)
     {
@@ -54,9 +53,22 @@ internal static class ImageUrlComposition
         {
             app.UseCors(policy => policy.WithOrigins([.. origins]).AllowAnyHeader().AllowAnyMethod()
                 .WithExposedHeaders(
-                    "ETag", "Millrace-Job", "Retry-After", "RateLimit", "Location", ConvertEndpoint.DamagedHeader));
+                    "ETag", "Millrace-Job", "Retry-After", "RateLimit", "Location", ConvertEndpoint.DamagedHeader,
+                    CachingHeaders.StatusHeader, "Content-Range"));
         }
-        var gate = app.Services.GetRequiredService<ImageUrlGate>();
-        app.Use(next => context => gate.HandleAsync(context, next));
+        var handler = app.Services.GetRequiredService<ImageUrlHandler>();
+        app.Use(next => context => handler.HandleAsync(context, next));
+    }
+
+    private static void AddCache(IServiceCollection services)
+    {
+        services.AddSettings<ImageCacheOptions>();
+        services.AddSingleton<IValidateOptions<ImageCacheOptions>, SharedStoreValidator>();
+        services.AddSingleton<SharedImageCache>();
+        services.AddHostedService(provider => provider.GetRequiredService<SharedImageCache>());
+        services.AddSingleton<ImageCache>();
+        services.AddSingleton<CacheRefresher>();
+        services.AddSingleton<DeletedTenantPurger>();
+        services.AddHostedService(provider => provider.GetRequiredService<DeletedTenantPurger>());
     }
 }

@@ -1,70 +1,130 @@
 using System.Diagnostics.Metrics;
+using Millrace.Edge.Delivery.Cache;
 
 namespace Millrace.Edge.Delivery;
 
 /// <summary>
-/// The pictures that are under way: equal requests at one moment are one work. What is over is shared with nobody new,
-/// least of all a failure. Safe for any number of threads.
+/// Runs the pipeline once for identical concurrent requests. The work is canceled when its last request leaves. A
+/// request never joins work that has finished or that started before a matching purge. Thread-safe.
 /// </summary>
 internal sealed class SingleFlight
 {
+    private readonly ImagePipeline _pipeline;
+    private readonly ImageCache _cache;
     private readonly Lock _lock = new();
-    private readonly Dictionary<ImageKey, ImageOperation> _open = [];
-    private int _holders;
+    private readonly Dictionary<UInt128, Flight> _flights = [];
+    private int _requests;
 
-    public SingleFlight(IMeterFactory meters)
+    public SingleFlight(ImagePipeline pipeline, ImageCache cache, IMeterFactory meters)
     {
+        (_pipeline, _cache) = (pipeline, cache);
         var meter = meters.Create("Millrace.Edge");
-        meter.CreateObservableUpDownCounter("millrace.pictures.works", () => Count().Works, "{picture}",
+        meter.CreateObservableUpDownCounter("millrace.pictures.works", () => Count().Flights, "{picture}",
             "Number of images currently being processed in response to image URL requests.");
-        meter.CreateObservableUpDownCounter("millrace.pictures.requests", () => Count().Holders, "{request}",
+        meter.CreateObservableUpDownCounter("millrace.pictures.requests", () => Count().Requests, "{request}",
             "Number of image URL requests that are waiting for a result or sending a response.");
     }
 
-    /// <summary>Takes part in the work for a key; dispose what comes of it.</summary>
-    /// <param name="key">Equal for equal pictures.</param>
-    /// <param name="begin">Makes the work where there is none; told what to call when it is over.</param>
-    public SingleFlightHandle Join(ImageKey key, Func<Action<ImageOperation>, ImageOperation> begin)
+    /// <summary>Returns a result that satisfies the request. The caller must dispose it.</summary>
+    public async Task<SharedResult> RunAsync(ImageWork work, CancellationToken cancellationToken)
     {
-        lock (_lock)
+        var shared = await JoinAsync(work, needsBody: false, cancellationToken);
+        if (shared.Result is not ImageResult.NotModified unchanged || work.Conditions.Match(unchanged.Representation))
+            return shared;
+        // The request that started the flight needed no body, but this request does.
+        shared.Dispose();
+        return await JoinAsync(work with { Conditions = default }, needsBody: true, cancellationToken);
+    }
+
+    private async Task<SharedResult> JoinAsync(ImageWork work, bool needsBody, CancellationToken cancellationToken)
+    {
+        var (flight, isFollower) = Enter(work, needsBody);
+        try
         {
-            if (!_open.TryGetValue(key, out var work) || work.IsFinished)
-                _open[key] = work = begin(over => Close(key, over));
-            work.Holders++;
-            _holders++;
-            return new SingleFlightHandle(this, key, work);
+            return new(await flight.Result.WaitAsync(cancellationToken), isFollower, () => Leave(flight));
+        }
+        catch
+        {
+            Leave(flight);
+            throw;
         }
     }
 
-    internal async ValueTask LeaveAsync(ImageKey key, ImageOperation work)
+    private (Flight Flight, bool IsFollower) Enter(ImageWork work, bool needsBody)
     {
+        var lease = _cache.Begin(work.Key, work.Request.GetLabels());
         lock (_lock)
         {
-            _holders--;
-            if (--work.Holders > 0) return;
-            Close(key, work);
-        }
-        await work.DisposeAsync();
-    }
-
-    private void Close(ImageKey key, ImageOperation work)
-    {
-        lock (_lock)
-        {
-            if (_open.GetValueOrDefault(key) == work) _open.Remove(key);
+            _requests++;
+            if (_flights.TryGetValue(work.Key, out var running) && running.CanJoin(needsBody))
+            {
+                running.Requests++;
+                return (running, true);
+            }
+            return (_flights[work.Key] = new Flight(_pipeline, work, lease), false);
         }
     }
 
-    private (int Works, int Holders) Count()
+    private void Leave(Flight flight)
     {
-        lock (_lock) return (_open.Count, _holders);
+        lock (_lock)
+        {
+            _requests--;
+            if (--flight.Requests > 0) return;
+            if (_flights.GetValueOrDefault(flight.Key) == flight) _flights.Remove(flight.Key);
+        }
+        _ = flight.DisposeAsync().AsTask();
+    }
+
+    private (int Flights, int Requests) Count()
+    {
+        lock (_lock) return (_flights.Count, _requests);
+    }
+
+    private sealed class Flight : IAsyncDisposable
+    {
+        private readonly CancellationTokenSource _abandoned = new();
+        private readonly CacheLease _lease;
+        private readonly bool _isConditional;
+
+        public Flight(ImagePipeline pipeline, ImageWork work, CacheLease lease)
+        {
+            (_lease, _isConditional) = (lease, !work.Conditions.IsEmpty);
+            Result = Task.Run(() => pipeline.RunAsync(work, lease, _abandoned.Token));
+        }
+
+        public Task<ImageResult> Result { get; }
+
+        public UInt128 Key => _lease.Key;
+
+        public int Requests { get; set; } = 1;
+
+        public bool CanJoin(bool needsBody) =>
+            !Result.IsCompleted && !_lease.IsRevoked && !(needsBody && _isConditional);
+
+        public async ValueTask DisposeAsync()
+        {
+            if (!Result.IsCompleted) await _abandoned.CancelAsync();
+            // Each waiting request has already received any exception.
+            await ((Task)Result).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (Result.IsCompletedSuccessfully) (await Result).Dispose();
+            _abandoned.Dispose();
+        }
     }
 }
 
-/// <summary>One request's part in a work, until it is disposed.</summary>
-internal sealed class SingleFlightHandle(SingleFlight shared, ImageKey key, ImageOperation work) : IAsyncDisposable
+/// <summary>One request's reference to a result. The result is valid until this reference is disposed.</summary>
+/// <param name="isCollapsed">Whether the request joined work that another request had started.</param>
+internal sealed class SharedResult(ImageResult result, bool isCollapsed, Action release) : IDisposable
 {
-    public ImageOperation Work => work;
+    private Action? _release = release;
 
-    public ValueTask DisposeAsync() => shared.LeaveAsync(key, work);
+    public ImageResult Result => result;
+
+    public bool IsCollapsed => isCollapsed;
+
+    /// <summary>Takes ownership of a result that no other request uses.</summary>
+    public static SharedResult Own(ImageResult result) => new(result, isCollapsed: false, result.Dispose);
+
+    public void Dispose() => Interlocked.Exchange(ref _release, null)?.Invoke();
 }

@@ -10,6 +10,8 @@ public sealed record WatermarkOptions
     /// <summary>The name of the configuration section.</summary>
     public const string Section = "Pictures:Watermark";
 
+    internal const int BytesMax = 4 << 20;
+
     /// <summary>
     /// Path of the default watermark image on the edge's machine, up to 4 MiB. The file is read on first use. Set at
     /// most one of <c>Path</c>, <c>Source</c> and <c>Data</c>. Default: none.

@@ -4,6 +4,7 @@ using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Serving;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Api.Jobs;
@@ -57,7 +58,7 @@ internal sealed class ResultEndpoint(JobErrorHandler errors, JobViewReader views
             context.Response.StatusCode = StatusCodes.Status304NotModified;
             return null;
         }
-        var range = ResultRange.Read(context.Request, result);
+        var range = RequestedRange.Read(context.Request, result.Tag, result.Bytes);
         if (range.IsUnsatisfiable)
         {
             context.Response.Headers.ContentRange = new ContentRangeHeaderValue(result.Bytes).ToString();
@@ -67,7 +68,7 @@ internal sealed class ResultEndpoint(JobErrorHandler errors, JobViewReader views
         return await SendAsync(context, result, range);
     }
 
-    private async Task<Problem?> SendAsync(HttpContext context, JobResult result, ResultRange range)
+    private async Task<Problem?> SendAsync(HttpContext context, JobResult result, RequestedRange range)
     {
         var response = context.Response;
         if (HttpMethods.IsHead(context.Request.Method))
@@ -90,7 +91,7 @@ internal sealed class ResultEndpoint(JobErrorHandler errors, JobViewReader views
         return null;
     }
 
-    private static void SetContentHeaders(HttpResponse response, JobResult result, ResultRange range)
+    private static void SetContentHeaders(HttpResponse response, JobResult result, RequestedRange range)
     {
         response.ContentType = result.Format.MediaType();
         response.ContentLength = range.Bytes?.Length ?? result.Bytes;

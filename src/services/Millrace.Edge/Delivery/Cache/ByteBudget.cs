@@ -1,11 +1,11 @@
 namespace Millrace.Edge.Delivery.Cache;
 
-/// <summary>Bytes of which a number may be held at once. Safe for any number of threads.</summary>
+/// <summary>Limits the number of bytes in use at one time. Thread-safe.</summary>
 internal sealed class ByteBudget(long max)
 {
     private long _taken;
 
-    /// <summary>Takes some, unless that is too many.</summary>
+    /// <summary>Reserves bytes. Returns false if that would exceed the limit.</summary>
     public bool TryTake(long bytes)
     {
         if (Interlocked.Add(ref _taken, bytes) <= max) return true;
@@ -13,6 +13,5 @@ internal sealed class ByteBudget(long max)
         return false;
     }
 
-    /// <summary>Gives them back.</summary>
     public void Release(long bytes) => Interlocked.Add(ref _taken, -bytes);
 }

@@ -1,90 +1,103 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 
 namespace Millrace.Edge.Delivery.Cache;
 
 /// <summary>
-/// The folder with the pictures' files. A file is written aside and moved into its place, and never changed there.
-/// Changed by one thread at a time; what it throws is the disk's.
+/// The directory of cache files and its index. A file is written under a temporary name, renamed, and never modified.
+/// Only one thread at a time may call <see cref="CleanUp"/> and <see cref="Write(CacheLease, CacheEntry)"/>. I/O errors
+/// are thrown to the caller.
 /// </summary>
-internal sealed class CacheDirectory(ImageCacheOptions options, CacheIndex index, TimeProvider time)
+internal sealed class CacheDirectory
 {
     private const string TemporarySuffix = ".new";
 
-    private static readonly EnumerationOptions Below = new()
+    private static readonly EnumerationOptions Subdirectories = new()
     {
         RecurseSubdirectories = true,
         MaxRecursionDepth = 1,
         IgnoreInaccessible = false,
     };
 
-    private readonly string _path = options.IsOn ? Path.GetFullPath(options.Folder) : "";
-    private bool _isLoaded;
+    private readonly ImageCacheOptions _options;
+    private readonly PurgeLog _purges;
+    private readonly TimeProvider _time;
+    private readonly string _path;
+    private readonly ConcurrentQueue<CacheFileInfo> _obsolete = new();
+    private volatile bool _isLoaded;
     private long _stamp;
 
-    /// <summary>Reads one; from any thread.</summary>
-    /// <param name="stored">Which.</param>
-    /// <param name="release">Called once its bytes are given back; not where this throws.</param>
-    public CacheEntry Read(CacheFileInfo stored, Action release) => CacheFile.Read(GetPath(stored), stored, release);
+    public CacheDirectory(ImageCacheOptions options, PurgeLog purges, TimeProvider time)
+    {
+        (_options, _purges, _time) = (options, purges, time);
+        _path = options.IsOn ? Path.GetFullPath(options.Folder) : "";
+        Index = new(_obsolete.Enqueue);
+    }
 
-    /// <summary>Finds those of an earlier process, by their names; deletes what is to go.</summary>
+    /// <summary>The files that can be served. <see cref="CleanUp"/> deletes the files of removed entries.</summary>
+    public CacheIndex<UInt128, CacheFileInfo> Index { get; }
+
+    /// <summary>Whether the index includes the files that earlier processes wrote.</summary>
+    public bool IsLoaded => _isLoaded;
+
+    /// <summary>Whether any file of a removed entry has not been deleted yet.</summary>
+    public bool HasObsoleteFiles => !_obsolete.IsEmpty;
+
+    /// <summary>Whether other data has left less than <see cref="ImageCacheOptions.FreeBytesMin"/> free.</summary>
+    public bool IsOutOfSpace { get; private set; }
+
+    /// <inheritdoc cref="CacheFile.Read(string, CacheFileInfo, Action)"/>
+    public CacheEntry Read(CacheFileInfo file, Action release) => CacheFile.Read(GetPath(file), file, release);
+
+    /// <summary>Loads the index if necessary, enforces the size limits, and deletes obsolete files.</summary>
     public void CleanUp()
     {
         if (!_isLoaded) Load();
-        EnsureCapacity(0);
+        TryMakeRoom(0);
     }
 
-    /// <summary>Writes one, in the place of an older one, and of others if there is no room.</summary>
-    public void Write(ImageKey key, CacheEntry picture)
+    /// <summary>Writes an entry, unless there is no room for it or its lease is revoked.</summary>
+    public void Write(CacheLease lease, CacheEntry entry)
     {
-        CleanUp();
-        var head = CacheFile.SerializeHeader(CacheFileInfo.HashKey(key), picture);
-        _stamp = Math.Max(_stamp + 1, time.GetUtcNow().UtcTicks);
-        var stored = CacheFileInfo.Create(key, picture.Tags, _stamp, head.Length + picture.Image.Bytes.Length);
-        if (!EnsureCapacity(stored.Bytes)) return;
-        var (path, aside) = (GetPath(stored), GetTemporaryPath(_stamp));
+        if (!_isLoaded) Load();
+        var header = CacheFile.SerializeHeader(lease.Key, entry);
+        _stamp = Math.Max(_stamp + 1, _time.GetUtcNow().UtcTicks);
+        var file = new CacheFileInfo(_stamp, lease.Key, lease.Labels, header.Length + entry.Image.Bytes.Length);
+        if (lease.IsRevoked || !TryMakeRoom(file.DiskBytes)) return;
+        WriteAtomically(file, [header, entry.Image.Bytes]);
+        if (!_purges.TryCommit(lease, () => Add(file))) _obsolete.Enqueue(file);
+        DeleteObsolete();
+    }
+
+    private void Add(CacheFileInfo file) => Index.Set(file.Key, file, file.Labels, file.DiskBytes);
+
+    // The cache shrinks when other data fills the disk.
+    private bool TryMakeRoom(long bytes)
+    {
+        DeleteObsolete();
+        var available = Index.Bytes + new DriveInfo(_path).AvailableFreeSpace - _options.FreeBytesMin;
+        var limit = Math.Min(_options.BytesMax, available) - bytes;
+        Index.Trim(limit);
+        DeleteObsolete();
+        IsOutOfSpace = available < bytes;
+        return limit >= 0;
+    }
+
+    private void WriteAtomically(CacheFileInfo file, IReadOnlyList<ReadOnlyMemory<byte>> parts)
+    {
+        var path = GetPath(file);
+        var temporary = Path.Combine(_path, file.Stamp.ToString("x16", CultureInfo.InvariantCulture) + TemporarySuffix);
         try
         {
-            Write(aside, [head, picture.Image.Bytes]);
+            Write(temporary, parts);
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            File.Move(aside, path);
+            File.Move(temporary, path);
         }
         catch
         {
-            File.Delete(aside);
+            File.Delete(temporary);
             throw;
         }
-        index.Add(stored);
-        index.DeleteEvicted(Delete);
-    }
-
-    /// <summary>Deletes those of a tenant, of one source or with one tag where these are named.</summary>
-    /// <returns>How many.</returns>
-    public int Purge(string tenant, string? source, string? tag)
-    {
-        CleanUp();
-        var whose = CacheFileInfo.HashTenant(tenant);
-        ulong? ofSource = source is null ? null : CacheFileInfo.HashSource(tenant, source);
-        ulong? withTag = tag is null ? null : CacheFileInfo.HashTag(tenant, tag);
-        var purged = index.All.Where(stored => stored.Tenant == whose
-            && (ofSource is null || stored.Source == ofSource)
-            && (withTag is not { } wanted || stored.Tags.Contains(wanted))).ToList();
-        purged.ForEach(index.Remove);
-        index.DeleteEvicted(Delete);
-        return purged.Count;
-    }
-
-    // Others who fill the disk go first: it is theirs as much.
-    private bool EnsureCapacity(long bytes)
-    {
-        index.DeleteEvicted(Delete);
-        var free = new DriveInfo(_path).AvailableFreeSpace - options.FreeBytesMin;
-        var max = Math.Min(options.BytesMax, index.Bytes + free);
-        while (index.Bytes + bytes > max)
-        {
-            if (!index.Trim()) return false;
-            index.DeleteEvicted(Delete);
-        }
-        return true;
     }
 
     private static void Write(string path, IReadOnlyList<ReadOnlyMemory<byte>> parts)
@@ -96,7 +109,7 @@ internal sealed class CacheDirectory(ImageCacheOptions options, CacheIndex index
         }
         catch (ArgumentOutOfRangeException exception)
         {
-            // So .NET tells that the disk, or a limit, takes no file of this size.
+            // .NET reports EFBIG as an ArgumentOutOfRangeException.
             throw new IOException("The file exceeds the size limit of the file system or the process.", exception);
         }
     }
@@ -105,33 +118,35 @@ internal sealed class CacheDirectory(ImageCacheOptions options, CacheIndex index
     {
         Directory.CreateDirectory(_path);
         var found = new List<CacheFileInfo>();
-        foreach (var file in new DirectoryInfo(_path).EnumerateFiles("*", Below))
+        foreach (var file in new DirectoryInfo(_path).EnumerateFiles("*", Subdirectories))
         {
-            if (CacheFileInfo.Read(file.Name, file.Length) is { } stored) found.Add(stored);
+            if (CacheFileInfo.Parse(file.Name, file.Length) is { } stored) found.Add(stored);
             else if (IsTemporary(file.Name)) file.Delete();
         }
-        // The latest of a key stays, and is the last to go for others.
-        foreach (var stored in found.OrderBy(stored => stored.Stamp)) index.Add(stored);
+        // If a crash left two files with the same key, the newer one replaces the older one.
+        foreach (var file in found.OrderBy(file => file.Stamp)) Add(file);
         _isLoaded = true;
     }
 
     private static bool IsTemporary(string name) => name.EndsWith(TemporarySuffix, StringComparison.Ordinal)
         && long.TryParse(name[..^TemporarySuffix.Length], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out _);
 
-    private string GetTemporaryPath(long stamp) =>
-        Path.Combine(_path, stamp.ToString("x16", CultureInfo.InvariantCulture) + TemporarySuffix);
+    private string GetPath(CacheFileInfo file) => Path.Combine(_path, file.Path);
 
-    private string GetPath(CacheFileInfo stored) => Path.Combine(_path, stored.Path);
-
-    private void Delete(CacheFileInfo stored)
+    // If a deletion fails, the file stays in the queue for the next attempt.
+    private void DeleteObsolete()
     {
-        try
+        while (_obsolete.TryPeek(out var file))
         {
-            File.Delete(GetPath(stored));
-        }
-        catch (DirectoryNotFoundException)
-        {
-            // Somebody has emptied the folder, as they may.
+            try
+            {
+                File.Delete(GetPath(file));
+            }
+            catch (DirectoryNotFoundException)
+            {
+                // Operators may empty the cache directory at any time.
+            }
+            _obsolete.TryDequeue(out _);
         }
     }
 }

@@ -3,35 +3,34 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Delivery.Cache;
 
 /// <summary>
-/// A picture as bytes of a file: SHA-256 of all that follows, length of the head, head as JSON, image.
+/// The stored form of a cache entry: the SHA-256 hash of the rest, the header length, a JSON header, and the image.
 /// </summary>
 internal static class CacheFile
 {
-    private const int Begin = SHA256.HashSizeInBytes + sizeof(int);
+    private const int HeaderOffset = SHA256.HashSizeInBytes + sizeof(int);
 
-    /// <summary>All before the image.</summary>
-    public static byte[] SerializeHeader(UInt128 key, CacheEntry picture)
+    /// <summary>Returns the bytes that precede the image.</summary>
+    public static byte[] SerializeHeader(UInt128 key, CacheEntry entry)
     {
-        var image = picture.Image;
+        var image = entry.Image;
         var head = JsonSerializer.SerializeToUtf8Bytes(
             new CacheFileHeader(
-                key, picture.Tag, image.Format, image.Width, image.Height, image.Frames, image.Source,
-                picture.SourceBytes, picture.Source)
+                key, entry.ETag, image.Format, image.Width, image.Height, image.Frames, image.Source,
+                entry.SourceBytes, entry.Source)
             {
-                Tags = picture.Tags,
+                Build = entry.Build,
                 IsDamaged = image.IsDamaged,
             },
             CacheFileJsonContext.Default.CacheFileHeader);
-        var begin = new byte[Begin + head.Length];
+        var begin = new byte[HeaderOffset + head.Length];
         BinaryPrimitives.WriteInt32LittleEndian(begin.AsSpan(SHA256.HashSizeInBytes), head.Length);
-        head.CopyTo(begin, Begin);
+        head.CopyTo(begin, HeaderOffset);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         hash.AppendData(begin.AsSpan(SHA256.HashSizeInBytes));
         hash.AppendData(image.Bytes.Span);
@@ -39,18 +38,16 @@ internal static class CacheFile
         return begin;
     }
 
-    /// <summary>Reads a picture.</summary>
-    /// <param name="path">Its file.</param>
-    /// <param name="stored">What is expected there.</param>
-    /// <param name="release">Called once its bytes are given back; not where this throws.</param>
-    /// <exception cref="InvalidDataException">It is damaged, or another.</exception>
-    /// <exception cref="IOException">It cannot be read.</exception>
+    /// <summary>Reads an entry from a file.</summary>
+    /// <param name="release">Called when the entry is disposed. Not called if this method throws.</param>
+    /// <exception cref="InvalidDataException">The data is corrupt or has a different key.</exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
     public static CacheEntry Read(string path, CacheFileInfo stored, Action release)
     {
-        if (stored.Bytes > Array.MaxLength) throw Damaged();
+        if (stored.Bytes > Array.MaxLength) throw Corrupt();
         var length = (int)stored.Bytes;
         var buffer = ArrayPool<byte>.Shared.Rent(length);
-        CacheEntry? picture = null;
+        CacheEntry? entry = null;
         try
         {
             using (var file = File.OpenHandle(path))
@@ -58,11 +55,11 @@ internal static class CacheFile
                 for (var read = 0; read < length;)
                 {
                     var count = RandomAccess.Read(file, buffer.AsSpan(read, length - read), read);
-                    if (count == 0) throw Damaged();
+                    if (count == 0) throw Corrupt();
                     read += count;
                 }
             }
-            return picture = Read(buffer.AsMemory(0, length), stored.Key, () =>
+            return entry = Read(buffer.AsMemory(0, length), stored.Key, () =>
             {
                 ArrayPool<byte>.Shared.Return(buffer);
                 release();
@@ -70,15 +67,13 @@ internal static class CacheFile
         }
         finally
         {
-            if (picture is null) ArrayPool<byte>.Shared.Return(buffer);
+            if (entry is null) ArrayPool<byte>.Shared.Return(buffer);
         }
     }
 
-    /// <summary>Reads a picture that is in memory.</summary>
-    /// <param name="file">All of it; becomes the picture's.</param>
-    /// <param name="key">Of the picture that is expected.</param>
-    /// <param name="release">Called once its bytes are given back; not where this throws.</param>
-    /// <exception cref="InvalidDataException">It is damaged, or another.</exception>
+    /// <summary>Parses an entry, which then references <paramref name="file"/>.</summary>
+    /// <param name="release">Called when the entry is disposed. Not called if this method throws.</param>
+    /// <exception cref="InvalidDataException">The data is corrupt or has a different key.</exception>
     public static CacheEntry Read(ReadOnlyMemory<byte> file, UInt128 key, Action release)
     {
         var (head, begin) = Check(file.Span, key);
@@ -87,47 +82,47 @@ internal static class CacheFile
         {
             IsDamaged = head.IsDamaged,
         };
-        return new(image, head.Tag, head.SourceBytes, head.Source) { Tags = head.Tags ?? [] };
+        return new(image, head.Tag, head.SourceBytes, head.Source, head.Build);
     }
 
-    private static (CacheFileHeader Head, int Begin) Check(ReadOnlySpan<byte> file, UInt128 key)
+    private static (CacheFileHeader Head, int ImageOffset) Check(ReadOnlySpan<byte> file, UInt128 key)
     {
-        if (file.Length < Begin || !SHA256.HashData(file[SHA256.HashSizeInBytes..]).AsSpan()
+        if (file.Length < HeaderOffset || !SHA256.HashData(file[SHA256.HashSizeInBytes..]).AsSpan()
             .SequenceEqual(file[..SHA256.HashSizeInBytes]))
         {
-            throw Damaged();
+            throw Corrupt();
         }
         var length = BinaryPrimitives.ReadInt32LittleEndian(file[SHA256.HashSizeInBytes..]);
-        if (length < 0 || length > file.Length - Begin) throw Damaged();
+        if (length < 0 || length > file.Length - HeaderOffset) throw Corrupt();
         try
         {
             var head = JsonSerializer.Deserialize(
-                file.Slice(Begin, length), CacheFileJsonContext.Default.CacheFileHeader);
-            return head?.Key == key ? (head, Begin + length) : throw Damaged();
+                file.Slice(HeaderOffset, length), CacheFileJsonContext.Default.CacheFileHeader);
+            return head?.Key == key ? (head, HeaderOffset + length) : throw Corrupt();
         }
         catch (JsonException exception)
         {
-            // Whole, and of a release that wrote it otherwise.
+            // The checksum is correct, so another release wrote the file.
             throw new InvalidDataException("The cache file has an incompatible format.", exception);
         }
     }
 
-    private static InvalidDataException Damaged() => new("The cache file is corrupt.");
+    private static InvalidDataException Corrupt() => new("The cache file is corrupt.");
 }
 
-/// <summary>What stands before an image.</summary>
+/// <summary>The JSON header of a cache file. The property names are part of the stored format.</summary>
 internal sealed record CacheFileHeader(
     UInt128 Key, string Tag, ImageFormat Format, int Width, int Height, int Frames, ImageHeader Found,
     long SourceBytes, KnownSource Source)
 {
-    /// <summary>As <see cref="CacheEntry.Tags"/>; null in files that have none.</summary>
-    public IReadOnlyList<ulong>? Tags { get; init; }
+    /// <inheritdoc cref="CacheEntry.Build"/>
+    public string? Build { get; init; }
 
-    /// <summary>As <see cref="ConvertedImage.IsDamaged"/>; false in files of before.</summary>
+    /// <inheritdoc cref="ConvertedImage.IsDamaged"/>
     public bool IsDamaged { get; init; }
 }
 
-/// <summary>Its form. Formats stand by name, as their numbers may change.</summary>
+/// <summary>Serializes formats by name, because their numeric values can change.</summary>
 [JsonSourceGenerationOptions(
     UseStringEnumConverter = true, IgnoreReadOnlyProperties = true, RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]

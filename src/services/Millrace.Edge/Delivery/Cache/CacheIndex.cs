@@ -1,76 +1,123 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.CodeAnalysis;
-using BitFaster.Caching;
-using BitFaster.Caching.Lfu;
-using BitFaster.Caching.Scheduler;
 
 namespace Millrace.Edge.Delivery.Cache;
 
 /// <summary>
-/// Which pictures there are, and which go for others (W-TinyLFU: those that are asked for seldom). Found from any
-/// thread; changed by one at a time, but for <see cref="Remove"/>.
+/// A map whose entries have a size and purge labels. Eviction follows the SIEVE algorithm: a cursor moves from old
+/// entries to new ones, decrements their read counts, and removes the first entry whose count is already zero. Reads
+/// take no lock. Thread-safe.
 /// </summary>
-internal sealed class CacheIndex
+/// <param name="removed">Called for each value that is replaced, removed or evicted, while the lock is held.</param>
+internal sealed class CacheIndex<TKey, TValue>(Action<TValue>? removed = null)
+    where TKey : notnull
+    where TValue : class
 {
-    // Fewer would not be told apart by how often they are asked for.
-    private const int EntriesMin = 128;
-    private const int EntriesMax = 1_000_000;
+    private const int ReadsMax = 7;
 
-    // The library counts pictures, not bytes: one for so many bytes, so that bytes run out first.
-    private const int SmallBytes = 16 * 1024;
-
-    private readonly ICache<UInt128, CacheFileInfo> _entries;
-    private readonly ConcurrentQueue<CacheFileInfo> _evicted = new();
+    private readonly Lock _lock = new();
+    private readonly ConcurrentDictionary<TKey, LinkedListNode<Item>> _byKey = new();
+    private readonly Dictionary<ulong, HashSet<TKey>> _bySource = [];
+    private readonly LinkedList<Item> _byAge = [];
+    private LinkedListNode<Item>? _cursor;
     private long _bytes;
 
-    public CacheIndex(long bytesMax)
-    {
-        _entries = new ConcurrentLfuBuilder<UInt128, CacheFileInfo>()
-            .WithCapacity((int)Math.Clamp(bytesMax / SmallBytes, EntriesMin, EntriesMax))
-            .WithScheduler(new ForegroundScheduler())
-            .WithEvents()
-            .Build();
-        _entries.Events.Value!.ItemRemoved += (_, removed) => _evicted.Enqueue(removed.Value!);
-        _entries.Events.Value!.ItemUpdated += (_, updated) => _evicted.Enqueue(updated.OldValue!);
-    }
-
-    /// <summary>Bytes of all whose files are there.</summary>
+    /// <summary>The total size of the entries.</summary>
     public long Bytes => Interlocked.Read(ref _bytes);
 
-    /// <summary>All that can be found.</summary>
-    public IEnumerable<CacheFileInfo> All => _entries.Select(each => each.Value);
+    /// <summary>The hashes of the tenants that have entries.</summary>
+    public IEnumerable<ulong> Tenants => _byKey.Select(pair => pair.Value.Value.Labels.Tenant).Distinct();
 
-    /// <summary>Finds one.</summary>
-    public bool TryFind(UInt128 key, [MaybeNullWhen(false)] out CacheFileInfo stored) =>
-        _entries.TryGet(key, out stored);
-
-    /// <summary>Adds one whose file is there, in the place of an older one: at any time one of them is found.</summary>
-    public void Add(CacheFileInfo stored)
+    public bool ContainsSource(ulong source)
     {
-        Interlocked.Add(ref _bytes, stored.Bytes);
-        _entries.AddOrUpdate(stored.Key, stored);
+        lock (_lock) return _bySource.ContainsKey(source);
     }
 
-    /// <summary>It is found no more, and its file is to be deleted.</summary>
-    public void Remove(CacheFileInfo stored) =>
-        _entries.TryRemove(new KeyValuePair<UInt128, CacheFileInfo>(stored.Key, stored));
-
-    /// <summary>Lets the one go that is needed least; false: there is none.</summary>
-    public bool Trim()
+    public TValue? Find(TKey key)
     {
-        _entries.Policy.Eviction.Value!.Trim(1);
-        return !_evicted.IsEmpty;
+        if (!_byKey.TryGetValue(key, out var node)) return null;
+        if (node.Value.Reads < ReadsMax) node.Value.Reads++;
+        return node.Value.Value;
     }
 
-    /// <summary>Deletes the files of those that are found no more.</summary>
-    /// <param name="delete">Does it; what it throws leaves the file to the next time.</param>
-    public void DeleteEvicted(Action<CacheFileInfo> delete)
+    /// <summary>Adds or replaces an entry. A concurrent read finds either the old value or the new one.</summary>
+    public void Set(TKey key, TValue value, CacheLabels labels, long bytes)
     {
-        while (_evicted.TryPeek(out var stored))
+        lock (_lock)
         {
-            delete(stored);
-            _evicted.TryDequeue(out _);
-            Interlocked.Add(ref _bytes, -stored.Bytes);
+            var old = _byKey.GetValueOrDefault(key);
+            _byKey[key] = _byAge.AddLast(new Item(key, value, labels, bytes) { Reads = old?.Value.Reads ?? 0 });
+            if (old is not null) Unlink(old);
+            if (!_bySource.TryGetValue(labels.Source, out var keys)) _bySource[labels.Source] = keys = [];
+            keys.Add(key);
+            Interlocked.Add(ref _bytes, bytes);
         }
+    }
+
+    /// <summary>Removes an entry.</summary>
+    /// <param name="expected">If not null, the entry is removed only if it still has this value.</param>
+    public void Remove(TKey key, TValue? expected = null)
+    {
+        lock (_lock)
+        {
+            if (_byKey.TryGetValue(key, out var node) && (expected is null || node.Value.Value == expected))
+                Remove(node);
+        }
+    }
+
+    /// <summary>
+    /// Removes the matching entries and returns their keys. Only a filter without a source scans them all.
+    /// </summary>
+    public IReadOnlyList<TKey> Purge(PurgeFilter filter)
+    {
+        var candidates = filter.Sources.Count == 0 ? _byKey.Select(pair => pair.Value) : FindBySource(filter.Sources);
+        List<Item> matches = [.. candidates.Select(node => node.Value).Where(item => filter.Matches(item.Labels))];
+        foreach (var item in matches) Remove(item.Key, item.Value);
+        return [.. matches.Select(item => item.Key)];
+    }
+
+    /// <summary>Evicts entries until their total size is at most <paramref name="bytesMax"/> or none is left.</summary>
+    public void Trim(long bytesMax)
+    {
+        lock (_lock)
+        {
+            while (_bytes > bytesMax && (_cursor ?? _byAge.First) is { } node)
+            {
+                _cursor = node.Next;
+                if (node.Value.Reads > 0) node.Value.Reads--;
+                else Remove(node);
+            }
+        }
+    }
+
+    private List<LinkedListNode<Item>> FindBySource(IReadOnlyList<ulong> sources)
+    {
+        lock (_lock)
+        {
+            return [.. sources.SelectMany(source => _bySource.GetValueOrDefault(source) ?? []).Select(
+                key => _byKey[key])];
+        }
+    }
+
+    private void Remove(LinkedListNode<Item> node)
+    {
+        _byKey.TryRemove(node.Value.Key, out _);
+        Unlink(node);
+    }
+
+    private void Unlink(LinkedListNode<Item> node)
+    {
+        var item = node.Value;
+        if (_cursor == node) _cursor = node.Next;
+        _byAge.Remove(node);
+        var keys = _bySource[item.Labels.Source];
+        if (keys.Remove(item.Key) && keys.Count == 0) _bySource.Remove(item.Labels.Source);
+        Interlocked.Add(ref _bytes, -item.Bytes);
+        removed?.Invoke(item.Value);
+    }
+
+    private sealed record Item(TKey Key, TValue Value, CacheLabels Labels, long Bytes)
+    {
+        /// <summary>An approximate count, because concurrent updates are not synchronized.</summary>
+        public int Reads { get; set; }
     }
 }

@@ -1,7 +1,7 @@
 namespace Millrace.Edge.Delivery.Cache;
 
 /// <summary>
-/// Threads that wait for the disk, so that no thread of the pool does: a disk that hangs holds up these alone.
+/// Runs blocking disk I/O on dedicated threads, so that a hanging disk cannot exhaust the thread pool.
 /// </summary>
 internal sealed class DiskQueue : IDisposable
 {
@@ -22,9 +22,9 @@ internal sealed class DiskQueue : IDisposable
         }
     }
 
-    /// <summary>Has it done some time; false: too much waits, and it will not be.</summary>
-    /// <param name="work">Throws nothing.</param>
-    /// <param name="waitingMax">How much may wait before it.</param>
+    /// <summary>Queues an action. Returns false if the queue is full or disposed.</summary>
+    /// <param name="work">An action that does not throw.</param>
+    /// <param name="waitingMax">The queue length at which the action is rejected.</param>
     public bool TryAdd(Action work, int waitingMax)
     {
         lock (_waiting)
@@ -36,7 +36,7 @@ internal sealed class DiskQueue : IDisposable
         }
     }
 
-    /// <summary>Does what waits, and ends; does not wait for long for a disk that hangs.</summary>
+    /// <summary>Runs the queued actions and stops the threads, with a timeout in case the disk hangs.</summary>
     public void Dispose()
     {
         lock (_waiting)

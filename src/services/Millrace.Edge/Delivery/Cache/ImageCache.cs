@@ -5,294 +5,122 @@ using Microsoft.Extensions.Options;
 namespace Millrace.Edge.Delivery.Cache;
 
 /// <summary>
-/// Keeps pictures that were made on the edge's own disk, to be answered again without place or kernel, and finds those
-/// that other edges share. Whatever is wrong with the disk, a picture is made as if there were no cache: reads are
-/// waited for shortly, writes never. What is there outlives the process, however it ends. Safe for any number of
-/// threads.
+/// The result cache, with three tiers: memory, the edge's disk, and the region's object store. A failing tier only
+/// causes misses. Thread-safe.
 /// </summary>
-internal sealed partial class ImageCache : IDisposable
+internal sealed class ImageCache : IDisposable
 {
-    private const int Readers = 4;
-    private const int ReadsMax = 256;
-    private const int OffersMax = 64;
+    // A request for a deleted source waits this long for each tier to delete the source's entries.
+    private static readonly TimeSpan InvalidationTimeout = TimeSpan.FromMilliseconds(500);
 
-    // Purges stand behind offers, and find room when these do not.
-    private const int WritesMax = 2 * OffersMax;
-
-    // Answers to slow clients hold what was read, and offers what was made.
-    private const long ReadBytesMax = 256L << 20;
-    private const long OfferedBytesMax = 64L << 20;
-
-    // One picture takes no more than this part of all room.
-    private const int LargestPart = 16;
-
-    private readonly ImageCacheOptions _options;
-    private readonly TimeProvider _time;
-    private readonly ILogger<ImageCache> _log;
-    private readonly CacheIndex _index;
+    private readonly PurgeLog _purges = new();
     private readonly MemoryImageCache _memory;
-    private readonly PendingCacheWrites _pending = new();
-    private readonly CacheDirectory _directory;
-    private readonly DiskQueue _reads;
-    private readonly DiskQueue _writes;
-    private readonly DiskBackoff _readBackoff;
-    private readonly DiskBackoff _writeBackoff;
-    private readonly ByteBudget _read = new(ReadBytesMax);
-    private readonly ByteBudget _offered = new(OfferedBytesMax);
+    private readonly DiskImageCache _disk;
     private readonly SharedImageCache? _shared;
-    private int _purges;
 
     public ImageCache(
         IOptions<ImageCacheOptions> options, IMeterFactory meters, TimeProvider time, ILogger<ImageCache> log,
         SharedImageCache? shared = null)
     {
-        (_options, _time, _log, _shared) = (options.Value, time, log, shared);
-        _index = new CacheIndex(_options.IsOn ? _options.BytesMax : 0);
-        _memory = new MemoryImageCache(_options.MemoryBytesMax);
-        _directory = new CacheDirectory(_options, _index, time);
-        (_readBackoff, _writeBackoff) = (new DiskBackoff(failuresMax: 3, time), new DiskBackoff(failuresMax: 1, time));
-        _reads = new DiskQueue("image cache, reads", _options.IsOn ? Readers : 0);
-        _writes = new DiskQueue("image cache, writes", _options.IsOn ? 1 : 0);
-        _writes.TryAdd(() => TryModifyDisk(_directory.CleanUp), WritesMax);
+        var settings = options.Value;
+        _memory = new MemoryImageCache(settings.IsOn ? settings.MemoryBytesMax : 0, _purges);
+        _disk = new DiskImageCache(settings, _purges, time, log);
+        _shared = shared;
+        Sources = new KnownSources(_purges);
+        Watermarks = new WatermarkCache(_purges);
         meters.Create("Millrace.Edge").CreateObservableUpDownCounter(
-            "millrace.pictures.cache.size", () => _index.Bytes, "By", "Total size of the images in the disk cache.");
+            "millrace.pictures.cache.size", () => _disk.Bytes, "By", "Total size of the images in the disk cache.");
+    }
+
+    public KnownSources Sources { get; }
+
+    public WatermarkCache Watermarks { get; }
+
+    /// <inheritdoc cref="PurgeLog.Begin"/>
+    public CacheLease Begin(UInt128 key, CacheLabels labels) => _purges.Begin(key, labels);
+
+    /// <summary>Looks in the memory tier only. The caller must dispose the entry.</summary>
+    public CacheEntry? FindInMemory(UInt128 key)
+    {
+        var entry = _memory.Find(key);
+        if (entry is not null) _disk.Touch(key);
+        return entry;
+    }
+
+    /// <summary>Looks in all tiers, and copies a hit to the faster ones. The caller must dispose the entry.</summary>
+    public async Task<CacheEntry?> FindAsync(CacheLease lease)
+    {
+        if (FindInMemory(lease.Key) is { } inMemory) return inMemory;
+        var entry = await _disk.FindAsync(lease.Key);
+        if (entry is null && _shared is not null && (entry = await _shared.FindAsync(lease)) is not null)
+            _disk.Store(lease, entry);
+        if (entry is not null) _memory.Store(lease, entry);
+        return entry;
+    }
+
+    /// <summary>Stores an entry if its origin allows that. The caller keeps ownership of the entry.</summary>
+    public void Store(CacheLease lease, CacheEntry entry)
+    {
+        if (lease.IsRevoked || !CacheDirectives.Parse(entry.Source.Version.CacheControl).IsStorable) return;
+        _memory.Store(lease, entry);
+        _disk.Store(lease, entry);
+        _shared?.Store(lease, entry);
+    }
+
+    /// <inheritdoc cref="DiskImageCache.FlushAsync"/>
+    public Task<bool> FlushAsync() => _disk.FlushAsync();
+
+    /// <summary>Returns the hashes of the tenants that have entries in memory or on disk.</summary>
+    public HashSet<ulong> GetTenants() => [.. _memory.Tenants, .. _disk.Tenants];
+
+    /// <summary>Returns whether any variant of the source is in memory or on disk.</summary>
+    public bool Contains(CacheLabels labels) =>
+        _memory.ContainsSource(labels.Source) || _disk.ContainsSource(labels.Source);
+
+    /// <summary>Removes a tenant's entries, and prevents matching work in progress from storing its results.</summary>
+    /// <param name="source">The source whose entries are removed, or null for all sources.</param>
+    /// <param name="tag">The tag that the entries must have, or null for all entries.</param>
+    /// <returns>The number of local and shared entries removed, or null if some could not be deleted.</returns>
+    public Task<int?> PurgeAsync(string tenant, string? source, string? tag) =>
+        PurgeAsync(PurgeFilter.Create(tenant, source, tag));
+
+    /// <inheritdoc cref="PurgeAsync(string, string, string)"/>
+    public async Task<int?> PurgeAsync(PurgeFilter filter)
+    {
+        _shared?.Bypass(filter);
+        var local = await PurgeLocalAsync(filter, FailureBackoff.Length);
+        return local + (_shared is null ? 0 : await _shared.PurgeAsync(filter));
     }
 
     /// <summary>
-    /// How often something was purged: a picture whose source was looked at before the last time is not kept.
+    /// Removes all variants of a source that was deleted or may no longer be cached. The files are deleted too, so the
+    /// variants do not return after a restart.
     /// </summary>
-    public int Purges => Volatile.Read(ref _purges);
-
-    /// <summary>
-    /// The picture that was made last for a key, from whatever its source was then; null: there is none, or the disk
-    /// is too slow. The receiver disposes it.
-    /// </summary>
-    public async Task<CacheEntry?> FindAsync(ImageKey key)
+    public Task InvalidateAsync(CacheLabels labels)
     {
-        var purges = Purges;
-        if ((FindInMemory(key) ?? await FindOnDiskAsync(key)) is { } here) return here;
-        if (_shared is null || await _shared.FindAsync(key) is not { } found) return null;
-        Store(key, found, purges);
-        return found;
+        var filter = new PurgeFilter(labels.Tenant, [labels.Source], null);
+        return Task.WhenAll(
+            PurgeLocalAsync(filter, InvalidationTimeout),
+            _shared?.InvalidateAsync(filter, InvalidationTimeout) ?? Task.CompletedTask);
     }
 
-    /// <summary>As <see cref="FindAsync"/>, of those that need not be read from anywhere.</summary>
-    public CacheEntry? FindInMemory(ImageKey key)
+    public void Dispose() => _disk.Dispose();
+
+    private async Task<int?> PurgeLocalAsync(PurgeFilter filter, TimeSpan timeout)
     {
-        var hash = CacheFileInfo.HashKey(key);
-        return _pending.Find(hash) ?? (_index.TryFind(hash, out var stored) ? _memory.Find(stored) : null);
+        _purges.Add(filter);
+        var inMemory = PurgeMemory(filter);
+        var onDisk = await _disk.PurgeAsync(filter, timeout);
+        // Work that started during the purge may have read an entry before it was removed, and copied it to memory.
+        _purges.Add(filter);
+        PurgeMemory(filter);
+        return onDisk?.Union(inMemory).Count();
     }
 
-    private async Task<CacheEntry?> FindOnDiskAsync(ImageKey key)
+    private IReadOnlyList<UInt128> PurgeMemory(PurgeFilter filter)
     {
-        if (!_options.IsOn || _readBackoff.IsActive || !_index.TryFind(CacheFileInfo.HashKey(key), out var stored))
-            return null;
-        var found = new TaskCompletionSource<CacheEntry?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var isBegun = _reads.TryAdd(
-            () =>
-            {
-                var picture = ReadLatest(stored);
-                if (!found.TrySetResult(picture)) picture?.Dispose();
-            },
-            ReadsMax);
-        if (!isBegun) return null;
-        try
-        {
-            return await found.Task.WaitAsync(_options.ReadTimeout, _time);
-        }
-        catch (TimeoutException)
-        {
-            // Whoever comes second has it: the thread gives it back then.
-            return found.TrySetResult(null) ? null : await found.Task;
-        }
+        Sources.Purge(filter);
+        Watermarks.Purge(filter);
+        return _memory.Purge(filter);
     }
-
-    /// <summary>Offers a picture that was just made; returns at once.</summary>
-    /// <param name="key">What it answers.</param>
-    /// <param name="picture">Valid until this returns.</param>
-    /// <param name="purges">What <see cref="Purges"/> was before its source was looked at.</param>
-    public void Offer(ImageKey key, CacheEntry picture, int purges)
-    {
-        if (picture.Tags.Count > CacheFileInfo.TagsMax || !CacheFreshness.IsCacheable(picture.Source.Version)) return;
-        Store(key, picture, purges);
-        _shared?.Offer(key, picture, () => purges != Purges);
-    }
-
-    private void Store(ImageKey key, CacheEntry picture, int purges)
-    {
-        var bytes = picture.Image.Bytes.Length;
-        if (!_options.IsOn || _writeBackoff.IsActive || bytes > _options.BytesMax / LargestPart
-            || !_offered.TryTake(bytes))
-        {
-            return;
-        }
-        var (hash, shared) = (CacheFileInfo.HashKey(key), picture.Share());
-        _pending.Add(hash, shared);
-        // A purge that came before has not seen it.
-        if (purges != Purges) _pending.Remove(hash, shared);
-        var isTaken = _writes.TryAdd(
-            () =>
-            {
-                try
-                {
-                    if (purges == Purges) TryModifyDisk(() => _directory.Write(key, shared));
-                }
-                finally
-                {
-                    End();
-                }
-            },
-            OffersMax);
-        if (!isTaken) End();
-
-        void End()
-        {
-            _pending.Remove(hash, shared);
-            shared.Dispose();
-            _offered.Release(bytes);
-        }
-    }
-
-    /// <summary>Waits until what was offered is found, or the disk is too slow for that.</summary>
-    public async Task FlushAsync()
-    {
-        var settled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        if (!_options.IsOn || !_writes.TryAdd(settled.SetResult, WritesMax)) return;
-        try
-        {
-            await settled.Task.WaitAsync(DiskBackoff.Length, _time);
-        }
-        catch (TimeoutException)
-        {
-            // Whoever asks then finds the old one, and begins again.
-        }
-    }
-
-    /// <summary>Deletes pictures of a tenant, and keeps none that are being made of what sources were before.</summary>
-    /// <param name="tenant">Whose.</param>
-    /// <param name="source">Only those of this source; null: of all.</param>
-    /// <param name="tag">Only those with this tag; null: all.</param>
-    /// <returns>
-    /// How many, on the disk and of the shared ones; null: they cannot all be deleted now, and may come back.
-    /// </returns>
-    public async Task<int?> PurgeAsync(string tenant, string? source, string? tag)
-    {
-        Interlocked.Increment(ref _purges);
-        _pending.Clear();
-        var here = await PurgeDiskAsync(tenant, source, tag);
-        return here + (_shared is null ? 0 : await _shared.PurgeAsync(tenant, source, tag));
-    }
-
-    private async Task<int?> PurgeDiskAsync(string tenant, string? source, string? tag)
-    {
-        if (!_options.IsOn) return 0;
-        var purged = new TaskCompletionSource<int?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var isBegun = _writes.TryAdd(
-            () =>
-            {
-                var count = 0;
-                var isDone = TryModifyDisk(() => count = _directory.Purge(tenant, source, tag));
-                purged.SetResult(isDone ? count : null);
-            },
-            WritesMax);
-        if (!isBegun) return null;
-        try
-        {
-            return await purged.Task.WaitAsync(DiskBackoff.Length, _time);
-        }
-        catch (TimeoutException)
-        {
-            return null;
-        }
-    }
-
-    public void Dispose()
-    {
-        _reads.Dispose();
-        _writes.Dispose();
-    }
-
-    private CacheEntry? ReadLatest(CacheFileInfo stored)
-    {
-        var picture = Read(stored);
-        // A newer one may have taken its place since it was found.
-        while (picture is null && _index.TryFind(stored.Key, out var latest) && latest != stored)
-            picture = Read(stored = latest);
-        return picture;
-    }
-
-    private CacheEntry? Read(CacheFileInfo stored)
-    {
-        if (!_read.TryTake(stored.Bytes)) return null;
-        CacheEntry? picture = null;
-        try
-        {
-            var began = _time.GetTimestamp();
-            picture = _directory.Read(stored, () => _read.Release(stored.Bytes));
-            _memory.Store(stored, picture);
-            if (_time.GetElapsedTime(began) < _options.ReadTimeout) _readBackoff.RecordSuccess();
-            else if (_readBackoff.RecordFailure()) LogSlow(_options.Folder, DiskBackoff.Length);
-        }
-        catch (FileNotFoundException) when (!_index.TryFind(stored.Key, out var latest) || latest != stored)
-        {
-            // It was replaced or purged meanwhile.
-        }
-        catch (Exception exception)
-            when (exception is InvalidDataException or FileNotFoundException or NotSupportedException)
-        {
-            // It is gone, damaged, or no file.
-            LogDamaged(stored.Path, exception.Message);
-            Evict(stored);
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            if (_readBackoff.RecordFailure()) LogUnreadable(_options.Folder, DiskBackoff.Length, exception);
-        }
-        finally
-        {
-            if (picture is null) _read.Release(stored.Bytes);
-        }
-        return picture;
-    }
-
-    private void Evict(CacheFileInfo stored)
-    {
-        _index.Remove(stored);
-        _writes.TryAdd(() => TryModifyDisk(_directory.CleanUp), WritesMax);
-    }
-
-    // On the one thread that changes the folder.
-    private bool TryModifyDisk(Action change)
-    {
-        try
-        {
-            change();
-            if (_writeBackoff.RecordSuccess()) LogWritable(_options.Folder);
-            return true;
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            if (_writeBackoff.RecordFailure()) LogUnwritable(_options.Folder, DiskBackoff.Length, exception);
-            return false;
-        }
-    }
-
-    [LoggerMessage(3101, LogLevel.Warning, "Deleting the invalid cache file {Name}: {Reason}")]
-    private partial void LogDamaged(string name, string reason);
-
-    [LoggerMessage(3102, LogLevel.Warning,
-        "Cannot read the image cache in {Folder}. Bypassing the cache and retrying every {Rest}")]
-    private partial void LogUnreadable(string folder, TimeSpan rest, Exception exception);
-
-    [LoggerMessage(3103, LogLevel.Warning,
-        "Reads from the image cache in {Folder} are too slow. Bypassing the cache and retrying every "
-        + "{Rest}")]
-    private partial void LogSlow(string folder, TimeSpan rest);
-
-    [LoggerMessage(3104, LogLevel.Warning,
-        "Cannot write to the image cache in {Folder}. Existing entries are still served; retrying every {Rest}")]
-    private partial void LogUnwritable(string folder, TimeSpan rest, Exception exception);
-
-    [LoggerMessage(3105, LogLevel.Information, "The image cache in {Folder} is writable again")]
-    private partial void LogWritable(string folder);
 }

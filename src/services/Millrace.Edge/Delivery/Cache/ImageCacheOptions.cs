@@ -24,7 +24,8 @@ public sealed record ImageCacheOptions
 
     /// <summary>
     /// Maximum size of the in-memory cache, in bytes. This cache holds recently requested images of up to 256 KiB each,
-    /// to avoid disk reads. 0 disables the in-memory cache. Range: 0 to 1 TiB. Default: 64 MiB.
+    /// to avoid disk reads, and keeps working if the disk is full. It is used only if the disk cache is enabled. 0
+    /// disables the in-memory cache. Range: 0 to 1 TiB. Default: 64 MiB.
     /// </summary>
     [Range(0, 1L << 40)] public long MemoryBytesMax { get; init; } = 64L << 20;
 
@@ -43,8 +44,8 @@ public sealed record ImageCacheOptions
 
     /// <summary>
     /// Time for which a cached image is served without revalidating its source, unless the source's
-    /// <c>Cache-Control</c> header sets a lifetime. Changes to the source are not detected during this time. Range: 0
-    /// to 10 years. Default: 0 (revalidate on every request).
+    /// <c>Cache-Control</c> or <c>Expires</c> header sets a lifetime. Changes to the source are not detected during
+    /// this time. Range: 0 to 10 years. Default: 0 (revalidate on every request).
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "3650.00:00:00")]
     public TimeSpan SourceTtl { get; init; }

@@ -1,51 +1,30 @@
 namespace Millrace.Edge.Delivery.Cache;
 
-/// <summary>
-/// Pictures on their way to the disk: who asks meanwhile has them, and nobody makes them a second time. Safe for any
-/// number of threads.
-/// </summary>
+/// <summary>The entries that are waiting to be written to disk, which requests can already use. Thread-safe.</summary>
 internal sealed class PendingCacheWrites
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<UInt128, CacheEntry> _pictures = [];
-    private int _count;
+    private readonly Dictionary<UInt128, (CacheLease Lease, CacheEntry Entry)> _entries = [];
 
-    /// <summary>Has one found, in the place of an older one.</summary>
-    /// <param name="key">Its hash.</param>
-    /// <param name="picture">Valid until it is removed.</param>
-    public void Add(UInt128 key, CacheEntry picture)
+    /// <summary>Adds or replaces an entry. The entry must remain valid until it is removed.</summary>
+    public void Add(CacheLease lease, CacheEntry entry)
+    {
+        lock (_lock) _entries[lease.Key] = (lease, entry);
+    }
+
+    /// <summary>Removes an entry, unless it has been replaced.</summary>
+    public void Remove(UInt128 key, CacheEntry entry)
     {
         lock (_lock)
         {
-            _pictures[key] = picture;
-            _count = _pictures.Count;
+            if (ReferenceEquals(_entries.GetValueOrDefault(key).Entry, entry)) _entries.Remove(key);
         }
     }
 
-    /// <summary>It is found no more.</summary>
-    public void Remove(UInt128 key, CacheEntry picture)
-    {
-        lock (_lock)
-        {
-            if (_pictures.GetValueOrDefault(key) == picture) _pictures.Remove(key);
-            _count = _pictures.Count;
-        }
-    }
-
-    /// <summary>None is found any more.</summary>
-    public void Clear()
-    {
-        lock (_lock)
-        {
-            _pictures.Clear();
-            _count = 0;
-        }
-    }
-
-    /// <summary>One for a holder more, who disposes it; null: there is none.</summary>
+    /// <summary>Returns the entry, which the caller must dispose, or null if it is absent or has been purged.</summary>
     public CacheEntry? Find(UInt128 key)
     {
-        if (Volatile.Read(ref _count) == 0) return null;
-        lock (_lock) return _pictures.GetValueOrDefault(key)?.Share();
+        lock (_lock)
+            return _entries.TryGetValue(key, out var write) && !write.Lease.IsRevoked ? write.Entry.Share() : null;
     }
 }

@@ -4,42 +4,41 @@ using Millrace.Core.Objects;
 namespace Millrace.Edge.Delivery.Cache;
 
 /// <summary>
-/// Where shared pictures stand in the object store: <c>pictures/TENANT/SOURCE/KEY</c>, and for each tag an empty
-/// object <c>picture-tags/TENANT/TAG/SOURCE/KEY</c>; all of them hashes.
+/// The object keys of the shared cache. An entry is stored at <c>pictures/TENANT/SOURCE/KEY</c>, and each of its tags
+/// has an empty marker at <c>picture-tags/TENANT/TAG/SOURCE/KEY</c>. Every variable segment is a hash.
 /// </summary>
 internal static class SharedCacheKeys
 {
-    private const string ImagePrefix = "pictures/";
-    private const string Tags = "picture-tags/";
+    private const string EntryPrefix = "pictures/";
+    private const string MarkerPrefix = "picture-tags/";
 
-    /// <summary>How all keys begin.</summary>
-    public static IReadOnlyList<string> Prefixes { get; } = [ImagePrefix, Tags];
+    public static IReadOnlyList<string> Prefixes { get; } = [EntryPrefix, MarkerPrefix];
 
-    /// <summary>A picture's.</summary>
-    public static ObjectKey GetImageKey(ImageKey key) =>
-        ObjectKey.Parse(GetPrefix(key.Tenant, key.Source, tag: null) + Text($"{CacheFileInfo.HashKey(key):x32}"));
+    public static ObjectKey GetEntryKey(CacheLease lease) =>
+        ObjectKey.Parse(Text($"{EntryPrefix}{lease.Labels.Tenant:x16}/{lease.Labels.Source:x16}/{lease.Key:x32}"));
 
-    /// <summary>Those by which its tags find it.</summary>
-    public static IEnumerable<ObjectKey> GetTagKeys(ImageKey key, IReadOnlyList<ulong> tags)
+    public static IEnumerable<ObjectKey> GetMarkerKeys(CacheLease lease) => lease.Labels.Tags.Select(tag =>
+        ObjectKey.Parse(
+            Text($"{MarkerPrefix}{lease.Labels.Tenant:x16}/{tag:x16}/{lease.Labels.Source:x16}/{lease.Key:x32}")));
+
+    /// <summary>Returns the prefixes of the entries, or of the markers if the filter has a tag.</summary>
+    public static IEnumerable<string> GetPrefixes(PurgeFilter filter)
     {
-        var parts = GetImageKey(key).ToString().Split('/');
-        return tags.Select(tag => ObjectKey.Parse(Text($"{Tags}{parts[1]}/{tag:x16}/{parts[2]}/{parts[3]}")));
+        string[] roots = filter.Tag is { } tag
+            ? [GetMarkerPrefix(filter.Tenant, tag), GetMarkerPrefix(filter.Tenant, CacheLabels.AnyTag)]
+            : [Text($"{EntryPrefix}{filter.Tenant:x16}/")];
+        return filter.Sources.Count == 0
+            ? roots
+            : roots.SelectMany(root => filter.Sources.Select(source => Text($"{root}{source:x16}/")));
     }
 
-    /// <summary>How the keys begin by which a tenant's pictures are found, of one source or with one tag.</summary>
-    public static string GetPrefix(string tenant, string? source, string? tag)
-    {
-        var folder = tag is null
-            ? Text($"{ImagePrefix}{CacheFileInfo.HashTenant(tenant):x16}/")
-            : Text($"{Tags}{CacheFileInfo.HashTenant(tenant):x16}/{CacheFileInfo.HashTag(tenant, tag):x16}/");
-        return source is null ? folder : folder + Text($"{CacheFileInfo.HashSource(tenant, source):x16}/");
-    }
-
-    /// <summary>The picture that a tag's key finds; null: it is a picture's own.</summary>
-    public static ObjectKey? GetImageKeyForTag(ObjectKey key) =>
-        key.ToString().Split('/') is [_, var tenant, _, var source, var own]
-            ? ObjectKey.Parse($"{ImagePrefix}{tenant}/{source}/{own}")
+    /// <summary>Returns the key of the entry that a marker refers to, or null if the key is not a marker's.</summary>
+    public static ObjectKey? GetEntryKeyForMarker(ObjectKey key) =>
+        key.ToString().Split('/') is [_, var tenant, _, var source, var entry]
+            ? ObjectKey.Parse($"{EntryPrefix}{tenant}/{source}/{entry}")
             : null;
+
+    private static string GetMarkerPrefix(ulong tenant, ulong tag) => Text($"{MarkerPrefix}{tenant:x16}/{tag:x16}/");
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

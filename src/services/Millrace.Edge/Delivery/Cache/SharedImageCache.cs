@@ -10,34 +10,33 @@ using Millrace.Core.Retries;
 namespace Millrace.Edge.Delivery.Cache;
 
 /// <summary>
-/// The second level of the pictures that are kept: in the object store, for all edges of a region, as long as the
-/// settings say. What the store does not do in time is not waited for: the picture is made. Every edge deletes what is
-/// old, at times of chance. Safe for any number of threads.
+/// The cache tier in the object store, which all edges of a region share. A slow or failing store only causes misses.
+/// Every edge deletes expired entries at random intervals. Thread-safe.
 /// </summary>
 internal sealed partial class SharedImageCache : BackgroundService
 {
-    private const int OffersMax = 64;
+    private const int QueuedWritesMax = 64;
     private const int CallsMax = 4;
 
-    // Larger ones are made again; what is read and offered is held in memory.
+    // Entries are buffered in memory while they are transferred, so larger results are not shared.
     private const int BytesMax = 8 << 20;
     private const long HeldBytesMax = 128L << 20;
 
-    // About what a conversion takes.
+    // Converting the image again takes about this long.
     private static readonly TimeSpan FindTimeout = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan PurgeTimeout = TimeSpan.FromMinutes(1);
-    private static readonly SweepLimits Swept = new(ObjectsMax: 10_000, CallsMax);
+    private static readonly SweepLimits CleanupLimits = new(ObjectsMax: 10_000, CallsMax);
 
-    private readonly Channel<Offered> _offered = Channel.CreateBounded<Offered>(OffersMax);
+    private readonly Channel<PendingWrite> _writes = Channel.CreateBounded<PendingWrite>(QueuedWritesMax);
     private readonly ByteBudget _held = new(HeldBytesMax);
     private readonly TimeSpan _retention;
     private readonly TimeProvider _time;
     private readonly ILogger<SharedImageCache> _log;
     private readonly IObjectStore? _store;
-    private readonly DiskBackoff _backoff;
+    private readonly FailureBackoff _backoff;
     private readonly Jitter _jitter;
-    private long _purgedAt;
-    private volatile bool _wasPurged;
+    private readonly Lock _lock = new();
+    private readonly Queue<(PurgeFilter Filter, long At)> _recentPurges = new();
 
     public SharedImageCache(
         IOptions<ImageCacheOptions> options, TimeProvider time, ILogger<SharedImageCache> log,
@@ -45,78 +44,80 @@ internal sealed partial class SharedImageCache : BackgroundService
     {
         (_retention, _time, _log) = (options.Value.SharedKeep, time, log);
         _store = _retention > TimeSpan.Zero ? store : null;
-        _backoff = new DiskBackoff(failuresMax: 3, time);
+        _backoff = new FailureBackoff(failuresMax: 3, time);
         _jitter = new Jitter(new Random(Guid.CreateVersion7(time.GetUtcNow()).GetHashCode()));
     }
 
-    // Others are purged in a moment: until then theirs may be what was purged here.
-    private bool IsPurging => _wasPurged && _time.GetElapsedTime(Volatile.Read(ref _purgedAt)) < DiskBackoff.Length;
-
-    /// <summary>As <see cref="ImageCache.FindAsync"/>, of any edge.</summary>
-    public async Task<CacheEntry?> FindAsync(ImageKey key)
+    /// <summary>Returns the entry, which the caller must dispose, or null on a miss or a timeout.</summary>
+    public async Task<CacheEntry?> FindAsync(CacheLease lease)
     {
-        if (_store is null || _backoff.IsActive || IsPurging) return null;
+        if (_store is null || _backoff.IsActive || IsBypassed(lease.Labels)) return null;
         using var timeout = new CancellationTokenSource(FindTimeout, _time);
         try
         {
-            await using var found = await _store.GetAsync(SharedCacheKeys.GetImageKey(key), null, timeout.Token);
+            await using var found = await _store.GetAsync(SharedCacheKeys.GetEntryKey(lease), null, timeout.Token);
             _backoff.RecordSuccess();
             return found is null || found.Head.Length > BytesMax
                 || found.Head.ModifiedAt < _time.GetUtcNow() - _retention
                 ? null
-                : await ReadAsync(found, CacheFileInfo.HashKey(key), timeout.Token);
+                : await ReadAsync(found, lease.Key, timeout.Token);
         }
         catch (InvalidDataException exception)
         {
-            // Damaged, or of another release: the next that is made replaces it.
-            LogDamaged(exception.Message);
+            // The next conversion replaces the invalid entry.
+            LogInvalid(exception.Message);
             return null;
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
-            if (_backoff.RecordFailure()) LogAway(DiskBackoff.Length, exception);
+            if (_backoff.RecordFailure()) LogUnavailable(FailureBackoff.Length, exception);
             return null;
         }
     }
 
-    /// <summary>Offers a picture that was just made; returns at once.</summary>
-    /// <param name="key">What it answers.</param>
-    /// <param name="picture">Valid until this returns.</param>
-    /// <param name="isPurged">Whether something was purged since its source was looked at.</param>
-    public void Offer(ImageKey key, CacheEntry picture, Func<bool> isPurged)
+    /// <summary>Queues an entry for writing. The entry is dropped if the store is failing or cannot keep up.</summary>
+    public void Store(CacheLease lease, CacheEntry entry)
     {
-        var bytes = picture.Image.Bytes.Length;
+        var bytes = entry.Image.Bytes.Length;
         if (_store is null || _backoff.IsActive || bytes > BytesMax || !_held.TryTake(bytes)) return;
-        var offered = new Offered(key, picture.Share(), isPurged);
-        if (!_offered.Writer.TryWrite(offered)) End(offered);
+        var write = new PendingWrite(lease, entry.Share());
+        if (!_writes.Writer.TryWrite(write)) Release(write);
     }
 
-    /// <summary>As <see cref="ImageCache.PurgeAsync"/>.</summary>
-    public async Task<int?> PurgeAsync(string tenant, string? source, string? tag)
+    /// <summary>
+    /// Treats the matching entries as misses for a short time, because edges that have not received the purge yet can
+    /// still write outdated entries.
+    /// </summary>
+    public void Bypass(PurgeFilter filter)
     {
-        if (_store is not { } store) return 0;
-        Volatile.Write(ref _purgedAt, _time.GetTimestamp());
-        _wasPurged = true;
-        var count = 0;
-        using var timeout = new CancellationTokenSource(PurgeTimeout, _time);
-        var parallel = new ParallelOptions { MaxDegreeOfParallelism = CallsMax, CancellationToken = timeout.Token };
+        if (_store is null) return;
+        lock (_lock) _recentPurges.Enqueue((filter, _time.GetTimestamp()));
+    }
+
+    /// <summary>Deletes the matching entries. Returns their number, or null if some could not be deleted.</summary>
+    public async Task<int?> PurgeAsync(PurgeFilter filter)
+    {
         try
         {
-            await Parallel.ForEachAsync(
-                store.ListAsync(SharedCacheKeys.GetPrefix(tenant, source, tag), null, timeout.Token), parallel,
-                async (head, cancelled) =>
-                {
-                    if (SharedCacheKeys.GetImageKeyForTag(head.Key) is { } picture)
-                        await store.DeleteAsync(picture, cancelled);
-                    await store.DeleteAsync(head.Key, cancelled);
-                    Interlocked.Increment(ref count);
-                });
-            return count;
+            return _store is null ? 0 : await DeleteAsync(_store, filter, PurgeTimeout);
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
-            LogUnpurged(exception);
+            LogPurgeFailed(exception);
             return null;
+        }
+    }
+
+    /// <summary>Deletes the matching entries on behalf of a request, unless the store is known to be failing.</summary>
+    public async Task InvalidateAsync(PurgeFilter filter, TimeSpan timeout)
+    {
+        try
+        {
+            if (_store is not null && !_backoff.IsActive) await DeleteAsync(_store, filter, timeout);
+        }
+        catch (Exception exception) when (exception is IOException or OperationCanceledException)
+        {
+            if (_backoff.RecordFailure()) LogUnavailable(FailureBackoff.Length, exception);
         }
     }
 
@@ -129,41 +130,70 @@ internal sealed partial class SharedImageCache : BackgroundService
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // What was offered and not stored is made again.
+            // Queued writes are dropped at shutdown.
         }
+    }
+
+    private bool IsBypassed(CacheLabels labels)
+    {
+        lock (_lock)
+        {
+            while (_recentPurges.TryPeek(out var oldest) && _time.GetElapsedTime(oldest.At) >= FailureBackoff.Length)
+                _recentPurges.Dequeue();
+            return _recentPurges.Any(purge => purge.Filter.Matches(labels));
+        }
+    }
+
+    private async Task<int> DeleteAsync(IObjectStore store, PurgeFilter filter, TimeSpan limit)
+    {
+        var count = 0;
+        using var timeout = new CancellationTokenSource(limit, _time);
+        var parallel = new ParallelOptions { MaxDegreeOfParallelism = CallsMax, CancellationToken = timeout.Token };
+        foreach (var prefix in SharedCacheKeys.GetPrefixes(filter))
+        {
+            await Parallel.ForEachAsync(
+                store.ListAsync(prefix, null, timeout.Token), parallel, async (head, cancelled) =>
+            {
+                if (SharedCacheKeys.GetEntryKeyForMarker(head.Key) is { } entry)
+                    await store.DeleteAsync(entry, cancelled);
+                await store.DeleteAsync(head.Key, cancelled);
+                Interlocked.Increment(ref count);
+            });
+        }
+        return count;
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "Background loop: one failure must not stop other writes.")]
     private Task StoreAsync(IObjectStore store, CancellationToken stopping)
     {
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = CallsMax, CancellationToken = stopping };
-        return Parallel.ForEachAsync(_offered.Reader.ReadAllAsync(stopping), parallel, async (offered, cancelled) =>
+        return Parallel.ForEachAsync(_writes.Reader.ReadAllAsync(stopping), parallel, async (write, cancelled) =>
         {
             try
             {
-                if (!offered.IsPurged()) await StoreAsync(store, offered, cancelled);
+                if (!write.Lease.IsRevoked) await StoreAsync(store, write, cancelled);
                 _backoff.RecordSuccess();
             }
             catch (Exception exception) when (!stopping.IsCancellationRequested)
             {
-                if (_backoff.RecordFailure()) LogAway(DiskBackoff.Length, exception);
+                if (_backoff.RecordFailure()) LogUnavailable(FailureBackoff.Length, exception);
             }
             finally
             {
-                End(offered);
+                Release(write);
             }
         });
     }
 
-    private static async Task StoreAsync(IObjectStore store, Offered offered, CancellationToken cancellationToken)
+    private static async Task StoreAsync(IObjectStore store, PendingWrite write, CancellationToken cancellationToken)
     {
-        var (key, picture) = (offered.Key, offered.Picture);
-        // Before the picture: there is none that its tags do not find.
-        foreach (var tag in SharedCacheKeys.GetTagKeys(key, picture.Tags))
-            await store.PutAsync(tag, ReadOnlyMemory<byte>.Empty, PutMode.Replace, cancellationToken);
-        byte[] file = [.. CacheFile.SerializeHeader(CacheFileInfo.HashKey(key), picture), .. picture.Image.Bytes.Span];
-        await store.PutAsync(SharedCacheKeys.GetImageKey(key), file, PutMode.Replace, cancellationToken);
-        if (offered.IsPurged()) await store.DeleteAsync(SharedCacheKeys.GetImageKey(key), cancellationToken);
+        var (lease, entry, key) = (write.Lease, write.Entry, SharedCacheKeys.GetEntryKey(write.Lease));
+        // The markers are written first, so that a purge by tag can always find the entry.
+        foreach (var marker in SharedCacheKeys.GetMarkerKeys(lease))
+            await store.PutAsync(marker, ReadOnlyMemory<byte>.Empty, PutMode.Replace, cancellationToken);
+        byte[] file = [.. CacheFile.SerializeHeader(lease.Key, entry), .. entry.Image.Bytes.Span];
+        await store.PutAsync(key, file, PutMode.Replace, cancellationToken);
+        if (lease.IsRevoked) await store.DeleteAsync(key, cancellationToken);
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "Background loop: the next cleanup retries.")]
@@ -171,7 +201,7 @@ internal sealed partial class SharedImageCache : BackgroundService
     {
         while (true)
         {
-            // Their keys do not tell their age, so that all are listed each time.
+            // Keys do not include the age, so each cleanup lists all objects.
             await Task.Delay(_jitter.Around(_retention / 24), _time, stopping);
             try
             {
@@ -179,7 +209,7 @@ internal sealed partial class SharedImageCache : BackgroundService
             }
             catch (Exception exception) when (!stopping.IsCancellationRequested)
             {
-                LogUnswept(exception);
+                LogCleanupFailed(exception);
             }
         }
     }
@@ -190,7 +220,7 @@ internal sealed partial class SharedImageCache : BackgroundService
         do
         {
             done = await store.DeleteAsync(
-                folder, done, head => head.ModifiedAt < _time.GetUtcNow() - _retention, Swept, stopping);
+                folder, done, head => head.ModifiedAt < _time.GetUtcNow() - _retention, CleanupLimits, stopping);
         }
         while (done is not null);
     }
@@ -199,38 +229,38 @@ internal sealed partial class SharedImageCache : BackgroundService
     {
         var length = (int)found.Head.Length;
         if (!_held.TryTake(length)) return null;
-        CacheEntry? picture = null;
+        CacheEntry? entry = null;
         try
         {
             var file = new byte[length];
             await found.Content.ReadExactlyAsync(file, cancellationToken);
-            return picture = CacheFile.Read(file, key, () => _held.Release(length));
+            return entry = CacheFile.Read(file, key, () => _held.Release(length));
         }
         finally
         {
-            if (picture is null) _held.Release(length);
+            if (entry is null) _held.Release(length);
         }
     }
 
-    private void End(Offered offered)
+    private void Release(PendingWrite write)
     {
-        _held.Release(offered.Picture.Image.Bytes.Length);
-        offered.Picture.Dispose();
+        _held.Release(write.Entry.Image.Bytes.Length);
+        write.Entry.Dispose();
     }
 
-    private sealed record Offered(ImageKey Key, CacheEntry Picture, Func<bool> IsPurged);
+    private sealed record PendingWrite(CacheLease Lease, CacheEntry Entry);
 
     [LoggerMessage(3108, LogLevel.Warning, "Ignoring an invalid entry in the shared image cache: {Reason}")]
-    private partial void LogDamaged(string reason);
+    private partial void LogInvalid(string reason);
 
     [LoggerMessage(3109, LogLevel.Warning,
         "The shared image cache failed or timed out. Bypassing the cache and retrying every {Rest}")]
-    private partial void LogAway(TimeSpan rest, Exception exception);
+    private partial void LogUnavailable(TimeSpan rest, Exception exception);
 
     [LoggerMessage(3110, LogLevel.Warning, "Could not purge all matching entries from the shared image cache")]
-    private partial void LogUnpurged(Exception exception);
+    private partial void LogPurgeFailed(Exception exception);
 
     [LoggerMessage(3111, LogLevel.Warning,
         "Cleanup of expired entries in the shared image cache failed; the next cleanup will start from the beginning")]
-    private partial void LogUnswept(Exception exception);
+    private partial void LogCleanupFailed(Exception exception);
 }

@@ -18,7 +18,7 @@ internal sealed class EdgeMetrics
     private static readonly (string StatusClass, string Outcome)[] TagCombinations =
     [
         ("2xx", "converted"), ("3xx", "unchanged"), ("4xx", "refused"), ("5xx", "refused"), ("5xx", "failed"),
-        ("none", "hung_up"),
+        ("none", "hung_up"), ("2xx", "kept"), ("2xx", "passed_on"),
     ];
 
     private readonly Counter<long> _requests;
@@ -70,7 +70,11 @@ internal sealed class EdgeMetrics
     }
 
     /// <summary>Records a request that returned the source image unchanged.</summary>
-    public void PassedThrough() => Count("2xx", "passed_on");
+    public void PassedThrough(int bytes)
+    {
+        Count("2xx", "passed_on");
+        _bytesOut.Add(bytes);
+    }
 
     /// <summary>Records a request that ended with an error.</summary>
     public void Rejected(int status, string code)

@@ -1,13 +1,12 @@
 namespace Millrace.Edge.Delivery.Cache;
 
 /// <summary>
-/// Leaves a disk alone for a while that has failed several times in a row. Safe for any number of threads.
+/// A circuit breaker that suspends the use of a disk or store after consecutive failures. Thread-safe.
 /// </summary>
-/// <param name="failuresMax">So many in a row.</param>
-/// <param name="time">Measures the while.</param>
-internal sealed class DiskBackoff(int failuresMax, TimeProvider time)
+/// <param name="failuresMax">The number of consecutive failures that starts a suspension.</param>
+internal sealed class FailureBackoff(int failuresMax, TimeProvider time)
 {
-    /// <summary>How long nothing is tried.</summary>
+    /// <summary>The duration of a suspension.</summary>
     public static readonly TimeSpan Length = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
@@ -15,7 +14,7 @@ internal sealed class DiskBackoff(int failuresMax, TimeProvider time)
     private long? _since;
     private bool _isLogged;
 
-    /// <summary>Whether nothing is to be tried now.</summary>
+    /// <summary>Whether use is currently suspended.</summary>
     public bool IsActive
     {
         get
@@ -24,8 +23,8 @@ internal sealed class DiskBackoff(int failuresMax, TimeProvider time)
         }
     }
 
-    /// <summary>It has failed.</summary>
-    /// <returns>Whether to tell: once until it succeeds.</returns>
+    /// <summary>Records a failure.</summary>
+    /// <returns>Whether to log the failure, which is true once per outage.</returns>
     public bool RecordFailure()
     {
         lock (_lock)
@@ -38,16 +37,16 @@ internal sealed class DiskBackoff(int failuresMax, TimeProvider time)
         }
     }
 
-    /// <summary>It has succeeded.</summary>
-    /// <returns>Whether to tell: it was told that it fails.</returns>
+    /// <summary>Records a success.</summary>
+    /// <returns>Whether this success ends an outage that was logged.</returns>
     public bool RecordSuccess()
     {
         lock (_lock)
         {
             (_failures, _since) = (0, null);
-            var wasTold = _isLogged;
+            var wasLogged = _isLogged;
             _isLogged = false;
-            return wasTold;
+            return wasLogged;
         }
     }
 }

@@ -1,0 +1,33 @@
+using Millrace.Urls.Signing;
+
+namespace Millrace.Urls.Imgproxy;
+
+/// <summary>The URLs of imgproxy: <c>/SIGNATURE/OPTIONS/SOURCE</c> and <c>/info/SIGNATURE/OPTIONS/SOURCE</c>.</summary>
+public sealed class ImgproxyDialect : IUrlDialect
+{
+    public UrlParseResult Parse(string target, SigningPolicy signing, ImageUrlRules rules)
+    {
+        var isInfo = target.StartsWith(InfoUrlReader.Prefix + "/", StringComparison.Ordinal);
+        if (isInfo) target = target[InfoUrlReader.Prefix.Length..];
+        if (SignedPath.Read(target) is not { } path || !IsAuthorized(path, signing)) return Reject(target, rules);
+        if (isInfo)
+        {
+            var (info, infoError) = InfoUrlReader.Read(path, rules);
+            return info is null ? new InvalidUrl(infoError!) : new ParsedInfoUrl(info);
+        }
+        var (image, error) = ImageUrlReader.Read(path, rules);
+        return image is null ? new InvalidUrl(error!) : new ParsedImageUrl(image);
+    }
+
+    // If unsigned URLs are allowed and there is no pair, any text can take the place of the signature.
+    private static bool IsAuthorized(SignedPath path, SigningPolicy signing) =>
+        (signing.AllowsUnsigned && (signing.Pairs.Count == 0 || path.Signature.Span is "unsafe" or "insecure" or "_"))
+        || UrlSignature.IsValid(path, signing.Pairs, signing.SignatureSize, signing.Trusted);
+
+    // A path without a source is not an image URL, so its signature is irrelevant. The source is not decrypted, because
+    // the outcome would tell an unauthenticated client whether a ciphertext is valid.
+    private static UrlParseResult Reject(string target, ImageUrlRules rules) =>
+        ImageUrlReader.Read(target, rules with { SourceKey = null }).Refusal is { Option: "path" or "source" } error
+            ? new InvalidUrl(error)
+            : new InvalidSignature();
+}

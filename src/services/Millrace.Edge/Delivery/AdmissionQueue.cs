@@ -1,0 +1,56 @@
+using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
+using Millrace.Core.Tickets;
+using Millrace.Edge.Admission;
+using Millrace.Edge.Admission.State;
+using Millrace.Edge.Conversion;
+using Millrace.Edge.Delivery.Sources;
+
+namespace Millrace.Edge.Delivery;
+
+/// <summary>
+/// Admits the conversions of image URLs. A page requests many images at once and a browser does not retry them, so a
+/// conversion waits for capacity instead of being rejected. Thread-safe.
+/// </summary>
+internal sealed class AdmissionQueue(
+    AdmissionGate gate, IOptions<AdmissionOptions> admission, IOptions<ConvertOptions> convert, TimeProvider time)
+{
+    // Half of the edge's slots stay available for uploads.
+    private readonly FairLimiter _slots = new(Math.Max(1, admission.Value.RequestsMax / 2));
+
+    /// <summary>Waits for admission for at most the request timeout. The caller must dispose the result.</summary>
+    public async Task<AdmissionTurn> EnterAsync(Caller caller, Lane lane, long bytes, CancellationToken abandoned)
+    {
+        var limit = convert.Value.RequestTimeout;
+        using var timeout = new CancellationTokenSource(limit, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, abandoned);
+        FairPermit? slot = null;
+        try
+        {
+            slot = await _slots.EnterAsync(caller.Tenant, 1, linked.Token);
+            var (permit, problem) = await gate.EnterWhenFreeAsync(caller, lane, bytes, limit, linked.Token);
+            if (permit is null) abandoned.ThrowIfCancellationRequested();
+            var turn = new AdmissionTurn(permit, problem, slot);
+            slot = null;
+            return turn;
+        }
+        catch (OperationCanceledException) when (!abandoned.IsCancellationRequested)
+        {
+            return new(null, OverloadErrors.From(AdmissionVerdict.WaitTooLong, gate.RetryAfter()), null);
+        }
+        finally
+        {
+            slot?.Dispose();
+        }
+    }
+}
+
+/// <summary>Either a permit or the reason for the rejection.</summary>
+internal sealed record AdmissionTurn(AdmissionPermit? Permit, Problem? Problem, FairPermit? Slot) : IDisposable
+{
+    public void Dispose()
+    {
+        Permit?.Dispose();
+        Slot?.Dispose();
+    }
+}

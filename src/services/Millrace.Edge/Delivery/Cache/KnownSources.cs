@@ -1,0 +1,45 @@
+using System.Text.Json.Serialization;
+using Millrace.Edge.Delivery.Sources;
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Edge.Delivery.Cache;
+
+/// <summary>
+/// Remembers the latest state of recently used sources. Cache entries are immutable, so a revalidation is recorded
+/// here, where it applies to all variants of the source. Losing a record only causes another revalidation. Thread-safe.
+/// </summary>
+internal sealed class KnownSources(PurgeLog purges)
+{
+    // About 50,000 sources with typical URLs.
+    private const long BytesMax = 48L << 20;
+    private const int RecordBytes = 768;
+
+    private readonly CacheIndex<(string Tenant, string Source), KnownSource> _index = new();
+
+    public KnownSource? Find(SourceRequest request) => _index.Find((request.Tenant, request.Source));
+
+    /// <summary>Records the state of a source, unless the lease is revoked.</summary>
+    public void Set(SourceRequest request, KnownSource source, CacheLease lease)
+    {
+        var bytes = RecordBytes + (sizeof(char) * (request.Source.Length + (source.Version.Tag?.Length ?? 0)
+            + (source.Version.CacheControl?.Length ?? 0)));
+        // The record is shared by variants with different tags, so a purge by any tag must remove it.
+        var labels = lease.Labels with { Tags = [CacheLabels.AnyTag] };
+        purges.TryCommit(lease, () => _index.Set((request.Tenant, request.Source), source, labels, bytes));
+        _index.Trim(BytesMax);
+    }
+
+    public void Purge(PurgeFilter filter) => _index.Purge(filter);
+}
+
+/// <summary>The state of a source image when it was last fetched or revalidated.</summary>
+/// <param name="Version">The validators and caching directives that the origin sent.</param>
+/// <param name="Hash">The SHA-256 hash of the file.</param>
+/// <param name="Header">The probed image header.</param>
+internal sealed record KnownSource(SourceVersion Version, byte[] Hash, ImageHeader Header)
+{
+    /// <summary>Whether the last attempt to revalidate the source failed.</summary>
+    [JsonIgnore] public bool IsUnavailable { get; init; }
+
+    public bool HasSameContent(KnownSource other) => Hash.AsSpan().SequenceEqual(other.Hash);
+}

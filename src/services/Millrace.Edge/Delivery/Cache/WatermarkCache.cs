@@ -1,0 +1,37 @@
+using Millrace.Edge.Delivery.Sources;
+
+namespace Millrace.Edge.Delivery.Cache;
+
+/// <summary>Keeps recently used watermark images in memory. Thread-safe.</summary>
+internal sealed class WatermarkCache(PurgeLog purges)
+{
+    private const long BytesMax = 64L << 20;
+    private const int OverheadBytes = 1024;
+
+    private readonly CacheIndex<WatermarkKey, CachedWatermark> _index = new();
+
+    public CachedWatermark? Find(WatermarkKey key) => _index.Find(key);
+
+    /// <summary>Stores a watermark, unless the lease is revoked.</summary>
+    public void Set(WatermarkKey key, CachedWatermark watermark, CacheLease lease)
+    {
+        var bytes = watermark.Bytes.Length + OverheadBytes
+            + (sizeof(char) * (key.Source.Length + key.CacheBuster.Length));
+        purges.TryCommit(lease, () => _index.Set(key, watermark, lease.Labels, bytes));
+        _index.Trim(BytesMax);
+    }
+
+    public void Remove(WatermarkKey key) => _index.Remove(key);
+
+    public void Purge(PurgeFilter filter) => _index.Purge(filter);
+}
+
+/// <summary>Identifies a cached watermark.</summary>
+/// <param name="IsServer">Whether the watermark was fetched under the server's source policy.</param>
+/// <param name="CacheBuster">The URL's cache buster, so that a new value also revalidates the watermark.</param>
+internal readonly record struct WatermarkKey(string Tenant, bool IsServer, string Source, string CacheBuster);
+
+/// <summary>An encoded watermark image.</summary>
+/// <param name="Hash">The SHA-256 hash of <paramref name="Bytes"/>.</param>
+/// <param name="CheckedAt">The timestamp of the last attempt to fetch or revalidate the image.</param>
+internal sealed record CachedWatermark(byte[] Bytes, byte[] Hash, SourceVersion Version, long CheckedAt);

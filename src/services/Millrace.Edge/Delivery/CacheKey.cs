@@ -1,0 +1,73 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Millrace.Imaging.Transforms;
+using Millrace.Urls;
+
+namespace Millrace.Edge.Delivery;
+
+/// <summary>
+/// Computes cache keys by serializing the whole request, so a new URL option is part of the key unless it is explicitly
+/// excluded here.
+/// </summary>
+internal static class CacheKey
+{
+    [ThreadStatic] private static Scratch? _scratch;
+
+    /// <param name="request">A request whose watermark has been resolved.</param>
+    public static UInt128 Compute(ImageRequest request)
+    {
+        // These properties affect only the response headers and error handling.
+        var url = request.Url with
+        {
+            FileName = null,
+            IsAttachment = false,
+            ExpiresAt = null,
+            FallbackSource = null,
+            DependsOnSettings = false,
+        };
+        var info = request.Info is null ? null : request.Info with { Path = default, ExpiresAt = null };
+        var (buffer, writer, hash) = _scratch ??= Scratch.Create();
+        buffer.ResetWrittenCount();
+        writer.Reset();
+        JsonSerializer.Serialize(
+            writer,
+            new CacheKeyInput(request.Owner.Caller.Tenant, request.Owner.Sources.IsServer, request.Accept, url, info),
+            CacheKeyJsonContext.Default.CacheKeyInput);
+        Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
+        hash.AppendData(buffer.WrittenSpan);
+        hash.GetHashAndReset(digest);
+        return BinaryPrimitives.ReadUInt128BigEndian(digest);
+    }
+
+    // Every cache hit computes a key, so each thread reuses these objects.
+    private sealed record Scratch(ArrayBufferWriter<byte> Buffer, Utf8JsonWriter Writer, IncrementalHash Hash)
+    {
+        public static Scratch Create()
+        {
+            var buffer = new ArrayBufferWriter<byte>();
+            return new(buffer, new Utf8JsonWriter(buffer), IncrementalHash.CreateHash(HashAlgorithmName.SHA256));
+        }
+    }
+}
+
+internal sealed record CacheKeyInput(string Tenant, bool IsServer, string Accept, ImageUrl Url, InfoUrl? Info);
+
+/// <summary>Writes a transform as its canonical text.</summary>
+internal sealed class TransformTextConverter : JsonConverter<Transform>
+{
+    public override Transform Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        throw new NotSupportedException("Cache keys are never deserialized.");
+
+    public override void Write(Utf8JsonWriter writer, Transform value, JsonSerializerOptions options) =>
+        writer.WriteStringValue(value.ToString());
+}
+
+[JsonSourceGenerationOptions(
+    UseStringEnumConverter = true, IncludeFields = true,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
+    Converters = [typeof(TransformTextConverter)])]
+[JsonSerializable(typeof(CacheKeyInput))]
+internal sealed partial class CacheKeyJsonContext : JsonSerializerContext;

@@ -1,0 +1,89 @@
+using System.Globalization;
+using Microsoft.AspNetCore.Http;
+using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Delivery.Sources;
+
+namespace Millrace.Edge.Delivery;
+
+/// <summary>The response headers that tell browsers and CDNs how long they may use an image.</summary>
+internal static class CachingHeaders
+{
+    /// <summary>The header that reports what the cache did (RFC 9211).</summary>
+    public const string StatusHeader = "Cache-Status";
+
+    public static string FormatStatus(CacheStatus status, bool isCollapsed)
+    {
+        var text = status switch
+        {
+            CacheStatus.Hit => "Millrace; hit",
+            CacheStatus.Stale => "Millrace; hit; detail=stale",
+            CacheStatus.Revalidated => "Millrace; fwd=stale; fwd-status=304",
+            CacheStatus.Replaced => "Millrace; fwd=stale",
+            CacheStatus.Miss => "Millrace; fwd=miss",
+            _ => "Millrace; fwd=bypass",
+        };
+        return isCollapsed && status is not (CacheStatus.Hit or CacheStatus.Stale) ? text + "; collapsed" : text;
+    }
+
+    /// <summary>Sets Cache-Control, and Age if the origin's lifetime is forwarded.</summary>
+    public static void Set(
+        IHeaderDictionary headers, ImageRequest request, SourceVersion source, CacheStatus status,
+        ImageServingOptions options, DateTimeOffset now)
+    {
+        var remaining = request.Url.ExpiresAt - now;
+        if (request.IsFallback)
+        {
+            // The requested image may be available again soon.
+            headers.CacheControl = "no-store";
+        }
+        else if (options.PassCacheControl && GetOriginHeader(source) is { } forwarded)
+        {
+            var age = ToSeconds(now - source.SaidAt ?? TimeSpan.Zero);
+            if (age > 0) headers.Age = age.ToString(CultureInfo.InvariantCulture);
+            headers.CacheControl = remaining is { } left ? Cap(forwarded, age + ToSeconds(left)) : forwarded;
+        }
+        else
+        {
+            headers.CacheControl = GetOwnHeader(
+                source, status, remaining < options.Ttl ? remaining.Value : options.Ttl);
+        }
+    }
+
+    private static string GetOwnHeader(SourceVersion source, CacheStatus status, TimeSpan ttl) =>
+        CacheDirectives.Parse(source.CacheControl) switch
+        {
+            { NoStore: true } => "private, no-store",
+            { Private: true, NoCache: true } => "private, no-cache",
+            { Private: true } origin =>
+                Format("private, max-age", ToSeconds(origin.MaxAge < ttl ? origin.MaxAge.Value : ttl)),
+            _ when status == CacheStatus.Stale => "public, no-cache",
+            _ => Format("public, max-age", ToSeconds(ttl)),
+        };
+
+    // Expires is converted to max-age, because the origin's clock may differ from the edge's.
+    private static string? GetOriginHeader(SourceVersion source)
+    {
+        if (source.Lifetime is not { } lifetime || CacheDirectives.Parse(source.CacheControl).MaxAge is not null)
+            return source.CacheControl;
+        return Format((source.CacheControl ?? "public") + ", max-age", ToSeconds(lifetime));
+    }
+
+    // Rewrites the origin's header so that no cache uses the response after the URL expires.
+    private static string Cap(string header, long secondsMax)
+    {
+        var origin = CacheDirectives.Parse(header);
+        var directives = header.Split(
+            [',', ';'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            .Where(directive => directive.Split('=')[0].Trim().ToLowerInvariant()
+                is not ("max-age" or "s-maxage" or "stale-while-revalidate" or "stale-if-error"))
+            .Append(Format("max-age", origin.MaxAge is { } age ? Math.Min(ToSeconds(age), secondsMax) : 0));
+        if (origin.SharedMaxAge is { } shared)
+            directives = directives.Append(Format("s-maxage", Math.Min(ToSeconds(shared), secondsMax)));
+        return string.Join(", ", directives);
+    }
+
+    private static long ToSeconds(TimeSpan time) => Math.Max(0, (long)time.TotalSeconds);
+
+    private static string Format(string name, long seconds) =>
+        string.Create(CultureInfo.InvariantCulture, $"{name}={seconds}");
+}

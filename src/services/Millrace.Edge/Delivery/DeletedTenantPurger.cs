@@ -1,0 +1,65 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
+using Millrace.Edge.Delivery.Cache;
+using Millrace.Identity.Following;
+
+namespace Millrace.Edge.Delivery;
+
+/// <summary>
+/// Erases the cached images of deleted tenants. It compares the cache with the list of tenants, so it also finds
+/// tenants that were deleted while the edge was not running.
+/// </summary>
+/// <param name="identities">The known tenants, or null in open mode, where tenants cannot be deleted.</param>
+internal sealed class DeletedTenantPurger(
+    ImageCache cache, IOptions<ImageServingOptions> options, TimeProvider time, IdentityCache? identities = null)
+    : BackgroundService
+{
+    public static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+
+    private HashSet<ulong> _purged = [];
+    private long _checkedRevision = -1;
+
+    /// <summary>
+    /// Purges the deleted tenants if the identity table has changed or an earlier attempt has failed.
+    /// </summary>
+    public async Task PurgeAsync()
+    {
+        // A table that is still catching up lacks tenants that do exist.
+        if (identities is not { Table: { } table, TimeSinceSync: not null }
+            || table.AppliedRevision == _checkedRevision)
+        {
+            return;
+        }
+        var (revision, isComplete) = (table.AppliedRevision, await cache.FlushAsync());
+        var purged = new HashSet<ulong>();
+        foreach (var tenant in FindDeleted(table))
+        {
+            if (_purged.Contains(tenant) || await cache.PurgeAsync(new PurgeFilter(tenant, [], null)) is not null)
+                purged.Add(tenant);
+            else isComplete = false;
+        }
+        _purged = purged;
+        if (isComplete) _checkedRevision = revision;
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        if (identities is null) return;
+        using var timer = new PeriodicTimer(Interval, time);
+        while (await timer.WaitForNextTickAsync(stoppingToken)) await PurgeAsync();
+    }
+
+    private HashSet<ulong> FindDeleted(IdentityTable table)
+    {
+        var deleted = cache.GetTenants();
+        deleted.Remove(CacheLabels.HashTenant(options.Value.Tenant));
+        foreach (var tenant in table.GetEntries().OfType<TenantEntry>())
+        {
+            // A deleted tenant can have entries in the shared cache even if it has none on this edge.
+            if (tenant.State == TenantState.Deleted) deleted.Add(CacheLabels.HashTenant(tenant.Tenant));
+            else deleted.Remove(CacheLabels.HashTenant(tenant.Tenant));
+        }
+        return deleted;
+    }
+}

@@ -1,0 +1,25 @@
+using Millrace.Urls;
+
+namespace Millrace.Edge.Delivery;
+
+/// <summary>
+/// Settings for <c>/info</c> URLs, which return image metadata. Configuration section: <c>Pictures:Info</c>.
+/// </summary>
+public sealed record ImageInfoOptions
+{
+    public const string Section = "Pictures:Info";
+
+    /// <summary>
+    /// Whether <c>/info</c> URLs are served. This setting does not affect <c>POST /v1/images:info</c>. Default: true,
+    /// except for URLs to which <c>Pictures:Url:OnlyPresets</c> applies.
+    /// </summary>
+    public bool? Enabled { get; init; }
+
+    /// <summary>
+    /// Whether <c>/info</c> URLs return location data, such as GPS coordinates. Anyone who has the URL of an image may
+    /// be able to request its metadata. Default: false.
+    /// </summary>
+    public bool Location { get; init; }
+
+    internal bool IsEnabled(ImageUrlRules rules) => Enabled ?? !rules.OnlyPresets;
+}

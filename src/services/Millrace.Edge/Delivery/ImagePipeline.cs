@@ -1,0 +1,161 @@
+using Microsoft.Extensions.Options;
+using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Delivery.Sources;
+using Millrace.Imaging.Conversions;
+
+namespace Millrace.Edge.Delivery;
+
+/// <summary>The input of the pipeline.</summary>
+/// <param name="Key">The cache key of the request.</param>
+/// <param name="Conditions">The client's validators. If they match, the image is not converted.</param>
+internal sealed record ImageWork(ImageRequest Request, UInt128 Key, RequestIdentity Identity, Preconditions Conditions)
+{
+    /// <summary>Whether the work is a background refresh, which must contact the origin.</summary>
+    public bool IsRefresh { get; init; }
+}
+
+/// <summary>
+/// Produces the result for a request: look up, check freshness, fetch, probe, admit, convert and store.
+/// </summary>
+internal sealed class ImagePipeline(
+    ImageCache cache, ImageSources sources, ImageProcessor processor, ResultFactory results,
+    IOptions<ImageCacheOptions> options, TimeProvider time)
+{
+    /// <summary>Returns a cached result if one can be served without waiting for any I/O, or null otherwise.</summary>
+    public ImageResult? FindInMemory(ImageRequest request, UInt128 key)
+    {
+        using var entry = request.UsesCache ? cache.FindInMemory(key) : null;
+        return Evaluate(request, entry) is { } cached ? TryServe(request, cached) : null;
+    }
+
+    /// <summary>Returns the result, which the caller must dispose.</summary>
+    /// <param name="abandoned">Canceled when no request is waiting for the result.</param>
+    public async Task<ImageResult> RunAsync(ImageWork work, CacheLease lease, CancellationToken abandoned)
+    {
+        var request = work.Request;
+        using var entry = request.UsesCache ? await cache.FindAsync(lease) : null;
+        var cached = Evaluate(request, entry);
+        if (cached is not null && !work.IsRefresh && TryServe(request, cached) is { } hit) return hit;
+
+        // A conditional fetch helps only if a 304 response from the origin is enough to answer the request.
+        var known = cached is { Decision.IsCurrent: true } ? cached.Decision.Source
+            : work.Conditions.IsEmpty ? null
+            : cache.Sources.Find(request.Source);
+        return await FetchAsync(new(work, lease, cached), known, abandoned);
+    }
+
+    private async Task<ImageResult> FetchAsync(Attempt attempt, KnownSource? known, CancellationToken abandoned)
+    {
+        var request = attempt.Work.Request;
+        using var source = await SourceDownload.FetchAsync(
+            sources, request.Source, known?.Version ?? SourceVersion.None, request.Limits, abandoned);
+        return source.Result switch
+        {
+            SourceFetchResult.Fetched fetched => await ProcessAsync(attempt, source, fetched, abandoned),
+            SourceFetchResult.Failed failed => await FailAsync(attempt, failed),
+            SourceFetchResult.NotModified confirmed =>
+                await ConfirmAsync(attempt, known! with { Version = confirmed.Version, IsUnavailable = false })
+                ?? await FetchAsync(attempt, known: null, abandoned),
+            _ => throw new InvalidOperationException("Unknown fetch result."),
+        };
+    }
+
+    private async Task<ImageResult> ProcessAsync(
+        Attempt attempt, SourceDownload source, SourceFetchResult.Fetched fetched, CancellationToken abandoned)
+    {
+        var (work, upload) = (attempt.Work, fetched.Upload);
+        var (header, problem) = ImageProcessor.Probe(work.Request, upload);
+        var known = header is null ? null : new KnownSource(fetched.Version, upload.SourceHash, header);
+        if (problem is not null)
+        {
+            await RecordAsync(attempt, known);
+            return new ImageResult.Failed(problem, header, upload.Source.Length);
+        }
+        if (known is not null && await ConfirmAsync(attempt, known) is { } unchanged) return unchanged;
+
+        var representation = results.Describe(
+            work.Request, fetched.Version, upload.SourceHash, header, upload.Source.Length);
+        if (ResultFactory.IsPassthrough(work.Request, header))
+            return ResultFactory.FromSource(representation, upload.Source, source.Transfer());
+
+        var (image, failure, timing) = await processor.ConvertAsync(work, upload, header!, abandoned);
+        if (image is null) return new ImageResult.Failed(failure!, header, upload.Source.Length);
+        using var entry = new CacheEntry(image, representation.ETag, upload.Source.Length, known!, results.Build);
+        if (work.Request.UsesCache) cache.Store(attempt.Lease, entry);
+        return results.FromConversion(work.Request, entry, attempt.Status, upload.Source, timing);
+    }
+
+    // Records the current state of the source, and returns a result if no conversion is needed.
+    private async Task<ImageResult?> ConfirmAsync(Attempt attempt, KnownSource source)
+    {
+        await RecordAsync(attempt, source);
+        var request = attempt.Work.Request;
+        if (attempt.Cached?.Entry is { } entry && entry.Build == results.Build && entry.Source.HasSameContent(source))
+            return results.FromCache(request, entry, source.Version, CacheStatus.Revalidated);
+        if (attempt.Work.Conditions.IsEmpty) return null;
+        var representation = results.Describe(request, source.Version, source.Hash, source.Header, sourceBytes: 0);
+        return attempt.Work.Conditions.Match(representation)
+            ? new ImageResult.NotModified(representation, attempt.Status)
+            : null;
+    }
+
+    // If the source is no longer an image or may no longer be cached, its cached variants must not be served again.
+    private async Task RecordAsync(Attempt attempt, KnownSource? source)
+    {
+        var request = attempt.Work.Request.Source;
+        if (source is not null && CacheDirectives.Parse(source.Version.CacheControl).IsStorable)
+            cache.Sources.Set(request, source, attempt.Lease);
+        else if (attempt.Cached is not null || cache.Contains(attempt.Lease.Labels))
+            await cache.InvalidateAsync(attempt.Lease.Labels);
+    }
+
+    private async Task<ImageResult> FailAsync(Attempt attempt, SourceFetchResult.Failed failed)
+    {
+        var (request, cached) = (attempt.Work.Request, attempt.Cached);
+        if (failed.Kind == SourceFailure.Gone) await cache.InvalidateAsync(attempt.Lease.Labels);
+        if (failed.Kind != SourceFailure.Unavailable || cached is null || attempt.Lease.IsRevoked)
+            return new ImageResult.Failed(failed.Problem);
+        var latest = cache.Sources.Find(request.Source) ?? cached.Decision.Source;
+        cache.Sources.Set(request.Source, latest with { IsUnavailable = true }, attempt.Lease);
+        return cached.Decision.AllowsStaleIfError
+            ? results.FromCache(request, cached.Entry, cached.Decision.Source.Version, CacheStatus.Stale)
+            : new ImageResult.Failed(failed.Problem);
+    }
+
+    // An entry counts as a miss if its source exceeds the current limits, for example after a change of plan.
+    private Cached? Evaluate(ImageRequest request, CacheEntry? entry)
+    {
+        if (entry is null || entry.SourceBytes > request.Limits.BytesMax
+            || SourceCheck.Check(entry.Source.Header, entry.Image.Frames, request.Owner.Limits).Failure is not null)
+        {
+            return null;
+        }
+        var latest = cache.Sources.Find(request.Source);
+        return new(entry,
+            CacheDecision.Make(entry.Source, entry.Build == results.Build, latest, options.Value, time.GetUtcNow()));
+    }
+
+    private ImageResult.Ready? TryServe(ImageRequest request, Cached cached)
+    {
+        var (entry, decision, version) = (cached.Entry, cached.Decision, cached.Decision.Source.Version);
+        // A local file can be revalidated by reading its metadata, which is cheap enough to do on every request.
+        if (decision.Action == CacheAction.Serve
+            || (decision.IsCurrent && sources.IsUnchanged(request.Source, version)))
+        {
+            return results.FromCache(request, entry, version, CacheStatus.Hit);
+        }
+        return decision.Action == CacheAction.ServeStale
+            ? results.FromCache(request, entry, version, CacheStatus.Stale)
+            : null;
+    }
+
+    private sealed record Cached(CacheEntry Entry, CacheDecision Decision);
+
+    private sealed record Attempt(ImageWork Work, CacheLease Lease, Cached? Cached)
+    {
+        /// <summary>The cache status if the result does not come from the cache.</summary>
+        public CacheStatus Status => !Work.Request.UsesCache ? CacheStatus.Bypass
+            : Cached is null ? CacheStatus.Miss
+            : CacheStatus.Replaced;
+    }
+}

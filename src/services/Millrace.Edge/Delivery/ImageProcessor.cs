@@ -1,0 +1,55 @@
+using Microsoft.Extensions.Options;
+using Millrace.Core.Tickets;
+using Millrace.Edge.Conversion;
+using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Uploads;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Edge.Delivery;
+
+/// <summary>Probes a fetched source, and converts it through the same stage as an uploaded image.</summary>
+internal sealed class ImageProcessor(
+    AdmissionQueue admission, ConversionStage conversion, IOptions<ConvertOptions> options, TimeProvider time)
+{
+    /// <summary>Reads the image header, and checks the source and the watermark against the limits.</summary>
+    /// <returns>The header, which is null if the file is not an image, and the error, if any.</returns>
+    public static (ImageHeader? Header, Problem? Problem) Probe(ImageRequest request, Upload upload)
+    {
+        var source = upload.Source.Span;
+        var header = HeaderProbe.Read(source).Header;
+        if (request.Url.Hash is { } hash && !hash.Matches(source))
+            return (header, Problem.Create(ImageUrlProblems.HashMismatch));
+        if (request.Url.IsRaw) return (header, null);
+        var limits = header is null ? request.Limits : request.Url.Limits.Restrict(request.Owner.Limits, header);
+        var frames = header is null || request.Info is not null
+            ? 1
+            : request.ResolveTransform(header).GetMaxDecodedFrames(header.Format);
+        var check = SourceCheck.Check(source, frames, limits);
+        return check.Failure is { } failure
+            ? (header, Problem.Create(ProblemKinds.FromFailure(failure), check.Reason))
+            : (check.Header, CheckWatermark(request, limits));
+    }
+
+    /// <summary>Waits for admission and converts the image. The caller must dispose the image.</summary>
+    public async Task<(ConvertedImage? Image, Problem? Problem, ConversionTiming Timing)> ConvertAsync(
+        ImageWork work, Upload upload, ImageHeader header, CancellationToken abandoned)
+    {
+        var request = work.Request;
+        var call = request.CreateContext(work.Identity, time);
+        (call.Header, call.Transform) = (header, request.ResolveTransform(header));
+        upload.AttachWatermark(request.Watermark?.Bytes, request.Watermark?.Hash);
+        using var turn = await admission.EnterAsync(
+            request.Owner.Caller, LaneSelector.SelectLane(header, call.Workload), upload.Source.Length, abandoned);
+        if (turn.Permit is not { } permit) return (null, turn.Problem, default);
+        using var deadline = new RequestDeadline(options.Value.RequestTimeout, time, abandoned, permit.Shed);
+        var (image, problem) = await conversion.RunAsync(call, upload, permit, abandoned, deadline.Token);
+        return (image, problem, call.Timing);
+    }
+
+    private static Problem? CheckWatermark(ImageRequest request, ImageLimits limits) =>
+        request.Watermark is { } watermark
+            && SourceCheck.Check(watermark.Bytes, 1, limits) is { Failure: not null } check
+            ? Problem.Create(ProblemKinds.WatermarkUnreadable, check.Reason)
+            : null;
+}

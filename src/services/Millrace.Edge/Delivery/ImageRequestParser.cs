@@ -1,0 +1,95 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Options;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+using Millrace.Urls;
+
+namespace Millrace.Edge.Delivery;
+
+/// <summary>
+/// Turns an HTTP request into an <see cref="ImageRequest"/>, after verifying its signature and expiration.
+/// </summary>
+internal sealed class ImageRequestParser(
+    OwnerPolicies owners, IUrlDialect dialect, IOptions<ImageServingOptions> options, IOptions<ImageInfoOptions> info,
+    TimeProvider time)
+{
+    // Paths with these prefixes are never image URLs, even if no route matches them.
+    private static readonly string[] ReservedPrefixes = ["/v1/", "/health/", "/docs/", "/openapi/", "/metrics/"];
+
+    /// <summary>
+    /// Returns the request target without decoding it, because decoding would change the signed text. Returns null if
+    /// the request cannot be for an image URL.
+    /// </summary>
+    public static string? GetRawTarget(HttpContext context)
+    {
+        var method = context.Request.Method;
+        if (!HttpMethods.IsGet(method) && !HttpMethods.IsHead(method) && !HttpMethods.IsOptions(method)) return null;
+        var target = RemoveAuthority(context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
+        foreach (var prefix in ReservedPrefixes)
+        {
+            if (target.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)) return null;
+        }
+        return target.IndexOf('/', 1) < 0 ? null : target;
+    }
+
+    /// <summary>Returns the request, or null and an error.</summary>
+    public ImageRequest? Parse(HttpRequest http, string target, out Problem? problem)
+    {
+        if (owners.Find(http.Host.Host.ToLowerInvariant(), ref target, out problem) is not { } owner) return null;
+        var rules = options.Value.ClientHints ? ClientHints.From(http.Headers).Apply(owner.Rules) : owner.Rules;
+        var result = dialect.Parse(target, owner.Signing, rules);
+        var request = result switch
+        {
+            ParsedImageUrl image => Negotiate(http.Headers, target, owner, image.Url),
+            ParsedInfoUrl parsed when info.Value.IsEnabled(owner.Rules) => ImageRequest.ForInfo(owner, parsed.Url),
+            _ => null,
+        };
+        problem = request is null ? ToProblem(result) : CheckExpiration(request.Url);
+        return problem is null ? request : null;
+    }
+
+    // A request to a proxy has the scheme and the host before the path.
+    private static string RemoveAuthority(string target)
+    {
+        if (target.StartsWith('/')) return target;
+        var authority = target.IndexOf("://", StringComparison.Ordinal);
+        var path = authority < 0 ? -1 : target.IndexOf('/', authority + 3);
+        return path < 0 ? "/" : target[path..];
+    }
+
+    private ImageRequest Negotiate(IHeaderDictionary headers, string target, OwnerPolicy owner, ImageUrl url)
+    {
+        var usesAccept = url.Negotiable.Count > 0 && !url.IsRaw;
+        var vary = (usesAccept, options.Value.ClientHints && DependsOnHints(target, owner)) switch
+        {
+            (true, true) => "Accept, " + ClientHints.Names,
+            (true, false) => "Accept",
+            (false, true) => ClientHints.Names,
+            _ => "",
+        };
+        return new(owner, url, usesAccept ? NormalizeAccept(headers.Accept.ToString(), url.Negotiable) : "", vary);
+    }
+
+    private bool DependsOnHints(string target, OwnerPolicy owner)
+    {
+        return GetTransform(ClientHints.Sample.Apply(owner.Rules)) != GetTransform(owner.Rules);
+
+        Transform? GetTransform(ImageUrlRules rules) =>
+            (dialect.Parse(target, owner.Signing, rules) as ParsedImageUrl)?.Url.Transform;
+    }
+
+    // Accept headers that select the same format share a cache entry.
+    private static string NormalizeAccept(string accept, IReadOnlyList<ImageFormat> formats) => string.Join(
+        ", ", formats.Where(format => AcceptNegotiation.Accepts(accept, format)).Select(format => format.MediaType()));
+
+    private static Problem ToProblem(UrlParseResult result) => result switch
+    {
+        InvalidUrl invalid => ImageUrlProblems.From(invalid.Error),
+        ParsedInfoUrl => ImageUrlProblems.ForDisabledInfo(),
+        _ => Problem.Create(ImageUrlProblems.SignatureInvalid),
+    };
+
+    private Problem? CheckExpiration(ImageUrl url) =>
+        url.ExpiresAt is { } end && end <= time.GetUtcNow() ? ImageUrlProblems.ForExpiredUrl(end) : null;
+}

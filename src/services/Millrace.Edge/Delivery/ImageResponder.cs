@@ -1,0 +1,114 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Options;
+using Millrace.Edge.Conversion;
+using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Serving;
+using Millrace.Edge.Http.Telemetry;
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Edge.Delivery;
+
+/// <summary>Meters a result and sends it. Usage is recorded before the first byte of the response.</summary>
+internal sealed class ImageResponder(
+    RequestMetering metering, EdgeMetrics metrics, ResponseBodyWriter writer, IOptions<ImageServingOptions> options,
+    TimeProvider time)
+{
+    /// <summary>Sends the response, or returns the error to send instead.</summary>
+    /// <param name="usage">The request's usage and log record, which this method completes.</param>
+    /// <param name="shared">The result. It is disposed early if the client reads slowly.</param>
+    public Task<Problem?> RespondAsync(
+        HttpContext context, ConversionContext usage, ImageRequest request, Preconditions conditions,
+        SharedResult shared)
+    {
+        var response = new Response(context, usage, request, shared);
+        return shared.Result switch
+        {
+            ImageResult.Ready ready when conditions.Match(ready.Representation) =>
+                Task.FromResult(SendNotModified(response, ready.Representation, ready.Status)),
+            ImageResult.Ready ready => SendAsync(response, ready),
+            ImageResult.NotModified unchanged =>
+                Task.FromResult(SendNotModified(response, unchanged.Representation, unchanged.Status)),
+            _ => Task.FromResult<Problem?>(Fail(response, (ImageResult.Failed)shared.Result)),
+        };
+    }
+
+    private static Problem Fail(Response response, ImageResult.Failed failed)
+    {
+        response.DescribeUsage(failed.Source, failed.SourceBytes);
+        return failed.Problem;
+    }
+
+    private Problem? SendNotModified(Response response, Representation representation, CacheStatus status)
+    {
+        response.DescribeUsage(representation.Source, representation.SourceBytes);
+        if (metering.RecordWithoutImage(response.Usage, StatusCodes.Status304NotModified) is { } problem)
+            return problem;
+        response.Context.Response.StatusCode = StatusCodes.Status304NotModified;
+        SetHeaders(response, representation, status);
+        metrics.Unchanged();
+        return null;
+    }
+
+    private async Task<Problem?> SendAsync(Response response, ImageResult.Ready ready)
+    {
+        var (context, request, body) = (response.Context, response.Request, ready.Body);
+        var range = request.Url.IsRaw
+            ? RequestedRange.Read(context.Request, ready.Representation.ETag, body.Bytes.Length)
+            : default;
+        if (range.IsUnsatisfiable) return RejectRange(context.Response, body);
+        var bytes = range.Bytes is { } part ? body.Bytes.Slice((int)part.Offset, (int)part.Length!.Value) : body.Bytes;
+        var isHead = HttpMethods.IsHead(context.Request.Method);
+        var status = range.Bytes is null ? StatusCodes.Status200OK : StatusCodes.Status206PartialContent;
+        if (Meter(response, ready, status, isHead ? 0 : bytes.Length) is { } problem) return problem;
+
+        context.Response.StatusCode = status;
+        context.Response.ContentLength = bytes.Length;
+        ImageResponseHeaders.SetContentHeaders(context.Response.Headers, request, body, range.Bytes);
+        SetHeaders(response, ready.Representation, ready.Status);
+        if (!isHead) await writer.WriteAsync(context, request.Owner.Caller.Tenant, bytes, response.Shared);
+        return null;
+    }
+
+    private static Problem RejectRange(HttpResponse response, ImageBody body)
+    {
+        response.Headers.ContentRange = FormattableString.Invariant($"bytes */{body.Bytes.Length}");
+        return Problem.Create(ProblemKinds.RangeNotSatisfiable);
+    }
+
+    // Only a response that caused a conversion is billed as one. All others are recorded as cache hits.
+    private Problem? Meter(Response response, ImageResult.Ready ready, int status, int bytesOut)
+    {
+        var (usage, source, format) = (response.Usage, ready.Representation.Source, ready.Body.Format);
+        if (ready.Charge is { } charge && charge.TryClaim())
+        {
+            response.DescribeUsage(source, ready.Representation.SourceBytes);
+            usage.Timing = charge.Timing;
+            if (metering.RecordConversion(usage, format!.Value, bytesOut) is { } unrecorded) return unrecorded;
+            metrics.Converted(source!.Format, format.Value, charge.Timing.Queued, charge.Timing.Converted, bytesOut);
+            return null;
+        }
+        (usage.Header, usage.BytesIn) = (source, ready.Representation.SourceBytes);
+        if (metering.RecordCacheHit(usage, status, format, bytesOut) is { } problem) return problem;
+        if (ready is { Status: CacheStatus.Bypass, Charge: null }) metrics.PassedThrough(bytesOut);
+        else metrics.CacheHit(bytesOut);
+        return null;
+    }
+
+    private void SetHeaders(Response response, Representation representation, CacheStatus status)
+    {
+        var headers = response.Context.Response.Headers;
+        ImageResponseHeaders.SetCommonHeaders(headers, response.Request, representation, options.Value);
+        CachingHeaders.Set(headers, response.Request, representation.Version, status, options.Value, time.GetUtcNow());
+        headers[CachingHeaders.StatusHeader] = CachingHeaders.FormatStatus(status, response.Shared.IsCollapsed);
+    }
+
+    private readonly record struct Response(
+        HttpContext Context, ConversionContext Usage, ImageRequest Request, SharedResult Shared)
+    {
+        public void DescribeUsage(ImageHeader? source, long sourceBytes)
+        {
+            (Usage.Header, Usage.BytesIn) = (source, sourceBytes);
+            if (source is not null) Usage.Transform = Request.ResolveTransform(source);
+        }
+    }
+}

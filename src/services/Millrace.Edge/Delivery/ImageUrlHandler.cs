@@ -1,0 +1,83 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Routing.Patterns;
+using Millrace.Edge.Admission;
+using Millrace.Edge.Conversion;
+using Millrace.Edge.Delivery.Sources;
+using Millrace.Edge.Http.Callers;
+using Millrace.Edge.Http.Health;
+
+namespace Millrace.Edge.Delivery;
+
+/// <summary>
+/// Serves image URLs. A request is parsed and authorized, and is answered from memory if possible. Otherwise it joins
+/// a single flight, in which <see cref="ImagePipeline"/> produces the result for all identical requests.
+/// </summary>
+internal sealed class ImageUrlHandler(
+    ImageRequestParser parser, RateGate rates, ConvertErrorHandler errors, ImageSources sources,
+    WatermarkResolver watermarks, ImagePipeline pipeline, SingleFlight flights,
+    CacheRefresher refresher, ImageResponder responder, TimeProvider time)
+{
+    private const string AllowedMethods = "GET, HEAD, OPTIONS";
+
+    // Logs and metrics show this pattern instead of the path. The endpoint is never invoked.
+    private static readonly RouteEndpoint Route = new(
+        _ => Task.CompletedTask, RoutePatternFactory.Parse("/{signature}/{**picture}"), order: 0,
+        EndpointMetadataCollection.Empty, "Picture");
+
+    /// <summary>Handles the request if no route has matched it and it has the form of an image URL.</summary>
+    public Task HandleAsync(HttpContext context, RequestDelegate next)
+    {
+        if (context.GetEndpoint() is not null || ImageRequestParser.GetRawTarget(context) is not { } target)
+            return next(context);
+        context.SetEndpoint(Route);
+        if (HttpMethods.IsOptions(context.Request.Method)) return RespondToOptions(context.Response);
+
+        // Nothing is fetched, rate-limited or metered until the signature has been verified.
+        if (parser.Parse(context.Request, target, out var problem) is not { } request)
+            return ProblemWriter.WriteAsync(context, problem!);
+        EdgeResponseClassifier.Include(context);
+        context.Features.Set(new AuthenticatedCaller(request.Owner.Caller, TimeSpan.Zero));
+        if (rates.Check(context, request.Owner.Caller) is { } limited)
+            return ProblemWriter.WriteAsync(context, limited);
+
+        var identity = new RequestIdentity(context.TraceIdentifier, context.Request.Headers.TraceParent.ToString());
+        return errors.HandleAsync(
+            context, request.CreateContext(identity, time),
+            (http, usage) => ServeOrFallBackAsync(http, usage, request));
+    }
+
+    private static Task RespondToOptions(HttpResponse response)
+    {
+        response.StatusCode = StatusCodes.Status204NoContent;
+        response.Headers.Allow = AllowedMethods;
+        return Task.CompletedTask;
+    }
+
+    private async Task<Problem?> ServeOrFallBackAsync(
+        HttpContext context, ConversionContext usage, ImageRequest request)
+    {
+        if (await ServeAsync(context, usage, request) is not { } problem) return null;
+        problem = ImageUrlProblems.AdaptForImageUrl(problem);
+        if (!ImageUrlProblems.AllowsFallback(problem) || request.GetFallback() is not { } fallback) return problem;
+        return await ServeAsync(context, usage, fallback) is null ? null : problem;
+    }
+
+    private async Task<Problem?> ServeAsync(HttpContext context, ConversionContext usage, ImageRequest request)
+    {
+        // Sources are authorized before the lookup, because the policy may have changed since a result was cached.
+        if (!sources.IsSourceAllowed(request.Source)) return SourceProblems.NotAllowed();
+        (request, var watermarkProblem) = await watermarks.ResolveAsync(request, context.RequestAborted);
+        if (watermarkProblem is not null) return watermarkProblem;
+
+        var key = CacheKey.Compute(request);
+        var conditions = Preconditions.From(context.Request.Headers, request);
+        using var shared = pipeline.FindInMemory(request, key) is { } hit
+            ? SharedResult.Own(hit)
+            : await flights.RunAsync(
+                new(request, key, new(usage.Job, usage.TraceParent), conditions), context.RequestAborted);
+
+        if (shared.Result is ImageResult.Ready { Status: CacheStatus.Stale }) refresher.Start(request, key);
+        return await responder.RespondAsync(context, usage, request, conditions, shared);
+    }
+}

@@ -1,0 +1,22 @@
+using Millrace.Core.Identity;
+using Millrace.Edge.Delivery.Sources;
+using Millrace.Imaging.Formats;
+using Millrace.Urls;
+using Millrace.Urls.Signing;
+
+namespace Millrace.Edge.Delivery;
+
+/// <summary>
+/// All rules that apply to the URLs of one owner, which is either a tenant or the server itself. The policy is resolved
+/// once per request, and every later step takes its rules from this value.
+/// </summary>
+/// <param name="Caller">The tenant that is rate-limited and billed.</param>
+/// <param name="Sources">The sources that are allowed as an image, a watermark or a fallback.</param>
+/// <param name="Limits">The lower of the service's image limits and the plan's.</param>
+/// <param name="Fallback">The source of the fallback image, or null if there is none.</param>
+internal sealed record OwnerPolicy(
+    Caller Caller, SigningPolicy Signing, ImageUrlRules Rules, SourcePolicy Sources, ImageLimits Limits,
+    string? Fallback)
+{
+    public SourceRequest CreateSourceRequest(string source) => new(Caller.Tenant, source, Sources);
+}

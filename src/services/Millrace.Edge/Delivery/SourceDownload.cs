@@ -1,0 +1,44 @@
+using Millrace.Edge.Delivery.Sources;
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Edge.Delivery;
+
+/// <summary>The result of a fetch, together with its memory reservation. Disposing it releases both.</summary>
+internal sealed class SourceDownload(SourceFetchResult result, ByteReservation reservation) : IDisposable
+{
+    private bool _isOwner = true;
+
+    public SourceFetchResult Result => result;
+
+    /// <param name="known">The version that the caller already has, or <see cref="SourceVersion.None"/>.</param>
+    public static async Task<SourceDownload> FetchAsync(
+        ImageSources sources, SourceRequest request, SourceVersion known, ImageLimits limits,
+        CancellationToken cancellationToken)
+    {
+        var reservation = sources.CreateReservation(request.Tenant, limits);
+        try
+        {
+            return new(await sources.FetchAsync(request, known, reservation, cancellationToken), reservation);
+        }
+        catch
+        {
+            reservation.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Moves ownership to a new instance, so that the data can outlive this one.</summary>
+    public SourceDownload Transfer()
+    {
+        _isOwner = false;
+        return new(result, reservation);
+    }
+
+    public void Dispose()
+    {
+        if (!_isOwner) return;
+        _isOwner = false;
+        (result as SourceFetchResult.Fetched)?.Upload.Dispose();
+        reservation.Dispose();
+    }
+}

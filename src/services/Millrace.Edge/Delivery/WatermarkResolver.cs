@@ -1,0 +1,112 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using Microsoft.Extensions.Options;
+using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Delivery.Sources;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+
+namespace Millrace.Edge.Delivery;
+
+/// <summary>
+/// Loads the watermark image of a request. The watermark's hash is part of the cache key, so even a cache hit needs it.
+/// Concurrent requests for one watermark share a fetch. Thread-safe.
+/// </summary>
+internal sealed class WatermarkResolver(
+    ImageSources sources, ImageCache cache, IOptions<WatermarkOptions> options, IOptions<ImageCacheOptions> caching,
+    ImageLimits limits, TimeProvider time)
+{
+    /// <summary>The time for which a watermark is used without revalidating its source.</summary>
+    public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(1);
+
+    private readonly ConcurrentDictionary<WatermarkKey, Fetch> _fetches = new();
+
+    // A failure is not remembered, so the next request reads the file again.
+    private readonly Lazy<CachedWatermark?> _configured = new(
+        () => LoadConfigured(options.Value), LazyThreadSafetyMode.PublicationOnly);
+
+    /// <summary>Returns the request with its watermark image and with that image's hash in its transform.</summary>
+    public async ValueTask<(ImageRequest Request, Problem? Problem)> ResolveAsync(
+        ImageRequest request, CancellationToken cancellationToken)
+    {
+        var url = request.Url;
+        if (url.IsRaw || url.Transform.Watermark is not { IsText: false } placement) return (request, null);
+        var (watermark, problem) = GetSource(request) is { } source
+            ? await FindAsync(source, url.CacheBuster ?? "", cancellationToken)
+            : new Outcome(_configured.Value, null);
+        if (watermark is null) return (request, problem ?? ImageUrlProblems.ForMissingWatermark());
+        var resolved = placement with { Source = Watermark.Sha256 + Convert.ToHexStringLower(watermark.Hash) };
+        return (request with
+        {
+            Url = url with { Transform = url.Transform with { Watermark = resolved } },
+            Watermark = watermark
+        }, null);
+    }
+
+    private static CachedWatermark? LoadConfigured(WatermarkOptions options)
+    {
+        if (options.Path.Length + options.Data.Length == 0) return null;
+        var bytes = options.Path.Length > 0 ? File.ReadAllBytes(options.Path) : Convert.FromBase64String(options.Data);
+        return new(bytes, SHA256.HashData(bytes), SourceVersion.None, CheckedAt: 0);
+    }
+
+    // The operator chose the default watermark, so the server's source policy applies to it.
+    private SourceRequest? GetSource(ImageRequest request) =>
+        request.Url.WatermarkSource is { } source ? request.Owner.CreateSourceRequest(source)
+        : options.Value.Source.Length > 0 ? new(request.Owner.Caller.Tenant, options.Value.Source, SourcePolicy.Server)
+        : null;
+
+    private async Task<Outcome> FindAsync(SourceRequest source, string cacheBuster, CancellationToken cancellationToken)
+    {
+        if (!sources.IsSourceAllowed(source)) return new(null, SourceProblems.NotAllowed());
+        var key = new WatermarkKey(source.Tenant, source.Policy.IsServer, source.Source, cacheBuster);
+        if (cache.Watermarks.Find(key) is { } cached && time.GetElapsedTime(cached.CheckedAt) < Lifetime)
+            return new(cached, null);
+        // A purge by tag does not name the watermark, so any tag matches it.
+        var labels = CacheLabels.Create(source.Tenant, source.Source, []) with { Tags = [CacheLabels.AnyTag] };
+        var lease = cache.Begin(key: 0, labels);
+        var own = new Fetch(lease, new(() => Task.Run(() => FetchAsync(key, source, lease), CancellationToken.None)));
+        var fetch = _fetches.AddOrUpdate(key, own, (_, running) => running.Lease.IsRevoked ? own : running);
+        return await fetch.Outcome.Value.WaitAsync(cancellationToken);
+    }
+
+    // The fetch is shared, so it ends only through the source timeout.
+    private async Task<Outcome> FetchAsync(WatermarkKey key, SourceRequest source, CacheLease lease)
+    {
+        try
+        {
+            var old = cache.Watermarks.Find(key);
+            using var download = await SourceDownload.FetchAsync(
+                sources, source, old?.Version ?? SourceVersion.None,
+                limits with { BytesMax = Math.Min(WatermarkOptions.BytesMax, limits.BytesMax) },
+                CancellationToken.None);
+            var outcome = ToOutcome(download.Result, old);
+            if (outcome.Watermark is { } watermark) cache.Watermarks.Set(key, watermark, lease);
+            else cache.Watermarks.Remove(key);
+            return outcome;
+        }
+        finally
+        {
+            if (_fetches.TryGetValue(key, out var fetch) && ReferenceEquals(fetch.Lease, lease))
+                _fetches.TryRemove(KeyValuePair.Create(key, fetch));
+        }
+    }
+
+    private Outcome ToOutcome(SourceFetchResult result, CachedWatermark? old) => result switch
+    {
+        SourceFetchResult.Fetched fetched => new(
+            new(fetched.Upload.Source.ToArray(), fetched.Upload.SourceHash, fetched.Version, time.GetTimestamp()),
+            null),
+        SourceFetchResult.NotModified same =>
+            new(old! with { Version = same.Version, CheckedAt = time.GetTimestamp() }, null),
+        SourceFetchResult.Failed { Kind: SourceFailure.Unavailable }
+            when old is not null
+                && Freshness.Evaluate(old.Version, caching.Value, time.GetUtcNow()).AllowsStaleIfError =>
+            new(old with { CheckedAt = time.GetTimestamp() }, null),
+        _ => new(null, ((SourceFetchResult.Failed)result).Problem),
+    };
+
+    private readonly record struct Outcome(CachedWatermark? Watermark, Problem? Problem);
+
+    private sealed record Fetch(CacheLease Lease, Lazy<Task<Outcome>> Outcome);
+}
