@@ -1,0 +1,90 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using Microsoft.AspNetCore.Http;
+using Millrace.Edge.Tests.Api.Jobs;
+
+namespace Millrace.Edge.Tests.Delivery;
+
+/// <summary>A loopback origin server whose files a test can add, change and delete.</summary>
+internal sealed class ScriptedOrigin : IAsyncDisposable
+{
+    private readonly ConcurrentDictionary<string, OriginFile> _files = new();
+    private readonly ConcurrentQueue<string> _requests = new();
+    private readonly TimeProvider _time;
+    private Origin _server = null!;
+
+    private ScriptedOrigin(TimeProvider time) => _time = time;
+
+    public int Port => _server.Port;
+
+    /// <summary>The file names of all requests so far. A request is listed once its response is decided.</summary>
+    public IReadOnlyList<string> Requests => [.. _requests];
+
+    /// <summary>Whether every request fails with 503.</summary>
+    public bool IsFailing { get; set; }
+
+    /// <summary>Called with the file name, the status and the file before each response is sent.</summary>
+    public Action<string, int, OriginFile?>? Responding { get; set; }
+
+    public static async Task<ScriptedOrigin> StartAsync(TimeProvider time)
+    {
+        var origin = new ScriptedOrigin(time);
+        origin._server = await Origin.StartAsync(origin.RespondAsync);
+        return origin;
+    }
+
+    /// <summary>Adds or replaces a file, and returns its URL.</summary>
+    public string Put(string name, OriginFile file)
+    {
+        _files[name] = file;
+        return Url(name);
+    }
+
+    public void Delete(string name) => _files.TryRemove(name, out _);
+
+    public string Url(string name) => _server.WithPort("http://127.0.0.1:{0}/") + name;
+
+    public ValueTask DisposeAsync() => _server.DisposeAsync();
+
+    private async Task RespondAsync(HttpContext context)
+    {
+        var (name, response) = (context.Request.Path.Value![1..], context.Response);
+        var file = _files.GetValueOrDefault(name);
+        response.StatusCode = GetStatus(context.Request, file);
+        Responding?.Invoke(name, response.StatusCode, file);
+        _requests.Enqueue(name);
+        if (file is null || response.StatusCode >= 400) return;
+        await file.Hold.WaitAsync(context.RequestAborted);
+        response.Headers.Date = _time.GetUtcNow().ToString("R");
+        response.Headers.ETag = file.ETag;
+        response.Headers.CacheControl = file.CacheControl;
+        response.Headers.Expires = file.Expires?.ToString("R");
+        if (response.StatusCode == StatusCodes.Status304NotModified) return;
+        response.ContentLength = file.Bytes.Length;
+        await response.Body.WriteAsync(file.Bytes, context.RequestAborted);
+    }
+
+    private int GetStatus(HttpRequest request, OriginFile? file)
+    {
+        if (IsFailing) return StatusCodes.Status503ServiceUnavailable;
+        if (file is null) return StatusCodes.Status404NotFound;
+        return request.Headers.IfNoneMatch == file.ETag ? StatusCodes.Status304NotModified : StatusCodes.Status200OK;
+    }
+}
+
+/// <summary>A file of a <see cref="ScriptedOrigin"/>.</summary>
+internal sealed record OriginFile(byte[] Bytes, string? CacheControl = null)
+{
+    public const string OneHour = "max-age=3600";
+
+    public string ETag { get; init; } = $"\"{System.Convert.ToHexString(SHA256.HashData(Bytes))}\"";
+
+    public DateTimeOffset? Expires { get; init; }
+
+    /// <summary>A task that the origin awaits before it sends this file.</summary>
+    public Task Hold { get; init; } = Task.CompletedTask;
+
+    /// <summary>Creates a PNG whose width is its version number. See <see cref="VersionEcho"/>.</summary>
+    public static OriginFile Image(int version, string? cacheControl = OneHour) =>
+        new(FakeImages.Png(version), cacheControl);
+}
