@@ -139,6 +139,36 @@ public sealed class ImageUrlOwnerTests
     }
 
     [Fact]
+    public async Task Get_SameUrlAfterTenantChanges_UsesNewPresetsAndSigningPairs()
+    {
+        await using var origin = await OriginAsync();
+        await using var server = await StartAsync(origin);
+        var (url, extras) = ("/t/anna" + Signed("/pr:card/", origin, Annas), server.Cache.GetExtras("anna")!);
+        using var original = await GetAsync(server, url);
+
+        await ChangeAsync(extras with { Presets = new Dictionary<string, string> { ["card"] = "width=8" } });
+        using var resized = await GetAsync(server, url);
+        await ChangeAsync(extras with { Presets = new Dictionary<string, string>() });
+        using var removed = await GetAsync(server, url);
+        url = "/t/anna" + Signed("/w:3/", origin, Annas);
+        using var signed = await GetAsync(server, url);
+        await ChangeAsync(extras with { Presets = new Dictionary<string, string>(), SigningPairs = [Bobs] });
+        using var revoked = await GetAsync(server, url);
+
+        Assert.StartsWith("width=9&", await original.TextAsync(), StringComparison.Ordinal);
+        Assert.StartsWith("width=8&", await resized.TextAsync(), StringComparison.Ordinal);
+        Assert.Equal((HttpStatusCode.NotFound, HttpStatusCode.OK), (removed.StatusCode, signed.StatusCode));
+        await revoked.ProblemAsync(403, "signature-invalid");
+
+        Task ChangeAsync(TenantExtras changed)
+        {
+            var before = server.Cache.Table!.AppliedRevision;
+            server.Feed.Put(Accounts.Tenant("anna") with { Extras = changed });
+            return KeyServer.UntilAsync(() => server.Cache.Table!.AppliedRevision > before, "the change is applied");
+        }
+    }
+
+    [Fact]
     public async Task Get_WhenRateLimitIsExceeded_Returns429()
     {
         await using var origin = await OriginAsync();

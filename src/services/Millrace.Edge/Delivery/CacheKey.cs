@@ -14,9 +14,8 @@ namespace Millrace.Edge.Delivery;
 /// </summary>
 internal static class CacheKey
 {
-    [ThreadStatic] private static Scratch? _scratch;
+    [ThreadStatic] private static Scratch? ThreadScratch;
 
-    /// <param name="request">A request whose watermark has been resolved.</param>
     public static UInt128 Compute(ImageRequest request)
     {
         // These properties affect only the response headers and error handling.
@@ -29,7 +28,7 @@ internal static class CacheKey
             DependsOnSettings = false,
         };
         var info = request.Info is null ? null : request.Info with { Path = default, ExpiresAt = null };
-        var (buffer, writer, hash) = _scratch ??= Scratch.Create();
+        var (buffer, writer, hash) = ThreadScratch ??= Scratch.Create();
         buffer.ResetWrittenCount();
         writer.Reset();
         JsonSerializer.Serialize(

@@ -17,6 +17,8 @@ internal sealed class ImageRequestParser(
     // Paths with these prefixes are never image URLs, even if no route matches them.
     private static readonly string[] ReservedPrefixes = ["/v1/", "/health/", "/docs/", "/openapi/", "/metrics/"];
 
+    private readonly RecentRequests _recent = new();
+
     /// <summary>
     /// Returns the request target without decoding it, because decoding would change the signed text. Returns null if
     /// the request cannot be for an image URL.
@@ -34,19 +36,34 @@ internal sealed class ImageRequestParser(
     }
 
     /// <summary>Returns the request, or null and an error.</summary>
-    public ImageRequest? Parse(HttpRequest http, string target, out Problem? problem)
+    public ParsedRequest? Parse(HttpRequest http, string target, out Problem? problem)
     {
         if (owners.Find(http.Host.Host.ToLowerInvariant(), ref target, out problem) is not { } owner) return null;
-        var rules = options.Value.ClientHints ? ClientHints.From(http.Headers).Apply(owner.Rules) : owner.Rules;
+        var accept = http.Headers.Accept.ToString();
+        var parsed = _recent.Find(owner, target, accept);
+        if (parsed is null)
+        {
+            if (Parse(http.Headers, target, owner, out problem) is not { } request) return null;
+            parsed = new(request, CacheKey.Compute(request));
+            // With client hints, the result also depends on other headers.
+            if (!options.Value.ClientHints) _recent.Add(target, accept, parsed);
+        }
+        problem = CheckExpiration(parsed.Request.Url);
+        return problem is null ? parsed : null;
+    }
+
+    private ImageRequest? Parse(IHeaderDictionary headers, string target, OwnerPolicy owner, out Problem? problem)
+    {
+        var rules = options.Value.ClientHints ? ClientHints.From(headers).Apply(owner.Rules) : owner.Rules;
         var result = dialect.Parse(target, owner.Signing, rules);
         var request = result switch
         {
-            ParsedImageUrl image => Negotiate(http.Headers, target, owner, image.Url),
+            ParsedImageUrl image => Negotiate(headers, target, owner, image.Url),
             ParsedInfoUrl parsed when info.Value.IsEnabled(owner.Rules) => ImageRequest.ForInfo(owner, parsed.Url),
             _ => null,
         };
-        problem = request is null ? ToProblem(result) : CheckExpiration(request.Url);
-        return problem is null ? request : null;
+        problem = request is null ? ToProblem(result) : null;
+        return request;
     }
 
     // A request to a proxy has the scheme and the host before the path.

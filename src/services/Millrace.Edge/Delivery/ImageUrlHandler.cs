@@ -34,17 +34,17 @@ internal sealed class ImageUrlHandler(
         if (HttpMethods.IsOptions(context.Request.Method)) return RespondToOptions(context.Response);
 
         // Nothing is fetched, rate-limited or metered until the signature has been verified.
-        if (parser.Parse(context.Request, target, out var problem) is not { } request)
+        if (parser.Parse(context.Request, target, out var problem) is not { } parsed)
             return ProblemWriter.WriteAsync(context, problem!);
+        var caller = parsed.Request.Owner.Caller;
         EdgeResponseClassifier.Include(context);
-        context.Features.Set(new AuthenticatedCaller(request.Owner.Caller, TimeSpan.Zero));
-        if (rates.Check(context, request.Owner.Caller) is { } limited)
-            return ProblemWriter.WriteAsync(context, limited);
+        context.Features.Set(new AuthenticatedCaller(caller, TimeSpan.Zero));
+        if (rates.Check(context, caller) is { } limited) return ProblemWriter.WriteAsync(context, limited);
 
         var identity = new RequestIdentity(context.TraceIdentifier, context.Request.Headers.TraceParent.ToString());
         return errors.HandleAsync(
-            context, request.CreateContext(identity, time),
-            (http, usage) => ServeOrFallBackAsync(http, usage, request));
+            context, parsed.Request.CreateContext(identity, time),
+            (http, usage) => ServeOrFallBackAsync(http, usage, parsed));
     }
 
     private static Task RespondToOptions(HttpResponse response)
@@ -55,22 +55,23 @@ internal sealed class ImageUrlHandler(
     }
 
     private async Task<Problem?> ServeOrFallBackAsync(
-        HttpContext context, ConversionContext usage, ImageRequest request)
+        HttpContext context, ConversionContext usage, ParsedRequest parsed)
     {
-        if (await ServeAsync(context, usage, request) is not { } problem) return null;
+        if (await ServeAsync(context, usage, parsed) is not { } problem) return null;
         problem = ImageUrlProblems.AdaptForImageUrl(problem);
-        if (!ImageUrlProblems.AllowsFallback(problem) || request.GetFallback() is not { } fallback) return problem;
-        return await ServeAsync(context, usage, fallback) is null ? null : problem;
+        if (!ImageUrlProblems.AllowsFallback(problem) || parsed.Request.GetFallback() is not { } fallback)
+            return problem;
+        return await ServeAsync(context, usage, new(fallback, CacheKey.Compute(fallback))) is null ? null : problem;
     }
 
-    private async Task<Problem?> ServeAsync(HttpContext context, ConversionContext usage, ImageRequest request)
+    private async Task<Problem?> ServeAsync(HttpContext context, ConversionContext usage, ParsedRequest parsed)
     {
         // Sources are authorized before the lookup, because the policy may have changed since a result was cached.
-        if (!sources.IsSourceAllowed(request.Source)) return SourceProblems.NotAllowed();
-        (request, var watermarkProblem) = await watermarks.ResolveAsync(request, context.RequestAborted);
+        if (!sources.IsSourceAllowed(parsed.Request.Source)) return SourceProblems.NotAllowed();
+        var (request, watermarkProblem) = await watermarks.ResolveAsync(parsed.Request, context.RequestAborted);
         if (watermarkProblem is not null) return watermarkProblem;
 
-        var key = CacheKey.Compute(request);
+        var key = request.Watermark is null ? parsed.Key : CacheKey.Compute(request);
         var conditions = Preconditions.From(context.Request.Headers, request);
         using var shared = pipeline.FindInMemory(request, key) is { } hit
             ? SharedResult.Own(hit)

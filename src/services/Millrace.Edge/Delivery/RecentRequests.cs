@@ -1,0 +1,50 @@
+namespace Millrace.Edge.Delivery;
+
+/// <summary>
+/// Remembers recently parsed requests, because verifying a URL, parsing it and computing its cache key would otherwise
+/// be the largest cost of a cache hit. A request replaces any other request in its slot. Thread-safe.
+/// </summary>
+internal sealed class RecentRequests
+{
+    private const int SlotCount = 8192;
+    private const int TextLengthMax = 1024;
+
+    private readonly Slot?[] _slots = new Slot?[SlotCount];
+
+    /// <summary>
+    /// Returns the request if it was parsed for the same owner with the same signing policy and URL rules.
+    /// </summary>
+    public ParsedRequest? Find(OwnerPolicy owner, string target, string accept)
+    {
+        // The randomized hash is compared first, so the time taken does not reveal the signature of a stored URL.
+        var hash = GetHash(owner, target, accept);
+        if (_slots[hash % SlotCount] is not { } slot || slot.Hash != hash
+            || (slot.Target, slot.Accept) != (target, accept))
+        {
+            return null;
+        }
+        var request = slot.Parsed.Request;
+        return ParsesIdentically(request.Owner, owner)
+            ? slot.Parsed with { Request = request with { Owner = owner } }
+            : null;
+    }
+
+    public void Add(string target, string accept, ParsedRequest parsed)
+    {
+        if (target.Length + accept.Length > TextLengthMax) return;
+        var hash = GetHash(parsed.Request.Owner, target, accept);
+        _slots[hash % SlotCount] = new(hash, target, accept, parsed);
+    }
+
+    private static bool ParsesIdentically(OwnerPolicy before, OwnerPolicy now) =>
+        before.Caller.Tenant == now.Caller.Tenant && before.Sources.IsServer == now.Sources.IsServer
+        && before.Signing == now.Signing && ReferenceEquals(before.Rules, now.Rules);
+
+    private static uint GetHash(OwnerPolicy owner, string target, string accept) =>
+        (uint)HashCode.Combine(owner.Caller.Tenant, target, accept);
+
+    private sealed record Slot(uint Hash, string Target, string Accept, ParsedRequest Parsed);
+}
+
+/// <summary>A request whose watermark has not been loaded, and its cache key if it needs no watermark.</summary>
+internal sealed record ParsedRequest(ImageRequest Request, UInt128 Key);
