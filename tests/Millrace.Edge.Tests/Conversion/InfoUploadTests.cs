@@ -43,8 +43,8 @@ public sealed class InfoUploadTests
     [Fact]
     public void ETag_ForInfo_MatchesVersion02()
     {
-        var info = InfoUrlReader.ReadQuery("?exif=0&iptc=0&xmp=0&blurhash=4:3").Url!;
-        var expected = SHA256.HashData([1, .. "build\ntell:7-0-4-3"u8]);
+        var info = InfoUrlReader.ReadQuery("").Url! with { Parts = InfoParts.Size, Blurhash = (4, 3) };
+        var expected = SHA256.HashData([1, .. "build\ntell:1-0-4-3"u8]);
 
         Assert.Equal($"\"{System.Convert.ToHexStringLower(expected, 0, 16)}\"", ResultETag.Compute([1], info, "build"));
     }
