@@ -93,6 +93,20 @@ public sealed class CacheKeyBehaviorTests
     }
 
     [Fact]
+    public async Task Get_AfterNotFoundForUncachedVariant_DoesNotServeCachedVariant()
+    {
+        await using var edge = await StartAsync();
+        var source = edge.Origin.Put("a.png", OriginFile.Image(1));
+        await edge.GetAsync(Url("w:20", source));
+        edge.Origin.Delete("a.png");
+
+        var uncached = await edge.GetAsync(Url("w:21", source));
+        var cached = await edge.GetAsync(Url("w:20", source));
+
+        Assert.Equal((404, 404), (uncached.Status, cached.Status));
+    }
+
+    [Fact]
     public async Task Get_AfterNotFoundAndRestart_DoesNotServeDeletedImage()
     {
         await using var edge = await StartAsync();

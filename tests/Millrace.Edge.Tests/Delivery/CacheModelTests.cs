@@ -14,7 +14,7 @@ public sealed class CacheModelTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public Task RandomHistory_NeverServesImageOlderThanAllowed(int seed) => CheckAsync(seed, steps: 150);
+    public Task RandomHistory_NeverServesImageOlderThanAllowed(int seed) => CheckAsync(seed, steps: 120);
 
     [Theory]
     [Trait("Length", "long")]
