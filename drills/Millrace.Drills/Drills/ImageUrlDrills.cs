@@ -9,23 +9,26 @@ using Millrace.Drills.Running;
 
 namespace Millrace.Drills.Drills;
 
-/// <summary>A drill for image URLs: faults in source servers and in the cache must not affect other requests.</summary>
+/// <summary>A drill for image URLs: faulty sources, caches and clients must not affect other requests.</summary>
 internal static class ImageUrlDrills
 {
     private const string HealthyOperation = "picture";
     private const string StuckOperation = "stuck picture";
+    private const string UncachedOperation = "uncached picture";
+    private const string Readers = "clients download large files slowly";
     private const string Sources = "source servers hang and fail";
     private const double FailedShareMax = 0.02;
 
     public static IReadOnlyList<Drill> All { get; } =
     [
-        new("pictures", "When source servers hang or fail, an edge's cache disk is full, or an edge is killed while "
-            + "writing to its cache, other requests still succeed and no URL returns the wrong image.",
+        new("pictures", "When clients download large files slowly, source servers hang or fail, an edge's cache disk "
+            + "is full, or an edge is killed while writing to its cache, other requests still succeed and no URL "
+            + "returns the wrong image.",
             ActAsync)
         {
             Limits = new() { FailureRateMax = FailedShareMax },
-            Checks = static (
-                _, facts) => [BystanderChecker.Check(facts, 1.5), CheckResponses(facts), CheckBytes(facts)],
+            Checks = static (_, facts) =>
+                [BystanderChecker.Check(facts, 1.5), CheckResponses(facts), CheckUncached(facts), CheckBytes(facts)],
         },
     ];
 
@@ -47,6 +50,7 @@ internal static class ImageUrlDrills
                 stop),
             async () =>
             {
+                await ReadSlowlyAsync(context, sources.Ports[0], [.. callers.Skip(2)], cancellationToken);
                 await HangAsync(context, sources, pictures, callers[1], cancellationToken);
                 var edge = context.Region.Role(AnyEdge(context));
                 await context.InjectAsync(
@@ -56,6 +60,43 @@ internal static class ImageUrlDrills
                 await context.WaitAsync(10, cancellationToken);
             },
             cancellationToken);
+    }
+
+    // Two of the three tenants have slow readers. All requests go to one edge, because memory limits apply per edge.
+    private static async Task ReadSlowlyAsync(
+        DrillContext context, int port, IReadOnlyList<Caller> tenants, CancellationToken cancellationToken)
+    {
+        const int readersPerTenant = 4;
+        const double perSecond = 3;
+        const int underWayMax = 100;
+        var edge = context.Region.EdgeAddresses[0];
+        var origin = string.Create(CultureInfo.InvariantCulture, $"http://{HostNetwork.ClientName}:{port}");
+        var readers = tenants.Take(2).Select(tenant => new SlowReaders(edge, tenant, context.Time)).ToList();
+        using var client = new ApiClient(() => [edge]);
+        var images = new ImageUrlRequests(client, context.History, cancellationToken);
+        context.Faults.Record(Readers, EntryType.Invoke, "");
+        await BackgroundActivity.RunAsync(
+            stop => Task.WhenAll(
+                readers.Select(each => each.RunAsync(origin + SourceServers.LargeFiles, readersPerTenant, stop))),
+            async () =>
+            {
+                await context.WaitAsync(3, cancellationToken);
+                // Every request has a new source URL, so none is a cache hit. The pump waits for the responses while
+                // the readers are still connected.
+                await BackgroundActivity.RunAsync(
+                    stop => new Pump(underWayMax, context.Time).RunAsync(
+                        () => perSecond,
+                        number => images.GetAsync(
+                            tenants[number % tenants.Count],
+                            FormattableString.Invariant($"w:100/plain/{origin}/{number}.jpg"), UncachedOperation),
+                        stop),
+                    () => context.WaitAsync(15, cancellationToken), cancellationToken);
+                context.Faults.Record(
+                    Readers, readers.All(each => each.Downloading > 0) ? EntryType.Ok : EntryType.Info,
+                    $"{string.Join(" and ", readers.Select(each => each.Downloading))} downloads were in progress");
+            },
+            cancellationToken);
+        context.Faults.Record(Readers, EntryType.Ok, "", Operation.Heal);
     }
 
     // Sends enough requests to exhaust an edge's fetch slots if each request held one while its source hangs.
@@ -80,14 +121,14 @@ internal static class ImageUrlDrills
         context.Faults.Record(Sources, EntryType.Ok, "", Operation.Heal);
     }
 
-    // Creates two tenants that may use unsigned URLs for all three sources. An edge that accepts their keys also has
+    // Creates five tenants that may use unsigned URLs for all three sources. An edge that accepts their keys also has
     // these settings.
     private static async Task<IReadOnlyList<Caller>> CallersAsync(
         DrillContext context, SourceServers sources, CancellationToken cancellationToken)
     {
         var management = context.Region.Region.Management!;
         return await context.Region.CreateCallersAsync(
-            $"pictures {context.Random.Next()}", 2, cancellationToken, async name =>
+            $"pictures {context.Random.Next()}", 5, cancellationToken, async name =>
             {
                 var tenant = await management.CreateTenantAsync(name, cancellationToken);
                 var listed = new JsonArray([.. sources.Ports.Select(port => new JsonObject
@@ -117,6 +158,16 @@ internal static class ImageUrlDrills
                 CultureInfo.InvariantCulture,
                 $"{failed.Count} of {ends.Count} requests for healthy sources failed (limit "
                 + $"{FailedShareMax:0.0 %}); p99 {phases[1].P99Ms:0} ms"));
+    }
+
+    private static CheckResult CheckUncached(HistoryIndex facts)
+    {
+        var ends = facts.GetEntries(UncachedOperation).Where(entry => entry.Type is not EntryType.Invoke).ToList();
+        var failed = ends.Where(entry => !HistoryIndex.IsOk(entry))
+            .Select(entry => $"{entry.Tenant} {entry.Key}: {entry.Status} {entry.Error}").ToList();
+        return CheckResult.From(
+            "readers", ends.Count, $"{failed.Count} of {ends.Count} uncached images failed during slow downloads",
+            failed);
     }
 
     // A cache entry that was partially written when its edge was killed must never be served.

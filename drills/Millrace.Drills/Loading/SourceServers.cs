@@ -11,6 +11,10 @@ namespace Millrace.Drills.Loading;
 /// </summary>
 internal sealed class SourceServers : IAsyncDisposable
 {
+    /// <summary>Path under which the healthy server returns a 30 MiB file for every name.</summary>
+    public const string LargeFiles = "/large";
+
+    private readonly byte[] _largeFile = new byte[30 * 1024 * 1024];
     private readonly IReadOnlyList<TestImage> _images;
     private readonly List<WebApplication> _servers = [];
     private int _hung;
@@ -55,6 +59,12 @@ internal sealed class SourceServers : IAsyncDisposable
     // The short max-age lets edges serve some requests from the cache without revalidation.
     private async Task ServeAsync(HttpContext context)
     {
+        if (context.Request.Path.StartsWithSegments(LargeFiles, StringComparison.Ordinal))
+        {
+            context.Response.ContentLength = _largeFile.Length;
+            await context.Response.Body.WriteAsync(_largeFile, context.RequestAborted);
+            return;
+        }
         var name = Path.GetFileNameWithoutExtension(context.Request.Path.Value);
         var number = int.Parse(name!, NumberStyles.None, CultureInfo.InvariantCulture);
         context.Response.Headers.CacheControl = "max-age=5";
