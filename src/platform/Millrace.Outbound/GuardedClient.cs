@@ -9,12 +9,13 @@ using Millrace.Core.Outbound;
 namespace Millrace.Outbound;
 
 /// <summary>
-/// The HTTP client for all requests to untrusted URLs. The client uses only the configured proxy, sends no cookies or
-/// credentials, validates every redirect like the original URL, and limits the response size. Thread-safe.
+/// The HTTP client for all requests to untrusted URLs. The client uses only the configured proxy, keeps cookies only
+/// within one call, validates every redirect like the original URL, and limits the response size. Thread-safe.
 /// </summary>
 public sealed partial class GuardedClient : IDisposable
 {
     private readonly HttpMessageInvoker _http;
+    private readonly ConnectionSlots _slots;
     private readonly TimeProvider _time;
 
     /// <summary>Creates the client and logs a warning for each setting that weakens the default restrictions.</summary>
@@ -22,6 +23,7 @@ public sealed partial class GuardedClient : IDisposable
         IOptions<OutboundOptions> options, ResolveHost resolve, TimeProvider time, ILogger<GuardedClient> logger)
     {
         _time = time;
+        _slots = new ConnectionSlots(options.Value.ConnectionsPerHostMax);
         Rules = options.Value.ToRules();
         _http = new HttpMessageInvoker(CreateHandler(options.Value, Rules, resolve, time));
         if (Rules.Networks.Count > 0) LogNetworks(logger, string.Join(", ", Rules.Networks));
@@ -61,41 +63,43 @@ public sealed partial class GuardedClient : IDisposable
 
     private async Task<OutboundResult> FollowAsync(OutboundCall call, CancellationToken cancellationToken)
     {
-        var rules = call.Rules ?? Rules;
+        var cookies = new RedirectCookies();
         var text = call.Url;
-        for (var redirects = 0; ; redirects++)
+        for (var redirects = 0; redirects <= call.RedirectsMax; redirects++)
         {
-            var verdict = OutboundUrl.Check(text, rules);
+            var verdict = OutboundUrl.Check(text, call.Rules ?? Rules);
             if (verdict.Url is not { } url) return OutboundResult.Failure(verdict.Refusal!.Value);
             if (call.Allows?.Invoke(url) == false) return OutboundResult.Failure(OutboundUrlError.HostNotListed);
-            using var request = call.CreateRequest(url);
-            var response = await _http.SendAsync(request, cancellationToken);
-            var next = call.RedirectsMax > 0 ? GetRedirectUrl(response, url) : null;
-            if (next is null) return await OpenAsync(response, call, cancellationToken);
-            response.Dispose();
-            if (redirects >= call.RedirectsMax)
-            {
-                return OutboundResult.Failure(
-                    OutboundFaultKind.TooManyRedirects,
-                    $"The request was redirected more than {call.RedirectsMax} times.");
-            }
+            using var request = call.CreateRequest(RequestTargets.Create(text, url));
+            cookies.AddTo(request, url);
+            var response = await SendOnceAsync(call, request, url, cancellationToken);
+            if (call.RedirectsMax == 0 || RequestTargets.GetRedirect(response.Message, text, url) is not { } next)
+                return new(response, null);
+            using (response) cookies.Store(response.Message, url);
             text = next;
         }
+        return OutboundResult.Failure(
+            OutboundFaultKind.TooManyRedirects, $"The request was redirected more than {call.RedirectsMax} times.");
     }
 
-    private static async Task<OutboundResult> OpenAsync(
-        HttpResponseMessage response, OutboundCall call, CancellationToken cancellationToken)
+    private async Task<OutboundResponse> SendOnceAsync(
+        OutboundCall call, HttpRequestMessage request, Uri url, CancellationToken cancellationToken)
     {
-        var content = await response.Content.ReadAsStreamAsync(cancellationToken);
-        return new(new OutboundResponse(response, new LimitedStream(content, call.BodyBytesMax)), null);
+        var slot = await _slots.EnterAsync(call.Partition, url, cancellationToken);
+        HttpResponseMessage? response = null;
+        try
+        {
+            response = await _http.SendAsync(request, cancellationToken);
+            var content = await response.Content.ReadAsStreamAsync(cancellationToken);
+            return new OutboundResponse(response, new LimitedStream(content, call.BodyBytesMax), slot);
+        }
+        catch
+        {
+            response?.Dispose();
+            slot.Dispose();
+            throw;
+        }
     }
-
-    private static string? GetRedirectUrl(HttpResponseMessage response, Uri from) =>
-        response.StatusCode is HttpStatusCode.MovedPermanently or HttpStatusCode.Found or HttpStatusCode.SeeOther
-            or HttpStatusCode.TemporaryRedirect or HttpStatusCode.PermanentRedirect
-        && response.Headers.Location is { } location
-            ? (location.IsAbsoluteUri ? location.OriginalString : new Uri(from, location).AbsoluteUri)
-            : null;
 
     private static OutboundResult ToFaultResult(HttpRequestException exception)
     {
@@ -129,12 +133,11 @@ public sealed partial class GuardedClient : IDisposable
             UseCookies = false,
             AllowAutoRedirect = false,
             Credentials = null,
-            // Disable decompression to prevent decompression bombs.
+            // A caller that decodes a body must limit the decoded size itself.
             AutomaticDecompression = DecompressionMethods.None,
             // Do not send trace headers to third parties.
             ActivityHeadersPropagator = null,
             ConnectTimeout = options.ConnectTimeout,
-            MaxConnectionsPerServer = options.ConnectionsPerHostMax,
             MaxResponseHeadersLength = options.HeadKibMax,
             MaxResponseDrainSize = 0,
             PooledConnectionLifetime = options.ConnectionLifetime,

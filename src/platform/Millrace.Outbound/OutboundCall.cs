@@ -6,7 +6,7 @@ namespace Millrace.Outbound;
 public sealed record OutboundCall
 {
     /// <summary>The highest allowed value of <see cref="RedirectsMax"/>.</summary>
-    public const int RedirectsLimit = 3;
+    public const int RedirectsLimit = 10;
 
     private readonly int _redirectsMax;
 
@@ -14,9 +14,15 @@ public sealed record OutboundCall
     public required string Url { get; init; }
 
     /// <summary>
-    /// Creates the request message for a validated URL. Called for the original URL and for each redirect.
+    /// Creates the request message for a validated URL. Called for the original URL and for each redirect. The
+    /// path and query keep their original percent-encoding.
     /// </summary>
     public required Func<Uri, HttpRequestMessage> CreateRequest { get; init; }
+
+    /// <summary>
+    /// The group of calls, such as a tenant, to which <see cref="OutboundOptions.ConnectionsPerHostMax"/> applies.
+    /// </summary>
+    public string Partition { get; init; } = "";
 
     /// <summary>The maximum time until the response headers are received, including redirects.</summary>
     public required TimeSpan Timeout { get; init; }

@@ -53,7 +53,10 @@ public sealed record OutboundOptions
     /// </summary>
     [Range(1, 16)] public int AddressesMax { get; init; } = 4;
 
-    /// <summary>Maximum number of concurrent connections per host and port. Range: 1 to 1,000. Default: 32.</summary>
+    /// <summary>
+    /// Maximum number of concurrent connections per host and port. For sources, the limit applies to each tenant
+    /// separately. Range: 1 to 1,000. Default: 32.
+    /// </summary>
     [Range(1, 1_000)] public int ConnectionsPerHostMax { get; init; } = 32;
 
     /// <summary>

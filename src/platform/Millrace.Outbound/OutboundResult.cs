@@ -26,27 +26,34 @@ public sealed class OutboundResult(OutboundResponse? response, OutboundFault? fa
 /// <summary>An HTTP response whose headers have been read.</summary>
 public sealed class OutboundResponse : IDisposable
 {
-    private readonly HttpResponseMessage _message;
+    private readonly IDisposable _slot;
 
-    internal OutboundResponse(HttpResponseMessage message, Stream content)
+    internal OutboundResponse(HttpResponseMessage message, Stream content, IDisposable slot)
     {
-        _message = message;
+        _slot = slot;
+        Message = message;
         Content = content;
     }
 
-    public HttpStatusCode Status => _message.StatusCode;
+    public HttpStatusCode Status => Message.StatusCode;
 
-    public HttpResponseHeaders Headers => _message.Headers;
+    public HttpResponseHeaders Headers => Message.Headers;
 
-    public HttpContentHeaders ContentHeaders => _message.Content.Headers;
+    public HttpContentHeaders ContentHeaders => Message.Content.Headers;
 
     /// <summary>
     /// The streamed response body. Reading beyond the size limit throws <see cref="TooManyBytesException"/>.
     /// </summary>
     public Stream Content { get; }
 
+    internal HttpResponseMessage Message { get; }
+
     /// <summary>Releases the response. The connection is closed if the body was not fully read.</summary>
-    public void Dispose() => _message.Dispose();
+    public void Dispose()
+    {
+        Message.Dispose();
+        _slot.Dispose();
+    }
 }
 
 /// <summary>Describes why an outbound request received no response.</summary>

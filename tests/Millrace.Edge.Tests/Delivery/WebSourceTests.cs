@@ -107,7 +107,7 @@ public sealed class WebSourceTests
             ("Pictures:Sources:Timeout", "00:00:00.2"), ("Pictures:Sources:Rest", "00:10:00"));
         for (var i = 0; i < 5; i++)
         {
-            using var late = await GetAsync(server, origin, $"w:{i + 1}");
+            using var late = await GetAsync(server, origin, "w:5", $"/{i}.png");
             await late.ProblemAsync(504, "source-timed-out");
         }
 

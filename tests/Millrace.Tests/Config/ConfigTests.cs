@@ -148,6 +148,9 @@ public sealed partial class ConfigTests
             {"Worker": {"Pool": {"Kernels": 2, "Spares": 1}},
              "Management": {"Store": {"Postgres": "Host=here;Password=hunter2;Database=x"}},
              "Webhooks": {"Endpoints": [{"Secrets": ["whsec_hunter2"], "Url": "https://me:hunter2@x/?key=hunter2"}]},
+             "Pictures": {"Sources": {"Origins": [
+               {"Prefix": "https://x/", "UserName": "hunter2", "Password": "hunter2", "Headers": ["X-Key: hunter2"]},
+               {"Prefix": "https://y/", "Token": "hunter2"}]}},
              "OTEL_EXPORTER_OTLP_HEADERS": "authorization=hunter2"}
             """u8.ToArray());
 

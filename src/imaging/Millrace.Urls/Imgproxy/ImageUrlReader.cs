@@ -11,9 +11,9 @@ namespace Millrace.Urls.Imgproxy;
 public static class ImageUrlReader
 {
     /// <summary>
-    /// The maximum length of a request target, in characters. Matches the usual request line limit of HTTP servers.
+    /// The maximum length of a request target, in characters. Fits a fully percent-encoded source URL of 8 KiB.
     /// </summary>
-    public const int LengthMax = 8_192;
+    public const int LengthMax = 32_768;
 
     // File names such as photo@2x.jpg are common, and the '@' is then mistaken for a format separator.
     private const string NameHint = ", and encode any '@' in the source URL as %40";

@@ -21,6 +21,9 @@ public sealed record OutboundRules
     /// <summary>Whether <c>http</c> is allowed in addition to <c>https</c>. Default: false.</summary>
     public bool AllowsHttp { get; init; }
 
+    /// <summary>The maximum URL length, in characters. Default: <see cref="OutboundUrl.LengthMax"/>.</summary>
+    public int UrlLengthMax { get; init; } = OutboundUrl.LengthMax;
+
     /// <summary>Non-public networks that are allowed, such as on-premises or test networks. Default: none.</summary>
     public IReadOnlyList<IPNetwork> Networks { get; init; } = [];
 

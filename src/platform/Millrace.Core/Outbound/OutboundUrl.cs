@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using System.Text.RegularExpressions;
 
 namespace Millrace.Core.Outbound;
 
@@ -9,10 +10,13 @@ namespace Millrace.Core.Outbound;
 /// Parses and validates untrusted URLs. A URL whose host could be interpreted differently by two parsers is rejected
 /// instead of repaired, so this class and the HTTP client agree on the host of every accepted URL.
 /// </summary>
-public static class OutboundUrl
+public static partial class OutboundUrl
 {
-    /// <summary>The maximum URL length, in characters.</summary>
+    /// <summary>The default maximum URL length, in characters.</summary>
     public const int LengthMax = 2048;
+
+    /// <summary>The maximum length of a source URL, in characters. Presigned URLs can be very long.</summary>
+    public const int SourceLengthMax = 8192;
 
     private const string Https = "https://";
     private const string Http = "http://";
@@ -24,7 +28,7 @@ public static class OutboundUrl
     public static OutboundUrlResult Check(string? text, OutboundRules rules)
     {
         if (text is null or "" || !HasOnlyAllowedCharacters(text)) return new(OutboundUrlError.NotAUrl);
-        if (text.Length > LengthMax) return new(OutboundUrlError.TooLong);
+        if (text.Length > rules.UrlLengthMax) return new(OutboundUrlError.TooLong);
         var isHttps = text.StartsWith(Https, StringComparison.OrdinalIgnoreCase);
         if (!isHttps && !(rules.AllowsHttp && text.StartsWith(Http, StringComparison.OrdinalIgnoreCase)))
             return new(OutboundUrlError.Scheme);
@@ -32,6 +36,22 @@ public static class OutboundUrl
         var end = rest.AsSpan().IndexOfAny("/?#");
         return CheckAuthority(text, end < 0 ? rest : rest[..end], isHttps, rules);
     }
+
+    /// <summary>
+    /// Percent-encodes spaces, non-ASCII characters, backslashes and stray percent signs after the host. Existing
+    /// escape sequences are not changed.
+    /// </summary>
+    public static string Escape(string url)
+    {
+        var host = url.IndexOf("://", StringComparison.Ordinal) + 3;
+        var path = host < 3 ? -1 : url.AsSpan(host).IndexOfAny("/?#");
+        if (path < 0) return url;
+        path += host;
+        return url[..path] + Unescaped().Replace(url[path..], part => Uri.EscapeDataString(part.Value));
+    }
+
+    [GeneratedRegex(@"%(?![0-9A-Fa-f]{2})|[^!-\[\]-~]+")]
+    private static partial Regex Unescaped();
 
     private static OutboundUrlResult CheckAuthority(string text, string authority, bool isHttps, OutboundRules rules)
     {

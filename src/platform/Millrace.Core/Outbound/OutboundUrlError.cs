@@ -6,7 +6,7 @@ public enum OutboundUrlError
     /// <summary>The URL is malformed or ambiguous, or contains characters that must be percent-encoded.</summary>
     NotAUrl,
 
-    /// <summary>The URL is longer than <see cref="OutboundUrl.LengthMax"/>.</summary>
+    /// <summary>The URL is longer than <see cref="OutboundRules.UrlLengthMax"/>.</summary>
     TooLong,
 
     /// <summary>The scheme is not allowed. URLs must use https, or http if http is enabled.</summary>
@@ -40,7 +40,8 @@ public static class OutboundUrlErrors
     public static string GetMessage(this OutboundUrlError refusal) => refusal switch
     {
         OutboundUrlError.NotAUrl => "The URL must be a valid absolute URL with special characters percent-encoded.",
-        OutboundUrlError.TooLong => $"The URL is longer than {OutboundUrl.LengthMax} characters.",
+        OutboundUrlError.TooLong => $"The URL is longer than {OutboundUrl.LengthMax} characters, "
+            + $"or {OutboundUrl.SourceLengthMax} for the source of an image URL or job.",
         OutboundUrlError.Scheme => "The URL scheme must be https.",
         OutboundUrlError.UserInfo => "The URL must not contain a user name or password.",
         OutboundUrlError.Host => "The host in the URL is not a valid DNS name.",

@@ -28,7 +28,7 @@ public sealed class UrlSourceTests
     [Theory]
     [InlineData(404, 404, "source-not-found")]
     [InlineData(410, 404, "source-not-found")]
-    [InlineData(403, 502, "source-failed")]
+    [InlineData(403, 404, "source-not-found")]
     [InlineData(204, 502, "source-failed")]
     [InlineData(500, 502, "source-failed")]
     public async Task Post_WhenSourceReturnsUnexpectedStatus_ReportsError(int answered, int status, string code)

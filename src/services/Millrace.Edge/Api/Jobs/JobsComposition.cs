@@ -9,6 +9,7 @@ using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 using Millrace.Edge.Conversion;
+using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Serving;
 using Millrace.Outbound;
@@ -28,7 +29,7 @@ public static class JobsComposition
         services.AddSettings<JobsOptions>();
         services.AddSingleton<IValidateOptions<JobsOptions>, UrlSourcesValidator>();
         services.AddWebhookDestinations();
-        services.AddOutbound();
+        services.AddHttpSourceFetcher();
         services.TryAddSingleton<JobRepository>();
         services.AddSingleton<JobMetrics>();
         services.AddSingleton<JobErrorHandler>();

@@ -1,33 +1,46 @@
-using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Delivery.Sources;
 
 /// <summary>
-/// The bytes of one source from before they come until it is converted. Disposing it gives the room back. For one
-/// thread at a time.
+/// Reserves memory for one source, from before its download until the reservation is disposed. A reservation never
+/// waits while it holds a permit, so reservations cannot deadlock. Not thread-safe.
 /// </summary>
-internal sealed class ByteReservation(FairLimiter room, string tenant, ImageLimits limits) : IByteGrant, IDisposable
+internal sealed class ByteReservation(FairLimiter limiter, string tenant, ImageLimits limits)
+    : IWaitingByteGrant, IDisposable
 {
-    private static readonly TimeSpan Retry = TimeSpan.FromSeconds(1);
-    private FairPermit? _held;
+    private FairPermit? _permit;
+    private long _reservedBytes;
 
     public ImageLimits Limits => limits;
 
-    /// <summary>Waits for room; called before the first byte is read, so that nobody waits who holds some.</summary>
-    /// <param name="bytes">What is announced.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    public async Task WaitAsync(long bytes, CancellationToken cancellationToken) =>
-        _held ??= await room.EnterAsync(tenant, Math.Max(1, bytes), cancellationToken);
+    /// <summary>Whether the reservation is waiting for memory, or its last wait was canceled.</summary>
+    public bool IsWaiting { get; private set; }
 
-    public Problem? Reserve(long bytesTotal) => _held!.TryReserve(bytesTotal)
+    public async Task WaitAsync(long bytes, CancellationToken cancellationToken)
+    {
+        if (bytes <= _reservedBytes) return;
+        Dispose();
+        IsWaiting = true;
+        _permit = await limiter.EnterAsync(tenant, bytes, cancellationToken);
+        (_reservedBytes, IsWaiting) = (bytes, false);
+    }
+
+    public Problem? Reserve(long bytesTotal) => bytesTotal <= _reservedBytes
         ? null
-        : Problem.Create(ProblemKinds.BytesFull) with { RetryAfter = Retry };
+        : Problem.Create(ProblemKinds.BytesFull) with { RetryAfter = TimeSpan.FromSeconds(1) };
+
+    public void Shrink(long bytes)
+    {
+        _permit?.Shrink(bytes);
+        _reservedBytes = Math.Min(_reservedBytes, bytes);
+    }
 
     public void Dispose()
     {
-        _held?.Dispose();
-        _held = null;
+        _permit?.Dispose();
+        (_permit, _reservedBytes) = (null, 0);
     }
 }

@@ -1,52 +1,40 @@
 namespace Millrace.Edge.Delivery.Sources;
 
 /// <summary>
-/// Room that tenants share: whoever finds none waits, first come, first served, and no tenant has more than half of it.
-/// Safe for any number of threads.
+/// Shares a capacity between owners, usually tenants. An owner can hold at most half of what the other owners leave, so
+/// a few owners cannot exhaust the capacity. Requests that fit are granted in order of arrival. Thread-safe.
 /// </summary>
-/// <param name="capacity">How much there is; at least 1.</param>
+/// <param name="capacity">The total capacity, at least 1.</param>
 internal sealed class FairLimiter(long capacity)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, long> _held = new(StringComparer.Ordinal);
     private readonly LinkedList<Waiter> _waiting = [];
-    private readonly long _tenantQuota = Math.Max(1, capacity / 2);
+    private readonly long _amountMax = Math.Max(1, capacity / 2);
     private long _free = capacity;
 
-    /// <summary>Takes room; dispose what comes of it to give it back.</summary>
-    /// <param name="tenant">Whose part it is of.</param>
-    /// <param name="amount">What is more than a tenant's part counts as all of it.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="OperationCanceledException">There was no room in time.</exception>
+    /// <summary>Waits for capacity. Dispose the permit to release the capacity.</summary>
+    /// <param name="tenant">The owner whose quota applies.</param>
+    /// <param name="amount">The amount to take. An amount above half of the capacity counts as half.</param>
+    /// <exception cref="OperationCanceledException">The wait was canceled.</exception>
     public async Task<FairPermit> EnterAsync(string tenant, long amount, CancellationToken cancellationToken)
     {
-        var waiter = new Waiter(tenant, Math.Min(amount, _tenantQuota));
+        var waiter = new Waiter(tenant, Math.Clamp(amount, 1, _amountMax));
         lock (_lock)
         {
+            if (TryTake(waiter)) return new FairPermit(this, tenant, waiter.Amount);
             _waiting.AddLast(waiter);
-            GrantWaiters();
         }
         try
         {
-            await waiter.Taken.Task.WaitAsync(cancellationToken);
+            await waiter.Granted.Task.WaitAsync(cancellationToken);
         }
         catch (OperationCanceledException)
         {
             if (!Withdraw(waiter)) Release(tenant, waiter.Amount);
             throw;
         }
-        return new FairPermit(this, tenant, waiter.Amount, amount);
-    }
-
-    /// <summary>Takes more, if there is any now.</summary>
-    internal bool TryGrow(string tenant, long amount)
-    {
-        lock (_lock)
-        {
-            if (amount > _free || _held.GetValueOrDefault(tenant) + amount > _tenantQuota) return false;
-            Take(tenant, amount);
-            return true;
-        }
+        return new FairPermit(this, tenant, waiter.Amount);
     }
 
     internal void Release(string tenant, long amount)
@@ -59,37 +47,35 @@ internal sealed class FairLimiter(long capacity)
         }
     }
 
-    // Who waits for a tenant's own part lets others by; who waits for room does not, or large ones would wait for ever.
     private void GrantWaiters()
     {
-        for (var next = _waiting.First; next is not null && _free > 0;)
+        for (var node = _waiting.First; node is not null && _free > 0;)
         {
-            var (waiter, after) = (next.Value, next.Next);
-            if (_held.GetValueOrDefault(waiter.Tenant) + waiter.Amount <= _tenantQuota)
+            var next = node.Next;
+            if (TryTake(node.Value))
             {
-                if (waiter.Amount > _free) return;
-                _waiting.Remove(next);
-                Take(waiter.Tenant, waiter.Amount);
-                waiter.Taken.SetResult();
+                _waiting.Remove(node);
+                node.Value.Granted.SetResult();
             }
-            next = after;
+            node = next;
         }
     }
 
-    private void Take(string tenant, long amount)
+    // An owner's first permit may take three quarters of the free capacity. With half, a request for the maximum
+    // amount would wait until no other owner holds anything.
+    private bool TryTake(Waiter waiter)
     {
-        _free -= amount;
-        _held[tenant] = _held.GetValueOrDefault(tenant) + amount;
+        var held = _held.GetValueOrDefault(waiter.Tenant);
+        var quota = held == 0 ? _free - (_free / 4) : (_free + held) / 2;
+        if (held + waiter.Amount > quota) return false;
+        _free -= waiter.Amount;
+        _held[waiter.Tenant] = held + waiter.Amount;
+        return true;
     }
 
     private bool Withdraw(Waiter waiter)
     {
-        lock (_lock)
-        {
-            if (!_waiting.Remove(waiter)) return false;
-            GrantWaiters();
-            return true;
-        }
+        lock (_lock) return _waiting.Remove(waiter);
     }
 
     private sealed class Waiter(string tenant, long amount)
@@ -98,33 +84,22 @@ internal sealed class FairLimiter(long capacity)
 
         public long Amount => amount;
 
-        public TaskCompletionSource Taken { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource Granted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }
 
-/// <summary>Room that somebody has, until it is disposed. For one thread at a time.</summary>
-/// <param name="room">Whose.</param>
-/// <param name="tenant">Whose part it is of.</param>
-/// <param name="counted">What it takes of the room.</param>
-/// <param name="granted">What may be held for it: more, where that is above a tenant's part.</param>
-internal sealed class FairPermit(FairLimiter room, string tenant, long counted, long granted) : IDisposable
+/// <summary>Capacity taken from a <see cref="FairLimiter"/> until the permit is disposed. Not thread-safe.</summary>
+internal sealed class FairPermit(FairLimiter limiter, string tenant, long amount) : IDisposable
 {
-    private long _counted = counted;
-    private long _granted = granted;
+    private long _amount = amount;
 
-    /// <summary>Makes sure that it is at least so much; false: there is no room for it now.</summary>
-    public bool TryReserve(long total)
+    /// <summary>Releases all capacity above <paramref name="remaining"/>.</summary>
+    public void Shrink(long remaining)
     {
-        var more = total - _granted;
-        if (more <= 0) return true;
-        if (!room.TryGrow(tenant, more)) return false;
-        (_counted, _granted) = (_counted + more, total);
-        return true;
+        if (remaining >= _amount) return;
+        limiter.Release(tenant, _amount - remaining);
+        _amount = remaining;
     }
 
-    public void Dispose()
-    {
-        if (_counted > 0) room.Release(tenant, _counted);
-        _counted = 0;
-    }
+    public void Dispose() => Shrink(0);
 }

@@ -3,113 +3,113 @@ using Microsoft.Extensions.Options;
 namespace Millrace.Edge.Delivery.Sources;
 
 /// <summary>
-/// Keeps a slow or dead host from holding what others need: so many fetches of a tenant go to one host at once, further
-/// ones wait, and one that has failed several times in a row is left alone for a while. Each tenant has a view of its
-/// own: nobody can close a host for others by URLs that fail. Safe for any number of threads.
+/// A concurrency limit and circuit breaker per tenant and host. One URL can use at most half of a host's slots, and
+/// counts as one failure however often it fails. Thread-safe.
 /// </summary>
 internal sealed class HostGate(IOptions<SourceOptions> options, TimeProvider time)
 {
-    /// <summary>Failures in a row after which a host is left alone.</summary>
+    /// <summary>The number of different paths that must fail consecutively to suspend a host.</summary>
     public const int FailuresMax = 5;
 
-    /// <summary>Hosts that are remembered although nobody asks them now: some 200 bytes each.</summary>
+    /// <summary>The maximum number of idle hosts whose failures are remembered.</summary>
     private const int IdleHostsMax = 10_000;
 
     private readonly SourceOptions _options = options.Value;
     private readonly Lock _lock = new();
-    private readonly Dictionary<(string Tenant, string Host), Host> _hosts = [];
+    private readonly Dictionary<(string Tenant, string Authority), Host> _hosts = [];
 
-    /// <summary>Waits for a turn; null: the host is left alone for now.</summary>
-    /// <param name="tenant">Who asks.</param>
-    /// <param name="host">Scheme, name and port.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    public async Task<HostPermit?> EnterAsync(string tenant, string host, CancellationToken cancellationToken)
+    /// <summary>Waits for a slot. Returns null if the host is suspended.</summary>
+    public async Task<HostPermit?> EnterAsync(string tenant, Uri url, CancellationToken cancellationToken)
     {
-        var known = Find((tenant, host));
-        var isIn = false;
+        var host = AddUser((tenant, url.GetLeftPart(UriPartial.Authority)));
+        HostPermit? permit = null;
         try
         {
-            await known.Slots.WaitAsync(cancellationToken);
-            isIn = TryBegin(known);
-            if (!isIn) known.Slots.Release();
-            return isIn ? new HostPermit(this, known) : null;
+            var slot = await host.Slots.EnterAsync(url.PathAndQuery, 1, cancellationToken);
+            if (TryBegin(host)) permit = new HostPermit(this, host, slot, url.AbsolutePath);
+            else slot.Dispose();
+            return permit;
         }
         finally
         {
-            if (!isIn) ReleaseHost(known);
+            if (permit is null) RemoveUser(host);
         }
     }
 
-    internal void End(Host host, bool? isWell)
+    internal void End(Host host, string path, bool? isHealthy)
     {
         lock (_lock)
         {
-            host.IsProbed = false;
-            if (isWell == true) host.Failures = 0;
-            if (isWell == false && ++host.Failures >= FailuresMax) host.FailedAt = time.GetTimestamp();
+            host.IsProbing = false;
+            if (isHealthy == true) host.FailedPaths.Clear();
+            if (isHealthy == false)
+            {
+                if (host.FailedPaths.Count < FailuresMax)
+                    host.FailedPaths.Add(StringComparer.Ordinal.GetHashCode(path));
+                host.FailedAt = time.GetTimestamp();
+            }
         }
-        host.Slots.Release();
-        ReleaseHost(host);
+        RemoveUser(host);
     }
 
-    // After its rest one fetch finds out for all whether the host is back.
+    // After a suspension, a single fetch tests whether the host has recovered.
     private bool TryBegin(Host host)
     {
         lock (_lock)
         {
-            if (host.Failures < FailuresMax) return true;
-            if (host.IsProbed || time.GetElapsedTime(host.FailedAt) < _options.Rest) return false;
-            return host.IsProbed = true;
+            if (host.FailedPaths.Count < FailuresMax) return true;
+            if (host.IsProbing || time.GetElapsedTime(host.FailedAt) < _options.Rest) return false;
+            return host.IsProbing = true;
         }
     }
 
-    private Host Find((string Tenant, string Host) name)
+    private Host AddUser((string Tenant, string Authority) key)
     {
         lock (_lock)
         {
-            if (!_hosts.TryGetValue(name, out var host))
-                _hosts[name] = host = new Host(name, new SemaphoreSlim(_options.PerHostMax));
+            if (!_hosts.TryGetValue(key, out var host))
+                _hosts[key] = host = new Host(key, new FairLimiter(_options.PerHostMax));
             host.Users++;
             return host;
         }
     }
 
-    private void ReleaseHost(Host host)
+    private void RemoveUser(Host host)
     {
         lock (_lock)
         {
             if (--host.Users > 0) return;
-            if (host.Failures == 0 || _hosts.Count > IdleHostsMax) _hosts.Remove(host.Name);
+            if (host.FailedPaths.Count == 0 || _hosts.Count > IdleHostsMax) _hosts.Remove(host.Key);
         }
     }
 
-    /// <summary>One host as one tenant sees it.</summary>
-    internal sealed class Host((string Tenant, string Host) name, SemaphoreSlim places)
+    /// <summary>The state of one host for one tenant.</summary>
+    internal sealed class Host((string Tenant, string Authority) key, FairLimiter slots)
     {
-        public (string Tenant, string Host) Name => name;
+        public (string Tenant, string Authority) Key => key;
 
-        public SemaphoreSlim Slots => places;
+        public FairLimiter Slots => slots;
 
         public int Users { get; set; }
 
-        public int Failures { get; set; }
+        /// <summary>Hash codes of the paths that have failed since the last healthy response.</summary>
+        public HashSet<int> FailedPaths { get; } = [];
 
         public long FailedAt { get; set; }
 
-        public bool IsProbed { get; set; }
+        public bool IsProbing { get; set; }
     }
 }
 
-/// <summary>A fetch's turn at a host, until it is disposed.</summary>
-internal sealed class HostPermit(HostGate gate, HostGate.Host host) : IDisposable
+/// <summary>A fetch's slot at a host. Disposing the permit records the outcome and releases the slot.</summary>
+internal sealed class HostPermit(HostGate gate, HostGate.Host host, FairPermit slot, string path) : IDisposable
 {
-    /// <summary>Whether the host did what hosts should; null: nothing was learnt of it.</summary>
+    /// <summary>Whether the host was available, or null if the fetch did not show that.</summary>
     public bool? IsHealthy { get; set; }
 
-    /// <summary>
-    /// Whether the host has answered and waits for room here: what time that takes is no fault of its.
-    /// </summary>
-    public bool IsWaitingForCapacity { get; set; }
-
-    public void Dispose() => gate.End(host, IsHealthy);
+    public void Dispose()
+    {
+        gate.End(host, path, IsHealthy);
+        slot.Dispose();
+    }
 }

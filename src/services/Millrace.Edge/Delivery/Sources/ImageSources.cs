@@ -3,20 +3,16 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
+using Millrace.Core.Outbound;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Delivery.Sources;
 
 /// <summary>
-/// Reads the pictures that URLs name, wherever they stand, if whoever signed may name them. No kernel and no place of
-/// the edge is taken for it.
+/// Checks a source against its owner's policy and fetches it over HTTP or from one of the operator's stores. A fetch
+/// uses neither a kernel nor an admission slot. Thread-safe.
 /// </summary>
-/// <param name="web">Fetches over HTTP.</param>
-/// <param name="stores">The operator's own; of a tenant's URLs, what the operator lets them name.</param>
-/// <param name="options">What the server's own URLs may name.</param>
-/// <param name="time">Measures how long it takes.</param>
-/// <param name="log">Told of stores that cannot be read.</param>
 internal sealed partial class ImageSources(
     WebSources web, IEnumerable<IOriginalStore> stores, IOptions<SourceOptions> options, TimeProvider time,
     ILogger<ImageSources> log)
@@ -29,9 +25,9 @@ internal sealed partial class ImageSources(
 
     public ByteReservation CreateReservation(string tenant, ImageLimits limits) => new(_limiter, tenant, limits);
 
-    /// <summary>Whether a source may be named, and its URL be fetched.</summary>
+    /// <summary>Checks whether the request's policy allows its source.</summary>
     public bool IsSourceAllowed(SourceRequest request) => SourceAllowList.IsWeb(request.Source)
-        ? Uri.TryCreate(SourceAllowList.Escape(request.Source), UriKind.Absolute, out var url)
+        ? Uri.TryCreate(OutboundUrl.Escape(request.Source), UriKind.Absolute, out var url)
             && IsAllowed(request, url)
         : FindStore(request) is not null;
 
@@ -39,12 +35,11 @@ internal sealed partial class ImageSources(
     public bool IsUnchanged(SourceRequest request, SourceVersion known) => known.Tag is { } tag
         && FindStore(request) is var (store, _) && store.IsUnchanged(request.Source[store.Scheme.Length..], tag);
 
-    /// <summary>Asks for a source.</summary>
-    /// <param name="request">Which, and for whom.</param>
-    /// <param name="known">What was known of it: if it is still so, its bytes are not read.</param>
-    /// <param name="held">Room for its bytes.</param>
-    /// <param name="gone">Nobody waits any more.</param>
-    /// <exception cref="OperationCanceledException">Nobody waits any more.</exception>
+    /// <summary>Fetches a source within <see cref="SourceOptions.Timeout"/>.</summary>
+    /// <param name="known">The cached version. The body is not read if this version is still current.</param>
+    /// <param name="held">Reserves the memory for the body.</param>
+    /// <param name="gone">Signals that no client is waiting for the result.</param>
+    /// <exception cref="OperationCanceledException"><paramref name="gone"/> was canceled.</exception>
     public async Task<SourceFetchResult> FetchAsync(
         SourceRequest request, SourceVersion known, ByteReservation held, CancellationToken gone)
     {
@@ -57,7 +52,7 @@ internal sealed partial class ImageSources(
         {
             if (SourceAllowList.IsWeb(request.Source))
             {
-                var escaped = request with { Source = SourceAllowList.Escape(request.Source) };
+                var escaped = request with { Source = OutboundUrl.Escape(request.Source) };
                 return await web.FetchAsync(escaped, url => IsAllowed(request, url), known, held, gone, linked.Token);
             }
             return FindStore(request) is var (store, folder)
@@ -75,7 +70,7 @@ internal sealed partial class ImageSources(
     private bool IsAllowed(SourceRequest request, Uri url) =>
         request.Policy.IsServer ? _allowed.Allows(url) : request.Policy.Sources.Any(source => source.Matches(url));
 
-    // And the folder of it that must be kept within; empty: all of the store.
+    // Also returns the directory to which the read is confined, which is empty for the whole store.
     private (IOriginalStore Store, string Folder)? FindStore(SourceRequest request)
     {
         var store = Array.Find(_stores, each => request.Source.StartsWith(each.Scheme, StringComparison.Ordinal));

@@ -1,4 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Outbound;
 
@@ -10,11 +12,21 @@ internal static class SourceComposition
     /// <summary>Registers <see cref="ImageSources"/> with its settings and dependencies.</summary>
     public static IServiceCollection AddImageSources(this IServiceCollection services)
     {
-        services.AddOutbound();
-        services.AddSettings<SourceOptions>();
+        services.AddHttpSourceFetcher();
         services.AddSingleton<HostGate>();
         services.AddSingleton<WebSources>();
         services.AddSingleton<ImageSources>();
+        return services;
+    }
+
+    /// <summary>Registers <see cref="HttpSourceFetcher"/> with its settings. Safe to call more than once.</summary>
+    public static IServiceCollection AddHttpSourceFetcher(this IServiceCollection services)
+    {
+        services.AddOutbound();
+        services.AddSettings<SourceOptions>();
+        services.TryAddEnumerable(
+            ServiceDescriptor.Singleton<IValidateOptions<SourceOptions>, OriginOptionsValidator>());
+        services.TryAddSingleton<HttpSourceFetcher>();
         return services;
     }
 }

@@ -26,7 +26,7 @@ internal abstract record SourceFetchResult
 /// <summary>The reason for a failed fetch, which determines whether a cached image may still be served.</summary>
 internal enum SourceFailure
 {
-    /// <summary>The origin has no image for this server: any 4xx status except 408 and 429, or a missing file.</summary>
+    /// <summary>The origin has no image, for example a missing file or a 4xx status except 408 and 429.</summary>
     Gone,
 
     /// <summary>A temporary failure: status 5xx, 408 or 429, a timeout or a network error.</summary>

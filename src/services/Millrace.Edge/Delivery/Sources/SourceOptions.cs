@@ -26,6 +26,12 @@ public sealed record SourceOptions
     public IReadOnlyList<string> Allowed { get; init; } = [];
 
     /// <summary>
+    /// Headers and credentials for HTTP sources, by URL prefix. The entry with the longest matching prefix applies.
+    /// Its headers are not sent to redirect targets outside that prefix. Default: none.
+    /// </summary>
+    public IReadOnlyList<OriginOptions> Origins { get; init; } = [];
+
+    /// <summary>
     /// Maximum total time to fetch a source image, including queueing and redirects. Range: 100 ms to 2 min. Default:
     /// 15 s.
     /// </summary>
@@ -33,23 +39,23 @@ public sealed record SourceOptions
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>
-    /// Maximum number of concurrent fetches per tenant and host. Additional fetches wait. Range: 1 to 1,000. Default:
-    /// 16.
+    /// Maximum number of concurrent fetches per tenant and host. One URL can use at most half. Additional fetches wait.
+    /// Range: 1 to 1,000. Default: 16.
     /// </summary>
     [Range(1, 1_000)] public int PerHostMax { get; init; } = 16;
 
     /// <summary>
     /// Maximum memory reserved for source images across all tenants, in bytes. Additional fetches wait, and one tenant
-    /// can use at most half. Range: 1 MiB to 1 TiB. Default: one eighth of the available memory, but at least 64 MiB
-    /// and at most 256 MiB.
+    /// can use at most half of what the other tenants leave. Range: 1 MiB to 1 TiB. Default: one eighth of the
+    /// available memory, but at least 64 MiB and at most 256 MiB.
     /// </summary>
     [Range(1L << 20, 1L << 40)]
     public long BytesMax { get; init; } = Math.Min(
         256L << 20, Math.Max(64L << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8));
 
     /// <summary>
-    /// Time for which a tenant's fetches from a host are suspended after 5 consecutive failures. Range: 10 ms to 10
-    /// min. Default: 10 s.
+    /// Time for which a tenant's fetches from a host are suspended after 5 different paths have failed
+    /// consecutively with a network error, a timeout or status 502 to 504. Range: 10 ms to 10 min. Default: 10 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:10:00")]
     public TimeSpan Rest { get; init; } = TimeSpan.FromSeconds(10);

@@ -4,8 +4,8 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Delivery.Sources;
 
 /// <summary>
-/// The answers to URLs whose source gives no picture. What may not be fetched counts as not there, so that nobody can
-/// find out by URLs what stands behind the server.
+/// The errors for sources that cannot be fetched. A rejected source has status 404, so that clients cannot use image
+/// URLs to discover internal hosts.
 /// </summary>
 internal static class SourceProblems
 {
@@ -20,19 +20,23 @@ internal static class SourceProblems
         Advice = "Check that the source server is responding, then retry.",
     };
 
-    /// <summary>It may not be named here.</summary>
+    /// <summary>The source violates a rule for outbound requests.</summary>
     public static Problem Rejected(string reason) => Problem.Create(RejectedKind, reason) with { Parameter = "source" };
 
-    /// <summary>It is none of those that may be.</summary>
+    /// <summary>The owner's policy does not allow the source.</summary>
     public static Problem NotAllowed() => Rejected("The source is not in the list of allowed sources.");
 
-    /// <summary>It is not there.</summary>
+    /// <summary>The source does not exist.</summary>
     public static Problem NotFound() => new(ProblemKinds.SourceNotFound,
         "The source image was not found. Check the source URL.");
 
-    /// <summary>Its server gives no picture.</summary>
+    /// <summary>The origin reports that the source does not exist or may not be read.</summary>
+    public static Problem NotFound(string reason) => new(ProblemKinds.SourceNotFound,
+        $"The source image was not found. {reason} Check the source URL and its permissions.");
+
+    /// <summary>The origin or store failed.</summary>
     public static Problem Failed(string reason) => Problem.Create(ProblemKinds.SourceFailed, reason);
 
-    /// <summary>It did not come in time.</summary>
+    /// <summary>The source did not arrive before the timeout.</summary>
     public static Problem TimedOut(string reason) => Problem.Create(TimedOutKind, reason);
 }

@@ -16,7 +16,7 @@ internal sealed record SourceVersion
     public string? CacheControl { get; init; }
 
     /// <summary>
-    /// The source's Expires header minus its Date header. Zero if Expires is invalid or in the past, and null if absent.
+    /// The source's Expires header minus its Date header. Zero if Expires is invalid or past, and null if absent.
     /// </summary>
     public TimeSpan? Lifetime { get; init; }
 

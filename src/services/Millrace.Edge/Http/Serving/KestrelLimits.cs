@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Options;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Formats;
+using Millrace.Urls.Imgproxy;
 
 namespace Millrace.Edge.Http.Serving;
 
@@ -11,7 +12,8 @@ namespace Millrace.Edge.Http.Serving;
 internal sealed class KestrelLimits(IOptions<ServingOptions> options, ImageLimits images)
     : IConfigureOptions<KestrelServerOptions>
 {
-    private const int RequestLineBytesMax = 8 * 1024;
+    /// <summary>The longest image URL, plus space for the method, path prefix and HTTP version.</summary>
+    private const int RequestLineBytesMax = ImageUrlReader.LengthMax + 1024;
 
     /// <summary>
     /// The maximum number of bytes to read ahead per connection. Memory use is this value times the number of

@@ -6,9 +6,9 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Http.Uploads;
 
 /// <summary>
-/// Reads an image from a stream into a pooled array and hashes the data as it arrives. The array doubles in size as
-/// needed. Memory is reserved through <see cref="IByteGrant"/> before the array grows, so even a body without
-/// Content-Length cannot exceed the memory limit.
+/// Reads an image from a stream into an array and hashes the data as it arrives. Memory is reserved through
+/// <see cref="IByteGrant"/> before the array grows, so even a body without Content-Length cannot exceed the memory
+/// limit.
 /// </summary>
 internal sealed class HashedBuffer : IDisposable
 {
@@ -16,13 +16,16 @@ internal sealed class HashedBuffer : IDisposable
     public const int InitialBytes = 64 * 1024;
 
     /// <summary>
-    /// The maximum initial buffer size. A client can declare a large Content-Length without sending any data.
+    /// The size of the largest pooled array. The shared pool rounds sizes up to a power of two and retains arrays for
+    /// every core, which wastes too much memory for larger arrays. This is also the maximum initial size, because a
+    /// client can declare a large Content-Length without sending any data.
     /// </summary>
-    private const int InitialBytesMax = 1024 * 1024;
+    private const int PooledBytesMax = 1024 * 1024;
 
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly long _bytesMax;
     private readonly long _bytesExpectedMax;
+    private readonly bool _hasExpectedLength;
     private byte[] _array;
     private int _length;
 
@@ -32,9 +35,10 @@ internal sealed class HashedBuffer : IDisposable
     public HashedBuffer(long bytesMax, long? bytesExpected)
     {
         _bytesMax = bytesMax;
+        _hasExpectedLength = bytesExpected is not null;
         _bytesExpectedMax = Math.Min(bytesMax, bytesExpected ?? bytesMax);
         // Allocate one extra byte, so that the final read can detect the end of the stream without growing the array.
-        var first = Math.Min(_bytesExpectedMax + 1, bytesExpected is null ? InitialBytes : InitialBytesMax);
+        var first = Math.Min(_bytesExpectedMax + 1, bytesExpected is null ? InitialBytes : PooledBytesMax);
         _array = ArrayPool<byte>.Shared.Rent((int)Math.Max(first, 1));
     }
 
@@ -46,7 +50,7 @@ internal sealed class HashedBuffer : IDisposable
     /// </summary>
     public byte[] Hash() => _hash.GetHashAndReset();
 
-    /// <summary>Reads a stream to its end.</summary>
+    /// <summary>Reads a stream to its end. Can be called again after a reservation was denied.</summary>
     /// <param name="heldBefore">The number of bytes in the other buffers of the same request.</param>
     /// <param name="grant">Reserves memory before the buffer grows.</param>
     /// <param name="cancellationToken">Cancels reading. After cancellation, the buffer can only be disposed.</param>
@@ -59,10 +63,12 @@ internal sealed class HashedBuffer : IDisposable
             if (_length > _bytesMax) return TooManyBytes(_bytesMax);
             if (_length == _array.Length && Grow(heldBefore, grant) is { } full) return full;
             var read = await body.ReadAsync(_array.AsMemory(_length), cancellationToken);
-            if (read == 0) return null;
+            if (read == 0) break;
             _hash.AppendData(_array, _length, read);
             _length += read;
         }
+        Trim();
+        return null;
     }
 
     /// <summary>Creates the error for a body that exceeds the size limit.</summary>
@@ -80,21 +86,39 @@ internal sealed class HashedBuffer : IDisposable
     public void Dispose()
     {
         _hash.Dispose();
-        if (_array.Length > 0) ArrayPool<byte>.Shared.Return(_array);
+        ReturnToPool();
         Abandon();
     }
 
     private Problem? Grow(long heldBefore, IByteGrant grant)
     {
-        var size = Math.Min(2L * _array.Length, _bytesExpectedMax + 1);
+        var size = _hasExpectedLength ? _bytesExpectedMax + 1 : Math.Min(2L * _array.Length, _bytesExpectedMax + 1);
         // This happens only if a file grows while it is being read. An HTTP body never exceeds its Content-Length.
         if (size <= _array.Length)
             return Problem.Create(ProblemKinds.SourceFailed, "The source file grew while it was being read.");
         if (grant.Reserve(heldBefore + Math.Min(size, _bytesExpectedMax)) is { } full) return full;
-        var larger = ArrayPool<byte>.Shared.Rent((int)size);
-        Bytes.Span.CopyTo(larger);
-        ArrayPool<byte>.Shared.Return(_array);
-        _array = larger;
+        Resize((int)size);
         return null;
+    }
+
+    // Shrinks a large array if more than an eighth of it is unused.
+    private void Trim()
+    {
+        if (_array.Length > PooledBytesMax && _array.Length - _length > _array.Length / 8) Resize(_length);
+    }
+
+    private void Resize(int size)
+    {
+        var resized = size <= PooledBytesMax
+            ? ArrayPool<byte>.Shared.Rent(size)
+            : GC.AllocateUninitializedArray<byte>(size);
+        Bytes.Span.CopyTo(resized);
+        ReturnToPool();
+        _array = resized;
+    }
+
+    private void ReturnToPool()
+    {
+        if (_array.Length is > 0 and <= PooledBytesMax) ArrayPool<byte>.Shared.Return(_array);
     }
 }

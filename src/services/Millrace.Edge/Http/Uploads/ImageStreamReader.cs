@@ -1,4 +1,5 @@
 using Millrace.Edge.Admission;
+using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Http.Uploads;
 
@@ -8,22 +9,31 @@ internal readonly record struct UploadReadResult(Upload? Upload, Problem? Proble
 /// <summary>Reads an image from a stream other than the request body, such as a file or an HTTP response.</summary>
 internal static class ImageStreamReader
 {
+    /// <summary>
+    /// The first reservation for a stream of unknown length. A longer stream then waits for the maximum image size,
+    /// and these bytes are not counted while it waits.
+    /// </summary>
+    private const int UnknownLengthBytes = 512 * 1024;
+
     /// <summary>Reads and hashes a stream to its end.</summary>
     /// <param name="content">The stream, which the caller must dispose.</param>
     /// <param name="length">The declared length in bytes, or null if unknown.</param>
-    /// <param name="grant">Limits the number of buffered bytes.</param>
+    /// <param name="grant">Limits the buffered bytes. An <see cref="IWaitingByteGrant"/> waits for memory.</param>
     public static async Task<UploadReadResult> ReadAsync(
         Stream content, long? length, IByteGrant grant, CancellationToken cancellationToken)
     {
         var bytesMax = grant.Limits.BytesMax;
         if (length > bytesMax) return new(null, HashedBuffer.TooManyBytes(bytesMax));
+        var waiting = grant as IWaitingByteGrant;
+        if (waiting is not null) await waiting.WaitAsync(length ?? UnknownLengthBytes, cancellationToken);
         if (grant.Reserve(length ?? HashedBuffer.InitialBytes) is { } full) return new(null, full);
         var buffer = new HashedBuffer(bytesMax, length);
         var isTaken = false;
         try
         {
-            var problem = await buffer.FillAsync(content, 0, grant, cancellationToken);
+            var problem = await FillAsync(buffer, content, grant, cancellationToken);
             if (problem is not null) return new(null, problem);
+            waiting?.Shrink(buffer.Bytes.Length);
             isTaken = true;
             return new(new Upload(buffer, null), null);
         }
@@ -31,5 +41,14 @@ internal static class ImageStreamReader
         {
             if (!isTaken) buffer.Dispose();
         }
+    }
+
+    private static async ValueTask<Problem?> FillAsync(
+        HashedBuffer buffer, Stream content, IByteGrant grant, CancellationToken cancellationToken)
+    {
+        var problem = await buffer.FillAsync(content, 0, grant, cancellationToken);
+        if (grant is not IWaitingByteGrant waiting || problem?.Kind != ProblemKinds.BytesFull) return problem;
+        await waiting.WaitAsync(grant.Limits.BytesMax, cancellationToken);
+        return await buffer.FillAsync(content, 0, grant, cancellationToken);
     }
 }

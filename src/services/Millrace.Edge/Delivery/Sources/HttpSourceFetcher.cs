@@ -1,0 +1,135 @@
+using System.IO.Compression;
+using System.Net;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Outbound;
+using Millrace.Edge.Http.Uploads;
+using Millrace.Outbound;
+
+namespace Millrace.Edge.Delivery.Sources;
+
+/// <summary>Fetches HTTP sources for both image URLs and jobs. Never retries. Thread-safe.</summary>
+internal sealed class HttpSourceFetcher(GuardedClient client, IOptions<SourceOptions> options, TimeProvider time)
+{
+    /// <summary>The allowance for compression framing, in addition to 1/16 of the size limit.</summary>
+    private const int EncodingOverheadBytes = 1024;
+
+    private readonly OriginHeaders[] _origins =
+    [
+        .. options.Value.Origins.Select(origin => new OriginHeaders(origin))
+            .OrderByDescending(origin => origin.PathLength),
+    ];
+
+    /// <summary>The rules that every source URL must satisfy.</summary>
+    public OutboundRules Rules { get; } = client.Rules with { UrlLengthMax = OutboundUrl.SourceLengthMax };
+
+    /// <summary>Requests a source and reads its body.</summary>
+    /// <exception cref="OperationCanceledException">The caller canceled the fetch.</exception>
+    public async Task<HttpFetchOutcome> FetchAsync(HttpFetch fetch, CancellationToken cancellationToken)
+    {
+        using var sent = await client.SendAsync(CreateCall(fetch), cancellationToken);
+        if (sent.Response is not { } response) return FromFault(sent.Fault!);
+        var version = SourceVersionReader.Read(response, time.GetUtcNow());
+        if (response.Status == HttpStatusCode.NotModified && fetch.Known.CanBeAskedFor)
+            return new(new SourceFetchResult.NotModified(SourceVersionReader.Refresh(fetch.Known, version)), true);
+        return response.Status == HttpStatusCode.OK
+            ? await ReadAsync(fetch, response, version, cancellationToken)
+            : FromStatus((int)response.Status);
+    }
+
+    private OutboundCall CreateCall(HttpFetch fetch)
+    {
+        // Only the source URL selects the credentials, so another server cannot obtain their use by redirecting.
+        var origin = Uri.TryCreate(fetch.Url, UriKind.Absolute, out var source)
+            ? Array.Find(_origins, each => each.IsAvailableTo(fetch) && each.Covers(source))
+            : null;
+        var bytesMax = fetch.Memory.Limits.BytesMax;
+        return new()
+        {
+            Url = fetch.Url,
+            CreateRequest = url => CreateRequest(url, fetch.Known, origin),
+            Timeout = fetch.Timeout,
+            BodyBytesMax = bytesMax + (bytesMax / 16) + EncodingOverheadBytes,
+            RedirectsMax = OutboundCall.RedirectsLimit,
+            Rules = Rules,
+            Allows = fetch.Allows,
+            Partition = fetch.Tenant,
+        };
+    }
+
+    // Accept-Encoding is omitted because images are already compressed. Some origins send an encoded body regardless.
+    private static HttpRequestMessage CreateRequest(Uri url, SourceVersion known, OriginHeaders? origin)
+    {
+        var request = new HttpRequestMessage(HttpMethod.Get, url);
+        request.Headers.Accept.ParseAdd("image/*, */*;q=0.1");
+        request.Headers.UserAgent.ParseAdd("Millrace");
+        if (known.Tag is not null) request.Headers.TryAddWithoutValidation("If-None-Match", known.Tag);
+        request.Headers.IfModifiedSince = known.ModifiedAt;
+        if (origin?.Covers(url) == true) origin.AddTo(request.Headers);
+        return request;
+    }
+
+    // ImageStreamReader enforces the size limit on the decoded bytes.
+    private static async Task<HttpFetchOutcome> ReadAsync(
+        HttpFetch fetch, OutboundResponse response, SourceVersion version, CancellationToken cancellationToken)
+    {
+        await using var decoder = CreateDecoder(response);
+        try
+        {
+            var length = decoder is null ? response.ContentHeaders.ContentLength : null;
+            var body = await ImageStreamReader.ReadAsync(
+                decoder ?? response.Content, length, fetch.Memory, cancellationToken);
+            return new(SourceFetchResult.FromBody(body.Upload, body.Problem, version), true);
+        }
+        catch (TooManyBytesException)
+        {
+            var problem = HashedBuffer.TooManyBytes(fetch.Memory.Limits.BytesMax);
+            return new(new SourceFetchResult.Failed(problem, SourceFailure.Rejected), true);
+        }
+        catch (Exception exception) when (exception is IOException or HttpRequestException)
+        {
+            return new(Unavailable("The connection was interrupted while downloading the source image."), false);
+        }
+        catch (Exception exception)
+            when (decoder is not null && exception is InvalidDataException or InvalidOperationException)
+        {
+            return new(Unavailable("The source server's response does not match its Content-Encoding."), true);
+        }
+    }
+
+    // Browsers also ignore unknown codings. Object stores often have values such as "aws-chunked" or "UTF-8".
+    private static Stream? CreateDecoder(OutboundResponse response)
+    {
+        foreach (var coding in response.ContentHeaders.ContentEncoding.Select(each => each.ToLowerInvariant()))
+        {
+            if (coding is "gzip" or "x-gzip") return new GZipStream(response.Content, CompressionMode.Decompress);
+            if (coding is "br") return new BrotliStream(response.Content, CompressionMode.Decompress);
+        }
+        return null;
+    }
+
+    // S3 returns 403 for a missing key. Of the server errors, only 502 to 504 indicate a problem with the whole host.
+    private static HttpFetchOutcome FromStatus(int status)
+    {
+        var reason = $"The source server returned status {status}.";
+        var result = status switch
+        {
+            408 or 429 or >= 500 => Unavailable(reason),
+            >= 400 => new SourceFetchResult.Failed(SourceProblems.NotFound(reason), SourceFailure.Gone),
+            _ => new SourceFetchResult.Failed(SourceProblems.Failed(reason), SourceFailure.Gone),
+        };
+        return new(result, IsHostHealthy: status is not (502 or 503 or 504));
+    }
+
+    private static HttpFetchOutcome FromFault(OutboundFault fault) => fault.Kind switch
+    {
+        OutboundFaultKind.Refused => new(
+            new SourceFetchResult.Failed(SourceProblems.Rejected(fault.Reason), SourceFailure.Rejected), null, fault),
+        OutboundFaultKind.TimedOut => new(
+            new SourceFetchResult.Failed(SourceProblems.TimedOut(fault.Reason), SourceFailure.Unavailable), false,
+            fault),
+        _ => new(Unavailable(fault.Reason), fault.Kind == OutboundFaultKind.TooManyRedirects, fault),
+    };
+
+    private static SourceFetchResult.Failed Unavailable(string reason) =>
+        new(SourceProblems.Failed(reason), SourceFailure.Unavailable);
+}
