@@ -100,34 +100,12 @@ public sealed class DynaliteServer : IAsyncDisposable
 
     private ProcessStartInfo CreateStartInfo()
     {
-        var script = Path.Combine(Root(), Package, "node_modules", "dynalite", "cli.js");
-        if (!File.Exists(script))
-            throw new FileNotFoundException($"dynalite is not installed. Run: npm ci --prefix {Package}", script);
-        var start = new ProcessStartInfo(
-            NodeProgram(),
-            [script, "--host", Host.Address, "--port", _port.ToString(CultureInfo.InvariantCulture),
-                "--path", Path.Combine(_folder, "data"), "--createTableMs", "100"])
-        {
-            WorkingDirectory = _folder,
-        };
-        start.Environment.Clear();
-        start.Environment["PATH"] = "/usr/bin:/bin";
+        var start = NodePackage.CreateStartInfo(
+            Package, "dynalite/cli.js",
+            ["--host", Host.Address, "--port", _port.ToString(CultureInfo.InvariantCulture),
+                "--path", Path.Combine(_folder, "data"), "--createTableMs", "100"]);
+        start.WorkingDirectory = _folder;
         return Host.Enter(start);
-    }
-
-    private static string NodeProgram()
-    {
-        var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
-        return folders.Select(folder => Path.Combine(folder, "node")).FirstOrDefault(File.Exists)
-            ?? throw new FileNotFoundException(
-                "Node.js is not installed. Run as root: apt-get update && apt-get install -y nodejs npm");
-    }
-
-    private static string Root()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(folder.FullName, "Millrace.slnx"))) folder = folder.Parent!;
-        return folder.FullName;
     }
 
     private async Task<bool> IsListeningAsync()
