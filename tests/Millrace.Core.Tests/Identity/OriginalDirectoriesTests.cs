@@ -9,6 +9,10 @@ public sealed class OriginalDirectoriesTests
     [InlineData("local:///anna/deep folder/", true)]
     [InlineData("s3://bucket/", true)]
     [InlineData("s3://bucket/anna/", true)]
+    [InlineData("abs://container/anna/", true)]
+    [InlineData("gs://bucket/", true)]
+    [InlineData("abs://", false)]
+    [InlineData("gs://bucket", false)]
     [InlineData("local:///", false)]
     [InlineData("s3://", false)]
     [InlineData("local:///anna", false)]
@@ -20,7 +24,7 @@ public sealed class OriginalDirectoriesTests
     [InlineData("https://example.com/", false)]
     [InlineData("", false)]
     [InlineData(null, false)]
-    public void IsValid_AcceptsOnlyLocalAndS3Directories(string? text, bool isOne) =>
+    public void IsValid_AcceptsOnlyDirectoriesInSupportedStores(string? text, bool isOne) =>
         Assert.Equal(isOne, OriginalDirectories.IsValid(text));
 
     [Theory]

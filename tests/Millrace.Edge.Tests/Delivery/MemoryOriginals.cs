@@ -29,14 +29,16 @@ internal sealed class MemoryOriginals : IOriginalStore
         set => _pictures[path] = value;
     }
 
-    public async Task<Original?> OpenAsync(string path, string within, CancellationToken cancellationToken)
+    public async Task<Original?> OpenAsync(
+        string path, string within, string? knownVersion, CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _opened);
         if (Fault is { } fault) throw fault;
         await Held.WaitAsync(cancellationToken);
-        return _pictures.TryGetValue(path, out var bytes)
-            ? new Original(new MemoryStream(bytes), bytes.Length, System.Convert.ToHexString(
-                System.Security.Cryptography.SHA256.HashData(bytes)), ModifiedAt)
-            : null;
+        if (!_pictures.TryGetValue(path, out var bytes)) return null;
+        var version = System.Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(bytes));
+        return version == knownVersion
+            ? Original.NotModified(version)
+            : new Original(new MemoryStream(bytes), bytes.Length, version, ModifiedAt);
     }
 }

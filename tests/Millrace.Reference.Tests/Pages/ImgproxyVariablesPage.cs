@@ -29,8 +29,8 @@ internal static class ImgproxyVariablesPage
         ["PREFERRED_FORMATS"] = "Specify the format in the URL or in a preset.",
         ["HEALTH_CHECK_PATH"] = "Use /health.",
         ["ARGUMENTS_SEPARATOR"] = "Separate arguments with colons.",
-        ["USE_GCS"] = "Google Cloud Storage sources are not supported. Use HTTPS URLs.",
-        ["USE_ABS"] = "Azure Blob Storage sources are not supported. Use HTTPS URLs.",
+        ["USE_GCS"] = "List the buckets in Pictures:Sources:Google:Buckets.",
+        ["USE_ABS"] = "Configure the storage account and its containers in Pictures:Sources:Azure.",
     };
 
     public static string Generate() => Blocks(

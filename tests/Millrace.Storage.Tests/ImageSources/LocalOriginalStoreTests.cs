@@ -33,7 +33,7 @@ public sealed class LocalOriginalStoreTests : IDisposable
     [InlineData("/deep/../a b.jpg", "one")]
     public async Task Open_FileInsideDirectory_ReturnsContent(string path, string content)
     {
-        await using var found = await _originals.OpenAsync(path, "", Cancel);
+        await using var found = await _originals.OpenAsync(path, "", null, Cancel);
 
         Assert.Equal(content, await TextAsync(found!));
         Assert.Equal(3, found!.Length);
@@ -53,14 +53,14 @@ public sealed class LocalOriginalStoreTests : IDisposable
     [InlineData("/a b.jpg\0.png")]
     [InlineData("/a b.jpg/")]
     public async Task Open_MissingOrOutsidePath_ReturnsNull(string path) =>
-        Assert.Null(await _originals.OpenAsync(path, "", Cancel));
+        Assert.Null(await _originals.OpenAsync(path, "", null, Cancel));
 
     [Fact]
     public async Task IsUnchanged_ForDifferentOrModifiedFile_ReturnsFalse()
     {
         const string path = "/deep/two.jpg";
         string version;
-        await using (var found = await _originals.OpenAsync(path, "", Cancel)) version = found!.Version!;
+        await using (var found = await _originals.OpenAsync(path, "", null, Cancel)) version = found!.Version!;
         Assert.True(_originals.IsUnchanged(path, version));
         Write("photos/four.jpg", "four");
         Assert.False(_originals.IsUnchanged("/four.jpg", version));
@@ -72,7 +72,7 @@ public sealed class LocalOriginalStoreTests : IDisposable
         Assert.False(_originals.IsUnchanged(path, version));
 
         File.CreateSymbolicLink(Path.Combine(_folder, "deep", "two.jpg"), "../a b.jpg");
-        await using var linked = await _originals.OpenAsync(path, "", Cancel);
+        await using var linked = await _originals.OpenAsync(path, "", null, Cancel);
         Assert.False(_originals.IsUnchanged(path, linked!.Version!));
     }
 
@@ -85,14 +85,14 @@ public sealed class LocalOriginalStoreTests : IDisposable
         Directory.CreateSymbolicLink(Path.Combine(_folder, "bert"), "anna-too");
         Directory.CreateSymbolicLink(Path.Combine(_folder, "out"), _outside);
 
-        await using var own = await _originals.OpenAsync("/anna/one.jpg", "/anna/", Cancel);
-        await using var linked = await _originals.OpenAsync("/bert/two.jpg", "/bert/", Cancel);
+        await using var own = await _originals.OpenAsync("/anna/one.jpg", "/anna/", null, Cancel);
+        await using var linked = await _originals.OpenAsync("/bert/two.jpg", "/bert/", null, Cancel);
 
         Assert.Equal(["one", "two"], [await TextAsync(own!), await TextAsync(linked!)]);
-        Assert.Null(await _originals.OpenAsync("/anna/link.jpg", "/anna/", Cancel));
-        Assert.Null(await _originals.OpenAsync("/anna/../anna-too/two.jpg", "/anna/", Cancel));
-        Assert.Null(await _originals.OpenAsync("/out/secret.txt", "/out/", Cancel));
-        Assert.Null(await _originals.OpenAsync("/none/one.jpg", "/none/", Cancel));
+        Assert.Null(await _originals.OpenAsync("/anna/link.jpg", "/anna/", null, Cancel));
+        Assert.Null(await _originals.OpenAsync("/anna/../anna-too/two.jpg", "/anna/", null, Cancel));
+        Assert.Null(await _originals.OpenAsync("/out/secret.txt", "/out/", null, Cancel));
+        Assert.Null(await _originals.OpenAsync("/none/one.jpg", "/none/", null, Cancel));
     }
 
     [Fact]
@@ -102,11 +102,11 @@ public sealed class LocalOriginalStoreTests : IDisposable
         File.CreateSymbolicLink(Path.Combine(_folder, "out.jpg"), "../secret.txt");
         Directory.CreateSymbolicLink(Path.Combine(_folder, "out"), _outside);
 
-        await using var inside = await _originals.OpenAsync("/in.jpg", "", Cancel);
+        await using var inside = await _originals.OpenAsync("/in.jpg", "", null, Cancel);
 
         Assert.Equal("two", await TextAsync(inside!));
-        Assert.Null(await _originals.OpenAsync("/out.jpg", "", Cancel));
-        Assert.Null(await _originals.OpenAsync("/out/secret.txt", "", Cancel));
+        Assert.Null(await _originals.OpenAsync("/out.jpg", "", null, Cancel));
+        Assert.Null(await _originals.OpenAsync("/out/secret.txt", "", null, Cancel));
     }
 
     [Fact]
@@ -117,17 +117,17 @@ public sealed class LocalOriginalStoreTests : IDisposable
         File.CreateSymbolicLink(Path.Combine(_folder, "zero.jpg"), "/dev/zero");
 
         // Use another thread, because a blocking open of the pipe would wait forever for a writer.
-        var opened = Task.Run(() => _originals.OpenAsync("/pipe.jpg", "", Cancel), Cancel);
+        var opened = Task.Run(() => _originals.OpenAsync("/pipe.jpg", "", null, Cancel), Cancel);
         Assert.Null(await opened.WaitAsync(TimeSpan.FromSeconds(30), TimeProvider.System, Cancel));
-        Assert.Null(await _originals.OpenAsync("/zero.jpg", "", Cancel));
+        Assert.Null(await _originals.OpenAsync("/zero.jpg", "", null, Cancel));
     }
 
     [Fact]
     public async Task Open_AfterModificationTimeChanges_ReturnsNewVersion()
     {
-        await using var before = await _originals.OpenAsync("/a b.jpg", "", Cancel);
+        await using var before = await _originals.OpenAsync("/a b.jpg", "", null, Cancel);
         File.SetLastWriteTimeUtc(Path.Combine(_folder, "a b.jpg"), new DateTime(2020, 1, 1, 0, 0, 0, DateTimeKind.Utc));
-        await using var after = await _originals.OpenAsync("/a b.jpg", "", Cancel);
+        await using var after = await _originals.OpenAsync("/a b.jpg", "", null, Cancel);
 
         Assert.NotEqual(before!.Version, after!.Version);
         Assert.Equal(new DateTimeOffset(2020, 1, 1, 0, 0, 0, TimeSpan.Zero), after.ModifiedAt);
@@ -139,7 +139,7 @@ public sealed class LocalOriginalStoreTests : IDisposable
         var link = Path.Combine(_outside, "link");
         Directory.CreateSymbolicLink(link, _folder);
 
-        await using var found = await new LocalOriginalStore(link).OpenAsync("/a b.jpg", "", Cancel);
+        await using var found = await new LocalOriginalStore(link).OpenAsync("/a b.jpg", "", null, Cancel);
 
         Assert.Equal("one", await TextAsync(found!));
     }

@@ -1,82 +1,146 @@
-using System.Net;
-using System.Net.Sockets;
+using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Microsoft.AspNetCore.Http;
 using Millrace.Core.Objects;
+using Millrace.Engines.Swift;
 using Millrace.Storage.ImageSources.Buckets;
 using Millrace.Storage.Tests.S3;
 
 namespace Millrace.Storage.Tests.ImageSources;
 
-public sealed class S3OriginalStoreTests(SharedSwift swift)
+public sealed class S3OriginalStoreTests(SharedSwift swift) : BucketStoreContract
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+    protected override string AccessDeniedCode => "AccessDenied";
+
+    [Theory]
+    [InlineData(403, "InvalidAccessKeyId")]
+    [InlineData(403, "SignatureDoesNotMatch")]
+    [InlineData(403, "RequestTimeTooSkewed")]
+    [InlineData(400, "ExpiredToken")]
+    [InlineData(400, "InvalidToken")]
+    public async Task Open_WhenCredentialsAreRejected_ThrowsRefused(int status, string code)
+    {
+        await using var service = await StubService.StartAsync(context => StubService.FailAsync(context, status, code));
+
+        Assert.Equal(ObjectStoreFault.Refused, await GetFaultAsync(service.Endpoint));
+    }
 
     [Fact]
-    public async Task Open_ExistingObject_ReturnsContentAndVersion()
+    public async Task Open_WhenCredentialsCannotBeLoaded_ThrowsRefusedAndNamesTheVariables()
     {
-        var endpoint = (await swift.ClusterAsync()).Endpoint;
-        await PutAsync(endpoint, "photos/zwölf & mehr.jpg", "twelve");
-        using var originals = Open(endpoint, SharedSwift.Bucket);
+        using var store = new S3OriginalStore(
+            new() { Endpoint = await GetEndpointAsync(), Buckets = [Bucket] }, new MissingCredentials());
 
-        await using var found = await originals.OpenAsync($"{SharedSwift.Bucket}/photos/zwölf & mehr.jpg", "", Cancel);
-        using var reader = new StreamReader(found!.Content);
+        var failure = await Assert.ThrowsAsync<ObjectStoreException>(
+            () => store.OpenAsync($"{Bucket}/a.jpg", "", null, Cancel));
 
-        Assert.Equal("twelve", await reader.ReadToEndAsync(Cancel));
-        Assert.Equal(6, found.Length);
-        Assert.NotNull(found.Version);
-        Assert.NotNull(found.ModifiedAt);
-        Assert.Null(await originals.OpenAsync($"{SharedSwift.Bucket}/photos/none.jpg", "", Cancel));
-        Assert.Null(await originals.OpenAsync(
-            $"{SharedSwift.Bucket}/photos/zwölf & mehr.jpg", $"{SharedSwift.Bucket}/others/", Cancel));
+        Assert.Equal(ObjectStoreFault.Refused, failure.Fault);
+        Assert.Contains("AWS_ACCESS_KEY_ID", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Open_WithDotSegmentBeforeVersion_ReturnsNullWithoutRequest()
+    {
+        await using var service = await StubService.StartAsync(context => context.Response.WriteAsync("listing"));
+
+        Assert.Null(await OpenAsync(service.Endpoint, Bucket, $"{Bucket}/anna/..?1"));
+        Assert.Empty(service.Authorizations);
     }
 
     [Theory]
-    [InlineData("")]
-    [InlineData("millrace")]
-    [InlineData("millrace/")]
-    [InlineData("/photo.jpg")]
-    [InlineData("others/photo.jpg")]
-    public async Task Open_PathOutsideAllowedBuckets_ReturnsNullWithoutRequest(string path)
+    [InlineData(301, "PermanentRedirect", "eu-west-3", "Use the specified endpoint.")]
+    [InlineData(400, "AuthorizationHeaderMalformed", "eu-west-3", "The region is wrong.")]
+    [InlineData(400, "AuthorizationHeaderMalformed", null, "The region 'us-east-1' is wrong; expecting 'eu-west-3'")]
+    public async Task Open_WhenBucketIsInAnotherRegion_IsRedirectedOnlyOnce(
+        int status, string code, string? header, string message)
     {
-        using var deaf = new ClosedPort();
-        using var originals = Open(deaf.Endpoint, SharedSwift.Bucket);
+        await using var service = await StubService.StartAsync(context =>
+        {
+            if (GetRegion(context.Request.Headers.Authorization!) == "eu-west-3")
+                return context.Response.WriteAsync("image");
+            context.Response.Headers["x-amz-bucket-region"] = header;
+            return StubService.FailAsync(context, status, code, message);
+        });
+        using var store = new S3OriginalStore(
+            new() { Endpoint = service.Endpoint, Buckets = [Bucket], Region = "us-east-1" }, SharedSwift.Credentials);
 
-        Assert.Null(await originals.OpenAsync(path, "", Cancel));
+        await using var first = await store.OpenAsync($"{Bucket}/a.jpg", "", null, Cancel);
+        await using var second = await store.OpenAsync($"{Bucket}/b.jpg", "", null, Cancel);
+
+        Assert.Equal("image", await ReadAsync(first));
+        Assert.Equal(["us-east-1", "eu-west-3", "eu-west-3"], service.Authorizations.Select(GetRegion));
     }
 
     [Fact]
-    public async Task Open_WhenStoreIsUnreachable_ThrowsUnavailable()
+    public async Task Open_WhenEveryRegionRedirects_ThrowsAfterTwoRequests()
     {
-        using var deaf = new ClosedPort();
-        using var originals = Open(deaf.Endpoint, "*");
+        await using var service = await StubService.StartAsync(context =>
+        {
+            context.Response.Headers["x-amz-bucket-region"] = "eu-west-3";
+            return StubService.FailAsync(context, 301, "PermanentRedirect");
+        });
 
-        var fault = await Assert.ThrowsAsync<ObjectStoreException>(
-            () => originals.OpenAsync("any/photo.jpg", "", Cancel));
-
-        Assert.Equal(ObjectStoreFault.Unavailable, fault.Fault);
+        Assert.Equal(ObjectStoreFault.Refused, await GetFaultAsync(service.Endpoint));
+        Assert.Equal(2, service.Authorizations.Count);
     }
 
-    private static S3OriginalStore Open(Uri endpoint, string bucket) =>
-        new(new BucketOriginalsOptions { Endpoint = endpoint, Buckets = [bucket] }, SharedSwift.Credentials);
-
-    /// <summary>Reserves a loopback port without listening on it, so that connections are refused.</summary>
-    private sealed class ClosedPort : IDisposable
+    [Theory]
+    [InlineData("eu-west-1", "eu-west-2", "eu-west-3", "eu-west-1")]
+    [InlineData(null, "eu-west-2", "eu-west-3", "eu-west-2")]
+    [InlineData(null, null, "eu-west-3", "eu-west-3")]
+    [InlineData(null, null, null, "us-east-1")]
+    public async Task Open_SignsForTheFirstRegionThatIsSet(
+        string? setting, string? region, string? defaultRegion, string expected)
     {
-        private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        await using var service = await StubService.StartAsync(context => context.Response.WriteAsync("image"));
+        using var first = new Variable("AWS_REGION", region);
+        using var second = new Variable("AWS_DEFAULT_REGION", defaultRegion);
+        using var store = new S3OriginalStore(
+            new() { Endpoint = service.Endpoint, Buckets = [Bucket], Region = setting }, SharedSwift.Credentials);
 
-        public ClosedPort() => _socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        await using var found = await store.OpenAsync($"{Bucket}/a.jpg", "", null, Cancel);
 
-        public Uri Endpoint => new($"http://{_socket.LocalEndPoint}");
-
-        public void Dispose() => _socket.Dispose();
+        Assert.Equal(expected, GetRegion(service.Authorizations.Single()));
     }
 
-    private static async Task PutAsync(Uri endpoint, string key, string content)
+    protected override async Task<Uri> GetEndpointAsync() => (await swift.ClusterAsync()).Endpoint;
+
+    protected override BucketOriginalStore Connect(Uri endpoint, string bucket, bool isAuthorized = true) =>
+        new S3OriginalStore(
+            new() { Endpoint = endpoint, Buckets = [bucket], Region = "us-east-1" },
+            isAuthorized ? SharedSwift.Credentials : new BasicAWSCredentials(SwiftCluster.AccessKey, "wrong"));
+
+    protected override async Task PutAsync(string key, string content)
     {
         using var client = new AmazonS3Client(
-            SharedSwift.Credentials, new AmazonS3Config { ServiceURL = endpoint.AbsoluteUri, ForcePathStyle = true });
+            SharedSwift.Credentials,
+            new AmazonS3Config { ServiceURL = (await GetEndpointAsync()).AbsoluteUri, ForcePathStyle = true });
         await client.PutObjectAsync(
-            new PutObjectRequest { BucketName = SharedSwift.Bucket, Key = key, ContentBody = content }, Cancel);
+            new PutObjectRequest { BucketName = Bucket, Key = key, ContentBody = content }, Cancel);
+    }
+
+    // The header contains Credential=KEY/DATE/REGION/s3/aws4_request.
+    private static string GetRegion(string authorization) => authorization.Split('/')[2];
+
+    private sealed class MissingCredentials : AWSCredentials
+    {
+        public override ImmutableCredentials GetCredentials() =>
+            throw new AmazonClientException("Failed to resolve AWS credentials.");
+    }
+
+    /// <summary>Sets an environment variable until disposal. The tests in this assembly run sequentially.</summary>
+    private sealed class Variable : IDisposable
+    {
+        private readonly string _name;
+        private readonly string? _previous;
+
+        public Variable(string name, string? value)
+        {
+            (_name, _previous) = (name, Environment.GetEnvironmentVariable(name));
+            Environment.SetEnvironmentVariable(name, value);
+        }
+
+        public void Dispose() => Environment.SetEnvironmentVariable(_name, _previous);
     }
 }

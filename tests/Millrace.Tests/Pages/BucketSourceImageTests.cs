@@ -38,7 +38,8 @@ public sealed class BucketSourceImageTests
         await using var service = await Service.StartAsync(
             "{}", ("IMGPROXY_USE_S3", "true"), ("IMGPROXY_S3_ENDPOINT", swift.Endpoint.AbsoluteUri),
             ("IMGPROXY_S3_ENDPOINT_USE_PATH_STYLE", "true"), ("IMGPROXY_S3_ALLOWED_BUCKETS", Bucket),
-            ("AWS_ACCESS_KEY_ID", SwiftCluster.AccessKey), ("AWS_SECRET_ACCESS_KEY", SwiftCluster.SecretKey));
+            ("AWS_ACCESS_KEY_ID", SwiftCluster.AccessKey), ("AWS_SECRET_ACCESS_KEY", SwiftCluster.SecretKey),
+            ("AWS_EC2_METADATA_DISABLED", "true"));
 
         using var picture = await GetAsync(service, Bucket, "stra%C3%9Fe%201.jpg");
         using var missing = await GetAsync(service, Bucket, "none.jpg");

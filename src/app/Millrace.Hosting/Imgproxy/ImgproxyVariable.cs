@@ -179,7 +179,7 @@ internal sealed record ImgproxyVariable(
         ["S3_ALLOWED_BUCKETS"] =
             "Comma-separated buckets that source URLs can use. Requires IMGPROXY_USE_S3. Default: all buckets that "
             + "the credentials can access.",
-        ["S3_REGION"] = "Region for which S3 requests are signed. Default: us-east-1.",
+        ["S3_REGION"] = "Region for which S3 requests are signed. Default: AWS_REGION or us-east-1.",
         ["S3_ENDPOINT"] = "URL of an S3-compatible service. Default: Amazon S3.",
         ["S3_ENDPOINT_USE_PATH_STYLE"] =
             "Whether S3 requests put the bucket in the path instead of the host name. Default: true.",

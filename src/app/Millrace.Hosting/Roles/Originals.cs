@@ -8,14 +8,21 @@ internal static class Originals
     /// <summary>The setting for the directory that <c>local://</c> URLs refer to.</summary>
     public const string FolderSetting = "Pictures:Sources:Folder";
 
-    private const string BucketsSetting = "Pictures:Sources:S3:Buckets";
-
-    /// <summary>Registers the local directory and the S3 buckets, if they are configured.</summary>
+    /// <summary>Registers the local directory and the buckets, if they are configured.</summary>
     public static void Add(WebApplicationBuilder builder)
     {
         if (builder.Configuration[FolderSetting] is { Length: > 0 } folder)
             builder.Services.AddLocalOriginalStore(folder);
-        if (builder.Configuration.GetSection(BucketsSetting).GetChildren().Any())
-            builder.Services.AddS3OriginalStore();
+        AddBuckets(builder);
+    }
+
+    /// <summary>Registers each cloud store that has a bucket list. The SDKs of the others are never loaded.</summary>
+    public static void AddBuckets(WebApplicationBuilder builder)
+    {
+        if (HasEntries("Pictures:Sources:S3:Buckets")) builder.Services.AddS3OriginalStore();
+        if (HasEntries("Pictures:Sources:Azure:Containers")) builder.Services.AddAzureOriginalStore();
+        if (HasEntries("Pictures:Sources:Google:Buckets")) builder.Services.AddGoogleOriginalStore();
+
+        bool HasEntries(string setting) => builder.Configuration.GetSection(setting).GetChildren().Any();
     }
 }

@@ -11,6 +11,7 @@ using Millrace.Hosting.SingleServer;
 using Millrace.Identity;
 using Millrace.Ledger.Sqlite;
 using Millrace.Queue.Rabbit;
+using Millrace.Storage.ImageSources.Buckets;
 
 namespace Millrace.Doctor;
 
@@ -117,6 +118,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         builder.Configuration.AddInMemoryCollection(FromCommandLine());
         foreach (var open in ReadableSecrets.Find(builder.Configuration.AsEnumerable())) ReadableSecrets.Warn(open);
         ObjectStores.Add(builder);
+        Originals.AddBuckets(builder);
         Ledgers.Add(builder);
         if (arguments.Brokers is not null)
         {
@@ -156,6 +158,8 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
     {
         if (services.GetService<IObjectStore>() is { } store)
             yield return ("store", new StoreDiagnostics(store, TimeProvider.System).RunAsync);
+        foreach (var source in services.GetServices<IOriginalStore>().OfType<BucketOriginalStore>())
+            yield return ("sources", token => SourceDiagnostics.RunAsync(source, token));
         if (services.GetService<IUsageLedger>() is { } ledger)
             yield return ("ledger", token => CheckLedgerAsync(ledger, token));
         if (services.GetService<SqliteLedger>() is { } file)

@@ -8,10 +8,11 @@ public static class OriginalDirectories
 {
     /// <summary>A description of the accepted format, for use in messages.</summary>
     public const string FormatDescription =
-        "local:///DIRECTORY/ or s3://BUCKET/, with optional subdirectories and a trailing slash";
+        "local:///DIRECTORY/, s3://BUCKET/, abs://CONTAINER/ or gs://BUCKET/, with optional subdirectories and a "
+        + "trailing slash";
 
     private const int LengthMax = 1_024;
-    private static readonly string[] Schemes = ["local:///", "s3://"];
+    private static readonly string[] Schemes = ["local:///", "s3://", "abs://", "gs://"];
 
     /// <summary>Checks whether the text is a valid directory URL.</summary>
     public static bool IsValid(string? text) =>

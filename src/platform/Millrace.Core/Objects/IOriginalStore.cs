@@ -17,8 +17,14 @@ public interface IOriginalStore
     /// The directory that must contain the image after symbolic links are resolved, given as a prefix of
     /// <paramref name="path"/> that ends in a slash. An empty string allows the whole store.
     /// </param>
-    /// <exception cref="IOException">The image is temporarily unreadable.</exception>
-    Task<Original?> OpenAsync(string path, string within, CancellationToken cancellationToken);
+    /// <param name="knownVersion">
+    /// The version that the caller already has, or null. If the image still has that version, nothing is downloaded:
+    /// the result has the same <see cref="Original.Version"/>, and the caller must not use its content or length.
+    /// </param>
+    /// <exception cref="IOException">
+    /// The store is unavailable or rejected the credentials. The message tells the operator what to check.
+    /// </exception>
+    Task<Original?> OpenAsync(string path, string within, string? knownVersion, CancellationToken cancellationToken);
 
     /// <summary>
     /// Checks whether an image is unchanged without opening it, at about a tenth of the cost. Returns false if the
@@ -30,14 +36,14 @@ public interface IOriginalStore
 }
 
 /// <summary>A source image from the operator's storage that is open for reading.</summary>
-public sealed class Original(Stream content, long length, string? version, DateTimeOffset? modifiedAt)
+public sealed class Original(Stream content, long? length, string? version, DateTimeOffset? modifiedAt)
     : IAsyncDisposable
 {
     /// <summary>The image data. Reads throw <see cref="IOException"/> if the transfer is interrupted.</summary>
     public Stream Content { get; } = content;
 
-    /// <summary>The size in bytes when the image was opened.</summary>
-    public long Length { get; } = length;
+    /// <summary>The size in bytes when the image was opened, or null if the store does not report it.</summary>
+    public long? Length { get; } = length;
 
     /// <summary>
     /// An opaque value that changes whenever the content changes, or null if the store does not provide one.
@@ -46,6 +52,9 @@ public sealed class Original(Stream content, long length, string? version, DateT
 
     /// <summary>The last modification time according to the store's clock, or null if unknown.</summary>
     public DateTimeOffset? ModifiedAt { get; } = modifiedAt;
+
+    /// <summary>Creates the result for an image that still has the version that the caller knows.</summary>
+    public static Original NotModified(string version) => new(Stream.Null, null, version, null);
 
     public ValueTask DisposeAsync() => Content.DisposeAsync();
 }

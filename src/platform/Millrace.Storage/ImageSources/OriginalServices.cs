@@ -2,7 +2,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Core.Objects;
+using Millrace.Storage.ImageSources.AzureBlobs;
 using Millrace.Storage.ImageSources.Buckets;
+using Millrace.Storage.ImageSources.GoogleCloud;
 using Millrace.Storage.ImageSources.Local;
 
 namespace Millrace.Storage.ImageSources;
@@ -20,10 +22,19 @@ public static class OriginalServices
     /// <summary>
     /// Adds a store for <c>s3://bucket/key</c> source URLs, configured from the <c>Pictures:Sources:S3</c> section.
     /// </summary>
-    public static IServiceCollection AddS3OriginalStore(this IServiceCollection services)
-    {
-        services.AddSettings<BucketOriginalsOptions>();
-        return services.AddSingleton<IOriginalStore>(provider =>
-            new S3OriginalStore(provider.GetRequiredService<IOptions<BucketOriginalsOptions>>().Value));
-    }
+    public static IServiceCollection AddS3OriginalStore(this IServiceCollection services) =>
+        services.AddStore<BucketOriginalsOptions>(options => new S3OriginalStore(options));
+
+    /// <summary>Adds a store for <c>abs://container/key</c> source URLs (<c>Pictures:Sources:Azure</c>).</summary>
+    public static IServiceCollection AddAzureOriginalStore(this IServiceCollection services) =>
+        services.AddStore<AzureOriginalsOptions>(options => new AzureOriginalStore(options));
+
+    /// <summary>Adds a store for <c>gs://bucket/key</c> source URLs (<c>Pictures:Sources:Google</c>).</summary>
+    public static IServiceCollection AddGoogleOriginalStore(this IServiceCollection services) =>
+        services.AddStore<GoogleOriginalsOptions>(options => new GoogleOriginalStore(options));
+
+    private static IServiceCollection AddStore<TOptions>(
+        this IServiceCollection services, Func<TOptions, IOriginalStore> create)
+        where TOptions : class => services.AddSettings<TOptions>()
+        .AddSingleton(provider => create(provider.GetRequiredService<IOptions<TOptions>>().Value));
 }

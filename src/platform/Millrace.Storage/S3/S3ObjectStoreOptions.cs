@@ -5,8 +5,8 @@ namespace Millrace.Storage.S3;
 
 /// <summary>
 /// Settings for the S3 object store. Configuration section: <c>Storage:S3</c>. Credentials come from the AWS SDK's
-/// default chain: environment variables (<c>AWS_ACCESS_KEY_ID</c>, <c>AWS_SECRET_ACCESS_KEY</c>), credential files, or
-/// the instance role.
+/// default chain: environment variables (<c>AWS_ACCESS_KEY_ID</c>, <c>AWS_SECRET_ACCESS_KEY</c>), web identity,
+/// credential files, or the instance role.
 /// </summary>
 public sealed record S3ObjectStoreOptions : IValidatableObject
 {
@@ -27,9 +27,10 @@ public sealed record S3ObjectStoreOptions : IValidatableObject
     public string Prefix { get; init; } = "";
 
     /// <summary>
-    /// Region used to sign requests. Default: <c>us-east-1</c>, which most S3-compatible services expect.
+    /// Region used to sign requests. Default: <c>AWS_REGION</c>, <c>AWS_DEFAULT_REGION</c> or <c>us-east-1</c>, which
+    /// most S3-compatible services expect.
     /// </summary>
-    [Required, StringLength(64)] public string Region { get; init; } = "us-east-1";
+    [StringLength(64, MinimumLength = 1)] public string? Region { get; init; }
 
     /// <summary>
     /// Whether to use path-style URLs (<c>https://host/bucket</c>) instead of virtual-hosted-style URLs

@@ -141,7 +141,7 @@ internal sealed class S3Probe(
 
     private ObjectStoreException CreateBucketException(string sentence, Exception? inner = null)
     {
-        var where = options.Endpoint?.Authority ?? options.Region;
+        var where = options.Endpoint?.Authority ?? S3ClientFactory.ResolveRegion(options.Region);
         return new(ObjectStoreFault.Refused, $"The bucket '{options.Bucket}' at {where} {sentence}", inner);
     }
 }

@@ -21,8 +21,11 @@ public sealed record BucketOriginalsOptions
     /// </summary>
     public Uri? Endpoint { get; init; }
 
-    /// <summary>Region used to sign requests. Default: <c>us-east-1</c>.</summary>
-    [Required, StringLength(64)] public string Region { get; init; } = "us-east-1";
+    /// <summary>
+    /// Region of the first request to each bucket. If the bucket is in another region, Millrace follows the redirect.
+    /// Default: <c>AWS_REGION</c>, <c>AWS_DEFAULT_REGION</c> or <c>us-east-1</c>.
+    /// </summary>
+    [StringLength(64, MinimumLength = 1)] public string? Region { get; init; }
 
     /// <summary>
     /// Whether to use path-style URLs (<c>https://host/bucket</c>) instead of virtual-hosted-style URLs

@@ -3,77 +3,75 @@ using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Millrace.Core.Objects;
-using Millrace.Storage.S3;
 
 namespace Millrace.Storage.ImageSources.Buckets;
 
 /// <summary>
-/// Reads source images from S3, addressed as <c>s3://bucket/key</c> or <c>s3://bucket/key?VERSION</c>. Requests are not
-/// retried; retrying is up to the caller.
+/// Reads source images from S3, addressed as <c>s3://bucket/key</c> or <c>s3://bucket/key?VERSION</c>.
 /// </summary>
-public sealed class S3OriginalStore : IOriginalStore, IDisposable
+/// <param name="credentials">
+/// The credentials, or null to use the SDK's default chain (environment, web identity, files, instance role).
+/// </param>
+public sealed class S3OriginalStore(BucketOriginalsOptions options, AWSCredentials? credentials = null)
+    : BucketOriginalStore(options.Buckets, hasRevisions: true), IDisposable
 {
-    private const string Wildcard = "*";
+    // S3 returns AccessDenied for a missing key unless the credentials may list the bucket. The SDK reports Forbidden
+    // if a 403 response has no body. The other codes mean that the URL cannot name an object.
+    private static readonly HashSet<string> NotFoundCodes =
+    [
+        "AccessDenied", "Forbidden", "InvalidArgument", "InvalidBucketName", "InvalidURI", "KeyTooLongError",
+        "MethodNotAllowed",
+    ];
 
-    private readonly IReadOnlyList<string> _buckets;
-    private readonly AmazonS3Client _client;
+    private readonly S3RegionalClients _clients = new(options, credentials);
 
-    /// <summary>Creates the client without sending a request.</summary>
-    /// <param name="credentials">
-    /// The credentials, or null to use the SDK's default chain (environment, files, instance role).
-    /// </param>
-    public S3OriginalStore(BucketOriginalsOptions options, AWSCredentials? credentials = null)
+    public override string Scheme => "s3://";
+
+    protected override string CredentialsAdvice =>
+        "Check the AWS credentials (AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_ROLE_ARN and "
+        + "AWS_WEB_IDENTITY_TOKEN_FILE, or the instance role), the system clock, and the Region and Endpoint in "
+        + $"{BucketOriginalsOptions.Section}.";
+
+    public void Dispose() => _clients.Dispose();
+
+    protected override async Task<Original?> GetAsync(
+        BucketObject target, string? knownVersion, CancellationToken cancellationToken)
     {
-        _buckets = options.Buckets;
-        _client = S3ClientFactory.Create(
-            new S3ObjectStoreOptions
-            {
-                Endpoint = options.Endpoint,
-                Region = options.Region,
-                PathStyle = options.PathStyle,
-            },
-            credentials);
-    }
-
-    public string Scheme => "s3://";
-
-    public async Task<Original?> OpenAsync(string path, string within, CancellationToken cancellationToken)
-    {
-        // S3 has no symbolic links, so a prefix check is sufficient.
-        if (!path.StartsWith(within, StringComparison.Ordinal) || CreateRequest(path) is not { } request) return null;
+        var request = new GetObjectRequest
+        {
+            BucketName = target.Bucket,
+            Key = target.Key,
+            VersionId = target.Revision,
+            EtagToNotMatch = knownVersion,
+        };
         try
         {
-            var answer = await _client.GetObjectAsync(request, cancellationToken);
-            return new Original(answer.ResponseStream, answer.ContentLength, answer.ETag, ToUtc(answer.LastModified));
+            return ToOriginal(await _clients.GetObjectAsync(request, cancellationToken));
         }
         catch (AmazonS3Exception exception) when (
-            exception.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Forbidden or HttpStatusCode.BadRequest)
+            exception.StatusCode == HttpStatusCode.NotModified && knownVersion is not null)
         {
-            // Treat access denied as not found. S3 returns 400 for an invalid version ID.
-            return null;
+            return Original.NotModified(knownVersion);
         }
-        catch (Exception exception) when (exception is AmazonClientException or HttpRequestException)
+        catch (AmazonS3Exception exception) when (
+            exception.StatusCode == HttpStatusCode.NotFound || NotFoundCodes.Contains(exception.ErrorCode))
         {
-            throw new ObjectStoreException(
-                ObjectStoreFault.Unavailable, $"Could not read from the bucket '{request.BucketName}'.", exception);
+            return null;
         }
     }
 
-    public void Dispose() => _client.Dispose();
+    protected override int GetStatus(Exception exception) =>
+        exception is AmazonServiceException response ? (int)response.StatusCode : 0;
 
-    private static DateTimeOffset? ToUtc(DateTime? modified) =>
-        modified is { } at ? new DateTimeOffset(at.ToUniversalTime()) : null;
+    protected override string Describe(Exception exception) =>
+        exception is AmazonServiceException { StatusCode: not 0 } response
+            ? $"{(int)response.StatusCode} {response.ErrorCode}"
+            : base.Describe(exception);
 
-    private GetObjectRequest? CreateRequest(string path)
+    private static Original ToOriginal(GetObjectResponse response)
     {
-        var slash = path.IndexOf('/');
-        if (slash <= 0 || slash == path.Length - 1) return null;
-        var bucket = path[..slash];
-        if (!_buckets.Contains(bucket) && !_buckets.Contains(Wildcard)) return null;
-        var key = path[(slash + 1)..];
-        var query = key.LastIndexOf('?');
-        return query <= 0
-            ? new GetObjectRequest { BucketName = bucket, Key = key }
-            : new GetObjectRequest { BucketName = bucket, Key = key[..query], VersionId = key[(query + 1)..] };
+        long? length = response.ContentLength >= 0 ? response.ContentLength : null;
+        DateTimeOffset? modified = response.LastModified is { } at ? new(at.ToUniversalTime()) : null;
+        return new(new DownloadStream(response.ResponseStream, length, response), length, response.ETag, modified);
     }
 }

@@ -28,13 +28,14 @@ public sealed class LocalOriginalStore : IOriginalStore
 
     public string Scheme => "local://";
 
-    public Task<Original?> OpenAsync(string path, string within, CancellationToken cancellationToken)
+    public Task<Original?> OpenAsync(
+        string path, string within, string? knownVersion, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (path.Length == 0 || path.Contains('\0') || ResolveDirectory(within) is not { } folder)
             return Task.FromResult<Original?>(null);
         var file = ConfinedFile.OpenRead(folder, _directory + path.TrimStart('/'));
-        return Task.FromResult(file is null ? null : CreateOriginal(file));
+        return Task.FromResult(file is null ? null : CreateOriginal(file, knownVersion));
     }
 
     /// <inheritdoc/>
@@ -56,12 +57,15 @@ public sealed class LocalOriginalStore : IOriginalStore
         return real?.StartsWith(_directory, StringComparison.Ordinal) == true ? real + "/" : null;
     }
 
-    private static Original CreateOriginal(SafeFileHandle file)
+    private static Original CreateOriginal(SafeFileHandle file, string? knownVersion)
     {
         var modified = new DateTimeOffset(File.GetLastWriteTimeUtc(file));
         var length = RandomAccess.GetLength(file);
         var version = FormatVersion(modified.UtcDateTime, length);
-        return new Original(new FileStream(file, FileAccess.Read, bufferSize: 0), length, version, modified);
+        if (version != knownVersion)
+            return new Original(new FileStream(file, FileAccess.Read, bufferSize: 0), length, version, modified);
+        file.Dispose();
+        return Original.NotModified(version);
     }
 
     private static string FormatVersion(DateTime modified, long length) =>

@@ -31,7 +31,7 @@ internal sealed partial class ImageSources(
             && IsAllowed(request, url)
         : FindStore(request) is not null;
 
-    /// <summary>Whether a source is known to be as it was without asking for it.</summary>
+    /// <summary>Returns whether a local file is unchanged, without opening it. Returns false for other sources.</summary>
     public bool IsUnchanged(SourceRequest request, SourceVersion known) => known.Tag is { } tag
         && FindStore(request) is var (store, _) && store.IsUnchanged(request.Source[store.Scheme.Length..], tag);
 
@@ -87,16 +87,15 @@ internal sealed partial class ImageSources(
     {
         try
         {
-            await using var found = await store.OpenAsync(path, folder, cancellationToken);
+            await using var found = await store.OpenAsync(path, folder, known.Tag, cancellationToken);
             if (found is null) return new SourceFetchResult.Failed(SourceProblems.NotFound(), SourceFailure.Gone);
             var version = new SourceVersion
             {
                 Tag = found.Version,
-                ModifiedAt = found.ModifiedAt,
+                ModifiedAt = found.ModifiedAt ?? (found.Version == known.Tag ? known.ModifiedAt : null),
                 SaidAt = time.GetUtcNow(),
             };
             if (version.Tag is not null && version.Tag == known.Tag) return new SourceFetchResult.NotModified(version);
-            await held.WaitAsync(found.Length, cancellationToken);
             var reading = await ImageStreamReader.ReadAsync(found.Content, found.Length, held, cancellationToken);
             return SourceFetchResult.FromBody(
                 reading.Upload, reading.Problem, version with { MediaType = GetMediaType(path) });
@@ -109,7 +108,7 @@ internal sealed partial class ImageSources(
         }
     }
 
-    // By its name, as web servers do; what is no picture by that is just bytes.
+    // The type is derived from the file extension. Only image types are trusted.
     private static string? GetMediaType(string path) =>
         Types.TryGetContentType(path, out var type) && type.StartsWith("image/", StringComparison.Ordinal)
             ? type

@@ -1,0 +1,72 @@
+using System.Net;
+using Azure;
+using Azure.Identity;
+using Azure.Storage.Blobs;
+using Azure.Storage.Blobs.Models;
+using Millrace.Core.Objects;
+using Millrace.Storage.ImageSources.Buckets;
+
+namespace Millrace.Storage.ImageSources.AzureBlobs;
+
+/// <summary>Reads source images from Azure Blob Storage, addressed as <c>abs://container/key</c>.</summary>
+public sealed class AzureOriginalStore(AzureOriginalsOptions options)
+    : BucketOriginalStore(options.Containers, hasRevisions: false)
+{
+    // The first code means that valid credentials lack permission. The others mean that the URL cannot name a blob.
+    private static readonly HashSet<string?> NotFoundCodes =
+        ["AuthorizationPermissionMismatch", "InvalidResourceName", "InvalidUri", "OutOfRangeInput"];
+
+    private readonly Lazy<BlobServiceClient> _client = new(() => CreateClient(options));
+
+    public override string Scheme => "abs://";
+
+    protected override string CredentialsAdvice =>
+        $"Check {AzureOriginalsOptions.Section}:ConnectionString, or the Endpoint and the Azure identity of this "
+        + "process. Also check the storage account's firewall rules.";
+
+    protected override async Task<Original?> GetAsync(
+        BucketObject target, string? knownVersion, CancellationToken cancellationToken)
+    {
+        var blob = _client.Value.GetBlobContainerClient(target.Bucket).GetBlobClient(target.Key);
+        var download = new BlobDownloadOptions
+        {
+            Conditions = knownVersion is null ? null : new() { IfNoneMatch = new ETag(knownVersion) },
+        };
+        try
+        {
+            var response = await blob.DownloadStreamingAsync(download, cancellationToken);
+            var raw = response.GetRawResponse();
+            if (raw.Status != (int)HttpStatusCode.NotModified) return ToOriginal(response.Value);
+            raw.Dispose();
+            return Original.NotModified(knownVersion!);
+        }
+        catch (RequestFailedException exception) when (
+            exception.Status == (int)HttpStatusCode.NotFound || NotFoundCodes.Contains(exception.ErrorCode))
+        {
+            return null;
+        }
+    }
+
+    protected override int GetStatus(Exception exception) => (exception as RequestFailedException)?.Status ?? 0;
+
+    protected override string Describe(Exception exception) =>
+        exception is RequestFailedException { Status: not 0 } response
+            ? $"{response.Status} {response.ErrorCode}"
+            : base.Describe(exception);
+
+    private static Original ToOriginal(BlobDownloadStreamingResult blob) => new(
+        new DownloadStream(blob.Content, blob.Details.ContentLength, blob), blob.Details.ContentLength,
+        blob.Details.ETag.ToString("H"), blob.Details.LastModified);
+
+    private static BlobServiceClient CreateClient(AzureOriginalsOptions options)
+    {
+        var settings = new BlobClientOptions
+        {
+            Retry = { MaxRetries = 0 },
+            Diagnostics = { IsTelemetryEnabled = false },
+        };
+        return options.Endpoint is { } endpoint
+            ? new(endpoint, new DefaultAzureCredential(), settings)
+            : new(options.ConnectionString, settings);
+    }
+}
