@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Delivery.Sources;
 
 namespace Millrace.Edge.Delivery;
 
@@ -18,8 +19,8 @@ internal sealed partial class ResponseBodyWriter(
 
     private static readonly TimeSpan SlowAfter = TimeSpan.FromMilliseconds(500);
 
-    private readonly TenantBudget _memory = new(64L << 20);
-    private readonly TenantBudget _disk = new(4L << 30);
+    private readonly FairLimiter _memory = new(64L << 20);
+    private readonly FairLimiter _disk = new(4L << 30);
     private readonly FailureBackoff _failures = new(failuresMax: 1, time);
     private readonly string _directory = cache.Value.IsOn ? cache.Value.Folder : Path.GetTempPath();
 
@@ -68,8 +69,8 @@ internal sealed partial class ResponseBodyWriter(
     private async Task SendToSlowClientAsync(
         HttpContext context, string tenant, Task flush, ReadOnlyMemory<byte> rest, IDisposable owner)
     {
-        using var inMemory = rest.Length <= BufferedBodyBytesMax ? _memory.TryReserve(tenant, rest.Length) : null;
-        using var onDisk = inMemory is null ? _disk.TryReserve(tenant, rest.Length) : null;
+        using var inMemory = rest.Length <= BufferedBodyBytesMax ? _memory.TryEnter(tenant, rest.Length) : null;
+        using var onDisk = inMemory is null ? _disk.TryEnter(tenant, rest.Length) : null;
         await using var copy = inMemory is not null ? new MemoryStream(rest.ToArray())
             : onDisk is not null ? await TrySpoolAsync(rest)
             : null;
@@ -89,6 +90,7 @@ internal sealed partial class ResponseBodyWriter(
         FileStream? file = null;
         try
         {
+            EnsureFreeSpace(bytes.Length);
             file = new FileStream(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
             // The open file stays readable, and its space is freed even if the process is killed.
             File.Delete(path);
@@ -103,6 +105,14 @@ internal sealed partial class ResponseBodyWriter(
             if (_failures.RecordFailure()) LogUnwritable(_directory, exception);
             return null;
         }
+    }
+
+    // The disk may also hold usage records and jobs, so slow clients must not be able to fill it.
+    private void EnsureFreeSpace(long bytes)
+    {
+        var disk = new DriveInfo(Path.GetFullPath(_directory));
+        if (disk.AvailableFreeSpace - bytes < Math.Min(cache.Value.FreeBytesMin, disk.TotalSize) / 2)
+            throw new IOException("The disk is almost full.");
     }
 
     [LoggerMessage(3113, LogLevel.Warning,

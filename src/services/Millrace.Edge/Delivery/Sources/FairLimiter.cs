@@ -37,6 +37,13 @@ internal sealed class FairLimiter(long capacity)
         return new FairPermit(this, tenant, waiter.Amount);
     }
 
+    /// <summary>Takes capacity without waiting. Returns null if the owner's share is used up.</summary>
+    public FairPermit? TryEnter(string tenant, long amount)
+    {
+        var waiter = new Waiter(tenant, Math.Clamp(amount, 1, _amountMax));
+        lock (_lock) return TryTake(waiter) ? new FairPermit(this, tenant, waiter.Amount) : null;
+    }
+
     internal void Release(string tenant, long amount)
     {
         lock (_lock)
