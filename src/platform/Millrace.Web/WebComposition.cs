@@ -31,8 +31,9 @@ public static class WebComposition
         services.AddSingleton<IProblemDetailsWriter>(problems);
         services.AddProblemDetails();
         // Suppress the host's per-request log entries. They contain the full URL and take more time than handling the
+        // request. At any level other than None, the host also creates a logging scope and an activity for each
         // request.
-        services.AddLogging(logging => logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.Warning));
+        services.AddLogging(logging => logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None));
     }
 
     /// <summary>

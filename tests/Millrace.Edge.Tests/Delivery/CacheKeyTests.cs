@@ -2,7 +2,6 @@ using Millrace.Core.Identity;
 using Millrace.Edge.Delivery;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Formats;
-using Millrace.Urls;
 using Millrace.Urls.Imgproxy;
 
 namespace Millrace.Edge.Tests.Delivery;

@@ -142,6 +142,20 @@ public sealed class ImageCacheTests : IDisposable
     }
 
     [Fact]
+    public async Task Store_AfterDirectoryWasDeleted_RecreatesIt()
+    {
+        using var pictures = Open();
+        await pictures.StoreAsync(0);
+        Directory.Delete(_folder, recursive: true);
+
+        Assert.False(await pictures.HasAsync(0));
+        pictures.Offer(1);
+
+        Assert.True(await pictures.Cache.FlushAsync());
+        Assert.Single(Files);
+    }
+
+    [Fact]
     public async Task Store_ManySmallEntries_IsLimitedOnlyByBytes()
     {
         const int count = 300;

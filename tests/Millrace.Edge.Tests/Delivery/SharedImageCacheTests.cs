@@ -139,6 +139,21 @@ public sealed class SharedImageCacheTests : IDisposable
     }
 
     [Fact]
+    public async Task Find_AfterFailedInvalidation_MissesAndDeletesEntry()
+    {
+        await using var one = await EdgeAsync("one");
+        await using var two = await EdgeAsync("two");
+        one.Pictures.Offer(1);
+        await UntilAsync(() => _store.Keys.Count == 1);
+        _store.Failure = new StoreFailure(Step: 0, Happens: false, Lasts: true);
+        await two.Pictures.Cache.InvalidateAsync(NumberedImageCache.GetLabels(1));
+        _store.Heal();
+
+        Assert.False(await two.Pictures.HasAsync(1));
+        Assert.Empty(_store.Keys);
+    }
+
+    [Fact]
     public async Task Store_WhenPurgedBeforeWrite_LeavesNoEntry()
     {
         await using var one = await EdgeAsync("one");

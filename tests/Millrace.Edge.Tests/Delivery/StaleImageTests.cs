@@ -101,6 +101,43 @@ public sealed class StaleImageTests : IDisposable
         Assert.Equal(HttpStatusCode.BadGateway, await StatusAsync(server, origin));
     }
 
+    [Fact]
+    public async Task Get_After404ForAnotherSpelling_IsStillCached()
+    {
+        await using var origin = await Origin.StartAsync(RespondAsync);
+        await using var server = await StartAsync();
+        await WarmCacheAsync(server, origin);
+        _status = StatusCodes.Status404NotFound;
+
+        using var other = await server.GetAsync(
+            origin.WithPort("/unsafe/w:20/plain/http://127.0.0.1:{0}/%252570hoto.png"));
+
+        Assert.Equal(
+            (HttpStatusCode.NotFound, HttpStatusCode.OK), (other.StatusCode, await StatusAsync(server, origin)));
+    }
+
+    [Fact]
+    public async Task Get_WhenOriginRecoversWithOversizedFile_StopsServingStale()
+    {
+        await using var origin = await Origin.StartAsync(context =>
+        {
+            if (_status != StatusCodes.Status413PayloadTooLarge) return RespondAsync(context);
+            context.Response.ContentLength = 1L << 30;
+            return context.Response.Body.FlushAsync(Cancel);
+        });
+        await using var server = await StartAsync();
+        await WarmCacheAsync(server, origin);
+        _time.Advance(TimeSpan.FromSeconds(90));
+        _status = StatusCodes.Status503ServiceUnavailable;
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(server, origin));
+
+        _status = StatusCodes.Status413PayloadTooLarge;
+
+        using var patience = new CancellationTokenSource(EdgeServer.WaitTimeout);
+        while (await StatusAsync(server, origin) == HttpStatusCode.OK)
+            Assert.False(patience.IsCancellationRequested, "The stale image is still served.");
+    }
+
     private static Task<HttpResponseMessage> GetAsync(ImageUrlServer server, Origin origin) =>
         server.GetAsync(origin.WithPort("/unsafe/w:20/plain/http://127.0.0.1:{0}/photo.png"));
 

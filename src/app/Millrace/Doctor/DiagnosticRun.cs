@@ -49,6 +49,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         foreach (var finding in wrong) yield return finding;
         if (builder is not null)
         {
+            if (ImageCacheDiagnostics.Run(builder.Configuration, arguments.Data) is { } cache) yield return cache;
             await foreach (var finding in CheckComponentsAsync(builder, cancellationToken)) yield return finding;
         }
         using var asking = new MemberDiagnostics(TimeProvider.System);
@@ -69,7 +70,6 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
                 $"disk of {name}", token => DirectoryDiagnostics.RunAsync(name, path, TimeProvider.System, token),
                 cancellationToken);
         }
-        if (ImageCacheDiagnostics.Run(settings, arguments.Data) is { } cache) yield return cache;
         using var clocks = new ClockDiagnostics(TimeProvider.System);
         foreach (var (name, setting) in Clocks)
         {

@@ -53,11 +53,16 @@ internal sealed class ImagePipeline(
         {
             SourceFetchResult.Fetched fetched => await ProcessAsync(attempt, source, fetched, abandoned),
             SourceFetchResult.Failed failed => await FailAsync(attempt, failed),
-            SourceFetchResult.NotModified confirmed =>
-                await ConfirmAsync(attempt, known! with { Version = confirmed.Version, IsUnavailable = false })
-                ?? await FetchAsync(attempt, known: null, abandoned),
+            SourceFetchResult.NotModified confirmed => await ConfirmAsync(
+                attempt, known! with { Version = confirmed.Version, IsUnavailable = false }, abandoned),
             _ => throw new InvalidOperationException("Unknown fetch result."),
         };
+    }
+
+    private async Task<ImageResult> ConfirmAsync(Attempt attempt, KnownSource source, CancellationToken abandoned)
+    {
+        await RecordAsync(attempt, source);
+        return TryAvoidConversion(attempt, source) ?? await FetchAsync(attempt, known: null, abandoned);
     }
 
     private async Task<ImageResult> ProcessAsync(
@@ -66,12 +71,9 @@ internal sealed class ImagePipeline(
         var (work, upload) = (attempt.Work, fetched.Upload);
         var (header, problem) = ImageProcessor.Probe(work.Request, upload);
         var known = header is null ? null : new KnownSource(fetched.Version, upload.SourceHash, header);
-        if (problem is not null)
-        {
-            await RecordAsync(attempt, known);
-            return new ImageResult.Failed(problem, header, upload.Source.Length);
-        }
-        if (known is not null && await ConfirmAsync(attempt, known) is { } unchanged) return unchanged;
+        await RecordAsync(attempt, known);
+        if (problem is not null) return new ImageResult.Failed(problem, header, upload.Source.Length);
+        if (TryAvoidConversion(attempt, known) is { } unchanged) return unchanged;
 
         var representation = results.Describe(
             work.Request, fetched.Version, upload.SourceHash, header, upload.Source.Length);
@@ -85,16 +87,15 @@ internal sealed class ImagePipeline(
         return results.FromConversion(work.Request, entry, attempt.Status, upload.Source, timing);
     }
 
-    // Records the current state of the source, and returns a result if no conversion is needed.
-    private async Task<ImageResult?> ConfirmAsync(Attempt attempt, KnownSource source)
+    private ImageResult? TryAvoidConversion(Attempt attempt, KnownSource? source)
     {
-        await RecordAsync(attempt, source);
-        var request = attempt.Work.Request;
+        if (source is null) return null;
+        var (work, request) = (attempt.Work, attempt.Work.Request);
         if (attempt.Cached?.Entry is { } entry && entry.Build == results.Build && entry.Source.HasSameContent(source))
             return results.FromCache(request, entry, source.Version, CacheStatus.Revalidated);
-        if (attempt.Work.Conditions.IsEmpty) return null;
         var representation = results.Describe(request, source.Version, source.Hash, source.Header, sourceBytes: 0);
-        return attempt.Work.Conditions.Match(representation)
+        // Nobody would receive the result of a refresh that cannot be stored.
+        return work.Conditions.Match(representation) || (work.IsRefresh && attempt.Lease.IsRevoked)
             ? new ImageResult.NotModified(representation, attempt.Status)
             : null;
     }
@@ -102,25 +103,32 @@ internal sealed class ImagePipeline(
     // If the source is no longer an image or may no longer be cached, its cached variants must not be served again.
     private async Task RecordAsync(Attempt attempt, KnownSource? source)
     {
-        var request = attempt.Work.Request.Source;
         if (source is not null && CacheDirectives.Parse(source.Version.CacheControl).IsStorable)
-            cache.Sources.Set(request, source, attempt.Lease);
-        else if (attempt.Cached is not null || cache.Contains(attempt.Lease.Labels))
+            cache.Sources.Set(attempt.Work.Request.Source, source, attempt.Lease);
+        else if (WasCached(attempt) || (IsNormalized(attempt) && cache.Contains(attempt.Lease.Labels)))
             await cache.InvalidateAsync(attempt.Lease.Labels);
     }
 
     private async Task<ImageResult> FailAsync(Attempt attempt, SourceFetchResult.Failed failed)
     {
         var (request, cached) = (attempt.Work.Request, attempt.Cached);
-        if (failed.Kind == SourceFailure.Gone) await cache.InvalidateAsync(attempt.Lease.Labels);
-        if (failed.Kind != SourceFailure.Unavailable || cached is null || attempt.Lease.IsRevoked)
-            return new ImageResult.Failed(failed.Problem);
+        if (failed.Kind == SourceFailure.Gone && (IsNormalized(attempt) || WasCached(attempt)))
+            await cache.InvalidateAsync(attempt.Lease.Labels);
+        if (cached is null || attempt.Lease.IsRevoked) return new ImageResult.Failed(failed.Problem);
+        var isUnavailable = failed.Kind == SourceFailure.Unavailable;
         var latest = cache.Sources.Find(request.Source) ?? cached.Decision.Source;
-        cache.Sources.Set(request.Source, latest with { IsUnavailable = true }, attempt.Lease);
-        return cached.Decision.AllowsStaleIfError
+        cache.Sources.Set(request.Source, latest with { IsUnavailable = isUnavailable }, attempt.Lease);
+        return isUnavailable && cached.Decision.AllowsStaleIfError
             ? results.FromCache(request, cached.Entry, cached.Decision.Source.Version, CacheStatus.Stale)
             : new ImageResult.Failed(failed.Problem);
     }
+
+    private bool WasCached(Attempt attempt) =>
+        attempt.Cached is not null || cache.Sources.Find(attempt.Work.Request.Source) is not null;
+
+    // Spellings share a purge label, but a 404 for a%2Fb.jpg must not invalidate the results for a/b.jpg.
+    private static bool IsNormalized(Attempt attempt) =>
+        CacheLabels.Normalize(attempt.Work.Request.Url.Source) == attempt.Work.Request.Url.Source;
 
     // An entry counts as a miss if its source exceeds the current limits, for example after a change of plan.
     private Cached? Evaluate(ImageRequest request, CacheEntry? entry)

@@ -110,17 +110,18 @@ internal sealed partial class ResponseBodyWriter(
     // The disk may also hold usage records and jobs, so slow clients must not be able to fill it.
     private void EnsureFreeSpace(long bytes)
     {
-        var disk = new DriveInfo(Path.GetFullPath(_directory));
+        var disk = new DriveInfo(Directory.CreateDirectory(_directory).FullName);
         if (disk.AvailableFreeSpace - bytes < Math.Min(cache.Value.FreeBytesMin, disk.TotalSize) / 2)
             throw new IOException("The disk is almost full.");
     }
 
     [LoggerMessage(3113, LogLevel.Warning,
-        "Closed the connection of request {Job} from tenant {Tenant}, because the client is slow and there is no space to "
-        + "buffer its response")]
+        "Closed the connection of request {Job} from tenant {Tenant}, because the client is slow and there is no space "
+        + "to buffer its response")]
     private partial void LogAborted(string job, string tenant);
 
     [LoggerMessage(3114, LogLevel.Warning,
-        "Cannot buffer responses for slow clients in {Folder}. Make sure that the directory is writable and has free space")]
+        "Cannot buffer responses for slow clients in {Folder}. Make sure that the directory is writable and has free "
+        + "space")]
     private partial void LogUnwritable(string folder, Exception exception);
 }

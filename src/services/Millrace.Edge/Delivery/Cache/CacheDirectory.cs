@@ -75,6 +75,7 @@ internal sealed class CacheDirectory
     private bool TryMakeRoom(long bytes)
     {
         DeleteObsolete();
+        Directory.CreateDirectory(_path);
         var available = Index.Bytes + new DriveInfo(_path).AvailableFreeSpace - _options.FreeBytesMin;
         var limit = Math.Min(_options.BytesMax, available) - bytes;
         Index.Trim(limit);

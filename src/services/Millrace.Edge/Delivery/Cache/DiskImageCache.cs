@@ -174,7 +174,8 @@ internal sealed partial class DiskImageCache : IDisposable
             // The entry was replaced or purged.
         }
         catch (Exception exception)
-            when (exception is InvalidDataException or FileNotFoundException or NotSupportedException)
+            when (exception is InvalidDataException or FileNotFoundException or DirectoryNotFoundException
+                or NotSupportedException)
         {
             LogInvalid(_log, file.Path, exception.Message);
             _directory.Index.Remove(file.Key, file);
@@ -237,7 +238,7 @@ internal sealed partial class DiskImageCache : IDisposable
     private static partial void LogWritable(ILogger log, string folder);
 
     [LoggerMessage(3112, LogLevel.Warning,
-        "The disk of the image cache in {Folder} has less than {FreeBytesMin} bytes free, so results are cached only in "
-        + "memory and may be converted and billed repeatedly. Free some space or lower Pictures:Cache:FreeBytesMin")]
+        "The disk of the image cache in {Folder} has less than {FreeBytesMin} bytes free, so results are cached only "
+        + "in memory and may be converted and billed repeatedly. Free some space or lower Pictures:Cache:FreeBytesMin")]
     private static partial void LogOutOfSpace(ILogger log, string folder, long freeBytesMin);
 }

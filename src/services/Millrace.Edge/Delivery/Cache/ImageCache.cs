@@ -10,7 +10,7 @@ namespace Millrace.Edge.Delivery.Cache;
 /// </summary>
 internal sealed class ImageCache : IDisposable
 {
-    // A request for a deleted source waits this long for each tier to delete the source's entries.
+    // A request for a deleted source waits this long for the disk to delete the source's entries.
     private static readonly TimeSpan InvalidationTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly PurgeLog _purges = new();
@@ -89,7 +89,11 @@ internal sealed class ImageCache : IDisposable
     {
         _shared?.Bypass(filter);
         var local = await PurgeLocalAsync(filter, FailureBackoff.Length);
-        return local + (_shared is null ? 0 : await _shared.PurgeAsync(filter));
+        if (_shared is not { IsOn: true }) return local;
+        var shared = await _shared.PurgeAsync(filter);
+        // If that took longer than the bypass lasts, requests may have copied shared entries before their deletion.
+        _shared.Bypass(filter);
+        return await PurgeLocalAsync(filter, FailureBackoff.Length) is null ? null : local + shared;
     }
 
     /// <summary>
@@ -101,7 +105,7 @@ internal sealed class ImageCache : IDisposable
         var filter = new PurgeFilter(labels.Tenant, [labels.Source], null);
         return Task.WhenAll(
             PurgeLocalAsync(filter, InvalidationTimeout),
-            _shared?.InvalidateAsync(filter, InvalidationTimeout) ?? Task.CompletedTask);
+            _shared?.InvalidateAsync(labels) ?? Task.CompletedTask);
     }
 
     public void Dispose() => _disk.Dispose();

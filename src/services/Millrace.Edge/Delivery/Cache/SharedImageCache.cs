@@ -17,6 +17,7 @@ internal sealed partial class SharedImageCache : BackgroundService
 {
     private const int QueuedWritesMax = 64;
     private const int CallsMax = 4;
+    private const int UndeletedSourcesMax = 10_000;
 
     // Entries are buffered in memory while they are transferred, so larger results are not shared.
     private const int BytesMax = 8 << 20;
@@ -37,6 +38,7 @@ internal sealed partial class SharedImageCache : BackgroundService
     private readonly Jitter _jitter;
     private readonly Lock _lock = new();
     private readonly Queue<(PurgeFilter Filter, long At)> _recentPurges = new();
+    private readonly CacheIndex<ulong, PurgeFilter> _undeleted = new();
 
     public SharedImageCache(
         IOptions<ImageCacheOptions> options, TimeProvider time, ILogger<SharedImageCache> log,
@@ -48,14 +50,23 @@ internal sealed partial class SharedImageCache : BackgroundService
         _jitter = new Jitter(new Random(Guid.CreateVersion7(time.GetUtcNow()).GetHashCode()));
     }
 
+    public bool IsOn => _store is not null;
+
     /// <summary>Returns the entry, which the caller must dispose, or null on a miss or a timeout.</summary>
     public async Task<CacheEntry?> FindAsync(CacheLease lease)
     {
         if (_store is null || _backoff.IsActive || IsBypassed(lease.Labels)) return null;
+        if (!_undeleted.ContainsSource(lease.Labels.Source)) return await FindAsync(_store, lease);
+        await InvalidateAsync(lease.Labels);
+        return null;
+    }
+
+    private async Task<CacheEntry?> FindAsync(IObjectStore store, CacheLease lease)
+    {
         using var timeout = new CancellationTokenSource(FindTimeout, _time);
         try
         {
-            await using var found = await _store.GetAsync(SharedCacheKeys.GetEntryKey(lease), null, timeout.Token);
+            await using var found = await store.GetAsync(SharedCacheKeys.GetEntryKey(lease), null, timeout.Token);
             _backoff.RecordSuccess();
             return found is null || found.Head.Length > BytesMax
                 || found.Head.ModifiedAt < _time.GetUtcNow() - _retention
@@ -108,12 +119,21 @@ internal sealed partial class SharedImageCache : BackgroundService
         }
     }
 
-    /// <summary>Deletes the matching entries on behalf of a request, unless the store is known to be failing.</summary>
-    public async Task InvalidateAsync(PurgeFilter filter, TimeSpan timeout)
+    /// <summary>
+    /// Deletes all variants of a source on behalf of a request. If that fails, lookups of the source miss and retry the
+    /// deletion until it succeeds.
+    /// </summary>
+    public async Task InvalidateAsync(CacheLabels labels)
     {
+        if (_store is null) return;
+        var filter = new PurgeFilter(labels.Tenant, [labels.Source], null);
+        _undeleted.Set(labels.Source, filter, labels, bytes: 1);
+        _undeleted.Trim(UndeletedSourcesMax);
+        if (_backoff.IsActive) return;
         try
         {
-            if (_store is not null && !_backoff.IsActive) await DeleteAsync(_store, filter, timeout);
+            await DeleteAsync(_store, filter, FindTimeout);
+            _undeleted.Remove(labels.Source, filter);
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {

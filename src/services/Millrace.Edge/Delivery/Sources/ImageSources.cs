@@ -31,7 +31,9 @@ internal sealed partial class ImageSources(
             && IsAllowed(request, url)
         : FindStore(request) is not null;
 
-    /// <summary>Returns whether a local file is unchanged, without opening it. Returns false for other sources.</summary>
+    /// <summary>
+    /// Returns whether a local file is unchanged, without opening it. Returns false for other sources.
+    /// </summary>
     public bool IsUnchanged(SourceRequest request, SourceVersion known) => known.Tag is { } tag
         && FindStore(request) is var (store, _) && store.IsUnchanged(request.Source[store.Scheme.Length..], tag);
 
