@@ -22,8 +22,9 @@ internal static class ImageUrlsCommand
     // Maximum time for which the server caches its metrics page.
     private static readonly TimeSpan MetricsAge = TimeSpan.FromSeconds(1);
 
-    // Enough rounds for JIT compilation to finish.
-    private const int WarmUpRounds = 3;
+    // On two busy cores, the JIT compiler needs about 20 seconds to finish optimizing the server.
+    private const int CacheHitWarmUpRounds = 14;
+    private const int CacheMissWarmUpRounds = 3;
 
     private const string Query = "width=300&format=jpeg&quality=80";
     private const string Options = "w:300/f:jpg/q:80";
@@ -58,13 +59,13 @@ internal static class ImageUrlsCommand
                 new(server, "Millrace, cache hits", index => (kept[index % kept.Length], null)),
                 new(nginx, null, index => (new Uri(nginx.Address, photos[index % photos.Count].Name), null)),
             ],
-            load, photos, CacheHitPasses, rounds, cancellationToken);
+            load, photos, CacheHitPasses, CacheHitWarmUpRounds, rounds, cancellationToken);
         await CompareAsync(
             [
                 new(server, "Millrace, cache misses", CreateUncachedRequests(server, photos)),
                 new(server, "Millrace, POST"),
             ],
-            load, photos, CacheMissPasses, rounds, cancellationToken);
+            load, photos, CacheMissPasses, CacheMissWarmUpRounds, rounds, cancellationToken);
         await MeasureCoalescingAsync(server, photos[0], load, cancellationToken);
     }
 
@@ -84,10 +85,10 @@ internal static class ImageUrlsCommand
     }
 
     private static async Task CompareAsync(
-        MeasuredServer[] contestants, LoadGenerator load, IReadOnlyList<Photo> photos, int passes, int rounds,
-        CancellationToken cancellationToken)
+        MeasuredServer[] contestants, LoadGenerator load, IReadOnlyList<Photo> photos, int passes, int warmUpRounds,
+        int rounds, CancellationToken cancellationToken)
     {
-        for (var round = 1 - WarmUpRounds; round <= rounds; round++)
+        for (var round = 1 - warmUpRounds; round <= rounds; round++)
         {
             foreach (var one in contestants) await one.RunAsync(load, photos, passes, Concurrency, cancellationToken);
             if (round == 0) Array.ForEach(contestants, one => one.Reset());
