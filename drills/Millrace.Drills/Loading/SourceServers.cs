@@ -11,10 +11,11 @@ namespace Millrace.Drills.Loading;
 /// </summary>
 internal sealed class SourceServers : IAsyncDisposable
 {
-    /// <summary>Path under which the healthy server returns a 30 MiB file for every name.</summary>
+    /// <summary>Path under which the healthy server returns a 32 MiB file for every name.</summary>
     public const string LargeFiles = "/large";
 
-    private readonly byte[] _largeFile = new byte[30 * 1024 * 1024];
+    // Four files of the maximum source size fill a tenant's default quota of source memory. Smaller files do not.
+    private readonly byte[] _largeFile = new byte[32 * 1024 * 1024];
     private readonly IReadOnlyList<TestImage> _images;
     private readonly List<WebApplication> _servers = [];
     private int _hung;
