@@ -1,5 +1,8 @@
 using System.Net;
+using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Usage;
+using Millrace.Edge.Delivery.Cache;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Tests.Delivery;
 
@@ -112,6 +115,34 @@ public sealed class CacheEntryTests : IDisposable
         Assert.Equal(1, _conversions);
         var told = server.Edge.Log.All.Count(line => line.Text.StartsWith("3104 ", StringComparison.Ordinal));
         Assert.InRange(told, 0, 1);
+    }
+
+    [Fact]
+    public async Task Get_AfterUpgrade_DoesNotServeResultOfEarlierBuild()
+    {
+        string tag;
+        await using (var before = await StartAsync(LongSourceTtl)) tag = await WarmCacheAsync(before);
+        await using var after = await StartAsync(LongSourceTtl, ("Edge:Convert:Build", "next"));
+        await after.Edge.App.Services.GetRequiredService<ImageCache>().FlushAsync();
+
+        using var response = await after.GetAsync(Photo);
+
+        Assert.NotEqual(tag, response.Headers.ETag!.ToString());
+    }
+
+    [Fact]
+    public async Task Get_AfterSizeLimitIsLowered_DoesNotServeCachedResult()
+    {
+        await using (var before = await StartAsync(LongSourceTtl)) await WarmCacheAsync(before);
+        await using var after = await ImageUrlServer.StartAsync(
+            Converters.Echo, services => services.AddSingleton(new ImageLimits { BytesMax = 10 }), LongSourceTtl,
+            ("Pictures:Cache:Folder", _folder), ("Pictures:Cache:FreeBytesMin", "0"),
+            ("Pictures:Cache:ReadTimeout", "00:00:10"));
+        await after.Edge.App.Services.GetRequiredService<ImageCache>().FlushAsync();
+
+        using var response = await after.GetAsync(Photo);
+
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, response.StatusCode);
     }
 
     private static (string, string) LongSourceTtl => ("Pictures:Cache:SourceTtl", "1.00:00:00");

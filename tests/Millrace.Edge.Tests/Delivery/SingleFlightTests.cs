@@ -83,6 +83,25 @@ public sealed class SingleFlightTests
     }
 
     [Fact]
+    public async Task Get_JoiningConditionalRequest_ReceivesBody()
+    {
+        await using var server = await ImageUrlServer.StartAsync();
+        using var first = await server.GetAsync(Photo);
+        await server.Edge.Measured.UntilGaugeAsync(Waiting, 0);
+        var hold = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        server.Originals.Held = hold.Task;
+        var conditional = server.GetAsync(Photo, ("If-None-Match", first.Headers.ETag!.ToString()));
+        await server.Edge.Measured.UntilGaugeAsync(Waiting, 1);
+        var plain = server.GetAsync(Photo);
+        await server.Edge.Measured.UntilGaugeAsync(Waiting, 2);
+
+        hold.SetResult();
+
+        Assert.Equal(HttpStatusCode.NotModified, (await conditional).StatusCode);
+        Assert.Equal(await first.TextAsync(), await (await plain).TextAsync());
+    }
+
+    [Fact]
     public async Task Get_AfterFailure_ConvertsAgain()
     {
         var tries = 0;
