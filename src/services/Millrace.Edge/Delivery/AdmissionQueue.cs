@@ -46,11 +46,15 @@ internal sealed class AdmissionQueue(
 }
 
 /// <summary>Either a permit or the reason for the rejection.</summary>
-internal sealed record AdmissionTurn(AdmissionPermit? Permit, Problem? Problem, FairPermit? Slot) : IDisposable
+internal sealed class AdmissionTurn(AdmissionPermit? permit, Problem? problem, FairPermit? slot) : IDisposable
 {
+    public AdmissionPermit? Permit => permit;
+
+    public Problem? Problem => problem;
+
     public void Dispose()
     {
-        Permit?.Dispose();
-        Slot?.Dispose();
+        permit?.Dispose();
+        slot?.Dispose();
     }
 }

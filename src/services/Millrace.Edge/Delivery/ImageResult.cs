@@ -5,7 +5,7 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Edge.Delivery;
 
 /// <summary>The outcome of an image request. Disposing it releases the body.</summary>
-internal abstract record ImageResult : IDisposable
+internal abstract class ImageResult : IDisposable
 {
     private ImageResult()
     {
@@ -14,18 +14,39 @@ internal abstract record ImageResult : IDisposable
     public void Dispose() => (this as Ready)?.Body.Owner.Dispose();
 
     /// <summary>The response body is available.</summary>
-    /// <param name="Charge">The conversion that produced the body, or null if no conversion was needed.</param>
-    public sealed record Ready(
-        Representation Representation, CacheStatus Status, ImageBody Body, ConversionCharge? Charge = null)
-            : ImageResult;
+    public sealed class Ready(
+        Representation representation, CacheStatus status, ImageBody body, ConversionCharge? charge = null)
+        : ImageResult
+    {
+        public Representation Representation => representation;
 
-    /// <summary>No body was produced, because the client that started the work already has it.</summary>
-    public sealed record NotModified(Representation Representation, CacheStatus Status) : ImageResult;
+        public CacheStatus Status => status;
+
+        public ImageBody Body => body;
+
+        /// <summary>The conversion that produced the body, or null if no conversion was needed.</summary>
+        public ConversionCharge? Charge => charge;
+    }
+
+    /// <summary>No body was produced, because whoever started the work does not need one.</summary>
+    public sealed class NotModified(Representation representation, CacheStatus status) : ImageResult
+    {
+        public Representation Representation => representation;
+
+        public CacheStatus Status => status;
+    }
 
     /// <summary>There is no image.</summary>
-    /// <param name="Source">The header of the source image, if it was read.</param>
-    /// <param name="SourceBytes">The size of the source file, if it was read.</param>
-    public sealed record Failed(Problem Problem, ImageHeader? Source = null, long SourceBytes = 0) : ImageResult;
+    public sealed class Failed(Problem problem, ImageHeader? source = null, long sourceBytes = 0) : ImageResult
+    {
+        public Problem Problem => problem;
+
+        /// <summary>The header of the source image, if it was read.</summary>
+        public ImageHeader? Source => source;
+
+        /// <summary>The size of the source file, if it was read.</summary>
+        public long SourceBytes => sourceBytes;
+    }
 }
 
 /// <summary>Describes a result without its body.</summary>

@@ -3,15 +3,27 @@ using Millrace.Imaging.Conversions;
 namespace Millrace.Edge.Delivery.Cache;
 
 /// <summary>A conversion result and the source that it was made from. Disposing it releases the image.</summary>
-/// <param name="ETag">The strong ETag of the result.</param>
-/// <param name="SourceBytes">The size of the source file.</param>
-/// <param name="Build">The build that made the result, or null for an entry that release 0.2 wrote.</param>
-internal sealed record CacheEntry(
-    ConvertedImage Image, string ETag, long SourceBytes, KnownSource Source, string? Build)
+internal sealed class CacheEntry(ConvertedImage image, string etag, long sourceBytes, KnownSource source, string? build)
     : IDisposable
 {
-    /// <summary>Creates another reference to the entry, which must also be disposed.</summary>
-    public CacheEntry Share() => this with { Image = Image.Share() };
+    public ConvertedImage Image => image;
 
-    public void Dispose() => Image.Dispose();
+    /// <summary>The strong ETag of the result.</summary>
+    public string ETag => etag;
+
+    /// <summary>The size of the source file.</summary>
+    public long SourceBytes => sourceBytes;
+
+    public KnownSource Source => source;
+
+    /// <summary>The build that made the result, or null for an entry that release 0.2 wrote.</summary>
+    public string? Build => build;
+
+    /// <summary>Creates another reference to the entry, which must also be disposed.</summary>
+    public CacheEntry Share() => WithImage(image.Share());
+
+    /// <summary>Creates an entry that owns the given copy of the image.</summary>
+    public CacheEntry WithImage(ConvertedImage copy) => new(copy, etag, sourceBytes, source, build);
+
+    public void Dispose() => image.Dispose();
 }

@@ -38,7 +38,7 @@ internal sealed class MemoryImageCache(long bytesMax, PurgeLog purges)
             IsDamaged = image.IsDamaged,
         };
         _index.Trim(bytesMax - bytes);
-        purges.TryCommit(lease, () => _index.Set(lease.Key, entry with { Image = copy }, lease.Labels, bytes));
+        purges.TryCommit(lease, () => _index.Set(lease.Key, entry.WithImage(copy), lease.Labels, bytes));
     }
 
     public IReadOnlyList<UInt128> Purge(PurgeFilter filter) => _index.Purge(filter);
