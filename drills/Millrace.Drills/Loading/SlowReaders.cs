@@ -5,12 +5,18 @@ namespace Millrace.Drills.Loading;
 
 /// <summary>
 /// One tenant's clients that download large files with <c>raw:1</c> at 64 KiB per second, which is above the edge's
-/// minimum data rate. A client whose download fails or ends starts again.
+/// minimum data rate. A client whose download fails or ends starts again after a pause.
 /// </summary>
 internal sealed class SlowReaders(Uri edge, Caller caller, TimeProvider time)
 {
     private const int BytesPerRead = 16 * 1024;
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+
+    // Each download starts with the edge fetching the whole file. If the fetches coincided, the drill would measure
+    // the CPU time of those transfers instead of the effect of slow reading.
+    private static readonly TimeSpan StartInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
+
     private int _downloading;
 
     /// <summary>Number of clients that are receiving a successful response.</summary>
@@ -20,15 +26,16 @@ internal sealed class SlowReaders(Uri edge, Caller caller, TimeProvider time)
     /// <param name="directory">The source URL that contains the files.</param>
     public Task RunAsync(string directory, int count, CancellationToken stop) => Task.WhenAll(
         Enumerable.Range(0, count).Select(
-            number => RepeatAsync(FormattableString.Invariant($"{directory}/{number}.bin"), stop)));
+            number => RepeatAsync(
+                FormattableString.Invariant($"{directory}/{number}.bin"), number * StartInterval, stop)));
 
-    private async Task RepeatAsync(string source, CancellationToken stop)
+    private async Task RepeatAsync(string source, TimeSpan firstDelay, CancellationToken stop)
     {
-        while (!stop.IsCancellationRequested)
+        for (var delay = firstDelay; !stop.IsCancellationRequested; delay = RetryDelay)
         {
             try
             {
-                await Task.Delay(Interval, time, stop);
+                await Task.Delay(delay, time, stop);
                 await DownloadAsync(source, stop);
             }
             catch (Exception exception) when (exception is SocketException or IOException or OperationCanceledException)
