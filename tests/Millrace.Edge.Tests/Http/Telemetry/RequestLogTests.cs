@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Tests.Http.Telemetry;
 
@@ -71,6 +72,26 @@ public sealed class RequestLogTests
         await LineAsync(server, later);
         Assert.Equal(3, Lines(server).Count());
         Assert.Contains(server.Log.All, line => line.Text.StartsWith("3091 3 requests", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Failures_AreLoggedWhileOtherRequestsExceedLogRate()
+    {
+        var isFailing = false;
+        await using var server = await EdgeServer.StartAsync(
+            (request, token) => isFailing
+                ? Converters.Failing(ConversionFailure.NoKernel)(request, token)
+                : Task.FromResult(Converters.Success(request)),
+            new Microsoft.Extensions.Time.Testing.FakeTimeProvider(), settings: ("Telemetry:LinesPerSecondMax", "1"));
+        using var success = await server.ConvertAsync();
+        await LineAsync(server, success);
+
+        using var rejected = await server.ConvertAsync("?width=none");
+        Assert.Contains(" 400 ", await LineAsync(server, rejected), StringComparison.Ordinal);
+        isFailing = true;
+        using var failed = await server.ConvertAsync();
+
+        Assert.Contains(" 503 ", await LineAsync(server, failed), StringComparison.Ordinal);
     }
 
     private static async Task<string> LineAsync(EdgeServer server, HttpResponseMessage answer)

@@ -18,7 +18,11 @@ internal sealed partial class RequestLog(
     IOptions<TelemetryOptions> options, TimeProvider time, ILogger<RequestLog> log)
 {
     private const string None = "-";
-    private readonly LogRateLimit _budget = new(options.Value.LinesPerSecondMax, time);
+
+    // Separate limits, so that neither successes nor one tenant's rejected requests can hide the service's failures.
+    private readonly LogRateLimit _successes = new(options.Value.LinesPerSecondMax, time);
+    private readonly LogRateLimit _clientErrors = new(options.Value.LinesPerSecondMax, time);
+    private readonly LogRateLimit _serverErrors = new(options.Value.LinesPerSecondMax, time);
 
     /// <summary>Runs the rest of the pipeline and logs the outcome.</summary>
     public async Task HandleAsync(HttpContext context, RequestDelegate next)
@@ -46,13 +50,19 @@ internal sealed partial class RequestLog(
         span?.SetTag("millrace.job", context.TraceIdentifier).SetTag("millrace.tenant", tenant);
         var reason = GetFailureReason(context);
         if (reason is null && !IsSampled(context.TraceIdentifier)) return;
-        if (!_budget.TryAcquire(out var untold)) return;
+        if (!GetLimit(reason, context.Response.StatusCode).TryAcquire(out var untold)) return;
         if (untold > 0) LogUntold(untold);
         LogRequest(
             context.TraceIdentifier, tenant, context.Request.Method, GetRoutePattern(context),
             context.Response.StatusCode,
             reason ?? "ok", facts.BytesIn, context.Response.ContentLength ?? 0, Milliseconds(took),
             Milliseconds(facts.Timing.Queued), Milliseconds(facts.Timing.Converted));
+    }
+
+    private LogRateLimit GetLimit(string? failureReason, int status)
+    {
+        if (failureReason is null) return _successes;
+        return status < StatusCodes.Status500InternalServerError ? _clientErrors : _serverErrors;
     }
 
     /// <returns>The failure reason, or null if the request succeeded.</returns>

@@ -21,8 +21,9 @@ public sealed record TelemetryOptions : IValidatableObject
     [Range(0.0, 1.0)] public double SuccessShare { get; init; } = 1;
 
     /// <summary>
-    /// Maximum number of request log entries per second, so that a flood of requests cannot fill the disk. Further
-    /// requests are counted in a single entry (event 3091). Range: 1 to 100,000. Default: 1,000.
+    /// Maximum number of request log entries per second, so that a flood of requests cannot fill the disk. The limit
+    /// applies separately to successes, client errors and server errors. Further requests are counted in a single entry
+    /// (event 3091). Range: 1 to 100,000. Default: 1,000.
     /// </summary>
     [Range(1, 100_000)] public int LinesPerSecondMax { get; init; } = 1_000;
 
