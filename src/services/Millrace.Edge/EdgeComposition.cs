@@ -106,7 +106,12 @@ public static class EdgeComposition
     {
         services.TryAddSingleton<LiveEdges>(provider =>
             provider.GetService<IdentityCache>() is { } known ? () => known.LiveEdges : () => 1);
+        services.TryAddSingleton<AnnouncedKernels>(() => Environment.ProcessorCount);
         services.AddMetrics();
+        services.AddSingleton(provider => new EdgeCapacity(
+            provider.GetRequiredService<IOptions<AdmissionOptions>>().Value,
+            provider.GetRequiredService<IOptions<ServingOptions>>().Value.ConnectionsMax,
+            provider.GetRequiredService<AnnouncedKernels>(), provider.GetRequiredService<LiveEdges>()));
         services.AddSingleton<AdmissionMetrics>();
         services.AddSingleton<AdmissionGate>();
         services.AddSingleton<RateGate>();

@@ -56,9 +56,10 @@ internal sealed class EdgeHost(Region region, int number)
     {
         var known = new IdentityCache(Identity, process.Time);
         var inquiry = Follow(process, known);
-        var gate = new AdmissionGate(
-            Admission, () => region.Bug == PlantedBug.RateNotShared ? 1 : known.LiveEdges, Limits,
-            new AdmissionMetrics(region), process.Time);
+        var capacity = new EdgeCapacity(
+            Admission.Value, connectionsMax: 10_000, () => null,
+            () => region.Bug == PlantedBug.RateNotShared ? 1 : known.LiveEdges);
+        var gate = new AdmissionGate(capacity, Limits, new AdmissionMetrics(region), process.Time);
         var queue = new SimQueue(region.Broker, region.Network, process, region.Bug);
         var fleet = new Fleet(process.Time);
         var ledger = new SimLedger(region.PoisonLog, region.Network, process, region.Bug);

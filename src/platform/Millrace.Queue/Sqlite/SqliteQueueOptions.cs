@@ -18,9 +18,9 @@ public sealed record SqliteQueueOptions
 
     /// <summary>
     /// Maximum number of waiting tickets in each in-memory lane (interactive and heavy). Range: 1 to 100,000. Default:
-    /// 256, which two CPU cores convert in about two seconds.
+    /// 20,000, so that the edge's admission limits, which are fair to tenants, apply first.
     /// </summary>
-    [Range(1, 100_000)] public int MemoryTicketsMax { get; init; } = 256;
+    [Range(1, 100_000)] public int MemoryTicketsMax { get; init; } = 20_000;
 
     /// <summary>
     /// Maximum number of waiting tickets in each on-disk lane (bulk and webhook). Range: 1 to 10,000,000. Default:

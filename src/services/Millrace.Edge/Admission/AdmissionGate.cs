@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
@@ -17,25 +16,41 @@ internal sealed class AdmissionGate
     // All tenants without limits have the same weight.
     private const long OpenWeight = 1;
 
+    // New limits reorder all tenants, so the limits are not recomputed for every request.
+    private static readonly TimeSpan ResizeInterval = TimeSpan.FromMilliseconds(100);
+
     private readonly TenantSlots _slots;
-    private readonly LiveEdges _edges;
+    private readonly WaitingLines _waiting = new();
+    private readonly EdgeCapacity _capacity;
     private readonly ImageLimits _images;
     private readonly AdmissionMetrics _metrics;
     private readonly TimeProvider _time;
     private readonly long _start;
     private readonly Lock _lock = new();
+    private TimeSpan _resizeAt;
 
     // Completed when the next request finishes, to wake the requests that are waiting for capacity.
     private TaskCompletionSource? _finished;
 
-    public AdmissionGate(
-        IOptions<AdmissionOptions> options, LiveEdges edges, ImageLimits images, AdmissionMetrics metrics,
-        TimeProvider time)
+    public AdmissionGate(EdgeCapacity capacity, ImageLimits images, AdmissionMetrics metrics, TimeProvider time)
     {
-        var limits = new AdmissionLimits(options.Value.RequestsMax, options.Value.BytesMax, options.Value.Lanes);
-        (_slots, _edges, _images, _metrics, _time) = (new TenantSlots(limits), edges, images, metrics, time);
+        _slots = new TenantSlots(capacity.GetLimits(TimeSpan.Zero));
+        (_capacity, _images, _metrics, _time) = (capacity, images, metrics, time);
         _start = time.GetTimestamp();
-        metrics.RegisterGauges(() => Tenants, () => _edges());
+        metrics.RegisterGauges(() => Tenants, () => capacity.Edges, () => Limits);
+    }
+
+    /// <summary>The limits that currently apply.</summary>
+    public AdmissionLimits Limits
+    {
+        get
+        {
+            lock (_lock)
+            {
+                ResizeIfDue();
+                return _slots.Limits;
+            }
+        }
     }
 
     /// <summary>A snapshot of the admission state, for gauges.</summary>
@@ -86,6 +101,8 @@ internal sealed class AdmissionGate
         Caller caller, Lane lane, long bytes, TimeSpan deadline, CancellationToken cancellationToken)
     {
         if (CheckLane(caller, lane, isKnown: true) is { } barred) return (null, barred);
+        using var position = _waiting.Join(caller.Tenant, lane);
+        await position.Turn.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         while (true)
         {
             Task finished;
@@ -155,12 +172,24 @@ internal sealed class AdmissionGate
         var request = new AdmissionRequest(
             caller.Tenant, limits?.InFlight ?? OpenWeight, lane, LaneMax(caller, lane), bytes, deadline,
             permit.CancelAsShed);
-        lock (_lock) step = _slots.Arrive(request, Now());
+        lock (_lock)
+        {
+            ResizeIfDue();
+            step = _slots.Arrive(request, Now());
+        }
         NotifyShed(step);
         if (step.Place is null) return null;
         permit.Begin(step.Place, caller);
         _metrics.Admitted();
         return permit;
+    }
+
+    private void ResizeIfDue()
+    {
+        var now = Now();
+        if (now < _resizeAt) return;
+        _resizeAt = now + ResizeInterval;
+        _slots.Resize(_capacity.GetLimits(_slots.State.MeanConversion));
     }
 
     private Problem CreateRejection(AdmissionVerdict verdict, TimeSpan retryAfter, TenantLimits? limits, Lane lane)
@@ -186,16 +215,10 @@ internal sealed class AdmissionGate
     private int? LaneMax(in Caller caller, Lane lane) =>
         caller.Limits is null || lane.IsDurable() ? null : GetQuota(caller).InFlight;
 
-    private TenantQuota GetQuota(in Caller caller) => TenantQuota.From(caller.Limits!, _edges());
+    private TenantQuota GetQuota(in Caller caller) => TenantQuota.From(caller.Limits!, _capacity.Edges);
 
     private TimeSpan Now() => _time.GetElapsedTime(_start);
 }
-
-/// <summary>
-/// Returns the number of edges that share a tenant's limits, at least 1. Called for every request, so it must not
-/// block.
-/// </summary>
-internal delegate int LiveEdges();
 
 /// <summary>Creates the 503 errors for requests that are rejected because the edge is overloaded.</summary>
 internal static class OverloadErrors

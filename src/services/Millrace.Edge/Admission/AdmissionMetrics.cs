@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Millrace.Core.Telemetry;
+using Millrace.Edge.Admission.State;
 using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Admission;
@@ -29,8 +30,13 @@ internal sealed class AdmissionMetrics
     /// <summary>Registers the gauges.</summary>
     /// <param name="tenants">Returns the number of tracked tenants.</param>
     /// <param name="edges">Returns the number of edges that share tenant limits.</param>
-    public void RegisterGauges(Func<int> tenants, Func<int> edges)
+    /// <param name="limits">Returns the edge's current limits.</param>
+    public void RegisterGauges(Func<int> tenants, Func<int> edges, Func<AdmissionLimits> limits)
     {
+        _meter.CreateObservableGauge("millrace.admission.requests_max", () => limits().RequestsMax, "{request}",
+            "Current limit on concurrent requests, which follows the workers' capacity unless it is configured.");
+        _meter.CreateObservableGauge("millrace.admission.buffer_max", () => limits().BytesMax, "By",
+            "Current limit on the total size of buffered request bodies.");
         _meter.CreateObservableUpDownCounter("millrace.admission.tenants", tenants, "{tenant}",
             "Number of tenants whose current or recent requests still count toward their limits.");
         _meter.CreateObservableGauge("millrace.admission.edges", edges, "{edge}",

@@ -12,15 +12,15 @@ namespace Millrace.Edge.Delivery;
 /// Admits the conversions of image URLs. A page requests many images at once and a browser does not retry them, so a
 /// conversion waits for capacity instead of being rejected. Thread-safe.
 /// </summary>
-internal sealed class AdmissionQueue(
-    AdmissionGate gate, IOptions<AdmissionOptions> admission, IOptions<ConvertOptions> convert, TimeProvider time)
+internal sealed class AdmissionQueue(AdmissionGate gate, IOptions<ConvertOptions> convert, TimeProvider time)
 {
-    // Half of the edge's slots stay available for uploads.
-    private readonly FairLimiter _slots = new(Math.Max(1, admission.Value.RequestsMax / 2));
+    private readonly FairLimiter _slots = new(1);
 
     /// <summary>Waits for admission for at most the request timeout. The caller must dispose the result.</summary>
     public async Task<AdmissionTurn> EnterAsync(Caller caller, Lane lane, long bytes, CancellationToken abandoned)
     {
+        // Half of the edge's slots stay available for uploads.
+        _slots.Resize(Math.Max(1, gate.Limits.RequestsMax / 2));
         var limit = convert.Value.RequestTimeout;
         using var timeout = new CancellationTokenSource(limit, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, abandoned);

@@ -4,6 +4,7 @@ using Millrace.Configuration;
 using Millrace.Core.Objects;
 using Millrace.Core.Poison;
 using Millrace.Core.WorkerProtocol;
+using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Health;
 using Millrace.Imaging.Conversions;
 
@@ -25,6 +26,11 @@ public static class DispatchComposition
         services.AddSingleton<EdgeAddress>();
         services.AddSingleton<Fleet>();
         services.AddSingleton<IWorkerBuilds>(provider => provider.GetRequiredService<Fleet>());
+        services.AddSingleton<AnnouncedKernels>(provider =>
+        {
+            var fleet = provider.GetRequiredService<Fleet>();
+            return () => fleet.SettledKernels;
+        });
         services.TryAddSingleton<IHedgingPolicy, HedgingPolicy>();
         services.AddSingleton<DispatchMetrics>();
         services.AddSingleton<TicketWriter>();
@@ -59,6 +65,11 @@ public static class DispatchComposition
         this IServiceCollection services, Func<IServiceProvider, WorkerIdentity> worker)
     {
         services.AddSingleton<IHedgingPolicy, NoHedging>();
+        services.AddSingleton<AnnouncedKernels>(provider =>
+        {
+            var fleet = provider.GetRequiredService<Fleet>();
+            return () => fleet.Kernels;
+        });
         services.AddSingleton<IEdgeLink>(provider => new InProcessLink(
             provider.GetRequiredService<Dispatcher>(), () => worker(provider)));
         return services;

@@ -8,11 +8,16 @@ namespace Millrace.Edge.Dispatch;
 /// <summary>Tracks the workers that are connected to this edge and their relative speed. Thread-safe.</summary>
 internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
 {
+    // A worker connects when it receives its first ticket from this edge, so the first worker is rarely the only one.
+    private static readonly TimeSpan DiscoveryTime = TimeSpan.FromSeconds(2);
+
     private readonly long _start = time.GetTimestamp();
     private readonly Lock _lock = new();
     private readonly Dictionary<Guid, Membership> _members = [];
     private readonly WorkerSpeedTable _pace = new();
     private volatile IReadOnlyList<string> _builds = [];
+    private int _kernels;
+    private TimeSpan _firstJoinAt;
 
     /// <summary>The distinct kernel builds of the connected workers.</summary>
     public IReadOnlyList<string> Builds => _builds;
@@ -23,6 +28,26 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
         get
         {
             lock (_lock) return _members.Count;
+        }
+    }
+
+    /// <summary>The total number of kernels that the connected workers have announced.</summary>
+    public int Kernels
+    {
+        get
+        {
+            lock (_lock) return _kernels;
+        }
+    }
+
+    /// <summary>
+    /// The value of <see cref="Kernels"/>, or null if no worker is connected or the first one has only just connected.
+    /// </summary>
+    public int? SettledKernels
+    {
+        get
+        {
+            lock (_lock) return _members.Count == 0 || Now() - _firstJoinAt < DiscoveryTime ? null : _kernels;
         }
     }
 
@@ -43,10 +68,11 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
         Membership? before;
         lock (_lock)
         {
+            if (_members.Count == 0) _firstJoinAt = Now();
             before = _members.GetValueOrDefault(worker.Instance);
             _members[worker.Instance] = joined;
             _pace.Join(worker.Instance);
-            UpdateBuilds();
+            UpdateTotals();
         }
         before?.Replaced();
         return joined;
@@ -61,7 +87,7 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
             if (_members.GetValueOrDefault(member.Worker.Instance) != member) return false;
             _members.Remove(member.Worker.Instance);
             _pace.Leave(member.Worker.Instance);
-            UpdateBuilds();
+            UpdateTotals();
             return true;
         }
     }
@@ -106,7 +132,11 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
         }
     }
 
-    private void UpdateBuilds() => _builds = [.. _members.Values.Select(member => member.Worker.Build).Distinct()];
+    private void UpdateTotals()
+    {
+        _builds = [.. _members.Values.Select(member => member.Worker.Build).Distinct()];
+        _kernels = (int)Math.Min(int.MaxValue, _members.Values.Sum(member => (long)member.Worker.Kernels));
+    }
 
     private TimeSpan Now() => time.GetElapsedTime(_start);
 }

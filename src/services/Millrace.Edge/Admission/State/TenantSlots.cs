@@ -30,6 +30,9 @@ public sealed class TenantSlots(AdmissionLimits limits, int idleMax = 200_000)
     private readonly SheddingHeap _order = new();
     private long _weights;
 
+    /// <summary>The limits of the edge.</summary>
+    public AdmissionLimits Limits { get; private set; } = limits;
+
     /// <summary>The total load of the edge.</summary>
     public AdmissionState State { get; private set; }
 
@@ -38,6 +41,14 @@ public sealed class TenantSlots(AdmissionLimits limits, int idleMax = 200_000)
 
     /// <summary>Returns the number of a tenant's conversions in flight in a lane.</summary>
     public int InFlight(string tenant, Lane lane) => _loads.Find(tenant)?.GetInFlight(lane) ?? 0;
+
+    /// <summary>Changes the limits. Requests in flight keep their slots, even if the limits are now lower.</summary>
+    public void Resize(AdmissionLimits changed)
+    {
+        if (changed == Limits) return;
+        Limits = changed;
+        foreach (var load in _order.All.ToArray()) UpdateRank(load);
+    }
 
     /// <summary>Applies the tenant's rate limit to a new request.</summary>
     /// <param name="share">The tenant's quota at this edge.</param>
@@ -63,8 +74,8 @@ public sealed class TenantSlots(AdmissionLimits limits, int idleMax = 200_000)
     public SlotStep Grow(AdmissionSlot place, long bytes, TimeSpan now)
     {
         if (place.IsShed) return Shed(now);
-        var need = new Demand(0, bytes, _weights, limits.RequestsMax);
-        var (step, shed) = AdmitOrShed(place.Load, need, () => State.Grow(limits, now, bytes));
+        var need = new Demand(0, bytes, _weights, Limits.RequestsMax);
+        var (step, shed) = AdmitOrShed(place.Load, need, () => State.Grow(Limits, now, bytes));
         if (step.Verdict != AdmissionVerdict.Admitted) return new(step.Verdict, step.RetryAfter, null, null);
         State = step.State;
         place.Load.Grow(place, bytes);
@@ -119,7 +130,13 @@ public sealed class TenantSlots(AdmissionLimits limits, int idleMax = 200_000)
         if (isFirst) load.Weight = Math.Max(1, request.Weight);
         var need = new Demand(
             1, request.Bytes, _weights + (isFirst ? load.Weight : 0), GetEffectiveCapacity(request.Deadline));
-        var (step, shed) = AdmitOrShed(load, need, () => State.Arrive(limits, now, request.Bytes, request.Deadline));
+        // After the limits were lowered, a tenant within its share needs to free only what its own request needs.
+        var room = Limits with
+        {
+            RequestsMax = Math.Max(Limits.RequestsMax, State.InFlight),
+            BytesMax = Math.Max(Limits.BytesMax, State.BytesHeld),
+        };
+        var (step, shed) = AdmitOrShed(load, need, () => State.Arrive(room, now, request.Bytes, request.Deadline));
         if (step.Verdict != AdmissionVerdict.Admitted) return new(step.Verdict, step.RetryAfter, null, null);
         State = step.State;
         var place = new AdmissionSlot(load, request);
@@ -133,8 +150,8 @@ public sealed class TenantSlots(AdmissionLimits limits, int idleMax = 200_000)
 
     // When conversions are slow, the effective capacity is lower for requests with a short deadline.
     private double GetEffectiveCapacity(TimeSpan deadline) => State.MeanConversion == TimeSpan.Zero
-        ? limits.RequestsMax
-        : Math.Clamp(deadline / State.MeanConversion * limits.Lanes, 1, limits.RequestsMax);
+        ? Limits.RequestsMax
+        : Math.Clamp(deadline / State.MeanConversion * Limits.Lanes, 1, Limits.RequestsMax);
 
     private (AdmissionStep Step, List<AdmissionSlot>? Shed) AdmitOrShed(
         TenantLoad load, Demand need, Func<AdmissionStep> ask)
@@ -176,7 +193,7 @@ public sealed class TenantSlots(AdmissionLimits limits, int idleMax = 200_000)
         if (IsAbove(first)) return first.Newest;
         // The heap is ordered by the configured capacity. When a deadline lowers the effective capacity, a different
         // tenant may exceed its share.
-        return need.RequestsMax < limits.RequestsMax ? _order.All.FirstOrDefault(IsAbove)?.Newest : null;
+        return need.RequestsMax < Limits.RequestsMax ? _order.All.FirstOrDefault(IsAbove)?.Newest : null;
 
         bool IsAbove(TenantLoad load) => load != asking
             && GetDominantFraction(
@@ -185,7 +202,7 @@ public sealed class TenantSlots(AdmissionLimits limits, int idleMax = 200_000)
 
     // Returns the larger of the tenant's fraction of the request limit and its fraction of the byte limit.
     private double GetDominantFraction(int requests, long bytes, double requestsMax) =>
-        Math.Max(requests / requestsMax, (double)bytes / limits.BytesMax);
+        Math.Max(requests / requestsMax, (double)bytes / Limits.BytesMax);
 
     private void AddSlot(AdmissionSlot place)
     {
@@ -213,7 +230,7 @@ public sealed class TenantSlots(AdmissionLimits limits, int idleMax = 200_000)
     {
         var canLose = load.InFlight > 1 && load.Newest is not null;
         _order.Set(
-            load, canLose ? GetDominantFraction(load.InFlight, load.Bytes, limits.RequestsMax) / load.Weight : 0);
+            load, canLose ? GetDominantFraction(load.InFlight, load.Bytes, Limits.RequestsMax) / load.Weight : 0);
     }
 
     private SlotStep Shed(TimeSpan now) => new(AdmissionVerdict.Shed, State.RetryAfter(now), null, null);

@@ -10,8 +10,23 @@ internal sealed class FairLimiter(long capacity)
     private readonly Lock _lock = new();
     private readonly Dictionary<string, long> _held = new(StringComparer.Ordinal);
     private readonly LinkedList<Waiter> _waiting = [];
-    private readonly long _amountMax = Math.Max(1, capacity / 2);
+    private long _capacity = capacity;
     private long _free = capacity;
+
+    private long AmountMax => Math.Max(1, Volatile.Read(ref _capacity) / 2);
+
+    /// <summary>
+    /// Changes the total capacity. Existing permits stay valid, even if they exceed the new capacity.
+    /// </summary>
+    public void Resize(long changed)
+    {
+        lock (_lock)
+        {
+            if (changed == _capacity) return;
+            (_free, _capacity) = (_free + changed - _capacity, changed);
+            GrantWaiters();
+        }
+    }
 
     /// <summary>Waits for capacity. Dispose the permit to release the capacity.</summary>
     /// <param name="tenant">The owner whose quota applies.</param>
@@ -19,7 +34,7 @@ internal sealed class FairLimiter(long capacity)
     /// <exception cref="OperationCanceledException">The wait was canceled.</exception>
     public async Task<FairPermit> EnterAsync(string tenant, long amount, CancellationToken cancellationToken)
     {
-        var waiter = new Waiter(tenant, Math.Clamp(amount, 1, _amountMax));
+        var waiter = new Waiter(tenant, Math.Clamp(amount, 1, AmountMax));
         lock (_lock)
         {
             if (TryTake(waiter)) return new FairPermit(this, tenant, waiter.Amount);
@@ -40,7 +55,7 @@ internal sealed class FairLimiter(long capacity)
     /// <summary>Takes capacity without waiting. Returns null if the owner's share is used up.</summary>
     public FairPermit? TryEnter(string tenant, long amount)
     {
-        var waiter = new Waiter(tenant, Math.Clamp(amount, 1, _amountMax));
+        var waiter = new Waiter(tenant, Math.Clamp(amount, 1, AmountMax));
         lock (_lock) return TryTake(waiter) ? new FairPermit(this, tenant, waiter.Amount) : null;
     }
 

@@ -47,11 +47,12 @@ public sealed record SourceOptions
     /// <summary>
     /// Maximum memory reserved for source images across all tenants, in bytes. Additional fetches wait, and one tenant
     /// can use at most half of what the other tenants leave. Range: 1 MiB to 1 TiB. Default: one eighth of the
-    /// available memory, but at least 64 MiB and at most 256 MiB.
+    /// available memory, but at least 64 MiB and at most 256 MiB. With more than 4 GiB, one sixteenth of the memory.
     /// </summary>
     [Range(1L << 20, 1L << 40)]
-    public long BytesMax { get; init; } = Math.Min(
-        256L << 20, Math.Max(64L << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8));
+    public long BytesMax { get; init; } = Math.Max(
+        Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8, 64L << 20, 256L << 20),
+        GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16);
 
     /// <summary>
     /// Time for which a tenant's fetches from a host are suspended after 5 different paths have failed
