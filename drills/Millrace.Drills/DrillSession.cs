@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Millrace.Drills.Hosts;
 using Millrace.Drills.Reporting;
 using Millrace.Drills.Running;
+using Millrace.Region.Hosts;
 using Millrace.Region.Running;
 
 namespace Millrace.Drills;

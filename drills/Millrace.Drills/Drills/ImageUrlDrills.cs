@@ -3,9 +3,9 @@ using System.Text.Json.Nodes;
 using Millrace.Drills.Checkers;
 using Millrace.Drills.Faults;
 using Millrace.Drills.History;
-using Millrace.Drills.Hosts;
 using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
+using Millrace.Region.Hosts;
 
 namespace Millrace.Drills.Drills;
 

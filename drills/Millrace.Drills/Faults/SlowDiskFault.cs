@@ -1,5 +1,5 @@
 using System.Globalization;
-using Millrace.Drills.Hosts;
+using Millrace.Region.Hosts;
 
 namespace Millrace.Drills.Faults;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Millrace.Drills.Hosts;
 using Millrace.Engines;
+using Millrace.Region.Hosts;
 
 namespace Millrace.Drills.Faults;
 

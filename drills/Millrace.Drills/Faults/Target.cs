@@ -1,6 +1,6 @@
 using System.Globalization;
-using Millrace.Drills.Hosts;
 using Millrace.Engines;
+using Millrace.Region.Hosts;
 
 namespace Millrace.Drills.Faults;
 

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Millrace.Engines;
+using Millrace.Region.Hosts;
 using Millrace.Region.Running;
 
 namespace Millrace.Drills.Hosts;

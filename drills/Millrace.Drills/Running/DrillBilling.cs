@@ -1,7 +1,7 @@
 using Millrace.Drills.History;
-using Millrace.Drills.Hosts;
 using Millrace.Drills.Loading;
 using Millrace.Region.Bills;
+using Millrace.Region.Hosts;
 using Millrace.Region.Running;
 
 namespace Millrace.Drills.Running;

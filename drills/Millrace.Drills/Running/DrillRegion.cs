@@ -4,6 +4,7 @@ using Millrace.Drills.Hosts;
 using Millrace.Drills.Loading;
 using Millrace.Engines;
 using Millrace.Region.Bills;
+using Millrace.Region.Hosts;
 using Millrace.Region.Load;
 using Millrace.Region.Running;
 
@@ -98,7 +99,7 @@ internal sealed class DrillRegion : IAsyncDisposable
         try
         {
             foreach (var name in Named("broker", Brokers))
-                network.AttachDisk(name, await disks.CreateAsync(name, name, BrokerDiskMegabytes));
+                network.AttachDisk(name, (await disks.CreateAsync(name, name, BrokerDiskMegabytes)).Folder);
             foreach (var name in Named("edge", Edges))
                 await disks.CreateAsync(name, Path.Combine("usage", name), EdgeDiskMegabytes);
             options = options with

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Millrace.Engines;
 
-namespace Millrace.Drills.Hosts;
+namespace Millrace.Region.Hosts;
 
 /// <summary>Runs short system commands that must succeed.</summary>
 internal static class Shell

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Millrace.Engines;
 
-namespace Millrace.Drills.Hosts;
+namespace Millrace.Region.Hosts;
 
 /// <summary>
 /// Simulates hosts as network namespaces on one bridge. The bridge and the clients are in this program's own network
@@ -15,11 +15,15 @@ internal sealed class HostNetwork : IAsyncDisposable
     /// <summary>The host name of <see cref="ClientAddress"/>.</summary>
     public const string ClientName = "clients";
 
+    /// <summary>The name of the bridge.</summary>
+    public const string Bridge = "hub";
+
     private const string Prefix = "10.203.0.";
     private const int FirstAddress = 11;
     private const string HostsFile = "/etc/hosts";
     private const string ResolverFile = "/etc/resolv.conf";
     private readonly Dictionary<string, EngineHost> _hosts = [];
+    private readonly Dictionary<string, string> _ports = [];
 
     private HostNetwork()
     {
@@ -38,9 +42,9 @@ internal sealed class HostNetwork : IAsyncDisposable
         Directory.CreateDirectory("/run/netns");
         await Shell.RunAsync("mount -t tmpfs tmpfs /run/netns");
         await Shell.RunAsync("ip link set lo up");
-        await Shell.RunAsync("ip link add hub type bridge");
-        await Shell.RunAsync($"ip addr add {ClientAddress}/24 dev hub");
-        await Shell.RunAsync("ip link set hub up");
+        await Shell.RunAsync($"ip link add {Bridge} type bridge");
+        await Shell.RunAsync($"ip addr add {ClientAddress}/24 dev {Bridge}");
+        await Shell.RunAsync($"ip link set {Bridge} up");
         foreach (var (number, name) in names.Index()) await network.AddAsync(run, number, name);
         await network.ConfigureNamesAsync(folder);
         return network;
@@ -50,16 +54,20 @@ internal sealed class HostNetwork : IAsyncDisposable
     /// <exception cref="KeyNotFoundException">The host does not exist.</exception>
     public EngineHost GetHost(string name) => _hosts[name];
 
+    /// <summary>Returns the name of the bridge's end of a host's link.</summary>
+    public string GetBridgePort(string name) => _ports[name];
+
     /// <summary>
     /// Attaches a private disk to a host. Processes started afterwards store their persistent data on it.
     /// </summary>
-    public void AttachDisk(string name, HostDisk disk) => _hosts[name] = _hosts[name] with { DiskFolder = disk.Folder };
+    /// <param name="folder">The disk's mount point.</param>
+    public void AttachDisk(string name, string folder) => _hosts[name] = _hosts[name] with { DiskFolder = folder };
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         foreach (var host in _hosts.Values) await Shell.RunAsync($"ip netns del {host.Namespace}");
-        await Shell.RunAsync("ip link del hub");
+        await Shell.RunAsync($"ip link del {Bridge}");
         await Shell.RunAsync($"umount {HostsFile}");
         await Shell.RunAsync($"umount {ResolverFile}");
         await Shell.RunAsync("umount /run/netns");
@@ -68,11 +76,12 @@ internal sealed class HostNetwork : IAsyncDisposable
     private static async Task RequireOwnNamespaceAsync()
     {
         var links = await Shell.RunAsync("ip -o link");
-        if (links.Contains(" eth", StringComparison.Ordinal) || links.Contains(" hub", StringComparison.Ordinal))
+        if (links.Contains(" eth", StringComparison.Ordinal)
+            || links.Contains($" {Bridge}", StringComparison.Ordinal))
         {
             throw new InvalidOperationException(
-                "Drills need their own network and mount namespaces. Start them with './dev drill' or with 'unshare "
-                + "--net --mount'.");
+                "Simulated hosts need their own network and mount namespaces. Start this program with ./dev or with "
+                + "'unshare --net --mount'.");
         }
     }
 
@@ -85,11 +94,11 @@ internal sealed class HostNetwork : IAsyncDisposable
         };
         await Shell.RunAsync($"ip netns add {host.Namespace}");
         await Shell.RunAsync($"ip link add v{number} type veth peer name eth0 netns {host.Namespace}");
-        await Shell.RunAsync($"ip link set v{number} master hub up");
+        await Shell.RunAsync($"ip link set v{number} master {Bridge} up");
         await Shell.RunAsync($"ip -n {host.Namespace} addr add {address}/24 dev eth0");
         await Shell.RunAsync($"ip -n {host.Namespace} link set eth0 up");
         await Shell.RunAsync($"ip -n {host.Namespace} link set lo up");
-        _hosts[name] = host;
+        (_hosts[name], _ports[name]) = (host, $"v{number}");
     }
 
     // The private mount namespace allows replacing the hosts file without affecting the machine.

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 
-namespace Millrace.Drills.Hosts;
+namespace Millrace.Region.Hosts;
 
 /// <summary>
 /// Cleans up the processes of an earlier run that was killed. An environment variable identifies the harness that
