@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Millrace.Cluster.Checks;
-using Millrace.Region.Load;
 using Millrace.Region.Running;
 
 namespace Millrace.Cluster;
@@ -80,24 +79,16 @@ internal static class ClusterCommand
         var failed = 0;
         foreach (var check in names.Select(name => Check.All.Single(check => check.Name == name)))
         {
-            if (!await RunCheckAsync(check, check.Demands(CreateOptions(parsed)), cancellationToken)) failed = 1;
+            var verdict = await check.RunAsync(CreateOptions(parsed), cancellationToken);
+            verdict.Print();
+            if (!verdict.Passed) failed = 1;
         }
         return failed;
     }
 
-    private static async Task<bool> RunCheckAsync(
-        Check check, RegionOptions options, CancellationToken cancellationToken)
-    {
-        await using var region = await StartAsync(options, cancellationToken);
-        var context = new CheckContext(region, new Photos(options.Root), TimeProvider.System);
-        var verdict = await check.RunAsync(context, cancellationToken);
-        verdict.Print();
-        return verdict.Passed;
-    }
-
     private static async Task<int> RunUntilCanceledAsync(RegionOptions options, CancellationToken cancellationToken)
     {
-        await using var region = await StartAsync(options, cancellationToken);
+        await using var region = await LocalRegion.StartAsync(options, cancellationToken);
         var edge = region.Edges[0].Start.Address;
         var management = region.Management!;
         var tenant = await management.CreateTenantAsync("first", cancellationToken);
@@ -115,23 +106,6 @@ internal static class ClusterCommand
             Console.Out.WriteLine("stopping");
         }
         return 0;
-    }
-
-    private static async Task<RunningRegion> StartAsync(RegionOptions options, CancellationToken cancellationToken)
-    {
-        Console.Out.WriteLine(
-            $"starting {options.Brokers} brokers, {options.Workers} workers, {options.Edges} edges and "
-            + $"{options.Management} management replicas; logs in {options.Folder}");
-        var region = await RunningRegion.StartAsync(options, cancellationToken);
-        foreach (var node in region.Brokers.Nodes)
-            Console.Out.WriteLine($"  broker {node.Name}  pid {node.ProcessId}  127.0.0.1:{node.Port}");
-        var management = region.Management?.Replicas ?? [];
-        foreach (var role in management.Concat(region.Workers).Concat(region.Edges).Concat(region.WebhookSenders))
-        {
-            var inside = role.Start.InternalAddress is { } address ? $"  internal {address}" : "";
-            Console.Out.WriteLine($"  {role.Name}  pid {role.Id}  {role.Start.Address}{inside}");
-        }
-        return region;
     }
 
     private static RegionOptions CreateOptions(ParseResult parsed)

@@ -20,15 +20,28 @@ internal sealed record CheckContext(RunningRegion Region, Photos Photos, TimePro
 
 /// <summary>A cluster check that can be selected on the command line.</summary>
 /// <param name="Name">The value of --check.</param>
-/// <param name="Demands">Adjusts the region's options to what the check requires.</param>
+/// <param name="RunAsync">Starts the processes that the check needs, runs the check and stops them.</param>
 internal sealed record Check(
-    string Name, string Description, Func<RegionOptions, RegionOptions> Demands,
-    Func<CheckContext, CancellationToken, Task<Verdict>> RunAsync)
+    string Name, string Description, Func<RegionOptions, CancellationToken, Task<Verdict>> RunAsync)
 {
     /// <summary>Number of management replicas.</summary>
     public const int Replicas = 2;
 
     private const int StorageNodes = 3;
+
+    /// <summary>Creates a check that runs against one region on the loopback interface.</summary>
+    /// <param name="demands">Adjusts the region's options to what the check requires.</param>
+    private Check(
+        string name, string description, Func<RegionOptions, RegionOptions> demands,
+        Func<CheckContext, CancellationToken, Task<Verdict>> run)
+        : this(name, description, async (options, cancellationToken) =>
+        {
+            await using var region = await LocalRegion.StartAsync(demands(options), cancellationToken);
+            return await run(
+                new CheckContext(region, new Photos(options.Root), TimeProvider.System), cancellationToken);
+        })
+    {
+    }
 
     public static IReadOnlyList<Check> All { get; } =
     [
