@@ -7,6 +7,7 @@ using Millrace.Core.Tickets;
 using Millrace.Management.Audit;
 using Millrace.Management.Keys;
 using Millrace.Management.Plans;
+using Millrace.Management.Regions;
 using Millrace.Management.Store;
 using Millrace.Management.Tenants;
 
@@ -28,6 +29,8 @@ public sealed class TestApp : IAsyncDisposable
     public PlanHistoryReader PlanHistory => _services.GetRequiredService<PlanHistoryReader>();
 
     public KeyRepository Keys => _services.GetRequiredService<KeyRepository>();
+
+    public RegionRepository Regions => _services.GetRequiredService<RegionRepository>();
 
     public ExtrasRepository Extras => _services.GetRequiredService<ExtrasRepository>();
 

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
@@ -27,8 +28,8 @@ public static class IdentityServices
         services.AddSingleton<ITenantDirectory>(provider => provider.GetRequiredService<IdentityCache>());
         services.AddSingleton<IdentityMetrics>();
         services.AddSingleton<SnapshotLoader>();
-        services.AddSingleton(provider => new IdentityReader(
-            Guid.CreateVersion7(provider.GetRequiredService<TimeProvider>().GetUtcNow()).ToString("N"), role));
+        services.AddRegionDirectory();
+        services.AddSingleton(provider => CreateReader(provider, role));
         services.AddSingleton(provider => new FeedBackoff(
             new Jitter(new Random(seed)), provider.GetRequiredService<IOptions<IdentityOptions>>(),
             provider.GetRequiredService<TimeProvider>()));
@@ -53,5 +54,23 @@ public static class IdentityServices
         services.AddSingleton<IValidateOptions<HttpFeedOptions>, HttpFeedConnectionValidator>();
         services.AddSingleton<IIdentityFeed, HttpIdentityFeed>();
         return services;
+    }
+
+    /// <summary>
+    /// Adds <see cref="IRegionDirectory"/>. Without <see cref="AddIdentity"/>, the directory lists no regions. Safe to
+    /// call more than once.
+    /// </summary>
+    public static IServiceCollection AddRegionDirectory(this IServiceCollection services)
+    {
+        services.TryAddSingleton<IRegionDirectory>(provider => new RegionDirectory(
+            provider.GetService<IConfiguration>()?[RegionNames.Setting] ?? RegionNames.Default,
+            provider.GetService<IdentityCache>()));
+        return services;
+    }
+
+    private static IdentityReader CreateReader(IServiceProvider provider, IdentityRole role)
+    {
+        var id = Guid.CreateVersion7(provider.GetRequiredService<TimeProvider>().GetUtcNow()).ToString("N");
+        return new IdentityReader(id, role) { Region = provider.GetRequiredService<IRegionDirectory>().LocalName };
     }
 }

@@ -21,6 +21,7 @@ using Millrace.Edge.Http.Health;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Serving;
 using Millrace.Edge.Http.Telemetry;
+using Millrace.Identity;
 using Millrace.Identity.Following;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
@@ -48,6 +49,7 @@ public static class EdgeComposition
         services.AddSettings<ConvertOptions>();
         services.AddSettings<HealthOptions>();
         services.AddSettings<ServingOptions>();
+        services.AddRegionDirectory();
         AddAdmission(services);
         services.AddSingleton<EdgeMetrics>();
         services.AddTelemetryOptions();

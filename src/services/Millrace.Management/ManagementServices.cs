@@ -6,13 +6,14 @@ using Millrace.Management.Audit;
 using Millrace.Management.Feed;
 using Millrace.Management.Keys;
 using Millrace.Management.Plans;
+using Millrace.Management.Regions;
 using Millrace.Management.Store;
 using Millrace.Management.Tenants;
 
 namespace Millrace.Management;
 
 /// <summary>
-/// Registers the database-backed management services: tenants, keys, plans, the audit log and the feed.
+/// Registers the database-backed management services: tenants, keys, plans, regions, the audit log and the feed.
 /// </summary>
 public static class ManagementServices
 {
@@ -32,6 +33,7 @@ public static class ManagementServices
             provider => new TenantRepository(GetChangeLog(provider), GetDatabase(provider), GetOptions(provider)));
         services.AddSingleton(
             provider => new KeyRepository(GetChangeLog(provider), GetDatabase(provider), GetOptions(provider)));
+        services.AddSingleton(provider => new RegionRepository(GetChangeLog(provider), GetDatabase(provider)));
         services.AddSingleton(provider => new AuditReader(GetDatabase(provider)));
         services.AddSingleton(provider => new PlanHistoryReader(GetDatabase(provider)));
         services.AddSingleton(provider => new ExtrasRepository(

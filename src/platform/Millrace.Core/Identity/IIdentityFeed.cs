@@ -44,6 +44,9 @@ public sealed record IdentityReader(string Id, IdentityRole Role)
     /// running.
     /// </summary>
     public bool IsLeaving { get; init; }
+
+    /// <summary>The name of the reader's region. Null if the reader is release 0.2 or earlier.</summary>
+    public string? Region { get; init; }
 }
 
 /// <summary>The position of a reader in the feed.</summary>
@@ -94,8 +97,19 @@ public sealed record IdentityPage
     /// <summary>The time the page was created, according to the management service's clock.</summary>
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>The number of live edges, including the reader if it is an edge. At least 1.</summary>
+    /// <summary>
+    /// The number of live edges in the reader's region, including the reader if it is an edge. At least 1.
+    /// </summary>
     public required int LiveEdges { get; init; }
+
+    /// <summary>All active regions. Null if the management service is release 0.2 or earlier.</summary>
+    public IReadOnlyList<RegionInfo>? Regions { get; init; }
+
+    /// <summary>
+    /// The region to which the management service assigned the reader, or null if there are no regions. The entries
+    /// omit the secrets of tenants that may not use this region.
+    /// </summary>
+    public string? ReaderRegion { get; init; }
 
     /// <summary>
     /// An opaque marker of the latest change up to <see cref="Head"/>, 1 to 64 characters from <c>a-z 0-9 -</c>. A

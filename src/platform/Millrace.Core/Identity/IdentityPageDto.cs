@@ -41,6 +41,10 @@ internal sealed class IdentityPageDto : VersionedFeedDto
 
     public int? LiveEdges { get; set; }
 
+    public List<RegionInfoDto?>? Regions { get; set; }
+
+    public string? ReaderRegion { get; set; }
+
     public string? History { get; set; }
 
     public bool NeedsSnapshot { get; set; }
@@ -57,6 +61,8 @@ internal sealed class IdentityPageDto : VersionedFeedDto
         Head = page.Head,
         At = page.At,
         LiveEdges = page.LiveEdges,
+        Regions = page.Regions is null ? null : [.. page.Regions.Select(RegionInfoDto.From)],
+        ReaderRegion = page.ReaderRegion,
         History = page.History,
         NeedsSnapshot = page.NeedsSnapshot,
         IsLast = page.IsLast,
@@ -75,7 +81,7 @@ internal sealed class IdentityPageDto : VersionedFeedDto
         if (History is not null && !IdentityNames.IsValid(History))
             return new(null, "The identity feed page has an invalid 'history' field.");
         var entries = Read(Entries);
-        return entries.Value is null ? new(null, entries.Reason) : new(
+        return entries.Value is null ? new(null, entries.Reason) : AddRegions(
             new IdentityPage
             {
                 Entries = entries.Value,
@@ -86,7 +92,16 @@ internal sealed class IdentityPageDto : VersionedFeedDto
                 History = History,
                 NeedsSnapshot = NeedsSnapshot,
                 IsLast = IsLast,
-            }, "");
+            });
+    }
+
+    private IdentityParseResult<IdentityPage> AddRegions(IdentityPage page)
+    {
+        if (Regions is null) return new(page, "");
+        var regions = TenantExtrasDto.ConvertAll(Regions, region => region.ToRegion());
+        return regions is not null && (ReaderRegion is null || RegionNames.IsValid(ReaderRegion))
+            ? new(page with { Regions = regions, ReaderRegion = ReaderRegion }, "")
+            : new(null, "The identity feed page has an invalid 'regions' or 'readerRegion' field.");
     }
 
     // A page that requests a snapshot is checked less strictly, because the reader's revision can be higher than that

@@ -64,6 +64,7 @@ public static class IdentityPages
         + extras.Sources.Sum(source => source.Scheme.Length + source.HostSuffix.Length)
         + extras.Presets.Sum(preset => preset.Key.Length + preset.Value.Length)
         + extras.Hosts.Sum(host => host.Length)
+        + extras.Regions.Sum(region => region.Length)
         + (extras.Pictures?.Fallback?.Length ?? 0)
         + extras.Endpoints.Sum(endpoint => endpoint.Name.Length + endpoint.Url.Length
             + endpoint.Types.Sum(type => type.Length) + endpoint.Secrets.Sum(secret => secret.Length));

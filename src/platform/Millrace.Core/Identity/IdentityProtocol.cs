@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Millrace.Core.Identity;
 
 /// <summary>
-/// The HTTP protocol of the identity feed. Every request must send the cluster secret as
+/// The HTTP protocol of the identity feed. Every request must send a feed credential or the cluster secret as
 /// <c>Authorization: Bearer SECRET</c> (otherwise 401) and the <see cref="Reader"/> and <see cref="Role"/> query
 /// parameters (otherwise 400).
 /// <list type="bullet">
@@ -41,6 +41,12 @@ public static class IdentityProtocol
     /// </summary>
     public const string Leaving = "leaving";
 
+    /// <summary>
+    /// The query parameter for <see cref="IdentityReader.Region"/>. If the request has the feed credential of another
+    /// region, the response is 403. Releases 0.1 and 0.2 neither send nor read this parameter.
+    /// </summary>
+    public const string Region = "region";
+
     /// <summary>The query parameter for the last revision that the reader has applied.</summary>
     public const string After = "after";
 
@@ -64,7 +70,8 @@ public static class IdentityProtocol
 
     /// <summary>Builds the query string that identifies a reader.</summary>
     public static string BuildQuery(IdentityReader reader) =>
-        $"?{Reader}={reader.Id}&{Role}={FormatRole(reader.Role)}{(reader.IsLeaving ? $"&{Leaving}=true" : "")}";
+        $"?{Reader}={reader.Id}&{Role}={FormatRole(reader.Role)}{(reader.IsLeaving ? $"&{Leaving}=true" : "")}"
+        + (reader.Region is null ? "" : $"&{Region}={reader.Region}");
 
     /// <summary>Builds the path and query string of a request for changes.</summary>
     public static string BuildChangesUrl(IdentityReader reader, FeedPosition after, TimeSpan wait) => string.Create(

@@ -20,6 +20,10 @@ public sealed class IdentityTable
     private string? _history;
     private long _highestRevision;
     private int _tombstoneCount;
+    private volatile RegionView _regionView = new([], null, 1);
+
+    /// <summary>The regions and the number of live edges, according to the last page that was applied.</summary>
+    public RegionView RegionView => _regionView;
 
     /// <summary>The revision up to which the table contains all changes.</summary>
     public long AppliedRevision => Volatile.Read(ref _appliedRevision);
@@ -105,6 +109,7 @@ public sealed class IdentityTable
         {
             Apply(page.Entries, page.Reaches);
             _history = page.History ?? _history;
+            _regionView = _regionView.Apply(page);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Millrace.Imaging.Signing;
 
 namespace Millrace.Core.Identity;
@@ -30,6 +31,13 @@ public sealed record TenantExtras
 
     /// <summary>The webhook endpoints that are notified when a job finishes. At most 20.</summary>
     public IReadOnlyList<TenantEndpoint> Endpoints { get; init; } = [];
+
+    /// <summary>
+    /// The names of the regions that may serve the tenant. Empty means every region. The management service stores the
+    /// list with the tenant, not with the other settings, and adds it to the feed.
+    /// </summary>
+    [JsonIgnore]
+    public IReadOnlyList<string> Regions { get => field ?? []; init; }
 }
 
 /// <summary>A tenant's settings for serving images by URL.</summary>

@@ -19,6 +19,8 @@ internal sealed class TenantExtrasDto
 
     public List<TenantEndpointDto?>? Endpoints { get; set; }
 
+    public List<string?>? Regions { get; set; }
+
     public static TenantExtrasDto From(TenantExtras extras) => new()
     {
         Pairs = ToListOrNull(
@@ -38,10 +40,16 @@ internal sealed class TenantExtrasDto
             ? new ImageUrlSettingsDto { Unsigned = terms.AllowsUnsigned, Fallback = terms.Fallback }
             : null,
         Endpoints = ToListOrNull(extras.Endpoints, TenantEndpointDto.From),
+        Regions = ToListOrNull<string, string>(extras.Regions, region => region),
     };
 
     /// <summary>Returns null if any field is invalid.</summary>
-    public TenantExtras? ToExtras()
+    public TenantExtras? ToExtras() =>
+        ConvertAll<string, string>(Regions, name => RegionNames.IsValid(name) ? name : null) is { } regions
+            ? ToExtras(regions)
+            : null;
+
+    private TenantExtras? ToExtras(List<string> regions)
     {
         var pairs = ConvertAll(Pairs, form => form.ToPair());
         var sources = ConvertAll(Sources, form => form.ToSource());
@@ -63,6 +71,7 @@ internal sealed class TenantExtrasDto
             Hosts = hosts,
             Pictures = Pictures is null ? null : new ImageUrlSettings(Pictures.Unsigned, Pictures.Fallback),
             Endpoints = endpoints,
+            Regions = regions,
         };
     }
 

@@ -12,7 +12,6 @@ public sealed class IdentityCache(IOptions<IdentityOptions> options, TimeProvide
     private long _lastContactAt;
     private TimeSpan? _initialAge;
     private long _head;
-    private int _liveEdges = 1;
 
     /// <summary>The current table, or null until one is loaded. Each snapshot replaces the instance.</summary>
     public IdentityTable? Table => _table;
@@ -21,7 +20,7 @@ public sealed class IdentityCache(IOptions<IdentityOptions> options, TimeProvide
     public long Head => Volatile.Read(ref _head);
 
     /// <summary>The last reported number of live edges in the region, including this one. At least 1.</summary>
-    public int LiveEdges => Volatile.Read(ref _liveEdges);
+    public int LiveEdges => _table?.RegionView.LiveEdges ?? 1;
 
     /// <summary>The age at which the data is no longer used and requests are rejected, or null for no limit.</summary>
     public TimeSpan? MaxStaleness => _rules.AgeMax;
@@ -61,11 +60,10 @@ public sealed class IdentityCache(IOptions<IdentityOptions> options, TimeProvide
         lock (_lock) (_lastContactAt, _initialAge) = (time.GetTimestamp(), TimeSpan.Zero);
     }
 
-    /// <summary>Records a successful contact and the latest revision and edge count from the page.</summary>
+    /// <summary>Records a successful contact and the latest revision from the page.</summary>
     internal void RecordContact(IdentityPage page)
     {
         Volatile.Write(ref _head, page.Head);
-        Volatile.Write(ref _liveEdges, Math.Max(1, page.LiveEdges));
         RecordContact();
     }
 }

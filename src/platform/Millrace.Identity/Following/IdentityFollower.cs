@@ -135,14 +135,27 @@ internal sealed partial class IdentityFollower(
         // A key lookup returned an entry that the feed has not delivered yet. Compare digests to confirm that the entry
         // still exists in the management database.
         if (newest > position.Revision) ScheduleComparison(TimeSpan.Zero);
-        // A snapshot file from an older release has no history marker. Do not adopt this database's marker, because the
-        // file may come from a different database.
-        var isNameless = position.History is null && page.History is not null;
-        if (isNameless) _pendingSnapshot ??= SnapshotCause.OldCopy;
-        table.Apply(isNameless ? page with { History = null } : page);
+        table.Apply(ReconcileOrigin(table, page));
         if (page.Entries.Count > 0) metrics.RecordChanges(page.Entries.Count);
         if (table.TombstoneCount > _options.RemovedMax) _pendingSnapshot ??= SnapshotCause.Removed;
         return page.Head > page.Reaches;
+    }
+
+    // Requests a snapshot if the table and the page have different origins. Until the snapshot is loaded, the table
+    // retains its own origin, so that the difference is detected again after a restart.
+    private IdentityPage ReconcileOrigin(IdentityTable table, IdentityPage page)
+    {
+        // A snapshot file from an older release has no history marker, and may come from a different database.
+        if (table.Position.History is null && page.History is not null)
+        {
+            _pendingSnapshot ??= SnapshotCause.OldCopy;
+            page = page with { History = null };
+        }
+        // The table was loaded for another region, or by a release that ignored the tenants' allowed regions.
+        var region = table.RegionView.ReaderRegion;
+        if (page.Regions is null || page.ReaderRegion == region) return page;
+        _pendingSnapshot ??= SnapshotCause.OldCopy;
+        return page with { ReaderRegion = region };
     }
 
     private async Task CompareDigestsAsync(IdentityTable table, CancellationToken cancellationToken)

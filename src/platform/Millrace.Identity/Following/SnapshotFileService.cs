@@ -18,7 +18,7 @@ internal sealed partial class SnapshotFileService(
         ? new IdentitySnapshotFile(options.Value.Folder)
         : null;
 
-    private (IdentityTable? Table, IdentityDigest? Digest, long Reaches) _saved;
+    private (IdentityTable? Table, IdentityDigest? Digest, long Reaches, RegionView? Regions) _saved;
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
@@ -83,8 +83,8 @@ internal sealed partial class SnapshotFileService(
         }
     }
 
-    private static (IdentityTable? Table, IdentityDigest? Digest, long Reaches) GetState(IdentityTable table) =>
-        (table, table.Digest, table.AppliedRevision);
+    private static (IdentityTable? Table, IdentityDigest? Digest, long Reaches, RegionView? Regions) GetState(
+        IdentityTable table) => (table, table.Digest, table.AppliedRevision, table.RegionView);
 
     [LoggerMessage(10010, LogLevel.Information,
         "Loaded {Entries} plans, tenants and keys up to revision {Revision} from disk in {Milliseconds} ms.")]

@@ -40,13 +40,14 @@ internal sealed class IdentitySnapshotFile(string folder)
         {
             using var sum = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
             var (reaches, history) = table.Position;
+            var view = table.RegionView;
             var page = new IdentityPage
             {
                 Entries = [],
                 Reaches = reaches,
                 Head = reaches,
                 At = heardAt,
-                LiveEdges = 1,
+                LiveEdges = view.LiveEdges,
                 IsLast = false,
             };
             foreach (var entries in table.GetEntries().Chunk(IdentityPages.EntriesMax))
@@ -54,6 +55,7 @@ internal sealed class IdentitySnapshotFile(string folder)
                 foreach (var piece in IdentityPages.Split(page with { Entries = entries }))
                     await WriteLineAsync(stream, sum, piece with { Reaches = reaches, IsLast = false });
             }
+            page = page with { Regions = view.Regions, ReaderRegion = view.ReaderRegion };
             await WriteLineAsync(stream, sum, page with { History = history, IsLast = true });
             var end = ChecksumPrefix + System.Convert.ToHexStringLower(sum.GetHashAndReset()) + "\n";
             await stream.WriteAsync(Encoding.ASCII.GetBytes(end), cancellationToken);

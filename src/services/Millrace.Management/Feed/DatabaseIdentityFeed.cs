@@ -5,6 +5,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Management.Plans;
+using Millrace.Management.Regions;
 using Millrace.Management.Store;
 using Millrace.Management.Tenants;
 
@@ -75,7 +76,9 @@ internal sealed class DatabaseIdentityFeed(
             var tenant = await db.Tenants.AsNoTracking().SingleAsync(row => row.Id == key.Tenant, cancellationToken);
             var plan = await db.Plans.AsNoTracking().SingleAsync(row => row.Id == tenant.Plan, cancellationToken);
             var terms = PlanRepository.ParseTerms(plan.Terms);
-            return [ToEntry(key), ToEntry(tenant, terms.Limits, reader.Role), ToEntry(plan, terms)];
+            var region = (await RegionMap.ReadAsync(db, cancellationToken)).Assign(reader.Region);
+            var assigned = reader with { Region = region };
+            return [ToEntry(key), ToEntry(tenant, terms.Limits, assigned), ToEntry(plan, terms)];
         });
     }
 
@@ -107,7 +110,7 @@ internal sealed class DatabaseIdentityFeed(
         ManagementDb db, IdentityReader reader, long after, CancellationToken cancellationToken)
     {
         var page = await CreateEmptyPageAsync(db, reader, cancellationToken);
-        return Fill(page, await ReadEntriesAsync(db, reader, after, page.Head, true, cancellationToken));
+        return Fill(page, await ReadEntriesAsync(db, reader, after, page, true, cancellationToken));
     }
 
     private async Task<IdentityPage> ReadChangesPageAsync(
@@ -118,7 +121,7 @@ internal sealed class DatabaseIdentityFeed(
         var isFollowed = after.Revision >= horizon && after.Revision <= page.Head
             && await HistoryMarker.IsKnownAsync(db, after.History, cancellationToken);
         return isFollowed
-            ? Fill(page, await ReadEntriesAsync(db, reader, after.Revision, page.Head, false, cancellationToken))
+            ? Fill(page, await ReadEntriesAsync(db, reader, after.Revision, page, false, cancellationToken))
             : page with { NeedsSnapshot = true };
     }
 
@@ -126,13 +129,16 @@ internal sealed class DatabaseIdentityFeed(
         ManagementDb db, IdentityReader reader, CancellationToken cancellationToken)
     {
         var head = await GetHeadRevisionAsync(db, cancellationToken);
+        var regions = await RegionMap.ReadAsync(db, cancellationToken);
         return new IdentityPage
         {
             Entries = [],
             Reaches = head,
             Head = head,
             At = time.GetUtcNow(),
-            LiveEdges = await readers.CountAsync(db, reader, cancellationToken),
+            LiveEdges = await readers.CountAsync(db, reader, regions, cancellationToken),
+            Regions = regions.Active,
+            ReaderRegion = regions.Assign(reader.Region),
             History = await HistoryMarker.GetLatestAsync(db, head, cancellationToken),
         };
     }
@@ -147,9 +153,10 @@ internal sealed class DatabaseIdentityFeed(
     // A row that changes during this read gets a revision higher than the range being read, so it appears in a later
     // page.
     private async Task<List<IdentityEntry>> ReadEntriesAsync(
-        ManagementDb db, IdentityReader reader, long after, long head, bool isSnapshot,
+        ManagementDb db, IdentityReader reader, long after, IdentityPage page, bool isSnapshot,
         CancellationToken cancellationToken)
     {
+        var (head, assigned) = (page.Head, reader with { Region = page.ReaderRegion });
         var plans = await ReadAsync(db.Plans, after, head, isSnapshot, cancellationToken);
         var tenants = await ReadAsync(db.Tenants, after, head, isSnapshot, cancellationToken);
         var keys = await ReadAsync(db.Keys, after, head, isSnapshot, cancellationToken);
@@ -157,7 +164,7 @@ internal sealed class DatabaseIdentityFeed(
         return
         [
             .. plans.Select(row => (IdentityEntry)ToEntry(row, PlanRepository.ParseTerms(row.Terms)))
-                .Concat(tenants.Select(row => ToEntry(row, limits.GetValueOrDefault(row.Plan), reader.Role)))
+                .Concat(tenants.Select(row => ToEntry(row, limits.GetValueOrDefault(row.Plan), assigned)))
                 .Concat(keys.Select(ToEntry))
                 .OrderBy(entry => entry.Revision),
         ];
@@ -192,7 +199,7 @@ internal sealed class DatabaseIdentityFeed(
         Limits = terms.Limits,
     };
 
-    private TenantEntry ToEntry(TenantRow row, TenantLimits? plan, IdentityRole role) => new()
+    private TenantEntry ToEntry(TenantRow row, TenantLimits? plan, IdentityReader reader) => new()
     {
         Revision = row.Revision,
         IsRemoved = row.IsRemoved,
@@ -202,12 +209,20 @@ internal sealed class DatabaseIdentityFeed(
         Limits = row.Overrides is null || plan is null
             ? null
             : JsonSerializer.Deserialize(row.Overrides, StoreJson.Default.LimitOverrides)!.ApplyTo(plan),
-        Extras = row.Extras is null ? null : RedactForRole(extras.Decrypt(row), role),
+        Extras = row.Extras is null && row.Regions is null
+            ? null
+            : Redact(extras.Decrypt(row) with { Regions = row.GetRegions() }, reader),
     };
 
-    private static TenantExtras RedactForRole(TenantExtras extras, IdentityRole role) => role == IdentityRole.Edge
-        ? extras with { Endpoints = [.. extras.Endpoints.Select(endpoint => endpoint with { Secrets = [] })] }
-        : extras;
+    // A region that may not serve the tenant receives only what it needs to recognize and reject the tenant's requests.
+    private static TenantExtras Redact(TenantExtras extras, IdentityReader reader)
+    {
+        if (extras.Regions.Count > 0 && !extras.Regions.Any(region => region == reader.Region))
+            return new TenantExtras { Hosts = extras.Hosts, Regions = extras.Regions };
+        return reader.Role == IdentityRole.Edge
+            ? extras with { Endpoints = [.. extras.Endpoints.Select(endpoint => endpoint with { Secrets = [] })] }
+            : extras;
+    }
 
     private static KeyEntry ToEntry(KeyRow row) => new()
     {

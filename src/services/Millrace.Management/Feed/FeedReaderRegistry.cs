@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
+using Millrace.Management.Regions;
 using Millrace.Management.Store;
 
 namespace Millrace.Management.Feed;
@@ -18,13 +19,15 @@ internal sealed class FeedReaderRegistry(IOptions<StoreOptions> options, TimePro
     private readonly ConcurrentDictionary<string, DateTimeOffset> _lastHeartbeats = new();
     private readonly TimeSpan _lifetime = options.Value.ReaderLifetime;
     private readonly Lock _lock = new();
-    private (DateTimeOffset At, int Edges) _counted = (DateTimeOffset.MinValue, 1);
+    private (DateTimeOffset At, List<EdgeCount> Counts) _counted = (DateTimeOffset.MinValue, []);
 
     /// <summary>Records a reader's heartbeat, or removes the reader if it is shutting down.</summary>
     /// <returns>
-    /// The number of live edges, including the reader if it is an edge that is not shutting down. At least 1.
+    /// The number of live edges in the reader's region, including the reader if it is an edge that is not shutting
+    /// down. At least 1.
     /// </returns>
-    public async Task<int> CountAsync(ManagementDb db, IdentityReader reader, CancellationToken cancellationToken)
+    public async Task<int> CountAsync(
+        ManagementDb db, IdentityReader reader, RegionMap regions, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
         if (reader.IsLeaving)
@@ -39,15 +42,38 @@ internal sealed class FeedReaderRegistry(IOptions<StoreOptions> options, TimePro
             await WriteHeartbeatAsync(db, reader, now, cancellationToken);
             lock (_lock) _counted.At = DateTimeOffset.MinValue;
         }
+        return Math.Max(1, Sum(await ReadCountsAsync(db, now, cancellationToken), regions, reader.Region));
+    }
+
+    /// <summary>Returns the number of live edges in each region, including removed regions.</summary>
+    public async Task<Dictionary<string, int>> CountByRegionAsync(ManagementDb db, CancellationToken cancellationToken)
+    {
+        var regions = await RegionMap.ReadAsync(db, cancellationToken);
+        var counts = await ReadCountsAsync(db, time.GetUtcNow(), cancellationToken);
+        return regions.Names.ToDictionary(
+            name => name, name => regions.Assign(name) == name ? Sum(counts, regions, name) : 0);
+    }
+
+    // Readers are assigned to regions when they are counted, so that a new region record takes effect immediately.
+    private static int Sum(List<EdgeCount> counts, RegionMap regions, string? named)
+    {
+        var region = regions.Assign(named);
+        return counts.Where(count => regions.Assign(count.Region) == region).Sum(count => count.Edges);
+    }
+
+    private async Task<List<EdgeCount>> ReadCountsAsync(
+        ManagementDb db, DateTimeOffset now, CancellationToken cancellationToken)
+    {
         lock (_lock)
         {
-            if (now - _counted.At < _lifetime / 8 && now >= _counted.At) return _counted.Edges;
+            if (now - _counted.At < _lifetime / 8 && now >= _counted.At) return _counted.Counts;
         }
         var since = now - _lifetime;
-        var edges = await db.Readers.CountAsync(
-            row => row.Role != IdentityRole.Sender && row.SeenAt > since, cancellationToken);
-        lock (_lock) _counted = (now, Math.Max(1, edges));
-        return Math.Max(1, edges);
+        var counts = await db.Readers.Where(row => row.Role != IdentityRole.Sender && row.SeenAt > since)
+            .GroupBy(row => row.Region).Select(group => new EdgeCount(group.Key, group.Count()))
+            .ToListAsync(cancellationToken);
+        lock (_lock) _counted = (now, counts);
+        return counts;
     }
 
     private bool IsDue(string reader, DateTimeOffset now)
@@ -67,10 +93,13 @@ internal sealed class FeedReaderRegistry(IOptions<StoreOptions> options, TimePro
         // This upsert works in both SQLite and PostgreSQL, and is safe if two replicas run it concurrently.
         await db.Database.ExecuteSqlAsync(
             $"""
-             INSERT INTO readers ("Id", "Role", "SeenAt")
-             VALUES ({reader.Id}, {(int)reader.Role}, {now.ToUnixTimeMilliseconds()})
-             ON CONFLICT ("Id") DO UPDATE SET "Role" = excluded."Role", "SeenAt" = excluded."SeenAt"
+             INSERT INTO readers ("Id", "Role", "Region", "SeenAt")
+             VALUES ({reader.Id}, {(int)reader.Role}, {reader.Region}, {now.ToUnixTimeMilliseconds()})
+             ON CONFLICT ("Id") DO UPDATE
+             SET "Role" = excluded."Role", "Region" = excluded."Region", "SeenAt" = excluded."SeenAt"
              """,
             cancellationToken);
     }
+
+    private sealed record EdgeCount(string? Region, int Edges);
 }

@@ -57,6 +57,9 @@ internal sealed class TenantRow : IRevised
     /// <summary>The encrypted JSON of <see cref="TenantExtras"/>, or null if there are no settings.</summary>
     public byte[]? Extras { get; set; }
 
+    /// <summary>The comma-separated names of the regions that may serve the tenant, or null for all regions.</summary>
+    public string? Regions { get; set; }
+
     public required DateTimeOffset CreatedAt { get; set; }
 
     /// <summary>
@@ -74,6 +77,8 @@ internal sealed class TenantRow : IRevised
     public long Revision { get; set; }
 
     public ulong ComputeDigest(long revision) => IdentityDigest.ComputeHash("tenant", Id, revision);
+
+    public string[] GetRegions() => Regions?.Split(',') ?? [];
 }
 
 /// <summary>The assignment of a host name to a tenant.</summary>
@@ -182,6 +187,9 @@ internal sealed class ReaderRow
     public required string Id { get; set; }
 
     public required IdentityRole Role { get; set; }
+
+    /// <summary>The region that the reader named, or null if the reader is release 0.2 or earlier.</summary>
+    public string? Region { get; set; }
 
     public required DateTimeOffset SeenAt { get; set; }
 }

@@ -29,6 +29,8 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
 
     public DbSet<OperatorTokenRow> OperatorTokens => Set<OperatorTokenRow>();
 
+    public DbSet<RegionRow> Regions => Set<RegionRow>();
+
     protected override void ConfigureConventions(ModelConfigurationBuilder configurationBuilder) =>
         configurationBuilder.Properties<DateTimeOffset>().HaveConversion<MillisecondsConverter>();
 
@@ -39,6 +41,11 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
             row.ToTable("counter").HasKey(each => each.Id);
             row.Property(each => each.Id).ValueGeneratedNever();
             row.HasData(new CounterRow { Id = 1 });
+        });
+        modelBuilder.Entity<RegionRow>(row =>
+        {
+            row.ToTable("regions").HasKey(each => each.Name);
+            row.Property(each => each.Name).HasMaxLength(NameMax);
         });
         MapTenants(modelBuilder);
         MapKeysAndPlans(modelBuilder);

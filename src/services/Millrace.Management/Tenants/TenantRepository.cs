@@ -48,7 +48,7 @@ public sealed class TenantRepository
         return outcome.Error is { } refusal ? refusal : outcome.Value![0];
     }
 
-    /// <summary>Updates a tenant's name, plan or limit overrides.</summary>
+    /// <summary>Updates a tenant's name, plan, limit overrides or allowed regions.</summary>
     /// <param name="actor">The caller's name for the audit log.</param>
     /// <param name="wanted">The new values. Null properties are left unchanged.</param>
     /// <param name="expected">The expected current revision, or null to skip the concurrency check.</param>
@@ -129,7 +129,10 @@ public sealed class TenantRepository
     internal static TenantView ToView(TenantRow row) => new(
         row.Id, row.Name, row.State, row.Plan,
         row.Overrides is null ? null : JsonSerializer.Deserialize(row.Overrides, StoreJson.Default.LimitOverrides),
-        row.CreatedAt, row.DeletedAt, row.Revision);
+        row.CreatedAt, row.DeletedAt, row.Revision)
+    {
+        Regions = row.GetRegions(),
+    };
 
     internal Task<Outcome<TenantView>> EditAsync(
         string actor, string tenant, long? expected, Func<Change, TenantRow, Task<ManagementError?>> edit,
@@ -170,6 +173,7 @@ public sealed class TenantRepository
                 Plan = tenant.Plan,
                 CreatedAt = change.Now,
             });
+            if (await AllowedRegions.SetAsync(change, rows[^1], tenant.Regions) is { } unknown) return unknown;
         }
         foreach (var row in rows) Add(change, row);
         change.AssignRevisions();
@@ -181,7 +185,8 @@ public sealed class TenantRepository
     {
         change.Db.Tenants.Add(row);
         RecordPlanAssignment(change, row);
-        change.Audit("tenant.create", $"tenant/{row.Id}", null, $"{row.Name}, plan {row.Plan}");
+        var after = $"{row.Name}, plan {row.Plan}{AllowedRegions.FormatForAudit(row)}";
+        change.Audit("tenant.create", $"tenant/{row.Id}", null, after);
     }
 
     private static void RecordPlanAssignment(Change change, TenantRow row) =>
@@ -205,13 +210,14 @@ public sealed class TenantRepository
         var limits = (wanted.Overrides ?? LimitOverrides.None).ApplyTo(PlanRepository.ParseTerms(planRow.Terms).Limits);
         if (PlanRules.Validate(limits) is { Count: > 0 } failures)
             return ManagementError.Invalid(string.Join(' ', failures));
-        Set(change, row, wanted, plan);
-        return null;
+        return await SetAsync(change, row, wanted, plan);
     }
 
-    private static void Set(Change change, TenantRow row, TenantChange wanted, string plan)
+    private static async Task<ManagementError?> SetAsync(Change change, TenantRow row, TenantChange wanted, string plan)
     {
-        var before = $"{row.Name}, plan {row.Plan}, {row.Overrides ?? "no exceptions"}";
+        var before = FormatForAudit(row);
+        if (await AllowedRegions.SetAsync(change, row, wanted.Regions ?? row.GetRegions()) is { } unknown)
+            return unknown;
         var hasMoved = plan != row.Plan;
         (row.Name, row.Plan) = (wanted.Name ?? row.Name, plan);
         if (wanted.Overrides is { } overrides)
@@ -220,11 +226,15 @@ public sealed class TenantRepository
                 ? null
                 : JsonSerializer.Serialize(overrides, StoreJson.Default.LimitOverrides);
         }
-        var after = $"{row.Name}, plan {row.Plan}, {row.Overrides ?? "no exceptions"}";
-        if (before == after) return;
+        var after = FormatForAudit(row);
+        if (before == after) return null;
         if (hasMoved) RecordPlanAssignment(change, row);
         change.Audit("tenant.change", $"tenant/{row.Id}", before, after);
+        return null;
     }
+
+    private static string FormatForAudit(TenantRow row) =>
+        $"{row.Name}, plan {row.Plan}, {row.Overrides ?? "no exceptions"}{AllowedRegions.FormatForAudit(row)}";
 
     private Task<Outcome<TenantView>> SetStateAsync(
         string actor, string action, string tenant, long? expected, TenantState state,

@@ -6,7 +6,11 @@ namespace Millrace.Management.Tenants;
 /// <summary>The properties of a tenant to create.</summary>
 /// <param name="Name">The display name, 1 to 200 characters.</param>
 /// <param name="Plan">The name of an existing plan.</param>
-public sealed record NewTenant(string Name, string Plan);
+public sealed record NewTenant(string Name, string Plan)
+{
+    /// <summary>The names of the active regions that may serve the tenant. Empty means every region.</summary>
+    public IReadOnlyList<string> Regions { get; init; } = [];
+}
 
 /// <summary>The stored properties of a tenant.</summary>
 /// <param name="Id">The randomly generated tenant ID.</param>
@@ -16,7 +20,11 @@ public sealed record NewTenant(string Name, string Plan);
 /// <param name="Revision">The revision of the last change, used as the ETag.</param>
 public sealed record TenantView(
     string Id, string Name, TenantState State, string Plan, LimitOverrides? Overrides, DateTimeOffset CreatedAt,
-    DateTimeOffset? DeletedAt, long Revision);
+    DateTimeOffset? DeletedAt, long Revision)
+{
+    /// <summary>The names of the regions that may serve the tenant. Empty means every region.</summary>
+    public IReadOnlyList<string> Regions { get; init; } = [];
+}
 
 /// <summary>An update to a tenant. Null properties are left unchanged.</summary>
 public sealed record TenantChange
@@ -29,6 +37,9 @@ public sealed record TenantChange
 
     /// <summary>Replaces all existing overrides. An empty instance removes them.</summary>
     public LimitOverrides? Overrides { get; init; }
+
+    /// <summary>Replaces the regions that may serve the tenant. An empty list allows every region.</summary>
+    public IReadOnlyList<string>? Regions { get; init; }
 }
 
 /// <summary>The assignment of a plan to a tenant from a given time.</summary>

@@ -1,0 +1,132 @@
+using Millrace.Core.Identity;
+using Millrace.Imaging.Signing;
+using Millrace.Management.Regions;
+using Millrace.Management.Tenants;
+
+namespace Millrace.Management.Tests;
+
+public abstract partial class ManagementContract
+{
+    [Fact]
+    public async Task Regions_AfterARemoval_RemainListedForBillingButNotInTheFeed()
+    {
+        var app = await OpenAsync();
+        var us = await CreateRegionAsync(app, "us");
+        await CreateRegionAsync(app, "eu");
+
+        AssertSuccess(await app.Regions.RemoveAsync(TestApp.Actor, "us", Token));
+
+        var all = await app.Regions.ListAsync(includeRemoved: true, Token);
+        Assert.Equal(["us", "eu"], all.Select(region => region.Name));
+        Assert.Equal(SettingsOf("us"), new RegionSettings(all[0].PublicUrl, all[0].Store, all[0].Ledger));
+        Assert.NotNull(all[0].RemovedAt);
+        Assert.Equal("eu", Assert.Single(await app.Regions.ListAsync(includeRemoved: false, Token)).Name);
+        Assert.Equal([new RegionInfo("eu", SettingsOf("eu").PublicUrl)], (await FollowAsync(app)).RegionView.Regions);
+        Assert.Null(await app.Regions.AuthenticateAsync(us, Time.GetUtcNow(), Token));
+        AssertRejected(
+            ManagementErrorCode.Conflict, await app.Regions.CreateAsync(TestApp.Actor, "us", SettingsOf("us"), Token));
+        Assert.DoesNotContain(await ReadAuditLogAsync(app), entry => entry.ToString().Contains(us));
+        await AssertConsistentAsync(app);
+    }
+
+    [Fact]
+    public async Task RegionCredential_AfterARotation_IsValidUntilTheOverlapEnds()
+    {
+        var app = await OpenAsync(Time);
+        var old = await CreateRegionAsync(app, "eu");
+        var (now, overlap) = (Time.GetUtcNow(), TimeSpan.FromHours(1));
+
+        var fresh = AssertSuccess(await app.Regions.RotateAsync(TestApp.Actor, "eu", overlap, Token)).Credential;
+
+        Assert.Equal("eu", await app.Regions.AuthenticateAsync(old, now + (overlap / 2), Token));
+        Assert.Null(await app.Regions.AuthenticateAsync(old, now + overlap, Token));
+        Assert.Equal("eu", await app.Regions.AuthenticateAsync(fresh, now + overlap, Token));
+        AssertSuccess(await app.Regions.RemoveAsync(TestApp.Actor, "eu", Token));
+        Assert.Null(await app.Regions.AuthenticateAsync(old, now, Token));
+    }
+
+    [Fact]
+    public async Task LiveEdges_AreCountedPerRegion_AndUnnamedEdgesBelongToTheOldest()
+    {
+        var app = await OpenAsync(Time);
+        string?[] named = [null, "local", "eu", "us", "us"];
+        IdentityReader[] edges = [.. named.Select((name, i) => Edge with { Id = $"edge-{i}", Region = name })];
+        await CountEdgesAsync(app, [.. edges, Sender with { Region = "us" }]);
+        var withoutRecords = await CountEdgesAsync(app, edges);
+
+        await CreateRegionAsync(app, "eu");
+        await CreateRegionAsync(app, "us");
+
+        Assert.Equal([5, 5, 5, 5, 5], withoutRecords);
+        Assert.Equal([3, 3, 3, 2, 2], await CountEdgesAsync(app, edges));
+    }
+
+    [Fact]
+    public async Task Secrets_OfARestrictedTenant_ReachOnlyItsRegions()
+    {
+        var app = await OpenWithPlanAsync();
+        await CreateRegionAsync(app, "eu");
+        await CreateRegionAsync(app, "us");
+        var tenant = await CreateTenantAsync(app);
+        var key = await CreateKeyAsync(app, tenant.Id);
+        AssertSuccess(await SetRegionsAsync(app, tenant.Id, "eu"));
+        AssertSuccess(await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, extras => extras with
+        {
+            Endpoints = [Endpoint],
+            SigningPairs = [new UrlSigningPair("one", PairKey, PairKey)],
+        }, null, Token));
+
+        foreach (var region in new[] { "eu", "us" })
+        {
+            var reader = Sender with { Region = region };
+            var found = await app.Feed.FindKeyAsync(reader, KeyHash.Compute(key.Text), Token);
+            var snapshot = await app.Feed.ReadSnapshotAsync(reader, Token).SingleAsync(Token);
+            var changes = await app.Feed.GetChangesAsync(reader, 0, TimeSpan.Zero, Token);
+            foreach (var entries in new[] { found, snapshot.Entries, changes.Entries })
+            {
+                var extras = entries.OfType<TenantEntry>().Single().Extras!;
+                Assert.Equal(["eu"], extras.Regions);
+                Assert.Equal(region == "eu" ? 2 : 0, extras.Endpoints.Count + extras.SigningPairs.Count);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task RemoveRegion_NeverLeavesATenantWithNoRegionOrWithAllRegions()
+    {
+        var app = await OpenWithPlanAsync();
+        foreach (var name in new[] { "eu", "us", "ap" }) await CreateRegionAsync(app, name);
+        var tenant = await CreateTenantAsync(app);
+        AssertSuccess(await SetRegionsAsync(app, tenant.Id, "us", "eu"));
+
+        AssertSuccess(await app.Regions.RemoveAsync(TestApp.Actor, "us", Token));
+        AssertRejected(ManagementErrorCode.Conflict, await app.Regions.RemoveAsync(TestApp.Actor, "eu", Token));
+        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
+        AssertSuccess(await app.Regions.RemoveAsync(TestApp.Actor, "eu", Token));
+        var restored = AssertSuccess(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
+
+        Assert.Equal(["eu", "us"], restored.Regions);
+        AssertRejected(ManagementErrorCode.Invalid, await SetRegionsAsync(app, tenant.Id, "us"));
+        AssertRejected(ManagementErrorCode.Invalid, await SetRegionsAsync(app, tenant.Id, "mars"));
+        AssertRejected(ManagementErrorCode.Invalid, await SetRegionsAsync(app, tenant.Id, "eu,us"));
+        Assert.Empty(AssertSuccess(await SetRegionsAsync(app, tenant.Id)).Regions);
+    }
+
+    private static RegionSettings SettingsOf(string region) => new(
+        new Uri($"https://{region}.example.com"), new RegionStore(new Uri("http://s3:9000"), "usage", null, true),
+        new RegionLedger(null, "ledger", "eu-west-1"));
+
+    private static async Task<string> CreateRegionAsync(TestApp app, string name) =>
+        AssertSuccess(await app.Regions.CreateAsync(TestApp.Actor, name, SettingsOf(name), Token)).Credential;
+
+    private static Task<Outcome<TenantView>> SetRegionsAsync(TestApp app, string tenant, params string[] regions) =>
+        app.Tenants.UpdateAsync(TestApp.Actor, tenant, new TenantChange { Regions = regions }, null, Token);
+
+    private static async Task<List<int>> CountEdgesAsync(TestApp app, IdentityReader[] readers)
+    {
+        var counts = new List<int>();
+        foreach (var reader in readers)
+            counts.Add((await app.Feed.GetChangesAsync(reader, 0, TimeSpan.Zero, Token)).LiveEdges);
+        return counts;
+    }
+}
