@@ -17,6 +17,22 @@ public sealed class LeaseCreditTests
     }
 
     [Fact]
+    public void Peak_WhenTicketsRiseAndFall_GrowsInFewStepsAndNeverShrinks()
+    {
+        var credit = new LeaseCredit(10, peak: 20);
+        var peaks = new List<int>();
+
+        foreach (var tickets in Enumerable.Range(1, 50).Append(1))
+        {
+            credit.Tickets = tickets;
+            peaks.Add(credit.Peak);
+        }
+
+        Assert.Equal([20, 30, 45, 67], peaks.Distinct());
+        Assert.Equal(67, credit.Peak);
+    }
+
+    [Fact]
     public void Watch_UntilDisposed_ReportsEachChange()
     {
         var credit = new LeaseCredit(1);

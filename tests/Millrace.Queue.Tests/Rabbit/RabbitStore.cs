@@ -46,6 +46,9 @@ internal sealed class RabbitStore : IAsyncDisposable
 
     public RabbitCluster Cluster { get; }
 
+    /// <summary>The factory of the meters of all clients.</summary>
+    public IMeterFactory Meters => _services.GetRequiredService<IMeterFactory>();
+
     /// <summary>The default options for new clients.</summary>
     public RabbitQueueOptions Options { get; set; }
 

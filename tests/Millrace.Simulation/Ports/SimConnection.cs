@@ -6,7 +6,7 @@ namespace Millrace.Simulation.Ports;
 
 /// <summary>
 /// A worker's connection to a cell. Leases and acknowledgments each arrive in order. When the connection fails, its
-/// leased tickets are redelivered.
+/// leased tickets are redelivered, and so are the completed tickets whose acknowledgments a busy worker has deferred.
 /// </summary>
 internal sealed class SimConnection : IDisposable
 {
@@ -16,6 +16,8 @@ internal sealed class SimConnection : IDisposable
     private readonly IDisposable _watching;
     private readonly CancellationTokenSource _closing = new();
     private readonly Dictionary<long, WaitingTicket> _held = [];
+    private readonly Queue<WaitingTicket> _deferred = new();
+    private readonly LeaseCredit _credit;
     private TimeSpan _thereAt;
     private TimeSpan _backAt;
     private bool _isOpen = true;
@@ -23,6 +25,7 @@ internal sealed class SimConnection : IDisposable
     public SimConnection(SimCell cell, SimQueue member, IReadOnlyList<Lane> lanes, LeaseCredit credit)
     {
         (_cell, _member, _subscriber) = (cell, member, new LeaseSubscriber(lanes, credit));
+        _credit = credit;
         _watching = credit.Watch(() => Broker.After(TimeSpan.Zero, cell.Dispatcher.Match));
         cell.Add(this);
         member.Process.Died += OnWorkerCrashed;
@@ -48,7 +51,7 @@ internal sealed class SimConnection : IDisposable
         SynchronizationContext.SetSynchronizationContext(Broker.Context);
         _cell.Remove(this);
         Dispose();
-        foreach (var held in _held.Values.OrderBy(held => held.Order))
+        foreach (var held in _held.Values.Concat(_deferred).OrderBy(held => held.Order))
             _cell.Dispatcher.Requeue(_subscriber, held, TimeSpan.Zero);
         _held.Clear();
         _member.Process.After(Broker.Line.Between(1, 500), () =>
@@ -81,7 +84,17 @@ internal sealed class SimConnection : IDisposable
     {
         if (!_isOpen || !_held.Remove(order, out var held)) return;
         if (delay is { } wait) _cell.Dispatcher.Requeue(_subscriber, held, wait);
-        else _cell.Dispatcher.Free(_subscriber, held.Lane);
+        else Complete(held);
+    }
+
+    // Like the RabbitMQ adapter, a worker that is at least half busy fills the rest of its prefetch count with
+    // deferred acknowledgments.
+    private void Complete(WaitingTicket held)
+    {
+        _deferred.Enqueue(held);
+        var deferredMax = _held.Count * 2 >= _credit.Tickets ? _credit.Peak - _credit.Tickets : 0;
+        while (_deferred.Count > deferredMax) _deferred.Dequeue();
+        _cell.Dispatcher.Free(_subscriber, held.Lane);
     }
 
     private async Task DeliverAsync()

@@ -63,7 +63,10 @@ public interface ILease
     /// </summary>
     int Deliveries { get; }
 
-    /// <summary>Removes the ticket from the queue permanently.</summary>
+    /// <summary>
+    /// Removes the ticket from the queue. The ticket can still be redelivered if the process or its connection fails
+    /// within the next two minutes.
+    /// </summary>
     /// <returns>False if the lease was already lost, in which case the ticket will be redelivered.</returns>
     ValueTask<bool> CompleteAsync();
 

@@ -23,6 +23,7 @@ public sealed class RabbitJobQueue : IJobQueue, IAsyncDisposable
     private readonly ILogger _logger;
     private readonly RabbitPublisher _publisher;
     private readonly TicketReader _reader;
+    private readonly TicketReturner _returner;
     private readonly CellMonitor[] _cells;
     private readonly OpenSubscriptions _open = new();
     private readonly CancellationTokenSource _stop = new();
@@ -32,7 +33,7 @@ public sealed class RabbitJobQueue : IJobQueue, IAsyncDisposable
     /// <summary>Creates the job queue and starts polling the health of its cells.</summary>
     /// <param name="broker">The broker client. It is started separately and must outlive this queue.</param>
     /// <param name="metrics">The queue metrics, which must not be shared with another queue.</param>
-    /// <param name="random">Selects the node and cell at which this worker starts.</param>
+    /// <param name="random">Selects the node at which this worker starts.</param>
     public RabbitJobQueue(
         IOptions<RabbitQueueOptions> options, RabbitBroker broker, QueueMetrics metrics, TimeProvider time,
         Random random, ILoggerFactory logs)
@@ -44,6 +45,7 @@ public sealed class RabbitJobQueue : IJobQueue, IAsyncDisposable
         _logger = logs.CreateLogger<RabbitJobQueue>();
         _publisher = new RabbitPublisher(broker, _options, time);
         _reader = new TicketReader(broker, _publisher, _options, new TicketTrace(logs), time, _logger);
+        _returner = new TicketReturner(broker, _publisher, _options, time);
         _offset = random.Next(1 << 16);
         _cells = [.. Enumerable.Range(0, _options.Cells).Select(cell => new CellMonitor(cell, broker, _options, time))];
         metrics.Observe(() => Health);
@@ -77,7 +79,7 @@ public sealed class RabbitJobQueue : IJobQueue, IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfZero(lanes.Count, nameof(lanes));
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
         var stream = new LeaseStream(
-            _broker, _options, lanes, credit, _reader, _open, GetLaneMonitor, _metrics, _offset, _time, _logger);
+            _broker, _options, lanes, credit, _reader, _returner, _open, _cells, _metrics, _offset, _time, _logger);
         await foreach (var lease in stream.RunAsync(ended.Token))
         {
             var ticket = lease.Ticket;
@@ -87,8 +89,6 @@ public sealed class RabbitJobQueue : IJobQueue, IAsyncDisposable
             yield return lease;
         }
     }
-
-    private LaneMonitor GetLaneMonitor(int cell, Lane lane) => _cells[cell].GetLaneMonitor(lane);
 
     /// <summary>Closes the consumer channels, which immediately requeues all leased tickets.</summary>
     public async ValueTask DisposeAsync()

@@ -16,9 +16,14 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
     private readonly LaneMonitor[] _lanes =
         [.. Lanes.All.Select(lane => new LaneMonitor(broker.Topology.GetMaxLength(lane), time))];
 
+    // A channel supports one request at a time.
+    private readonly SemaphoreSlim _polling = new(1);
     private volatile int _failures;
     private int _turn;
     private IChannel? _channel;
+
+    /// <summary>The zero-based index of the cell.</summary>
+    public int Number => cell;
 
     /// <summary>Returns the monitor for a lane's queue. Publishers and consumers also report to this monitor.</summary>
     public LaneMonitor GetLaneMonitor(Lane lane) => _lanes[(int)lane];
@@ -44,7 +49,7 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
         {
             try
             {
-                await PollAsync(cancellationToken);
+                await TryPollAsync(Lanes.All, cancellationToken);
                 await Task.Delay(options.HealthInterval, time, cancellationToken);
             }
             catch (OperationCanceledException)
@@ -54,9 +59,30 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
         }
     }
 
-    public ValueTask DisposeAsync() => DropChannelAsync();
+    /// <summary>Updates the monitors of the given lanes now. Returns false if the broker did not respond.</summary>
+    public async Task<bool> TryPollAsync(IReadOnlyList<Lane> lanes, CancellationToken cancellationToken)
+    {
+        await _polling.WaitAsync(cancellationToken);
+        try
+        {
+            await PollAsync(lanes, cancellationToken);
+            return _failures == 0;
+        }
+        finally
+        {
+            _polling.Release();
+        }
+    }
 
-    private async Task PollAsync(CancellationToken cancellationToken)
+    public async ValueTask DisposeAsync()
+    {
+        // Wait for a poll that a lease stream started.
+        await _polling.WaitAsync(CancellationToken.None);
+        await DropChannelAsync();
+        _polling.Dispose();
+    }
+
+    private async Task PollAsync(IReadOnlyList<Lane> lanes, CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource(options.CallTimeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
@@ -64,10 +90,11 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
         {
             _channel ??= await (await broker.GetConsumerNodeAsync(cell + _turn, linked.Token)).OpenChannelAsync(
                 linked.Token);
-            foreach (var lane in Lanes.All)
+            foreach (var lane in lanes)
             {
-                GetLaneMonitor(lane).Depth = await GetDepthAsync(
-                    _channel, broker.Topology.GetQueueName(cell, lane), linked.Token);
+                var state = await GetStateAsync(_channel, broker.Topology.GetQueueName(cell, lane), linked.Token);
+                GetLaneMonitor(lane).Depth = state.MessageCount;
+                GetLaneMonitor(lane).Consumers = state.ConsumerCount;
             }
             _failures = 0;
         }
@@ -75,19 +102,20 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
             is RabbitMQClientException or OperationCanceledException or TimeoutException or IOException
             or ObjectDisposedException or InvalidOperationException or QueueMismatchException)
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            // Discard the channel, because a late reply would be mistaken for the reply to the next request.
-            _failures++;
+            if (!cancellationToken.IsCancellationRequested) _failures++;
             _turn++;
+            // Discard the channel, because a late reply would be mistaken for the reply to the next request.
             await DropChannelAsync();
+            cancellationToken.ThrowIfCancellationRequested();
         }
     }
 
-    private async Task<uint> GetDepthAsync(IChannel channel, string queue, CancellationToken cancellationToken)
+    private async Task<QueueDeclareOk> GetStateAsync(
+        IChannel channel, string queue, CancellationToken cancellationToken)
     {
         try
         {
-            return (await channel.QueueDeclarePassiveAsync(queue, cancellationToken)).MessageCount;
+            return await channel.QueueDeclarePassiveAsync(queue, cancellationToken);
         }
         catch (OperationInterruptedException exception) when (QueueDeclaration.IsMissing(exception))
         {

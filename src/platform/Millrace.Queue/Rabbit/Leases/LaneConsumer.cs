@@ -5,7 +5,7 @@ namespace Millrace.Queue.Rabbit.Leases;
 
 /// <summary>
 /// Maintains a consumer on one queue. It resubscribes on another node after each failure, and resubscribes when the
-/// prefetch count must change. Workers start on different nodes, so that one unresponsive node does not stall all
+/// prefetch count must grow. Workers start on different nodes, so that one unresponsive node does not stall all
 /// consumers of a queue. A consumer that receives no deliveries also switches nodes, which requeues any messages that
 /// were assigned to the consumer but never arrived.
 /// </summary>
@@ -42,7 +42,7 @@ internal sealed partial class LaneConsumer(
             }
             await WaitUntilResubscribeAsync(subscription, wanted, cancellationToken);
             if (subscription.Lost.IsCompleted) await HandleLostAsync(subscription);
-            else await RetireAsync(subscription, wanted, cancellationToken.IsCancellationRequested);
+            else await RetireAsync(subscription, cancellationToken.IsCancellationRequested);
         }
     }
 
@@ -60,7 +60,7 @@ internal sealed partial class LaneConsumer(
     {
         _nodes.RecordFailure();
         LogLost(queue, await subscription.Lost);
-        dispatcher.Remove(subscription);
+        dispatcher.Remove(lease => lease.Subscription == subscription);
         await open.CloseAsync(subscription);
     }
 
@@ -105,6 +105,7 @@ internal sealed partial class LaneConsumer(
             limit.CancelAfter(SubscribeTimeout);
             var subscription = await LaneSubscription.OpenAsync(
                 node, queue, wanted, OnDeliveryAsync, options, time, linked.Token);
+            broker.Metrics.RecordSubscription();
             return open.TryAdd(subscription) ? subscription : null;
         }
         catch (Exception exception) when (LaneSubscription.IsChannelFailure(exception))
@@ -114,17 +115,17 @@ internal sealed partial class LaneConsumer(
         }
     }
 
-    // Buffered deliveries are requeued when the consumer switches nodes, stops or lowers its prefetch count, because
-    // other workers can process them sooner. They stay buffered when the prefetch count increases.
-    private async Task RetireAsync(LaneSubscription subscription, ushort had, bool isOver)
+    // Buffered deliveries are requeued when the consumer switches nodes or stops, because other workers can process
+    // them sooner. They stay buffered when the prefetch count increases.
+    private async Task RetireAsync(LaneSubscription subscription, bool isOver)
     {
         var leaves = !isOver && IsIdleOrStalled(subscription);
-        var givesBack = leaves || isOver || prefetch() < had;
         if (leaves) LeaveNode(subscription);
         await subscription.CancelConsumerAsync();
-        if (givesBack)
+        if (leaves || isOver)
         {
-            foreach (var unseen in dispatcher.Remove(subscription)) await unseen.RequeueUnleasedAsync();
+            foreach (var unseen in dispatcher.Remove(lease => lease.Subscription == subscription))
+                await unseen.RequeueUnleasedAsync();
         }
         open.CloseWhenIdle(subscription);
     }

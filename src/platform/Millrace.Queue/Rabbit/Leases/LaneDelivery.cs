@@ -1,3 +1,4 @@
+using Millrace.Queue.Rabbit.Links;
 using RabbitMQ.Client;
 
 namespace Millrace.Queue.Rabbit.Leases;
@@ -17,8 +18,15 @@ internal readonly record struct LaneDelivery(ulong Number, int Deliveries, strin
         ulong number, bool isRedelivered, IReadOnlyBasicProperties properties, ReadOnlyMemory<byte> body)
     {
         var earlier = CountHeaders.Max(name => ReadCountHeader(properties, name));
-        return new(number, Math.Max(earlier, isRedelivered ? 1 : 0) + 1, properties.MessageId, body);
+        var deliveries = ReadCarriedCount(properties) + Math.Max(earlier, isRedelivered ? 1 : 0) + 1;
+        return new(number, deliveries, properties.MessageId, body);
     }
+
+    // Any publisher can set this header, so its type and range are checked.
+    private static int ReadCarriedCount(IReadOnlyBasicProperties properties) =>
+        properties.Headers?.TryGetValue(Publication.DeliveriesHeader, out var value) == true && value is int count
+            ? Math.Clamp(count, 0, ushort.MaxValue)
+            : 0;
 
     private static int ReadCountHeader(IReadOnlyBasicProperties properties, string name) =>
         properties.Headers?.TryGetValue(name, out var count) == true

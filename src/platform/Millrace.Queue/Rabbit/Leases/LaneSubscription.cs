@@ -5,13 +5,13 @@ using RabbitMQ.Client.Exceptions;
 namespace Millrace.Queue.Rabbit.Leases;
 
 /// <summary>
-/// One consumer on a dedicated channel, with a fixed prefetch count. Changing the prefetch count requires a new
-/// subscription. The old subscription stays open until all its deliveries are acknowledged or requeued.
+/// One consumer on a dedicated channel, with a fixed prefetch count. A cancelled subscription stays open until all its
+/// deliveries are acknowledged or requeued.
 /// </summary>
 internal sealed class LaneSubscription : IAsyncDisposable
 {
     private readonly IChannel _channel;
-    private readonly ushort _prefetch;
+    private readonly PrefetchWindow _window;
     private readonly TimeSpan _callTimeout;
     private readonly TimeProvider _time;
     private readonly TaskCompletionSource<string> _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -26,7 +26,7 @@ internal sealed class LaneSubscription : IAsyncDisposable
         NodeSession node, IChannel channel, ushort prefetch, RabbitQueueOptions options, TimeProvider time)
     {
         Node = node;
-        _prefetch = prefetch;
+        _window = new PrefetchWindow(prefetch, time);
         _channel = channel;
         _callTimeout = options.CallTimeout;
         _time = time;
@@ -44,7 +44,7 @@ internal sealed class LaneSubscription : IAsyncDisposable
     /// Whether the unacknowledged deliveries have reached the prefetch count, so more messages may be waiting in the
     /// queue.
     /// </summary>
-    public bool IsFull => Volatile.Read(ref _unsettled) >= _prefetch;
+    public bool IsFull => _window.IsFull;
 
     /// <summary>
     /// The time since the last delivery or acknowledgement. Zero while the prefetch limit is reached.
@@ -75,15 +75,41 @@ internal sealed class LaneSubscription : IAsyncDisposable
     }
 
     /// <summary>Acknowledges a delivery (basic.ack). Returns false if the channel was lost.</summary>
-    public ValueTask<bool> AckAsync(ulong number) =>
-        SettleAsync(stop => _channel.BasicAckAsync(number, multiple: false, stop));
+    public ValueTask<bool> AckAsync(ulong number)
+    {
+        _window.RecordSettlement();
+        return SendAckAsync(number);
+    }
+
+    /// <summary>
+    /// Acknowledges a delivery when <see cref="OpenWindow"/> needs it, or immediately if the consumer has ended.
+    /// Returns false if the channel was lost.
+    /// </summary>
+    public ValueTask<bool> AckLaterAsync(ulong number) => _window.TryDefer(number) ? new(IsOpen) : AckAsync(number);
+
+    /// <summary>Sends deferred acknowledgements until the broker may deliver the given number of messages.</summary>
+    /// <returns>Whether the window was full and is now open.</returns>
+    public bool OpenWindow(int size)
+    {
+        var (wasFull, hasSent) = (IsFull, false);
+        while (_window.TryTakeDue(size, out var number))
+        {
+            // Not awaited, so that an unresponsive node does not delay other queues. The task does not fail.
+            _ = SendAckAsync(number).AsTask();
+            hasSent = true;
+        }
+        return wasFull && hasSent;
+    }
 
     /// <summary>
     /// Requeues a delivery (basic.nack). Returns false if the channel was lost, in which case the broker requeues the
     /// message itself.
     /// </summary>
-    public ValueTask<bool> RequeueAsync(ulong number) =>
-        SettleAsync(stop => _channel.BasicNackAsync(number, multiple: false, requeue: true, stop));
+    public ValueTask<bool> RequeueAsync(ulong number)
+    {
+        _window.RecordSettlement();
+        return SettleAsync(stop => _channel.BasicNackAsync(number, multiple: false, requeue: true, stop));
+    }
 
     /// <summary>
     /// Cancels the consumer and waits until all received deliveries have been handled. Outstanding deliveries can still
@@ -91,7 +117,6 @@ internal sealed class LaneSubscription : IAsyncDisposable
     /// </summary>
     public async Task CancelConsumerAsync()
     {
-        _isRetired = true;
         try
         {
             using var limit = new CancellationTokenSource(_callTimeout, _time);
@@ -104,6 +129,9 @@ internal sealed class LaneSubscription : IAsyncDisposable
         {
             await MarkLostAsync(exception.Message);
         }
+        await FlushAsync();
+        _isRetired = true;
+        Interlocked.MemoryBarrier();
         if (Volatile.Read(ref _unsettled) == 0) _idle.TrySetResult();
     }
 
@@ -112,9 +140,10 @@ internal sealed class LaneSubscription : IAsyncDisposable
     /// </summary>
     public Task WhenIdleAsync() => Task.WhenAny(_idle.Task, _lost.Task);
 
-    /// <summary>Closes the channel, which requeues all unacknowledged deliveries.</summary>
+    /// <summary>Closes the channel, which requeues all unfinished deliveries.</summary>
     public async ValueTask DisposeAsync()
     {
+        await FlushAsync();
         await MarkLostAsync("closed");
         try
         {
@@ -133,10 +162,23 @@ internal sealed class LaneSubscription : IAsyncDisposable
         or System.Net.Sockets.SocketException or ObjectDisposedException or InvalidOperationException
         or System.Threading.Channels.ChannelClosedException;
 
+    private bool IsOpen => _channel.IsOpen && !_lost.Task.IsCompleted;
+
+    private Task<bool[]> FlushAsync()
+    {
+        _window.StopDeferring();
+        var sending = new List<Task<bool>>();
+        while (_window.TryTakeDue(int.MaxValue, out var number)) sending.Add(SendAckAsync(number).AsTask());
+        return Task.WhenAll(sending);
+    }
+
+    private ValueTask<bool> SendAckAsync(ulong number) =>
+        SettleAsync(stop => _channel.BasicAckAsync(number, multiple: false, stop));
+
     private async ValueTask<bool> SettleAsync(Func<CancellationToken, ValueTask> settle)
     {
-        var isSettled = _channel.IsOpen && !_lost.Task.IsCompleted && await TrySettleAsync(settle);
         Volatile.Write(ref _lastActivity, _time.GetTimestamp());
+        var isSettled = IsOpen && await TrySettleAsync(settle);
         if (Interlocked.Decrement(ref _unsettled) == 0 && _isRetired) _idle.TrySetResult();
         return isSettled;
     }
@@ -170,6 +212,7 @@ internal sealed class LaneSubscription : IAsyncDisposable
             IReadOnlyBasicProperties properties, ReadOnlyMemory<byte> body, CancellationToken cancellationToken)
         {
             Interlocked.Increment(ref subscription._unsettled);
+            subscription._window.RecordDelivery();
             Volatile.Write(ref subscription._lastActivity, subscription._time.GetTimestamp());
             return arrived(subscription, LaneDelivery.From(deliveryTag, redelivered, properties, body));
         }

@@ -4,11 +4,13 @@ namespace Millrace.Queue.Rabbit.Leases;
 
 /// <summary>
 /// Buffers prefetched deliveries until the worker has capacity to lease them. Lanes are selected by
-/// <see cref="LaneScheduler"/>, and the cells of a lane are served round-robin.
+/// <see cref="LaneScheduler"/>, and the cells of a lane are served round-robin. After each change, the dispatcher opens
+/// the prefetch window of every queue as far as the worker has free slots.
 /// </summary>
 /// <param name="cells">The number of cells.</param>
 /// <param name="keepsPlace">Whether one slot is reserved for interactive work.</param>
-internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider time)
+/// <param name="credit">The maximum number of leases that the worker can currently hold.</param>
+internal sealed class LeaseDispatcher(int cells, bool keepsPlace, LeaseCredit credit, TimeProvider time)
 {
     // Bounds of the grace period during which slow work is held back because an interactive ticket may be in transit
     // from the broker. The period is about twice the recent delivery latency. If no ticket arrives, the worker loses at
@@ -17,7 +19,11 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
     private static readonly TimeSpan GraceMax = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _lock = new();
-    private readonly LinkedList<RabbitLease>[,] _waiting = CreateBuffers(cells);
+    private readonly LaneBuffer[][] _buffers =
+        [.. Lanes.All.Select(_ => Enumerable.Range(0, cells).Select(_ => new LaneBuffer()).ToArray())];
+
+    // A worker with more free slots than this is lightly loaded, and defers no acknowledgements.
+    private readonly int _lightLoadSlots = credit.Tickets / 2;
     private readonly int[] _nextCell = new int[Lanes.All.Count];
     private readonly int[] _held = new int[Lanes.All.Count];
     private readonly HashSet<Task> _holding = [];
@@ -27,13 +33,21 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
     private long? _lastSettledAtLimit;
     private bool _isDeliveryExpected;
 
+    /// <summary>
+    /// Returns whether a lane's tickets are balanced between consumers by deferring acknowledgements and returning
+    /// tickets. Both can cause duplicates after a crash, and a duplicate replay ticket would repeat its webhook.
+    /// </summary>
+    public static bool IsBalanced(Lane lane) => lane != Lane.Webhook;
+
     /// <summary>Adds a delivery to the buffer.</summary>
-    public void Add(int cell, RabbitLease lease)
+    public void Add(RabbitLease lease)
     {
         lock (_lock)
         {
             if (lease.Ticket.Lane == Lane.Interactive) UpdateGracePeriod();
-            _waiting[(int)lease.Ticket.Lane, cell].AddLast(lease);
+            var buffer = GetBuffer(lease.Ticket.Cell, lease.Ticket.Lane);
+            buffer.Waiting.AddLast(lease);
+            if (!lease.Subscription.Lost.IsCompleted) buffer.Subscription = lease.Subscription;
             Wake();
         }
     }
@@ -41,17 +55,16 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
     /// <summary>
     /// Takes the next lease. Returns null if the worker is at its lease limit or no ticket is eligible.
     /// </summary>
-    /// <param name="places">The maximum number of leases that the worker can currently hold.</param>
-    public RabbitLease? TryTake(int places)
+    public RabbitLease? TryTake()
     {
         lock (_lock)
         {
-            var slow = keepsPlace ? _held[(int)Lane.Heavy] + _held[(int)Lane.Bulk] : 0;
-            if (!LaneScheduler.HasCapacity(_held.Sum(), slow, places)) return null;
+            var load = GetLoad();
+            if (!load.CanLease(isSlow: false)) return null;
             Span<bool> waiting = stackalloc bool[Lanes.All.Count];
             for (var lane = 0; lane < waiting.Length; lane++) waiting[lane] = FindNonEmptyCell(lane) >= 0;
             if (!waiting[(int)Lane.Interactive] && GetRemainingGrace() > TimeSpan.Zero) return null;
-            var (chosen, next) = _scheduler.Choose(waiting, slow, places);
+            var (chosen, next) = _scheduler.Choose(waiting, load.SlowHeld, load.Credit);
             if (chosen is not { } taken) return null;
             _scheduler = next;
             return Take((int)taken);
@@ -73,23 +86,35 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
         }
     }
 
-    /// <summary>Wakes the waiting caller so that it checks for leases again.</summary>
-    public void NotifyChanged()
+    /// <summary>Applies a new credit, and wakes the waiting caller so that it checks for leases again.</summary>
+    public void OnCreditChanged()
     {
-        lock (_lock) Wake();
+        lock (_lock)
+        {
+            OpenWindows();
+            Wake();
+        }
+    }
+
+    /// <summary>Sends the acknowledgements that are due. Call this periodically, because deferrals expire.</summary>
+    public void UpdateWindows()
+    {
+        lock (_lock) OpenWindows();
     }
 
     /// <summary>Records that the worker completed or released a lease.</summary>
-    /// <param name="wasFull">
-    /// Whether the subscription was at its prefetch limit, in which case the broker may now send another delivery.
+    /// <param name="opensWindow">
+    /// Whether the lease is requeued on a subscription that is at its prefetch limit, in which case the broker may now
+    /// send another delivery.
     /// </param>
-    public void OnLeaseSettled(Lane lane, bool wasFull)
+    public void OnLeaseSettled(Lane lane, bool opensWindow)
     {
         lock (_lock)
         {
             _held[(int)lane]--;
-            if (lane == Lane.Interactive && wasFull)
-                (_lastSettledAtLimit, _isDeliveryExpected) = (time.GetTimestamp(), true);
+            if (opensWindow) ExpectDelivery(lane);
+            foreach (var buffers in _buffers) Array.ForEach(buffers, buffer => buffer.HasReturned = false);
+            OpenWindows();
             Wake();
         }
     }
@@ -104,30 +129,109 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
         }
     }
 
-    /// <summary>Removes and returns the buffered deliveries of a subscription, in order.</summary>
-    public IReadOnlyList<RabbitLease> Remove(LaneSubscription subscription)
+    /// <summary>Removes and returns the matching buffered deliveries, in order.</summary>
+    public IReadOnlyList<RabbitLease> Remove(Func<RabbitLease, bool> matches)
     {
         var removed = new List<RabbitLease>();
         lock (_lock)
         {
-            foreach (var shelf in _waiting)
+            foreach (var buffer in _buffers.SelectMany(buffers => buffers))
             {
-                var mine = shelf.Where(lease => lease.Subscription == subscription).ToList();
-                foreach (var lease in mine) shelf.Remove(lease);
-                removed.AddRange(mine);
+                var matching = buffer.Waiting.Where(matches).ToList();
+                foreach (var lease in matching) buffer.Waiting.Remove(lease);
+                removed.AddRange(matching);
             }
         }
         return removed;
     }
 
+    /// <summary>
+    /// Returns whether the oldest buffered ticket of a queue has exceeded the timeout and still cannot be leased.
+    /// </summary>
+    public bool IsOverdue(int cell, Lane lane, TimeSpan timeout)
+    {
+        lock (_lock) return IsOverdue(GetBuffer(cell, lane), timeout);
+    }
+
+    /// <summary>
+    /// Removes all buffered tickets of a queue if the oldest is overdue. Newer tickets are included so that they do not
+    /// overtake the older ones.
+    /// </summary>
+    public IReadOnlyList<RabbitLease> RemoveOverdue(int cell, Lane lane, TimeSpan timeout)
+    {
+        lock (_lock)
+        {
+            var buffer = GetBuffer(cell, lane);
+            if (!IsOverdue(buffer, timeout)) return [];
+            List<RabbitLease> removed = [.. buffer.Waiting];
+            buffer.Waiting.Clear();
+            buffer.HasReturned = true;
+            return removed;
+        }
+    }
+
+    /// <summary>Puts tickets that could not be returned back at the front of their buffer.</summary>
+    public void Restore(IReadOnlyList<RabbitLease> leases)
+    {
+        lock (_lock)
+        {
+            // The broker has already requeued the deliveries of a lost subscription.
+            foreach (var lease in leases.Where(lease => !lease.Subscription.Lost.IsCompleted).Reverse())
+                GetBuffer(lease.Ticket.Cell, lease.Ticket.Lane).Waiting.AddFirst(lease);
+            OpenWindows();
+            Wake();
+        }
+    }
+
+    private bool IsOverdue(LaneBuffer buffer, TimeSpan timeout) =>
+        buffer.Waiting.First?.Value is { } oldest && time.GetElapsedTime(oldest.ArrivedAt) >= timeout
+        && !GetLoad().CanLease(IsSlow(oldest.Ticket.Lane));
+
+    private LaneBuffer GetBuffer(int cell, Lane lane) => _buffers[(int)lane][cell];
+
+    private bool IsSlow(Lane lane) => keepsPlace && lane.IsSlow();
+
+    private WorkerLoad GetLoad()
+    {
+        var (slowHeld, fast, slow) = (0, 0, 0);
+        for (var lane = 0; lane < _buffers.Length; lane++)
+        {
+            var buffered = _buffers[lane].Sum(buffer => buffer.Waiting.Count);
+            if (IsSlow((Lane)lane)) (slowHeld, slow) = (slowHeld + _held[lane], slow + buffered);
+            else fast += buffered;
+        }
+        return new WorkerLoad(credit.Tickets, _held.Sum(), slowHeld, fast, slow);
+    }
+
+    private void OpenWindows()
+    {
+        var load = GetLoad();
+        var isLight = load.GetFreeSlots(isSlow: false) > _lightLoadSlots;
+        for (var index = 0; index < _buffers.Length; index++)
+        {
+            var lane = (Lane)index;
+            var free = isLight || !IsBalanced(lane) ? int.MaxValue : load.GetFreeSlots(IsSlow(lane));
+            foreach (var buffer in _buffers[index])
+            {
+                if (buffer.Subscription?.OpenWindow(buffer.GetWindowSize(free)) == true) ExpectDelivery(lane);
+            }
+        }
+    }
+
+    private void ExpectDelivery(Lane lane)
+    {
+        if (lane == Lane.Interactive) (_lastSettledAtLimit, _isDeliveryExpected) = (time.GetTimestamp(), true);
+    }
+
     private RabbitLease Take(int lane)
     {
         var cell = FindNonEmptyCell(lane);
-        var shelf = _waiting[lane, cell];
-        var lease = shelf.First!.Value;
-        shelf.RemoveFirst();
+        var waiting = _buffers[lane][cell].Waiting;
+        var lease = waiting.First!.Value;
+        waiting.RemoveFirst();
         _nextCell[lane] = cell + 1;
         _held[lane]++;
+        OpenWindows();
         return lease;
     }
 
@@ -151,7 +255,7 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
         for (var step = 0; step < cells; step++)
         {
             var cell = (_nextCell[lane] + step) % cells;
-            if (_waiting[lane, cell].Count > 0) return cell;
+            if (_buffers[lane][cell].Waiting.Count > 0) return cell;
         }
         return -1;
     }
@@ -161,15 +265,5 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, TimeProvider t
         var waiting = _wake;
         _wake = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         waiting.TrySetResult();
-    }
-
-    private static LinkedList<RabbitLease>[,] CreateBuffers(int cells)
-    {
-        var shelves = new LinkedList<RabbitLease>[Lanes.All.Count, cells];
-        for (var lane = 0; lane < Lanes.All.Count; lane++)
-        {
-            for (var cell = 0; cell < cells; cell++) shelves[lane, cell] = [];
-        }
-        return shelves;
     }
 }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Millrace.Core.Tickets;
+using Millrace.Queue.Rabbit.Health;
 using Millrace.Queue.Rabbit.Links;
 
 namespace Millrace.Queue.Rabbit.Leases;
@@ -10,39 +11,38 @@ namespace Millrace.Queue.Rabbit.Leases;
 /// </summary>
 internal sealed class LeaseStream
 {
-    private readonly RabbitQueueOptions _options;
+    private readonly IReadOnlyList<Lane> _lanes;
     private readonly LeaseCredit _credit;
     private readonly bool _reservesSlot;
     private readonly TicketReader _reader;
+    private readonly TicketReturner _returner;
+    private readonly IReadOnlyList<CellMonitor> _cells;
     private readonly QueueMetrics _metrics;
     private readonly TimeProvider _time;
-    private readonly int _offset;
-    private readonly Func<int, Lane, LaneMonitor> _getMonitor;
     private readonly LeaseDispatcher _dispatcher;
     private readonly LaneConsumer[] _consumers;
 
     public LeaseStream(
         RabbitBroker broker, RabbitQueueOptions options, IReadOnlyList<Lane> lanes, LeaseCredit credit,
-        TicketReader reader, OpenSubscriptions open, Func<int, Lane, LaneMonitor> pulse, QueueMetrics metrics,
-        int offset, TimeProvider time, ILogger logger)
+        TicketReader reader, TicketReturner returner, OpenSubscriptions open, IReadOnlyList<CellMonitor> cells,
+        QueueMetrics metrics, int offset, TimeProvider time, ILogger logger)
     {
-        _options = options;
+        _lanes = lanes;
         _credit = credit;
         _reservesSlot = lanes.Contains(Lane.Interactive);
         _reader = reader;
+        _returner = returner;
+        _cells = cells;
         _time = time;
         _metrics = metrics;
-        _offset = offset;
-        _getMonitor = pulse;
-        _dispatcher = new LeaseDispatcher(options.Cells, _reservesSlot, time);
+        _dispatcher = new LeaseDispatcher(options.Cells, _reservesSlot, credit, time);
         _consumers =
         [
             .. from cell in Enumerable.Range(0, options.Cells)
                from lane in lanes
                select new LaneConsumer(
                    broker.Topology.GetQueueName(cell, lane), RabbitTopology.GetPreferredNode(cell, lane) + offset,
-                   broker, options,
-                   _dispatcher, open, () => GetPrefetchCount(cell, lane), pulse(cell, lane),
+                   broker, options, _dispatcher, open, () => GetPrefetchCount(lane), cells[cell].GetLaneMonitor(lane),
                    (subscription, delivery) => OnDeliveryAsync(cell, lane, subscription, delivery), time, logger),
         ];
     }
@@ -51,15 +51,14 @@ internal sealed class LeaseStream
     public async IAsyncEnumerable<RabbitLease> RunAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var watching = _credit.Watch(_dispatcher.NotifyChanged);
-        var consuming = Task.WhenAll(
-            _consumers.Select(consumer => consumer.RunAsync(stop.Token)));
+        using var watching = _credit.Watch(_dispatcher.OnCreditChanged);
+        var consuming = ConsumeAsync(stop.Token);
         try
         {
             while (!cancellationToken.IsCancellationRequested)
             {
                 var wake = _dispatcher.WaitForChangeAsync();
-                if (_dispatcher.TryTake(_credit.Tickets) is { } lease) yield return lease;
+                if (_dispatcher.TryTake() is { } lease) yield return lease;
                 else await await Task.WhenAny(wake, consuming);
             }
         }
@@ -70,18 +69,24 @@ internal sealed class LeaseStream
         }
     }
 
-    // Slow lanes cannot use the slot reserved for interactive work, so they prefetch one message fewer.
-    private ushort GetPrefetchCount(int cell, Lane lane)
+    private async Task ConsumeAsync(CancellationToken cancellationToken)
     {
-        var credit = _reservesSlot && lane.IsSlow() ? Math.Max(1, _credit.Tickets - 1) : _credit.Tickets;
-        Span<bool> isBusy = stackalloc bool[_options.Cells];
-        for (var i = 0; i < isBusy.Length; i++) isBusy[i] = _getMonitor(i, lane).HasRecentBacklog;
-        return PrefetchAllocator.GetPrefetchCount(credit, isBusy, cell, _offset);
+        Lane[] balanced = [.. _lanes.Where(LeaseDispatcher.IsBalanced)];
+        await Task.WhenAll(
+        [
+            .. _consumers.Select(consumer => consumer.RunAsync(cancellationToken)),
+            .. _cells.Select(cell => _returner.RunAsync(cell, balanced, _dispatcher, cancellationToken)),
+        ]);
+        foreach (var unleased in _dispatcher.Remove(_ => true)) await unleased.RequeueUnleasedAsync();
     }
+
+    // Any one queue can fill the worker. Slow lanes cannot use the slot reserved for interactive work.
+    private ushort GetPrefetchCount(Lane lane) => (ushort)Math.Min(
+        ushort.MaxValue, _reservesSlot && lane.IsSlow() ? LaneScheduler.GetSlowSlotLimit(_credit.Peak) : _credit.Peak);
 
     private async Task OnDeliveryAsync(int cell, Lane lane, LaneSubscription subscription, LaneDelivery delivery)
     {
         if (await _reader.ReadAsync(cell, lane, subscription, delivery) is not { } ticket) return;
-        _dispatcher.Add(cell, new RabbitLease(subscription, delivery, ticket, _dispatcher, _metrics, _time));
+        _dispatcher.Add(new RabbitLease(subscription, delivery, ticket, _dispatcher, _metrics, _time));
     }
 }

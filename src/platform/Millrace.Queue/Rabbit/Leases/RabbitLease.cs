@@ -10,7 +10,6 @@ internal sealed class RabbitLease(
     // The broker closes a channel if a delivery stays unacknowledged for 30 minutes (consumer_timeout).
     private static readonly TimeSpan RequeueDelayMax = TimeSpan.FromMinutes(10);
 
-    // Only the delivery tag is retained, because the client library owns the body buffer.
     private readonly ulong _deliveryTag = delivery.Number;
     private int _isSettled;
 
@@ -20,9 +19,18 @@ internal sealed class RabbitLease(
 
     internal LaneSubscription Subscription { get; } = subscription;
 
+    /// <summary>A copy of the message body, because the client library reuses its buffer.</summary>
+    internal ReadOnlyMemory<byte> Body { get; } = delivery.Body.ToArray();
+
+    /// <summary>The <see cref="TimeProvider"/> timestamp of the delivery.</summary>
+    internal long ArrivedAt { get; } = time.GetTimestamp();
+
     public async ValueTask<bool> CompleteAsync()
     {
-        if (!TrySettle() || !await Subscription.AckAsync(_deliveryTag)) return false;
+        if (!TrySettle()) return false;
+        var acknowledging = Subscription.AckLaterAsync(_deliveryTag);
+        dispatcher.OnLeaseSettled(Ticket.Lane, opensWindow: false);
+        if (!await acknowledging) return false;
         metrics.RecordCompleted(Ticket.Lane);
         return true;
     }
@@ -30,6 +38,7 @@ internal sealed class RabbitLease(
     public async ValueTask ReleaseAsync(TimeSpan delay)
     {
         if (!TrySettle()) return;
+        dispatcher.OnLeaseSettled(Ticket.Lane, opensWindow: Subscription.IsFull);
         metrics.RecordReleased(Ticket.Lane);
         if (delay > TimeSpan.Zero)
             dispatcher.TrackDelayedRelease(RequeueAfterDelayAsync(delay < RequeueDelayMax ? delay : RequeueDelayMax));
@@ -39,12 +48,10 @@ internal sealed class RabbitLease(
     /// <summary>Requeues a prefetched delivery that was never leased to the worker.</summary>
     internal ValueTask<bool> RequeueUnleasedAsync() => Subscription.RequeueAsync(_deliveryTag);
 
-    private bool TrySettle()
-    {
-        if (Interlocked.Exchange(ref _isSettled, 1) != 0) return false;
-        dispatcher.OnLeaseSettled(Ticket.Lane, Subscription.IsFull);
-        return true;
-    }
+    /// <summary>Acknowledges a prefetched delivery whose ticket has been published again.</summary>
+    internal ValueTask<bool> AckUnleasedAsync() => Subscription.AckLaterAsync(_deliveryTag);
+
+    private bool TrySettle() => Interlocked.Exchange(ref _isSettled, 1) == 0;
 
     private async Task RequeueAfterDelayAsync(TimeSpan delay)
     {

@@ -14,8 +14,8 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
     private long _depth;
     private long _seen;
     private long _waitsSince;
-    private long _waited;
     private long _waitTicks;
+    private long _consumers;
 
     /// <summary>The number of ready messages at the last poll.</summary>
     public long Depth
@@ -27,19 +27,15 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
             Interlocked.Exchange(ref _depth, value);
             if (value > 0) Interlocked.CompareExchange(ref _waitsSince, now, 0);
             else Interlocked.Exchange(ref _waitsSince, 0);
-            if (value > 0) Interlocked.Exchange(ref _waited, now);
             Interlocked.Exchange(ref _seen, now);
         }
     }
 
-    /// <summary>Whether the queue had ready messages within the last 5 seconds.</summary>
-    public bool HasRecentBacklog
+    /// <summary>The number of consumers at the last poll.</summary>
+    public long Consumers
     {
-        get
-        {
-            var waited = Interlocked.Read(ref _waited);
-            return waited != 0 && time.GetElapsedTime(waited) < RecentWindow;
-        }
+        get => Interlocked.Read(ref _consumers);
+        set => Interlocked.Exchange(ref _consumers, value);
     }
 
     /// <summary>

@@ -31,6 +31,9 @@ internal enum PublishOutcome
 /// <summary>A message being published, together with the state shared by all its attempts.</summary>
 internal sealed class Publication(string queue, int home, string id, ReadOnlyMemory<byte> body)
 {
+    /// <summary>The header that contains <see cref="EarlierDeliveries"/>.</summary>
+    public const string DeliveriesHeader = "x-millrace-deliveries";
+
     private volatile bool _isOver;
     private volatile PublishAttempt? _stored;
     private PublishAttempt? _current;
@@ -54,6 +57,9 @@ internal sealed class Publication(string queue, int home, string id, ReadOnlyMem
     /// <summary>The reason for dead-lettering the message, or null for a normal message.</summary>
     public string? Reason { get; init; }
 
+    /// <summary>For a copy of a returned ticket, the deliveries that already count toward the delivery limit.</summary>
+    public int EarlierDeliveries { get; init; }
+
     /// <summary>The number of attempts so far.</summary>
     public int AttemptCount { get; private set; }
 
@@ -65,6 +71,7 @@ internal sealed class Publication(string queue, int home, string id, ReadOnlyMem
     {
         var headers = new Dictionary<string, object?>();
         if (Reason is not null) headers["x-millrace-reason"] = Reason;
+        if (EarlierDeliveries > 0) headers[DeliveriesHeader] = EarlierDeliveries;
         return new BasicProperties { Persistent = true, MessageId = Id, Headers = headers };
     }
 

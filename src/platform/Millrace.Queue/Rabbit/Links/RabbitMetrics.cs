@@ -12,6 +12,8 @@ public sealed class RabbitMetrics
     private readonly Counter<long> _republished;
     private readonly Counter<long> _connects;
     private readonly Counter<long> _parked;
+    private readonly Counter<long> _subscriptions;
+    private readonly Counter<long> _returned;
 
     public RabbitMetrics(IMeterFactory factory, IOptions<RabbitQueueOptions> options)
     {
@@ -29,6 +31,14 @@ public sealed class RabbitMetrics
         _parked = _meter.CreateCounter<long>(
             "millrace.queue.rabbit.parked", "{message}",
             "Number of invalid or repeatedly redelivered messages moved to the dead-letter queue.")
+            .InitializeToZero();
+        _subscriptions = _meter.CreateCounter<long>(
+            "millrace.queue.rabbit.subscriptions", "{subscription}",
+            "Number of consumers started, each on a new channel.")
+            .InitializeToZero();
+        _returned = _meter.CreateCounter<long>(
+            "millrace.queue.rabbit.returned", "{ticket}",
+            "Number of prefetched tickets that a busy worker returned to the queue for other workers.")
             .InitializeToZero();
     }
 
@@ -52,4 +62,8 @@ public sealed class RabbitMetrics
             "Whether this process has fallen behind in reading the shared log of decoder crashes (1) or not (0).");
 
     internal void RecordDeadLetter() => _parked.Add(1);
+
+    internal void RecordSubscription() => _subscriptions.Add(1);
+
+    internal void RecordReturn() => _returned.Add(1);
 }

@@ -1,0 +1,147 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Millrace.Contracts;
+using Millrace.Contracts.Tickets;
+using Millrace.Core.Tickets;
+using Millrace.Queue.Rabbit;
+
+namespace Millrace.Queue.Tests.Rabbit;
+
+/// <summary>Tests that consumers stay subscribed, and that tickets reach the workers that have free slots.</summary>
+[Collection(nameof(RabbitTests))]
+public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
+{
+    private const string Subscriptions = "millrace.queue.rabbit.subscriptions";
+    private const string Returned = "millrace.queue.rabbit.returned";
+
+    private readonly MeterListener _listener = new();
+    private readonly ConcurrentDictionary<string, long> _counts = new();
+    private readonly List<(Consumer Consumer, Task Running)> _workers = [];
+    private RabbitStore _store = null!;
+    private RabbitJobQueue _edge = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        _store = new RabbitStore(await shared.ClusterAsync());
+        _store.Options = _store.Options with { Cells = 2, SilenceMax = TimeSpan.FromHours(1) };
+        _listener.InstrumentPublished = (instrument, listener) =>
+        {
+            if (instrument.Meter.Scope == _store.Meters) listener.EnableMeasurementEvents(instrument);
+        };
+        _listener.SetMeasurementEventCallback<long>(
+            (instrument, value, _, _) => _counts.AddOrUpdate(instrument.Name, value, (_, sum) => sum + value));
+        _listener.Start();
+        _edge = _store.Queue();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var (consumer, running) in _workers)
+        {
+            await consumer.StopAsync();
+            await running;
+            await consumer.DisposeAsync();
+        }
+        await _store.DisposeAsync();
+        _listener.Dispose();
+    }
+
+    [Fact]
+    public async Task Lease_WithBurstsInOneCellAndChangingCredit_FillsWorkerWithoutResubscribing()
+    {
+        var (worker, held) = await StartWorkerAsync(credit: 100);
+
+        for (var burst = 0; burst < 4; burst++)
+        {
+            worker.Credit.Tickets = 100 - burst;
+            await EnqueueAsync(first: burst * 100, count: 100 - burst, cell: burst % 2);
+            await Deadline.Until(() => held.Count == worker.Credit.Tickets, "every slot is in use");
+            while (held.TryDequeue(out var lease)) Assert.True(await lease.CompleteAsync());
+        }
+
+        Assert.Equal(6, _counts[Subscriptions]);
+    }
+
+    [Theory]
+    [InlineData(Lane.Interactive)]
+    [InlineData(Lane.Bulk)]
+    public async Task Lease_WhenBusyWorkerPrefetchedTickets_MovesThemToIdleWorkerAsFirstDeliveries(Lane lane)
+    {
+        var (_, busy) = await StartWorkerAsync(credit: 8);
+        await EnqueueAsync(first: 0, count: 8, cell: 0);
+        await Deadline.Until(() => busy.Count == 8, "the first worker is busy");
+        var (_, idle) = await StartWorkerAsync(credit: 40);
+
+        await EnqueueAsync(first: 100, count: 30, cell: 1, lane);
+
+        await Deadline.Until(() => idle.Count == 30, "the idle worker has all new tickets");
+        Assert.Equal(Enumerable.Range(100, 30), idle.Select(lease => lease.Ticket.Number()).Order());
+        Assert.All(idle, lease => Assert.Equal(1, lease.Deliveries));
+        Assert.Equal(12, _counts[Subscriptions]);
+        await Deadline.Until(() => _counts.GetValueOrDefault(Returned) > 0, "the returns are counted");
+        // Each returned ticket narrows the busy worker's window, so tickets do not circulate.
+        Assert.InRange(_counts[Returned], 1, 8);
+    }
+
+    [Fact]
+    public async Task Lease_WhenRedeliveredTicketIsReturned_KeepsItsDeliveryCount()
+    {
+        var (worker, busy) = await StartWorkerAsync(credit: 2);
+        await EnqueueAsync(first: 0, count: 2, cell: 0);
+        await Deadline.Until(() => busy.Count == 2, "the first worker is busy");
+        worker.Credit.Tickets = 1;
+        await busy.First().ReleaseAsync(TimeSpan.Zero);
+        await EnqueueAsync(first: 2, count: 1, cell: 0);
+        await Deadline.Until(() => GetDepth(cell: 0) == 1, "the released ticket is in the worker's buffer");
+
+        var (_, idle) = await StartWorkerAsync(credit: 4);
+
+        await Deadline.Until(() => idle.Count == 2, "the idle worker has both tickets");
+        Assert.Equal([2, 1], idle.OrderBy(lease => lease.Ticket.Number()).Select(lease => lease.Deliveries));
+    }
+
+    [Fact]
+    public async Task Complete_WhileWorkerIsSaturated_LeavesBacklogInBrokerAndRedeliversNothingAfterStop()
+    {
+        var (worker, held) = await StartWorkerAsync(credit: 20);
+        worker.Credit.Tickets = 2;
+        await EnqueueAsync(first: 0, count: 60, cell: 0);
+
+        for (var completed = 0; completed < 30; completed++)
+        {
+            await Deadline.Until(() => held.Count == 2, "both slots are in use");
+            Assert.True(held.TryDequeue(out var lease) && await lease.CompleteAsync());
+        }
+
+        // 30 tickets are complete, two are leased, and one is buffered.
+        await Deadline.Until(() => held.Count == 2 && GetDepth(cell: 0) == 27, "the other tickets are in the broker");
+        await worker.StopAsync();
+        await _workers[0].Running;
+        foreach (var lease in held) Assert.True(await lease.CompleteAsync());
+        await Deadline.Until(() => GetDepth(cell: 0) == 28, "only the buffered ticket is requeued");
+        await Deadline.UntilAsync(async () => await CountMessagesAsync(cell: 0) == "28", "the rest is acknowledged");
+    }
+
+    private long GetDepth(int cell) => _edge.Health[cell].Lanes[(int)Lane.Interactive].Depth;
+
+    // Counts both ready and unacknowledged messages, which AMQP does not report.
+    private async Task<string> CountMessagesAsync(int cell) => (await _store.Cluster.Nodes[0].EvaluateAsync(
+        $"element(2, element(2, ra:leader_query({{'%2F_{_store.Options.QueuePrefix}.{cell}.interactive', node()}}, "
+        + "fun rabbit_fifo:query_messages_total/1)))")).Trim();
+
+    private async Task<(Consumer Worker, ConcurrentQueue<ILease> Held)> StartWorkerAsync(int credit)
+    {
+        var (consumer, held) = (new Consumer(_store.Queue(), credit), new ConcurrentQueue<ILease>());
+        _workers.Add((consumer, consumer.HoldAllAsync(held.Enqueue)));
+        await Deadline.Until(
+            () => _counts.GetValueOrDefault(Subscriptions) >= _workers.Count * 6, "the worker has subscribed");
+        return (consumer, held);
+    }
+
+    private async Task EnqueueAsync(int first, int count, int cell, Lane lane = Lane.Interactive)
+    {
+        var outcomes = await Task.WhenAll(Enumerable.Range(first, count).Select(number => _edge.EnqueueAsync(
+            NumberedTicket.Create(number, lane) with { Cell = cell }, CancellationToken.None))).Within();
+        Assert.All(outcomes, outcome => Assert.Equal(EnqueueOutcome.Stored, outcome));
+    }
+}
