@@ -57,7 +57,7 @@ internal sealed class WorkerHost(Region region, int number)
         var slowness = region.Line.Hits(0.1) ? 4 : 1;
         var kernels = new SimKernels(process, region.Faults, region.Images, region.Poison, slowness);
 
-        var places = new KernelSlots(Pool, paces, metrics, new SimLog<KernelSlots>(process));
+        var places = new KernelSlots(Pool, paces, metrics, time, new SimLog<KernelSlots>(process));
         var health = new LeaseHealth(pool, queue, leases, time);
         var pending = new PendingStrikes(ledger, jitter, leases, time, new SimLog<PendingStrikes>(process));
         var witness = new PoisonDetector(

@@ -21,11 +21,7 @@ public sealed class KernelSlotsTests : IDisposable
     private readonly FakeTimeProvider _time = new();
     private readonly KernelSlots _slots;
 
-    public KernelSlotsTests() => _slots = new KernelSlots(
-        Options.Create(new KernelPoolOptions { Kernels = Kernels, QuarantineQueueMax = 0 }),
-        new EdgePaces(),
-        new LeaseMetrics(_services.GetRequiredService<IMeterFactory>(), new ResponseCounters(_time)),
-        NullLogger<KernelSlots>.Instance);
+    public KernelSlotsTests() => _slots = CreateSlots(Kernels);
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -110,6 +106,36 @@ public sealed class KernelSlotsTests : IDisposable
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(Doubles.WaitTimeout, Cancel));
     }
+
+    [Theory]
+    [InlineData(100, 20, 140, 151)]
+    [InlineData(100, 100, 109, 111)]
+    [InlineData(100, 5_000, 101, 101)]
+    [InlineData(3, 1, 4, 4)]
+    public void Credit_AtSteadyRate_CoversTheFetchTime(int kernels, double conversionMs, int least, int most)
+    {
+        var slots = CreateSlots(kernels);
+
+        for (var conversion = 0; conversion < 5_000; conversion++)
+        {
+            _time.Advance(TimeSpan.FromMilliseconds(conversionMs / kernels));
+            using var slot = new KernelSlot(slots, Lane.Interactive, Cancel);
+            slot.ReleaseSlots();
+        }
+
+        Assert.InRange(slots.Credit.Tickets, least, most);
+        Assert.Equal(2 * (kernels + 1), slots.Credit.Peak);
+        _time.Advance(TimeSpan.FromSeconds(1));
+        slots.Refresh();
+        Assert.Equal(kernels + 1, slots.Credit.Tickets);
+    }
+
+    private KernelSlots CreateSlots(int kernels) => new(
+        Options.Create(new KernelPoolOptions { Kernels = kernels, QuarantineQueueMax = 0 }),
+        new EdgePaces(),
+        new LeaseMetrics(_services.GetRequiredService<IMeterFactory>(), new ResponseCounters(_time)),
+        _time,
+        NullLogger<KernelSlots>.Instance);
 
     private KernelSlot CreateSlot() => new(_slots, Lane.Interactive, Cancel);
 }

@@ -21,6 +21,14 @@ public sealed class KernelPoolOptionsTests
     public void LargeResultsMax_FitsTotalMemory(int total, int places) => Assert.Equal(
         places, new KernelPoolOptions { Kernels = 8, TotalMemoryBytesMax = total * GiB }.LargeResultsMax);
 
+    [Theory]
+    [InlineData(3, 4, 1)]
+    [InlineData(100, 4, 4)]
+    [InlineData(100, 102, 12)]
+    public void ConcurrentReplacements_GrowsWithPoolUpToStartLimit(int kernels, int starts, int expected) =>
+        Assert.Equal(
+            expected, new KernelPoolOptions { Kernels = kernels, ConcurrentStarts = starts }.ConcurrentReplacements);
+
     [Fact]
     public void MemoryLimit_OnSmallMachine_IsCappedAtTotalMemory()
     {

@@ -31,7 +31,7 @@ internal sealed partial class JobHandler(
 
     // The limiter reserves one slot for fast work, which jobs cannot use. One slot is added so that HeldMax jobs can
     // run.
-    private readonly LaneLimiter _held = new(options.Value.HeldMax + 1);
+    private readonly LaneLimiter _held = new(options.Value.GetHeldMax(places.KernelCount) + 1);
 
     /// <summary>Processes a lease and returns how it should end.</summary>
     /// <param name="lease">A lease from the bulk lane.</param>

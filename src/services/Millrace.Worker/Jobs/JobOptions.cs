@@ -19,9 +19,9 @@ public sealed record JobOptions
     /// Maximum number of jobs that this worker processes concurrently. The value should exceed the number of kernels,
     /// because jobs also wait for the object store (about 25 ms per write on a busy disk). Each job holds its source
     /// image in memory, so memory use can reach this value times <c>Limits:BytesMax</c>. Range: 1 to 1,000. Default: 8
-    /// per processor.
+    /// per processor or 2 per kernel, whichever is more.
     /// </summary>
-    [Range(1, 1_000)] public int HeldMax { get; init; } = 8 * Environment.ProcessorCount;
+    [Range(1, 1_000)] public int? HeldMax { get; init; }
 
     /// <summary>
     /// Maximum time that a worker may hold a job, including waits for kernels and the object store. After this time,
@@ -54,4 +54,7 @@ public sealed record JobOptions
     /// <summary>Timeout for enqueueing a ticket. Range: 100 ms to 1 minute. Default: 10 seconds.</summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:01:00")]
     public TimeSpan EnqueueTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>Returns <see cref="HeldMax"/>, or its default for a worker with the given number of kernels.</summary>
+    internal int GetHeldMax(int kernels) => HeldMax ?? Math.Max(8 * Environment.ProcessorCount, 2 * kernels);
 }

@@ -8,9 +8,10 @@ namespace Millrace.Worker.Leases;
 
 /// <summary>
 /// Manages the worker's conversion slots and computes its credit, which is the number of tickets that the worker may
-/// lease at a time. The credit is one ticket per kernel, plus one whose source image is fetched in advance. It is
-/// reduced while edges report the worker as slow. Up to a limit, leases that are waiting in quarantine or delivering
-/// their result are not counted, so that they do not leave kernels idle. Thread-safe.
+/// lease at a time. The credit is one ticket per kernel, plus those whose source images are fetched in advance (see
+/// <see cref="FetchAhead"/>). It is reduced while edges report the worker as slow. Up to a limit, leases that are
+/// waiting in quarantine or delivering their result are not counted, so that they do not leave kernels idle.
+/// Thread-safe.
 /// </summary>
 internal sealed partial class KernelSlots
 {
@@ -25,31 +26,36 @@ internal sealed partial class KernelSlots
     private readonly Lock _lock = new();
     private readonly EdgePaces _paces;
     private readonly ILogger _logger;
-    private readonly int _full;
+    private readonly FetchAhead _ahead;
     private readonly int _excludedLeasesMax;
     private int _excludedLeases;
     private bool _isSlow;
 
     public KernelSlots(
-        IOptions<KernelPoolOptions> pool, EdgePaces paces, LeaseMetrics metrics, ILogger<KernelSlots> logger)
+        IOptions<KernelPoolOptions> pool, EdgePaces paces, LeaseMetrics metrics, TimeProvider time,
+        ILogger<KernelSlots> logger)
     {
         _paces = paces;
         _logger = logger;
-        _full = pool.Value.Kernels + 1;
-        Bytes = new LaneLimiter(_full);
-        Kernels = new LaneLimiter(pool.Value.Kernels);
+        KernelCount = pool.Value.Kernels;
+        _ahead = new FetchAhead(KernelCount, time);
+        Bytes = new LaneLimiter(KernelCount + _ahead.Max);
+        Kernels = new LaneLimiter(KernelCount);
         Quarantine = new QueueLimiter(pool.Value.QuarantineKernels, pool.Value.QuarantineQueueMax);
-        _excludedLeasesMax = _full + Quarantine.Capacity;
-        Credit = new LeaseCredit(_full);
+        _excludedLeasesMax = KernelCount + 1 + Quarantine.Capacity;
+        Credit = new LeaseCredit(KernelCount + 1, peak: 2 * (KernelCount + 1));
         metrics.Observe(() => Credit.Tickets, () => paces.Slowest, () => Quarantine.InUse);
     }
+
+    /// <summary>The number of regular kernels.</summary>
+    public int KernelCount { get; }
 
     /// <summary>The number of tickets that the queue lets this worker lease at a time.</summary>
     public LeaseCredit Credit { get; }
 
     /// <summary>
-    /// Limits the source images held in memory to one more than the number of kernels, so that the next image is ready
-    /// when a kernel becomes free.
+    /// Limits the source images held in memory to one per kernel plus those fetched in advance, so that the next image
+    /// is ready when a kernel becomes free.
     /// </summary>
     internal LaneLimiter Bytes { get; }
 
@@ -69,6 +75,12 @@ internal sealed partial class KernelSlots
     /// <summary>Reverses <see cref="ExcludeLease"/> when the lease ends or needs a regular kernel again.</summary>
     public void EndExclusion() => UpdateCredit(-1);
 
+    /// <summary>Records that a conversion has finished, which determines how many images are fetched ahead.</summary>
+    public void RecordConversion()
+    {
+        lock (_lock) _ahead.RecordConversion();
+    }
+
     /// <summary>Recomputes the worker's lease limit from the speeds that edges last reported.</summary>
     public void Refresh() => UpdateCredit(0);
 
@@ -82,7 +94,7 @@ internal sealed partial class KernelSlots
             _excludedLeases += elsewhere;
             var pace = _paces.Slowest;
             var isSlow = IsSlow(_isSlow, pace);
-            var own = isSlow ? Math.Max(1, (int)(_full / pace)) : _full;
+            var own = isSlow ? Math.Max(1, (int)((KernelCount + 1) / pace)) : KernelCount + _ahead.Count;
             if (isSlow != _isSlow) LogSlownessChange(isSlow, pace, own);
             _isSlow = isSlow;
             var tickets = own + Math.Min(_excludedLeases, _excludedLeasesMax);
@@ -175,6 +187,7 @@ internal sealed class KernelSlot(
     /// <summary>Releases the slots because the image no longer needs any kernel.</summary>
     public void ReleaseSlots()
     {
+        all.RecordConversion();
         ReleaseRegularSlot();
         _ = EndQuarantineAsync();
     }

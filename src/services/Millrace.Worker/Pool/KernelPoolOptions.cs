@@ -160,6 +160,18 @@ public sealed record KernelPoolOptions
     internal int LargeResultsMax =>
         (int)Math.Clamp(TotalMemoryBytesMax / GetKernelLimits(isLarge: true).MemoryBytes, 1, Kernels);
 
+    /// <summary>
+    /// The number of kernels that are started concurrently at startup. More would only compete for the processors, and
+    /// could exceed <see cref="StartTimeout"/> together.
+    /// </summary>
+    internal int ConcurrentStarts { get; init; } = Environment.ProcessorCount + 2;
+
+    /// <summary>
+    /// The number of kernels that are replaced concurrently: one for every eight kernels, so that a large pool recovers
+    /// from crashes as quickly as a small one.
+    /// </summary>
+    internal int ConcurrentReplacements => Math.Clamp(Kernels / 8, 1, ConcurrentStarts);
+
     /// <summary>The memory cgroup that the kernels share with this process.</summary>
     internal MemoryCgroup Group { get; init; } = MemoryCgroup.Current;
 

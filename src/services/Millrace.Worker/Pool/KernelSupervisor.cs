@@ -8,8 +8,8 @@ using Millrace.Worker.Kernels;
 namespace Millrace.Worker.Pool;
 
 /// <summary>
-/// Maintains the configured number of warm kernels. One loop reaps and replaces kernels, and another enforces the
-/// resource limits of busy kernels. Both loops end when the supervisor is disposed.
+/// Maintains the configured number of warm kernels. Some loops reap and replace kernels, and another enforces the
+/// resource limits of busy kernels. All loops end when the supervisor is disposed.
 /// </summary>
 internal sealed partial class KernelSupervisor(
     KernelPoolOptions options, ImageLimits limits, WorkerMetrics metrics, TimeProvider time, ILogger logger)
@@ -23,7 +23,7 @@ internal sealed partial class KernelSupervisor(
     private readonly KernelLimits _large = options.GetKernelLimits(isLarge: true);
     private readonly Channel<KernelProcess> _idle = Channel.CreateUnbounded<KernelProcess>();
 
-    // Replacements are started one at a time. Crashed kernels are reaped, counted and logged immediately, without
+    // Only a few replacements start at a time. Crashed kernels are reaped, counted and logged immediately, without
     // waiting for earlier replacements.
     private readonly Channel<(Task Terminated, bool IsOrdinary)> _pendingReplacements =
         Channel.CreateUnbounded<(Task, bool)>();
@@ -56,25 +56,31 @@ internal sealed partial class KernelSupervisor(
         return (alive.Count, alive.Sum(kernel => kernel.ResidentBytes));
     }
 
-    /// <summary>Starts all kernels concurrently.</summary>
+    /// <summary>Starts all kernels, several at a time.</summary>
     /// <exception cref="KernelStartException">
     /// A kernel failed to start. The other kernels have been stopped.
     /// </exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         _starter = new KernelStarter(KernelProgram.Find(options.KernelPath), options, limits, metrics, time, logger);
-        var count = options.Kernels + options.Spares;
-        var starts = Enumerable.Range(0, count).Select(async _ => Add(await _starter.StartAsync(cancellationToken)));
+        var limit = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = options.ConcurrentStarts,
+            CancellationToken = cancellationToken,
+        };
         try
         {
-            await Task.WhenAll(starts);
+            await Parallel.ForAsync(
+                0, options.Kernels + options.Spares, limit,
+                async (_, _) => Add(await _starter.StartAsync(cancellationToken)));
         }
         catch
         {
             await DisposeAsync();
             throw;
         }
-        _replacing = RunReplacementLoopAsync(_stop.Token);
+        _replacing = Task.WhenAll(
+            Enumerable.Range(0, options.ConcurrentReplacements).Select(_ => RunReplacementLoopAsync(_stop.Token)));
         // Use a dedicated thread, because a timer would wake three threads 50 times per second.
         _watching = Task.Factory.StartNew(
             RunWatchdog, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);

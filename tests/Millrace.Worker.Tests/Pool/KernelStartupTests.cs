@@ -1,0 +1,28 @@
+using System.Runtime.Versioning;
+using Millrace.Testing;
+using Millrace.Worker.Kernels;
+
+namespace Millrace.Worker.Tests.Pool;
+
+[SupportedOSPlatform("linux")]
+public sealed class KernelStartupTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("millrace-startup-");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    // No kernel becomes ready, so every launch is concurrent with the first.
+    [Fact]
+    public async Task Start_WithManyKernels_LaunchesOnlyAFewAtATime()
+    {
+        var (program, launches) = (Path.Combine(_folder.FullName, "kernel"), Path.Combine(_folder.FullName, "log"));
+        await File.WriteAllTextAsync(
+            program, $"#!/bin/sh\necho >>'{launches}'\nexit 1\n", TestContext.Current.CancellationToken);
+        File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        var options = TestKernel.Options(program) with { Kernels = 100, ConcurrentStarts = 2 };
+
+        await Assert.ThrowsAsync<KernelStartException>(async () => await RunningPool.StartAsync(options));
+
+        Assert.InRange(new FileInfo(launches).Length, 1, 2);
+    }
+}
