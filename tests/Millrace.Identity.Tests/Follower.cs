@@ -19,6 +19,10 @@ internal sealed class Follower : IAsyncDisposable
 
     public IdentityCache Cache => _host.Services.GetRequiredService<IdentityCache>();
 
+    public IRegionDirectory Regions => _host.Services.GetRequiredService<IRegionDirectory>();
+
+    public ErrorLog Errors => _host.Services.GetServices<ILoggerProvider>().OfType<ErrorLog>().Single();
+
     public KeyLookup Lookup => _host.Services.GetRequiredService<KeyLookup>();
 
     /// <summary>Whether the host has been asked to stop.</summary>
@@ -37,7 +41,7 @@ internal sealed class Follower : IAsyncDisposable
         builder.Configuration.AddInMemoryCollection(quick.Concat(settings)
             .GroupBy(setting => setting.Item1).ToDictionary(group => group.Key, group => (string?)group.Last().Item2));
         if (time is not null) builder.Services.AddSingleton(time);
-        builder.Logging.ClearProviders();
+        builder.Logging.ClearProviders().Services.AddSingleton<ILoggerProvider, ErrorLog>();
         builder.Services.AddSingleton<IIdentityFeed>(feed).AddIdentity(IdentityRole.Edge, seed: 1);
         var host = builder.Build();
         await host.StartAsync(TestContext.Current.CancellationToken);

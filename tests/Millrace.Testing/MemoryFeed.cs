@@ -44,6 +44,9 @@ internal sealed class MemoryFeed : IIdentityFeed
 
     public int LiveEdges { get; set; } = 1;
 
+    /// <summary>The regions that every page reports. The reader is assigned to the first region.</summary>
+    public IReadOnlyList<RegionInfo>? Regions { get; set; }
+
     /// <summary>IDs of readers that announced their shutdown while no long poll was in flight.</summary>
     public IReadOnlyList<string> Left { get; private set; } = [];
 
@@ -181,6 +184,8 @@ internal sealed class MemoryFeed : IIdentityFeed
         Head = head,
         At = TimeProvider.System.GetUtcNow(),
         LiveEdges = LiveEdges,
+        Regions = Regions,
+        ReaderRegion = Regions is [var first, ..] ? first.Name : null,
         History = History,
     };
 

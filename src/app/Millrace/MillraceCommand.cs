@@ -34,6 +34,7 @@ internal static class MillraceCommand
             TenantsCommand.Create(),
             KeysCommand.Create(),
             PlansCommand.Create(),
+            RegionsCommand.Create(),
             PoisonCommand.Create(),
             PicturesCommand.Create(),
             ConvertCommand.Create(),

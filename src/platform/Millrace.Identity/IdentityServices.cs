@@ -71,6 +71,8 @@ public static class IdentityServices
     private static IdentityReader CreateReader(IServiceProvider provider, IdentityRole role)
     {
         var id = Guid.CreateVersion7(provider.GetRequiredService<TimeProvider>().GetUtcNow()).ToString("N");
-        return new IdentityReader(id, role) { Region = provider.GetRequiredService<IRegionDirectory>().LocalName };
+        // A process that records no usage does not validate the setting, and must start with any value.
+        var region = provider.GetRequiredService<IRegionDirectory>().LocalName;
+        return new IdentityReader(id, role) { Region = RegionNames.IsValid(region) ? region : null };
     }
 }

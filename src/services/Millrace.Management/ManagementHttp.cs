@@ -39,7 +39,7 @@ public static class ManagementHttp
         services.AddSingleton<IValidateOptions<CallerOptions>, CallerSecretFiles>();
         services.AddSingleton<IValidateOptions<OidcOptions>, OidcIssuerValidator>();
         AddAuthenticators(services, seed);
-        services.AddSingleton<FeedEndpoints>();
+        services.AddSingleton<FeedEndpoints>().AddSingleton<RegionEndpoints>();
         services.AddWebDefaults<ServingOptions>(new ProblemWriter(ProblemKinds.FromStatus));
         services.AddSingleton<ManagementReadiness>();
         services.AddSingleton<ManagementApi>();
@@ -60,6 +60,7 @@ public static class ManagementHttp
         app.Use(next => context => gate.HandleAsync(context, next));
         var routes = new RouteTable(app);
         app.Services.GetRequiredService<FeedEndpoints>().Map(routes);
+        app.Services.GetRequiredService<RegionEndpoints>().Map(routes);
         app.Services.GetRequiredService<ManagementApi>().Map(routes);
         MapHealth(routes, app.Services);
         DescriptionRoutes.Map(routes);

@@ -8,7 +8,7 @@ using Millrace.Roles;
 namespace Millrace.Admin;
 
 /// <summary>
-/// Connection and output options shared by the <c>tenants</c>, <c>keys</c> and <c>plans</c> commands.
+/// Connection and output options shared by the commands that call the management API.
 /// </summary>
 internal static class AdminOptions
 {

@@ -6,7 +6,7 @@ namespace Millrace.Admin;
 /// <summary>The <c>millrace tenants</c> command.</summary>
 internal static class TenantsCommand
 {
-    private static readonly string[] Columns = ["id", "name", "state", "plan", "createdAt", "deletedAt"];
+    private static readonly string[] Columns = ["id", "name", "state", "plan", "createdAt", "deletedAt", "regions"];
 
     private static readonly Argument<string> Tenant = new("tenant")
     {
@@ -28,6 +28,16 @@ internal static class TenantsCommand
     private static readonly Option<string?> NewName = new("--name") { Description = "New display name." };
     private static readonly Option<string?> NewPlan = new("--plan") { Description = "Name of the plan to assign." };
 
+    private static readonly Option<string?> Regions = new("--regions")
+    {
+        Description = "Comma-separated names of the only regions that may serve the tenant.",
+    };
+
+    private static readonly Option<bool> AllRegions = new("--all-regions")
+    {
+        Description = "Allow every region to serve the tenant, as for a tenant created without --regions.",
+    };
+
     private static readonly Option<string?> State = new("--state")
     {
         Description = "List only tenants in this state: active, suspended or deleted.",
@@ -45,13 +55,15 @@ internal static class TenantsCommand
         list.SetAction((parsed, token) => AdminOptions.RunAsync(parsed, client => client.ListAsync(
             parsed.GetValue(State) is { } state ? "tenants?state=" + Uri.EscapeDataString(state) : "tenants",
             Columns, parsed.GetValue(Limit), token)));
-        var create = new Command("create", "Creates a tenant.") { Name, Plan };
-        create.SetAction((parsed, token) => AdminOptions.RunAsync(parsed, client => client.PostAsync(
-            "tenants", new JsonObject { ["name"] = parsed.GetValue(Name), ["plan"] = parsed.GetValue(Plan) }, token)));
-        var change = new Command("change", "Changes a tenant's name or plan.") { Tenant, NewName, NewPlan };
-        change.SetAction((parsed, token) => AdminOptions.RunAsync(parsed, client => client.PutAsync(
-            GetTenantPath(parsed), tenant => BuildUpdate(tenant, parsed.GetValue(NewName), parsed.GetValue(NewPlan)),
-            token)));
+        var create = new Command("create", "Creates a tenant.") { Name, Plan, Regions };
+        create.SetAction((parsed, token) => AdminOptions.RunAsync(
+            parsed, client => client.PostAsync("tenants", BuildCreation(parsed), token)));
+        var change = new Command("change", "Changes a tenant's name, plan or allowed regions.")
+        {
+            Tenant, NewName, NewPlan, Regions, AllRegions,
+        };
+        change.SetAction((parsed, token) => AdminOptions.RunAsync(
+            parsed, client => client.PutAsync(GetTenantPath(parsed), tenant => BuildUpdate(tenant, parsed), token)));
         return AdminOptions.AddTo(new Command("tenants", "Manages tenants (customer accounts).")
         {
             list, create, change,
@@ -83,14 +95,29 @@ internal static class TenantsCommand
     private static string GetTenantPath(ParseResult parsed) =>
         "tenants/" + Uri.EscapeDataString(parsed.GetRequiredValue(Tenant));
 
-    private static JsonObject BuildUpdate(JsonNode? tenant, string? name, string? plan)
+    private static JsonObject BuildCreation(ParseResult parsed) => AddRegions(
+        new JsonObject { ["name"] = parsed.GetValue(Name), ["plan"] = parsed.GetValue(Plan) }, parsed);
+
+    private static JsonObject BuildUpdate(JsonNode? tenant, ParseResult parsed)
     {
         var changed = new JsonObject
         {
-            ["name"] = name ?? tenant?["name"]?.GetValue<string>(),
-            ["plan"] = plan ?? tenant?["plan"]?.GetValue<string>(),
+            ["name"] = parsed.GetValue(NewName) ?? tenant?["name"]?.GetValue<string>(),
+            ["plan"] = parsed.GetValue(NewPlan) ?? tenant?["plan"]?.GetValue<string>(),
         };
         if (tenant?["overrides"] is { } overrides) changed["overrides"] = overrides.DeepClone();
+        if (!parsed.GetValue(AllRegions)) return AddRegions(changed, parsed);
+        if (parsed.GetValue(Regions) is not null)
+            throw new InvalidDataException("Specify either --regions or --all-regions, not both.");
+        changed["regions"] = new JsonArray();
         return changed;
+    }
+
+    // Empty names are sent and rejected, so that an unset shell variable does not allow every region.
+    private static JsonObject AddRegions(JsonObject body, ParseResult parsed)
+    {
+        if (parsed.GetValue(Regions)?.Split(',', StringSplitOptions.TrimEntries) is { } names)
+            body["regions"] = new JsonArray([.. names.Select(name => (JsonNode)name)]);
+        return body;
     }
 }

@@ -82,6 +82,15 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
             foreach (var finding in await RunWithTimeoutAsync(part, examine, cancellationToken)) yield return finding;
         }
         if (app.Services.GetService<IIdentityFeed>() is not { } feed) yield break;
+        var access = await RunWithTimeoutAsync(
+            "feed", token => FeedDiagnostics.RunAsync(app.Services, arguments.SecretPath, token), cancellationToken);
+        foreach (var finding in access) yield return finding;
+        await foreach (var finding in CheckFeedRevisionsAsync(feed, cancellationToken)) yield return finding;
+    }
+
+    private async IAsyncEnumerable<Finding> CheckFeedRevisionsAsync(
+        IIdentityFeed feed, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
         using var asking = new MemberDiagnostics(TimeProvider.System);
         foreach (var member in members)
         {
@@ -125,7 +134,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
             builder.Services.AddSettings<RabbitQueueOptions>();
             builder.Services.AddSingleton<RabbitDiagnostics>();
         }
-        if (arguments is { Management: not null, SecretPath: not null }) builder.Services.AddHttpIdentityFeed();
+        if (arguments is { Management: not null, FeedSecretPath: not null }) builder.Services.AddHttpIdentityFeed();
         IReadOnlyList<string> failures =
         [
             .. Settings.Validate(builder.Services),
@@ -138,7 +147,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
     {
         var settings = new Dictionary<string, string?>();
         if (arguments.Brokers is { } brokers) BrokerList.AddTo(settings, brokers);
-        if (arguments.SecretPath is { } secret) settings["Identity:Feed:SecretFile"] = secret;
+        if (arguments.FeedSecretPath is { } secret) settings["Identity:Feed:SecretFile"] = secret;
         foreach (var (index, address) in DoctorArguments.SplitList(arguments.Management).Index())
             settings[string.Create(CultureInfo.InvariantCulture, $"Identity:Feed:Addresses:{index}")] = address;
         if (arguments.Data is not { } data) return settings;
@@ -167,8 +176,6 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         foreach (var engine in EngineDiagnostics.GetChecks(services)) yield return engine;
         if (services.GetService<RabbitDiagnostics>() is { } brokers)
             yield return ("queue", token => EngineDiagnostics.CheckQueueAsync(brokers, token));
-        if (services.GetService<IIdentityFeed>() is { } feed)
-            yield return ("feed", token => CheckFeedAsync(feed, token));
     }
 
     private static async Task<IReadOnlyList<Finding>> CheckLedgerAsync(
@@ -189,20 +196,6 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         catch (UsageLedgerException exception)
         {
             return [Finding.Error("ledger", exception.Message)];
-        }
-    }
-
-    private static async Task<IReadOnlyList<Finding>> CheckFeedAsync(
-        IIdentityFeed feed, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var digest = await feed.GetDigestAsync(new("doctor", IdentityRole.Sender), cancellationToken);
-            return [Finding.Ok("feed", $"{digest.Entries} plans, tenants and keys at revision {digest.Revision}")];
-        }
-        catch (IdentityFeedException exception)
-        {
-            return [Finding.Error("feed", exception.Message)];
         }
     }
 

@@ -25,13 +25,20 @@ internal static class DoctorCommand
 
     private static readonly Option<string?> Management = new("--management")
     {
-        Description = "Comma-separated URLs of the management service. If --secret-file is given, the command also "
+        Description = "Comma-separated URLs of the management service. If a secret file is given, the command also "
             + "checks that tenants and API keys can be read from the management service.",
     };
 
     private static readonly Option<FileInfo?> SecretFile = new("--secret-file")
     {
-        Description = "File that contains the region's shared secret.",
+        Description = "File that contains the secret shared by the region's edges and workers. The command warns if "
+            + "the management service accepts this secret.",
+    };
+
+    private static readonly Option<FileInfo?> FeedSecretFile = new("--feed-secret-file")
+    {
+        Description = "File that contains the secret with which edges and webhook senders read tenants and API keys. "
+            + "Default: --secret-file.",
     };
 
     private static readonly Option<string?> Members = new("--members")
@@ -51,7 +58,7 @@ internal static class DoctorCommand
         var command = new Command(
             "doctor", "Checks stores, queues, disks, clocks, the sandbox and running processes, and reports problems.")
         {
-            SettingsFile, Data, Brokers, Management, SecretFile, Members, Urls,
+            SettingsFile, Data, Brokers, Management, SecretFile, FeedSecretFile, Members, Urls,
         };
         command.SetAction((parsed, cancellationToken) => RoleHost.GuardAsync(
             () => RunAsync(parsed, cancellationToken)));
@@ -67,6 +74,7 @@ internal static class DoctorCommand
             Brokers = parsed.GetValue(Brokers),
             Management = parsed.GetValue(Management),
             SecretPath = parsed.GetValue(SecretFile)?.FullName,
+            FeedSecretPath = (parsed.GetValue(FeedSecretFile) ?? parsed.GetValue(SecretFile))?.FullName,
             Members = parsed.GetValue(Members),
             Urls = parsed.GetValue(Urls),
         };
@@ -108,6 +116,9 @@ internal sealed record DoctorArguments
 
     /// <summary>The path of the file that contains the region's shared secret.</summary>
     public string? SecretPath { get; init; }
+
+    /// <summary>The path of the file that contains the secret for the identity feed.</summary>
+    public string? FeedSecretPath { get; init; }
 
     /// <summary>The URLs of running processes, separated by commas.</summary>
     public string? Members { get; init; }

@@ -12,6 +12,12 @@ internal sealed class FollowerOptions
             + "--open is given.",
     };
 
+    private readonly Option<FileInfo?> _feedSecretFile = new("--feed-secret-file")
+    {
+        Description = "File that contains the secret for reading tenants and API keys from the management service, "
+            + "such as the region's feed credential. Workers must not have this secret. Default: --secret-file.",
+    };
+
     private readonly Option<DirectoryInfo?> _folder = new("--identity")
     {
         Description = "Directory for this process's snapshot of tenants and API keys. The directory is created if it "
@@ -22,6 +28,7 @@ internal sealed class FollowerOptions
     public void AddTo(Command command)
     {
         command.Add(_management);
+        command.Add(_feedSecretFile);
         command.Add(_folder);
     }
 
@@ -29,7 +36,8 @@ internal sealed class FollowerOptions
     /// <param name="secretFile">The file with the region's shared secret, or null if none was given.</param>
     public void Write(Dictionary<string, string?> settings, ParseResult parsed, FileInfo? secretFile)
     {
-        if (secretFile is not null) settings["Identity:Feed:SecretFile"] = secretFile.FullName;
+        if ((parsed.GetValue(_feedSecretFile) ?? secretFile) is { } secret)
+            settings["Identity:Feed:SecretFile"] = secret.FullName;
         if (parsed.GetValue(_folder) is { } folder) settings["Identity:Folder"] = folder.FullName;
         var addresses = parsed.GetValue(_management)?.Split(
             ',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];

@@ -35,8 +35,9 @@ internal static class ManageCommand
 
     private static readonly Option<FileInfo?> SecretFile = new("--secret-file")
     {
-        Description = "File that contains the region's shared secret, which edges and webhook senders use to read "
-            + "tenants and API keys from this service. Without this option, their requests are rejected.",
+        Description = "File that contains a secret with which edges and webhook senders of any region can read "
+            + "tenants, API keys and secrets from this service. Workers must not have this secret. Without this "
+            + "option, only the feed credentials of regions are accepted.",
     };
 
     private static readonly Option<bool> ResetToken = new("--reset-token")

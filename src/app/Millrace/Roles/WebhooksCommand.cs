@@ -17,7 +17,7 @@ internal static class WebhooksCommand
     private static readonly Option<FileInfo?> SecretFile = new("--secret-file")
     {
         Description = "File that contains the region's shared secret, which is used to authenticate to the management "
-            + "service. Required unless --open is given.",
+            + "service. Required unless --feed-secret-file or --open is given.",
     };
 
     private static readonly Option<bool> Open = new("--open")

@@ -166,4 +166,7 @@ public sealed class IdentityFeedException : Exception
     public IdentityFeedException(string message, Exception? inner = null) : base(message, inner)
     {
     }
+
+    /// <summary>Whether the management service rejected the credential, which only an operator can fix.</summary>
+    public bool IsCredentialRejected { get; init; }
 }

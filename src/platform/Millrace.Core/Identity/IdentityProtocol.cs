@@ -47,6 +47,9 @@ public static class IdentityProtocol
     /// </summary>
     public const string Region = "region";
 
+    /// <summary>The header of a 403 response that names the region to which the feed credential belongs.</summary>
+    public const string CredentialRegionHeader = "Millrace-Credential-Region";
+
     /// <summary>The query parameter for the last revision that the reader has applied.</summary>
     public const string After = "after";
 

@@ -16,8 +16,9 @@ public sealed record HttpFeedOptions
     public IReadOnlyList<string> Addresses { get; init; } = [];
 
     /// <summary>
-    /// Path of the file whose first line is the cluster secret (at least 16 printable characters). Required. Can also
-    /// be set with <c>--secret-file</c>.
+    /// Path of the file whose first line is the region's feed credential or the management service's cluster secret (at
+    /// least 16 printable characters). Required. Can also be set with <c>--feed-secret-file</c> or, if that option is
+    /// not given, with <c>--secret-file</c>.
     /// </summary>
     [Required]
     public string SecretFile { get; init; } = "";
@@ -74,7 +75,7 @@ internal sealed class HttpFeedConnectionValidator : IValidateOptions<HttpFeedOpt
             ? address
             : null;
 
-    /// <summary>Reads the cluster secret from the secret file.</summary>
+    /// <summary>Reads the secret from the secret file.</summary>
     /// <exception cref="InvalidDataException">
     /// The secret is too short, or contains spaces or characters other than printable ASCII.
     /// </exception>

@@ -26,7 +26,7 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
     private readonly HttpMessageInvoker _http;
     private int _addressIndex;
 
-    /// <summary>Reads the cluster secret. Does not open a connection.</summary>
+    /// <summary>Reads the secret file. Does not open a connection.</summary>
     public HttpIdentityFeed(IOptions<HttpFeedOptions> options, TimeProvider time)
     {
         (_options, _time) = (options.Value, time);
@@ -137,10 +137,26 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
         request.Headers.TryAddWithoutValidation("Authorization", _authorization);
         var response = await _http.SendAsync(request, cancellationToken);
         if (response.StatusCode == HttpStatusCode.OK) return response;
-        var status = (int)response.StatusCode;
-        response.Dispose();
-        var advice = status == 401 ? ". Check that both services use the same cluster secret" : "";
-        throw new IdentityFeedException($"The management service at {address} returned status {status}{advice}.");
+        using var failed = response;
+        var message = $"The management service at {address} returned status {(int)failed.StatusCode}.";
+        throw GetCredentialAdvice(failed) is { } advice
+            ? new IdentityFeedException($"{message} {advice}") { IsCredentialRejected = true }
+            : new IdentityFeedException(message);
+    }
+
+    // Returns null if the response is not a rejection of the credential.
+    private string? GetCredentialAdvice(HttpResponseMessage response)
+    {
+        if (response.StatusCode == HttpStatusCode.Unauthorized)
+        {
+            return $"The secret in '{_options.SecretFile}' is not the feed credential of an active region or the "
+                + "cluster secret of the management service. Specify the correct file with --feed-secret-file.";
+        }
+        return response.Headers.TryGetValues(IdentityProtocol.CredentialRegionHeader, out var names)
+            && names.First() is var region && RegionNames.IsValid(region)
+                ? $"The feed credential in '{_options.SecretFile}' belongs to the region '{region}', but "
+                    + $"{RegionNames.Setting} names another region. Correct the setting or the credential."
+                : null;
     }
 
     private async Task<byte[]> ReadAsync(LineReader lines, FeedResponse answer)

@@ -22,6 +22,7 @@ internal sealed partial class IdentityFollower(
     private SnapshotCause? _pendingSnapshot = SnapshotCause.Start;
     private long _compareAt;
     private TimeSpan _alarmedAt;
+    private bool _isRejectionLogged;
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
@@ -58,7 +59,7 @@ internal sealed partial class IdentityFollower(
             if (_pendingSnapshot != SnapshotCause.Asked && IsComparisonDue())
                 await CompareDigestsAsync(table, cancellationToken);
             metrics.RecordCall(isAnswered: true);
-            _alarmedAt = default;
+            (_alarmedAt, _isRejectionLogged) = (default, false);
             backoff.RecordSuccess();
             return _pendingSnapshot == SnapshotCause.Asked ? GetResyncDelay() : hasMore
                 ? TimeSpan.Zero
@@ -67,7 +68,7 @@ internal sealed partial class IdentityFollower(
         catch (IdentityFeedException exception)
         {
             metrics.RecordCall(isAnswered: false);
-            ReportFailure(exception.Message);
+            ReportFailure(exception);
             return backoff.RecordFailure();
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
@@ -199,8 +200,15 @@ internal sealed partial class IdentityFollower(
     private void ScheduleComparison(TimeSpan wait) =>
         _compareAt = time.GetTimestamp() + (long)(wait.TotalSeconds * time.TimestampFrequency);
 
-    private void ReportFailure(string reason)
+    private void ReportFailure(IdentityFeedException exception)
     {
+        var reason = exception.Message;
+        // Unlike an outage, a rejection does not end without an operator, so it is logged before the data is old.
+        if (exception.IsCredentialRejected && !_isRejectionLogged)
+        {
+            _isRejectionLogged = true;
+            LogRejected(reason);
+        }
         if (known.Age is not { } age)
         {
             LogNothingKnown(reason);
@@ -224,6 +232,9 @@ internal sealed partial class IdentityFollower(
     [LoggerMessage(10002, LogLevel.Warning,
         "No tenant data has been loaded yet, so requests cannot be authenticated: {Reason}")]
     private partial void LogNothingKnown(string reason);
+
+    [LoggerMessage(10007, LogLevel.Error, "This process is not receiving changes to tenants and keys. {Reason}")]
+    private partial void LogRejected(string reason);
 
     [LoggerMessage(10004, LogLevel.Error,
         "Identity replication failed unexpectedly. Continuing with cached tenant data and retrying.")]

@@ -13,7 +13,7 @@ internal sealed record AccessPolicy(CallerKind Of, OperatorRole Role = default) 
     /// <summary>Requires a tenant API key with the <c>account</c> scope.</summary>
     public static AccessPolicy Tenant { get; } = new(CallerKind.Tenant);
 
-    /// <summary>Requires the cluster secret, which edges and webhook senders use.</summary>
+    /// <summary>Requires a feed credential or the cluster secret, which edges and webhook senders use.</summary>
     public static AccessPolicy Cluster { get; } = new(CallerKind.Cluster);
 
     /// <summary>Requires an operator with at least the given role.</summary>

@@ -10,8 +10,8 @@ public sealed record CallerOptions
 
     /// <summary>
     /// Path of the file whose first line is the cluster secret (at least 16 characters), which grants access to the
-    /// identity feed. During secret rotation, a second secret on the next line is also accepted. Default: empty (all
-    /// feed requests are rejected).
+    /// identity feed of every region. Workers must not have this secret. During secret rotation, a second secret on the
+    /// next line is also accepted. Default: empty (only the feed credentials of regions are accepted).
     /// </summary>
     public string SecretFile { get; init; } = "";
 

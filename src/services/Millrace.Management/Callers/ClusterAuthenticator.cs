@@ -1,31 +1,28 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
+using Millrace.Management.Regions;
 using Millrace.Management.Responses;
 
 namespace Millrace.Management.Callers;
 
-/// <summary>Authenticates edges and webhook senders by the cluster secret.</summary>
-internal sealed class ClusterAuthenticator
+/// <summary>Authenticates edges and webhook senders by their region's feed credential or the cluster secret.</summary>
+internal sealed class ClusterAuthenticator(IOptions<CallerOptions> options, RegionRepository regions, TimeProvider time)
 {
-    private readonly AcceptedSecrets? _secrets;
-
-    /// <summary>Reads the secret file, if one is configured.</summary>
-    public ClusterAuthenticator(IOptions<CallerOptions> options)
-    {
-        var file = options.Value.SecretFile;
-        if (file.Length > 0) _secrets = AcceptedSecrets.Read(file);
-    }
+    private readonly AcceptedSecrets? _secrets =
+        options.Value.SecretFile is { Length: > 0 } file ? AcceptedSecrets.Read(file) : null;
 
     /// <summary>
-    /// Verifies the cluster secret in the request. A successful result has no error and does not identify a caller,
-    /// because all edges and webhook senders share the secret.
+    /// Verifies the secret in the request. For the cluster secret, a successful result does not identify a caller,
+    /// because all edges and webhook senders share that secret.
     /// </summary>
-    public ManagementAuthResult Authenticate(HttpContext context)
+    public async ValueTask<ManagementAuthResult> AuthenticateAsync(HttpContext context)
     {
-        var holds = _secrets is not null && Bearer.GetToken(context.Request) is { } token && _secrets.Contains(token);
-        return holds
-            ? default
-            : ManagementAuthResult.Failure(
-                Problem.Create(ProblemKinds.SecretUnknown) with { Challenge = Bearer.Realm, ClosesConnection = true });
+        if (Bearer.GetToken(context.Request) is not { } token) return Reject();
+        if (await regions.AuthenticateAsync(token, time.GetUtcNow(), context.RequestAborted) is { } region)
+            return new(new ManagementCaller { Region = region }, null);
+        return _secrets?.Contains(token) == true ? default : Reject();
     }
+
+    private static ManagementAuthResult Reject() => ManagementAuthResult.Failure(
+        Problem.Create(ProblemKinds.SecretUnknown) with { Challenge = Bearer.Realm, ClosesConnection = true });
 }

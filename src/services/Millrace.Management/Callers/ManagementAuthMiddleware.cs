@@ -27,7 +27,7 @@ internal sealed class ManagementAuthMiddleware(
         {
             CallerKind.Operator => await operators.AuthenticateAsync(context, access.Role),
             CallerKind.Tenant => await tenants.AuthenticateAsync(context),
-            _ => cluster.Authenticate(context),
+            _ => await cluster.AuthenticateAsync(context),
         };
         if (reading.Problem is { } problem)
         {

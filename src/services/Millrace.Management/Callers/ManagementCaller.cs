@@ -9,14 +9,17 @@ namespace Millrace.Management.Callers;
 /// </summary>
 internal sealed record ManagementCaller
 {
-    /// <summary>The operator, or null if the caller is a tenant.</summary>
+    /// <summary>The operator, or null for other callers.</summary>
     public Operator? Operator { get; init; }
 
-    /// <summary>The tenant's API key, or null if the caller is an operator.</summary>
+    /// <summary>The tenant's API key, or null for other callers.</summary>
     public KeyEntry? Key { get; init; }
 
+    /// <summary>The region whose feed credential was presented, or null for other callers.</summary>
+    public string? Region { get; init; }
+
     /// <summary>The caller's name in the audit log.</summary>
-    public string Actor => Operator?.Name ?? "key:" + Key!.Id;
+    public string Actor => Operator?.Name ?? (Key is null ? "region:" + Region : "key:" + Key.Id);
 
     /// <summary>Returns the caller of an authenticated request.</summary>
     /// <exception cref="InvalidOperationException">The endpoint allows anonymous access.</exception>

@@ -14,7 +14,7 @@ internal sealed class FeedEndpoints(IIdentityFeed feed)
 {
     private static readonly byte[] LineEnd = [(byte)'\n'];
 
-    /// <summary>Maps the four feed endpoints, which require the cluster secret.</summary>
+    /// <summary>Maps the four feed endpoints, which require a feed credential or the cluster secret.</summary>
     public void Map(RouteTable routes)
     {
         Map(routes, IdentityProtocol.SnapshotPath, GetSnapshotAsync);
@@ -71,16 +71,21 @@ internal sealed class FeedEndpoints(IIdentityFeed feed)
     // If the feed fails after the response has started, abort the connection so that the reader detects the truncation.
     private static RequestDelegate WrapHandler(Func<HttpContext, IdentityReader, Task> tell) => async context =>
     {
-        var query = context.Request.Query;
-        if (IdentityProtocol.ParseReader(
-            query[IdentityProtocol.Reader], query[IdentityProtocol.Role]) is not { } reader)
+        if (ParseReader(context.Request.Query) is not { } reader)
         {
-            await RejectAsync(context, "The 'reader' or 'role' parameter is missing or invalid.");
+            await RejectAsync(context, "The 'reader', 'role' or 'region' parameter is missing or invalid.");
+            return;
+        }
+        var region = context.Features.Get<ManagementCaller>()?.Region ?? reader.Region;
+        if (reader.Region is not null && reader.Region != region)
+        {
+            context.Response.Headers[IdentityProtocol.CredentialRegionHeader] = region;
+            await ProblemWriter.WriteAsync(context, Problem.Create(ProblemKinds.RegionMismatch));
             return;
         }
         try
         {
-            await tell(context, reader with { IsLeaving = query[IdentityProtocol.Leaving] == "true" });
+            await tell(context, reader with { Region = region });
         }
         catch (IdentityFeedException) when (!context.Response.HasStarted)
         {
@@ -93,6 +98,15 @@ internal sealed class FeedEndpoints(IIdentityFeed feed)
             context.Abort();
         }
     };
+
+    private static IdentityReader? ParseReader(IQueryCollection query)
+    {
+        string? region = query[IdentityProtocol.Region];
+        if (region is not null && !RegionNames.IsValid(region)) return null;
+        return IdentityProtocol.ParseReader(query[IdentityProtocol.Reader], query[IdentityProtocol.Role]) is { } reader
+            ? reader with { Region = region, IsLeaving = query[IdentityProtocol.Leaving] == "true" }
+            : null;
+    }
 
     private static Task WriteAsync(HttpContext context, byte[] text)
     {

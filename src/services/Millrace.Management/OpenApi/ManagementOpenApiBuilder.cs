@@ -51,9 +51,9 @@ internal sealed partial class ManagementOpenApiBuilder
             {
                 Title = "Millrace management",
                 Version = "v1",
-                Description = "Manages tenants, API keys and plans. To fetch the next page of a list, pass the "
-                    + "previous page's `next` value as the `after` parameter. Updates require the resource's ETag in "
-                    + "the If-Match header. All errors use application/problem+json.",
+                Description = "Manages tenants, API keys, plans and regions. To fetch the next page of a list, pass "
+                    + "the previous page's `next` value as the `after` parameter. Updates require the resource's ETag "
+                    + "in the If-Match header. All errors use application/problem+json.",
             },
             Servers = [new() { Url = root.HasValue ? root.Value : "/" }],
         };

@@ -22,7 +22,8 @@ internal static class ProblemKinds
         "Invalid API key", "Check the key. It may be mistyped, revoked or expired.");
 
     public static ProblemKind SecretUnknown { get; } = new(401, "secret-unknown",
-        "Missing or invalid cluster secret", "Send the cluster secret in the header 'Authorization: Bearer SECRET'.");
+        "Missing or invalid cluster secret",
+        "Send a region's feed credential or the cluster secret in the header 'Authorization: Bearer SECRET'.");
 
     public static ProblemKind RoleMissing { get; } = new(403, "role-missing",
         "Insufficient role", "Use a token that has the required role.");
@@ -35,6 +36,9 @@ internal static class ProblemKinds
 
     public static ProblemKind TenantSuspended { get; } = new(403, "tenant-suspended",
         "Tenant suspended", "Contact the service operator to resume the tenant. No data has been deleted.");
+
+    public static ProblemKind RegionMismatch { get; } = new(403, "region-mismatch",
+        "Feed credential of another region", "Use the credential of the region that Metering:Region names.");
 
     public static ProblemKind NotFound { get; } = new(404, "not-found",
         "Endpoint not found", "See /docs for the available endpoints.");
@@ -93,8 +97,8 @@ internal static class ProblemKinds
     public static IReadOnlyList<ProblemKind> All { get; } =
     [
         BadField, BadRequest, TokenMissing, TokenUnknown, KeyMissing, KeyUnknown, SecretUnknown, RoleMissing,
-        ScopeMissing, ScopeEscalation, TenantSuspended, NotFound, ResourceNotFound, MethodNotAllowed, BodyTooSlow,
-        NameTaken,
+        ScopeMissing, ScopeEscalation, TenantSuspended, RegionMismatch, NotFound, ResourceNotFound, MethodNotAllowed,
+        BodyTooSlow, NameTaken,
         InUse, InvalidState, PreconditionFailed, TooManyBytes, UriTooLong, UnsupportedMediaType, LimitReached,
         MatchRequired,
         TooManyWrongKeys, HeadersTooLarge, InternalError, DatabaseUnavailable,

@@ -15,6 +15,9 @@ internal sealed record TenantBody
 
     [Description("Name of an existing plan.")]
     public required string Plan { get; init; }
+
+    [Description("Names of the regions that may serve the tenant. Omit to allow every region.")]
+    public IReadOnlyList<string>? Regions { get; init; }
 }
 
 /// <summary>The request body for replacing a tenant's editable properties.</summary>
@@ -28,6 +31,10 @@ internal sealed record TenantPut
 
     [Description("Overrides of the plan's limits. Omit to remove all overrides.")]
     public OverridesForm? Overrides { get; init; }
+
+    [Description("Names of the regions that may serve the tenant. An empty list allows every region. Omit to leave "
+        + "the regions unchanged.")]
+    public IReadOnlyList<string>? Regions { get; init; }
 }
 
 /// <summary>A tenant in a response.</summary>
@@ -51,6 +58,9 @@ internal sealed record TenantForm
     [Description("Effective limits, with overrides applied. Included only when a single tenant is requested.")]
     public LimitsForm? Limits { get; init; }
 
+    [Description("Names of the regions that may serve the tenant. Omitted if every region may.")]
+    public IReadOnlyList<string>? Regions { get; init; }
+
     [Description("Creation time.")]
     public required DateTimeOffset CreatedAt { get; init; }
 
@@ -69,6 +79,7 @@ internal sealed record TenantForm
         Limits = terms is null
             ? null
             : LimitsForm.From(tenant.Overrides?.ApplyTo(terms.Limits) ?? terms.Limits),
+        Regions = tenant.Regions.Count == 0 ? null : tenant.Regions,
         CreatedAt = tenant.CreatedAt,
         DeletedAt = tenant.DeletedAt,
     };

@@ -38,7 +38,7 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
             ResponseType = TenantJson.Default.TenantForm,
             Problems = [ProblemKinds.ResourceNotFound],
         }, GetAsync);
-        map.Put<TenantPut>("/{tenant}", Operator, new("putTenant", "Update a tenant's name, plan and limit overrides")
+        map.Put<TenantPut>("/{tenant}", Operator, new("putTenant", "Update a tenant's name, plan, limits and regions")
         {
             ResponseType = TenantJson.Default.TenantForm,
             RequiresIfMatch = true,
@@ -105,8 +105,8 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
 
     private async Task<ApiResponse> CreateAsync(ApiRequest call, TenantBody body)
     {
-        var outcome = await tenants.CreateAsync(
-            call.Caller.Actor, new NewTenant(body.Name, body.Plan), call.RequestAborted);
+        var tenant = new NewTenant(body.Name, body.Plan) { Regions = body.Regions ?? [] };
+        var outcome = await tenants.CreateAsync(call.Caller.Actor, tenant, call.RequestAborted);
         return outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.Json(
             TenantForm.From(outcome.Value!), TenantJson.Default.TenantForm, VersionTag.Format(outcome.Value!.Revision),
             StatusCodes.Status201Created, $"{Prefix}/{outcome.Value.Id}");
@@ -125,7 +125,13 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
         if (call.ReadIfMatch(out var version) is { } unmatched) return unmatched;
         var overrides = new LimitOverrides();
         if (body.Overrides?.Parse(out overrides) is { } bad) return bad;
-        var change = new TenantChange { Name = body.Name, Plan = body.Plan, Overrides = overrides };
+        var change = new TenantChange
+        {
+            Name = body.Name,
+            Plan = body.Plan,
+            Overrides = overrides,
+            Regions = body.Regions,
+        };
         return ToResponse(
             await tenants.UpdateAsync(call.Caller.Actor, call.Tenant, change, version, call.RequestAborted));
     }
