@@ -1,6 +1,6 @@
 # Runs a complete region on one machine: two edges behind a proxy, two workers, a webhook sender, management, billing
 # and the external services that they need. From the repository root:
-#   mkdir -p secrets && openssl rand -hex 32 >secrets/region && openssl rand -hex 16 >secrets/postgres && chmod 644 secrets/*
+#   mkdir -p secrets && for name in region feed postgres; do openssl rand -hex 32 >secrets/$name; done && chmod 644 secrets/*
 #   docker compose --project-directory . -f packaging/container/region.yaml up
 # To read the first owner's token: docker compose … exec manage cat /data/first-owner.token
 # Then create a plan, a tenant and a key (see docs/operate/tenants-and-keys.md).
@@ -12,7 +12,6 @@ x-millrace: &millrace
   security_opt: ["no-new-privileges:true"]
   restart: unless-stopped
   stop_grace_period: 2m
-  secrets: [region, postgres]
   environment: &environment
     MILLRACE_RABBIT_USER: millrace
     MILLRACE_RABBIT_PASSWORD: ${RABBIT_PASSWORD:-millrace}
@@ -27,6 +26,7 @@ x-millrace: &millrace
 
 x-edge: &edge
   <<: *millrace
+  secrets: [region, feed]
   healthcheck: { test: [CMD, millrace, health], interval: 10s, timeout: 5s, start_period: 60s }
 
 x-rabbit-settings: &rabbit-settings ./packaging/container/rabbitmq.conf:/etc/rabbitmq/conf.d/20-region.conf:ro
@@ -54,7 +54,7 @@ services:
     command:
       ["edge", "--urls", "http://0.0.0.0:8080", "--internal-urls", "http://0.0.0.0:9000", "--advertise", "http://edge-1:9000",
        "--brokers", "amqp://rabbit-1:5672;amqp://rabbit-2:5672;amqp://rabbit-3:5672", "--management", "http://manage:9300",
-       "--secret-file", "/run/secrets/region", "--identity", "/data/identity", "--log", "json"]
+       "--secret-file", "/run/secrets/region", "--feed-secret-file", "/run/secrets/feed", "--identity", "/data/identity", "--log", "json"]
   edge-2:
     <<: *edge
     hostname: edge-2
@@ -62,12 +62,14 @@ services:
     command:
       ["edge", "--urls", "http://0.0.0.0:8080", "--internal-urls", "http://0.0.0.0:9000", "--advertise", "http://edge-2:9000",
        "--brokers", "amqp://rabbit-1:5672;amqp://rabbit-2:5672;amqp://rabbit-3:5672", "--management", "http://manage:9300",
-       "--secret-file", "/run/secrets/region", "--identity", "/data/identity", "--log", "json"]
+       "--secret-file", "/run/secrets/region", "--feed-secret-file", "/run/secrets/feed", "--identity", "/data/identity", "--log", "json"]
 
   worker-1: &worker
     <<: *millrace
     hostname: worker-1
     mem_limit: 6g
+    # Workers must not have the feed secret, which grants access to tenants' secrets.
+    secrets: [region]
     volumes: ["worker-1:/data"]
     healthcheck: { test: [CMD, millrace, health, --server, "http://127.0.0.1:9100"], interval: 10s, timeout: 5s, start_period: 60s }
     command:
@@ -80,14 +82,16 @@ services:
 
   webhooks:
     <<: *millrace
+    secrets: [feed]
     volumes: ["webhooks:/data"]
     healthcheck: { test: [CMD, millrace, health, --server, "http://127.0.0.1:9200"], interval: 10s, timeout: 5s, start_period: 60s }
     command:
       ["webhooks", "--urls", "http://0.0.0.0:9200", "--brokers", "amqp://rabbit-1:5672;amqp://rabbit-2:5672;amqp://rabbit-3:5672",
-       "--management", "http://manage:9300", "--secret-file", "/run/secrets/region", "--identity", "/data/identity", "--log", "json"]
+       "--management", "http://manage:9300", "--feed-secret-file", "/run/secrets/feed", "--identity", "/data/identity", "--log", "json"]
 
   bill:
     <<: *millrace
+    secrets: [postgres]
     volumes: ["bill:/data", "manage:/manage:ro"]
     healthcheck: { test: [CMD, millrace, health, --server, "http://127.0.0.1:9400"], interval: 10s, timeout: 5s, start_period: 60s }
     environment:
@@ -101,12 +105,13 @@ services:
   manage:
     <<: *millrace
     depends_on: { postgres: { condition: service_healthy } }
+    secrets: [feed, postgres]
     volumes: ["manage:/data"]
     ports: ["127.0.0.1:9300:9300"]
     healthcheck: { test: [CMD, millrace, health, --server, "http://127.0.0.1:9300"], interval: 10s, timeout: 5s, start_period: 60s }
     command:
       ["manage", "--urls", "http://0.0.0.0:9300", "--database", "Host=postgres;Database=millrace;Username=millrace",
-       "--password-file", "/run/secrets/postgres", "--seal-file", "/data/seal", "--secret-file", "/run/secrets/region", "--log", "json"]
+       "--password-file", "/run/secrets/postgres", "--seal-file", "/data/seal", "--secret-file", "/run/secrets/feed", "--log", "json"]
 
   rabbit-1: { <<: *rabbit, hostname: rabbit-1, volumes: ["rabbit-1:/var/lib/rabbitmq", *rabbit-settings] }
   rabbit-2: { <<: *rabbit, hostname: rabbit-2, volumes: ["rabbit-2:/var/lib/rabbitmq", *rabbit-settings] }
@@ -149,6 +154,7 @@ services:
 
 secrets:
   region: { file: secrets/region }
+  feed: { file: secrets/feed }
   postgres: { file: secrets/postgres }
 
 volumes:

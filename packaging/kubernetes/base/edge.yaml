@@ -29,6 +29,7 @@ spec:
             - --brokers=$(BROKERS)
             - --management=$(MANAGEMENT)
             - --secret-file=/run/secrets/region
+            - --feed-secret-file=/run/secrets/feed
             - --identity=/data/identity
             - --settings=/etc/millrace/settings.json
             - --log=json
@@ -55,7 +56,7 @@ spec:
       volumes:
         - { name: tmp, emptyDir: {} }
         - { name: settings, configMap: { name: millrace-settings } }
-        - { name: secrets, secret: { secretName: millrace, defaultMode: 288 } }
+        - { name: secrets, secret: { secretName: millrace, defaultMode: 288, items: [{ key: region, path: region }, { key: feed, path: feed }] } }
   volumeClaimTemplates:
     - metadata: { name: data }
       spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }

@@ -26,7 +26,7 @@ spec:
             - --database=$(DATABASE)
             - --password-file=/run/secrets/postgres-password
             - --seal-file=/run/secrets/seal
-            - --secret-file=/run/secrets/region
+            - --secret-file=/run/secrets/feed
             - --log=json
           ports:
             - { name: http, containerPort: 9300 }

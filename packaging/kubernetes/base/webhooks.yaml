@@ -23,7 +23,7 @@ spec:
             - --urls=http://0.0.0.0:9200
             - --brokers=$(BROKERS)
             - --management=$(MANAGEMENT)
-            - --secret-file=/run/secrets/region
+            - --feed-secret-file=/run/secrets/feed
             - --identity=/data/identity
             - --settings=/etc/millrace/settings.json
             - --log=json
@@ -50,7 +50,7 @@ spec:
         - { name: data, emptyDir: {} }
         - { name: tmp, emptyDir: {} }
         - { name: settings, configMap: { name: millrace-settings } }
-        - { name: secrets, secret: { secretName: millrace, defaultMode: 288 } }
+        - { name: secrets, secret: { secretName: millrace, defaultMode: 288, items: [{ key: feed, path: feed }] } }
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -50,7 +50,8 @@ spec:
       volumes:
         - { name: tmp, emptyDir: {} }
         - { name: settings, configMap: { name: millrace-settings } }
-        - { name: secrets, secret: { secretName: millrace, defaultMode: 288 } }
+        # Workers must not have the other keys, which grant access to tenants' secrets.
+        - { name: secrets, secret: { secretName: millrace, defaultMode: 288, items: [{ key: region, path: region }] } }
   volumeClaimTemplates:
     - metadata: { name: data }
       spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }
