@@ -9,6 +9,13 @@ internal static class BillingKeys
     public const string Seals = "billing/seals/";
     public const string Lost = "billing/lost/";
     public const string Periods = "billing/periods/";
+    public const string Regions = "billing/regions/";
+
+    /// <summary>The key of the object that assigns a store to one seal log. Each region's store has one.</summary>
+    public static ObjectKey Claim { get; } = ObjectKey.Parse("billing/claim.json");
+
+    /// <summary>Returns the key of an entry in a region's history. Entries are numbered from 1.</summary>
+    public static ObjectKey RegionEvent(string region, long number) => CreateKey($"{Regions}{region}/{number:D6}.json");
 
     /// <summary>Returns the key of a seal log entry. Entries are numbered from 1.</summary>
     public static ObjectKey Seal(long number) => CreateKey($"{Seals}{number:D12}.json");

@@ -5,6 +5,7 @@ using Millrace.Billing.Archive;
 using Millrace.Billing.Periods;
 using Millrace.Billing.Plans;
 using Millrace.Billing.Reconciling;
+using Millrace.Billing.Regions;
 using Millrace.Billing.Sealing;
 using Millrace.Core.Objects;
 using Millrace.Core.Usage;
@@ -21,9 +22,12 @@ namespace Millrace.Billing;
 /// </remarks>
 public sealed class BillingService(
     IObjectStore store, IUsageLedger? ledger, IPlanHistory plans, ColdStore? cold, IOptions<BillingOptions> billing,
-    IOptions<ArchiveOptions> archive, TimeProvider time) : IDisposable
+    IOptions<ArchiveOptions> archive, TimeProvider time, IBillingRegions? regions = null) : IDisposable
 {
-    private readonly Sealer _sealer = new(store, ledger, plans, billing.Value, time);
+    private readonly Sealer _sealer =
+        new(store, ledger, plans, billing.Value, time, new RegionSurvey(store, regions, time));
+
+    private RegionSurvey Survey => _sealer.Regions!;
 
     /// <summary>Seals all hours that are due and complete.</summary>
     /// <param name="progress">Optional receiver of the segment download progress for each hour.</param>
@@ -60,18 +64,21 @@ public sealed class BillingService(
             lines.Add(
                 $"billed: {period}");
         }
+        lines.AddRange(inventory.Regions.Select(region => region.Describe()));
         lines.AddRange(inventory.Epochs.Where(epoch => !epoch.HasEnded).Select(epoch =>
             $"epoch {epoch.Id}: {FormatNumber(epoch.Delivered)} records, up to "
                 + $"{FormatTime(epoch.Reaches)}{FormatClockOffset(epoch)}"));
         lines.AddRange(inventory.Lost.Select(FormatLoss));
+        lines.AddRange(inventory.Regions.SelectMany(region => region.DescribeLosses()));
         if ((log.First ?? inventory.GetFirstHour()) is not { } begin) return new(lines, []);
         var next = log.GetNextUnsealedHour(begin);
         var delay = billing.Value.SealDelay;
         if (SealRules.IsDue(next, time.GetUtcNow(), delay)) return new(lines, FormatBlockers(next, inventory));
 
-        // The hour is not due yet, so missing usage data is not reported as a problem.
+        // The hour is not due yet, so only the regions that cannot be read are reported as problems.
         lines.Add($"next: {FormatHour(next)}, due for sealing at {FormatTime(next.AddHours(1) + delay)}");
-        return new(lines, []);
+        return new(lines, [.. inventory.Regions.Where(region => region is { IsActive: true, Problem: not null })
+            .Select(region => $"region {region.Name}: {region.GetWaitReason(next) ?? region.Problem}")]);
     }
 
     /// <summary>Declares usage records lost so that sealing no longer waits for them.</summary>
@@ -92,6 +99,17 @@ public sealed class BillingService(
         var (lost, refusal) = await new LossDeclarer(store, _sealer, time).RunAsync(
             new LossDeclaration(recorder, epoch, wanted, reason, operatorName), cancellationToken);
         return lost is null ? new([], [refusal!]) : new([FormatLoss(lost)], []);
+    }
+
+    /// <summary>
+    /// Declares a region lost so that sealing no longer waits for it, unless it delivers usage again.
+    /// </summary>
+    public async Task<BillingReport> DeclareRegionLostAsync(
+        string region, string reason, string operatorName, CancellationToken cancellationToken)
+    {
+        var (lost, error) = await new RegionLossDeclarer(_sealer, Survey, time).RunAsync(
+            region, reason, operatorName, cancellationToken);
+        return lost is null ? new([], [error!]) : new([lost.DescribeLosses().Last()], []);
     }
 
     /// <summary>Bills a month. If the operation is cancelled, calling it again resumes the work.</summary>
@@ -133,38 +151,46 @@ public sealed class BillingService(
         }
     }
 
-    /// <summary>Reconciles a month's sealed usage with the usage ledger.</summary>
+    /// <summary>Reconciles a month's sealed usage with the usage ledgers of all regions.</summary>
     public async Task<BillingReport> ReconcileAsync(Period period, CancellationToken cancellationToken)
     {
-        if (ledger is null)
+        var coverage = await LedgerCoverage.ReadAsync(
+            period, _sealer, await Survey.ReadAsync(cancellationToken), ledger, cancellationToken);
+        if (coverage is { Ledgers: [], Failures: [] })
             return new([], ["No usage ledger is configured. Add the Ledger section."]) { IsRejected = true };
         var tenants = new List<string>();
         await foreach (var planPeriod in plans.ReadAsync(period.From, period.Until, cancellationToken))
         {
             if (tenants.Count == 0 || tenants[^1] != planPeriod.Tenant) tenants.Add(planPeriod.Tenant);
         }
-        var found = await new Reconciler(store, ledger, _sealer.Log, billing.Value)
+        var found = await new Reconciler(store, coverage, _sealer.Log, billing.Value)
             .RunAsync(period, tenants, cancellationToken);
         return new(
             [
                 $"{period}: {FormatNumber(found.Tenants)} tenants, {FormatNumber(found.Answers)} responses, "
                 + $"{found.Differences.Count} differences; {found.HoursOpen} unsealed hours were skipped",
             ],
-            [.. found.Differences.Select(difference => difference.ToString())]);
+            [.. coverage.Failures, .. found.Differences.Select(difference => difference.ToString())]);
     }
 
     /// <summary>Archives the usage of all billed days that are old enough.</summary>
     public async Task<BillingReport> ArchiveAsync(CancellationToken cancellationToken)
     {
         if (cold is null) return CreateNoColdStoreReport();
-        var run = await new Archiver(store, cold, _sealer.Log, billing.Value, archive.Value, time)
+        var states = await Survey.ReadAsync(cancellationToken);
+        var run = await new Archiver(
+            Survey.Store, cold, _sealer.Log, billing.Value, archive.Value, time, states.GetSources())
             .RunAsync(cancellationToken);
         return new(
             [
                 .. run.Manifests.Select(FormatManifest),
                 $"{run.Manifests.Count} days archived, {run.SegmentsRemoved} segments removed from the object store",
             ],
-            [.. run.SkippedDays.Select(left => $"{left.Day} was not archived: {left.Reason}")]);
+            [
+                .. run.SkippedDays.Select(left => $"{left.Day} was not archived: {left.Reason}"),
+                .. states.Where(region => region is { Source: null, Lost: null })
+                    .Select(region => $"The usage of region {region.Name} was not archived: {region.Problem}"),
+            ]);
     }
 
     /// <summary>Verifies the hashes of all archive manifests and volumes.</summary>
@@ -180,7 +206,9 @@ public sealed class BillingService(
     public async Task<BillingReport> RestoreAsync(string first, string last, CancellationToken cancellationToken)
     {
         if (cold is null) return CreateNoColdStoreReport();
-        var (restored, faults) = await new ArchiveReader(store, cold).RestoreAsync(first, last, cancellationToken);
+        var sources = (await Survey.ReadAsync(cancellationToken)).GetSources();
+        var (restored, faults) = await new ArchiveReader(Survey.Store, cold).RestoreAsync(
+            first, last, sources, cancellationToken);
         return new([$"{restored} objects restored; they will be retained for {archive.Value.RestoredFor}"], faults);
     }
 
@@ -209,11 +237,11 @@ public sealed class BillingService(
     private static BillingReport CreateNoColdStoreReport() =>
         new([], ["No archive store is configured. Add the Archive:Store section."]) { IsRejected = true };
 
-    private Biller CreateBiller() => new(store, _sealer.Log, plans, billing.Value, time);
+    private Biller CreateBiller() => new(store, _sealer.Log, plans, billing.Value, time, Survey);
 
     private static IReadOnlyList<string> FormatBlockers(DateTimeOffset hour, Inventory inventory) =>
-        [.. SealRules.GetBlockers(hour, inventory.Epochs).Select(
-            blocker => $"{FormatHour(hour)} is blocked: {blocker}")];
+        [.. inventory.GetRegionBlockers(hour).Concat(SealRules.GetBlockers(hour, inventory.GetAwaitedEpochs(hour)))
+            .Select(blocker => $"{FormatHour(hour)} is blocked: {blocker}")];
 
     private static IReadOnlyList<string> FormatFailures(SealReport report) =>
     [

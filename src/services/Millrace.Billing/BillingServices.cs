@@ -4,6 +4,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Billing.Archive;
 using Millrace.Billing.Exporting;
 using Millrace.Billing.Plans;
+using Millrace.Billing.Regions;
 using Millrace.Configuration;
 using Millrace.Core.Objects;
 using Millrace.Core.Usage;
@@ -15,8 +16,8 @@ public static class BillingServices
 {
     /// <summary>
     /// Registers <see cref="BillingService"/>. Requires <see cref="IObjectStore"/> and <see cref="IPlanHistory"/>;
-    /// <see cref="IUsageLedger"/> and <see cref="ColdStore"/> are optional. Binds the <c>Billing</c> and <c>Archive</c>
-    /// configuration sections.
+    /// <see cref="IUsageLedger"/>, <see cref="ColdStore"/> and <see cref="IBillingRegions"/> are optional. Binds the
+    /// <c>Billing</c> and <c>Archive</c> configuration sections.
     /// </summary>
     public static IServiceCollection AddBilling(this IServiceCollection services)
     {
@@ -27,7 +28,8 @@ public static class BillingServices
             provider.GetRequiredService<IObjectStore>(), provider.GetService<IUsageLedger>(),
             provider.GetRequiredService<IPlanHistory>(), provider.GetService<ColdStore>(),
             provider.GetRequiredService<IOptions<BillingOptions>>(),
-            provider.GetRequiredService<IOptions<ArchiveOptions>>(), provider.GetRequiredService<TimeProvider>()));
+            provider.GetRequiredService<IOptions<ArchiveOptions>>(), provider.GetRequiredService<TimeProvider>(),
+            provider.GetService<IBillingRegions>()));
         return services;
     }
 

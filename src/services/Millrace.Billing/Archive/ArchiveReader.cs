@@ -1,3 +1,4 @@
+using Millrace.Billing.Raw;
 using Millrace.Core.Objects;
 
 namespace Millrace.Billing.Archive;
@@ -27,10 +28,11 @@ internal sealed class ArchiveReader(IObjectStore hot, ColdStore cold)
     /// </summary>
     /// <param name="first">The first day, for example <c>2026-08-01</c>.</param>
     /// <param name="last">The last day (inclusive).</param>
+    /// <param name="sources">The readable stores. The segments of other stores are reported and skipped.</param>
     /// <returns>The number of objects that were restored or already present, and any error messages.</returns>
     /// <exception cref="ObjectStoreException">The hot or cold store is unavailable.</exception>
     public async Task<(int Restored, IReadOnlyList<string> Faults)> RestoreAsync(
-        string first, string last, CancellationToken cancellationToken)
+        string first, string last, IReadOnlyList<UsageSource> sources, CancellationToken cancellationToken)
     {
         var chain = await ReadChainAsync(cancellationToken);
         var (restored, faults) = (0, new List<string>(chain.Faults));
@@ -41,12 +43,17 @@ internal sealed class ArchiveReader(IObjectStore hot, ColdStore cold)
         {
             faults.AddRange(await VolumeReader.ReadAsync(cold.Objects, volume, PutAsync, cancellationToken));
         }
-        return (restored, faults);
+        return (restored, [.. faults.Distinct()]);
 
         async Task PutAsync(ArchiveFile file, byte[] bytes)
         {
-            if (await SmallObjects.CreateAsync(hot, ObjectKey.Parse(file.Key), bytes, cancellationToken)) restored++;
-            else faults.Add($"'{file.Key}' was not restored because the object store has a different version of it.");
+            var source = UsageSource.FromKey(file.Key);
+            if (!sources.Contains(source))
+                faults.Add($"The usage of region {source.Name} was not restored because its store cannot be read.");
+            else if (await SmallObjects.CreateAsync(hot, ObjectKey.Parse(file.Key), bytes, cancellationToken))
+                restored++;
+            else
+                faults.Add($"'{file.Key}' was not restored because the object store has a different version of it.");
         }
     }
 

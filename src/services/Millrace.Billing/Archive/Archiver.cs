@@ -10,8 +10,10 @@ namespace Millrace.Billing.Archive;
 /// Moves old segments to the cold store, one day at a time. Writes and verifies the volumes, appends the manifest, and
 /// only then deletes the segments from the hot store. The next run resumes an interrupted run. Not thread-safe.
 /// </summary>
+/// <param name="sources">The stores within <paramref name="hot"/> whose segments are archived.</param>
 internal sealed class Archiver(
-    IObjectStore hot, ColdStore cold, SealLog log, BillingOptions billing, ArchiveOptions options, TimeProvider time)
+    IObjectStore hot, ColdStore cold, SealLog log, BillingOptions billing, ArchiveOptions options, TimeProvider time,
+    IReadOnlyList<UsageSource> sources)
 {
     private readonly string _work =
         Directory.CreateDirectory(Path.Combine(billing.WorkFolder!, "archive")).FullName;
@@ -29,7 +31,9 @@ internal sealed class Archiver(
         if (chain.Faults.Count > 0)
             throw new InvalidDataException($"The archive is damaged: {string.Join(" ", chain.Faults)}");
         var run = new ArchiveRun();
-        var segments = await _listing.ListAsync(DateTimeOffset.UnixEpoch, cancellationToken);
+        var segments = new List<RawSegment>();
+        foreach (var source in sources)
+            segments.AddRange(await _listing.ListAsync(source, DateTimeOffset.UnixEpoch, cancellationToken));
         foreach (var day in segments.GroupBy(segment => GetDayStart(segment.Hour)).OrderBy(day => day.Key))
         {
             cancellationToken.ThrowIfCancellationRequested();

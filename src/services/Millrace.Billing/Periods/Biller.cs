@@ -1,4 +1,5 @@
 using Millrace.Billing.Plans;
+using Millrace.Billing.Regions;
 using Millrace.Billing.Sealing;
 using Millrace.Billing.Sql;
 using Millrace.Core.Objects;
@@ -11,7 +12,8 @@ namespace Millrace.Billing.Periods;
 /// output.
 /// </summary>
 internal sealed class Biller(
-    IObjectStore store, SealLog log, IPlanHistory plans, BillingOptions options, TimeProvider time)
+    IObjectStore store, SealLog log, IPlanHistory plans, BillingOptions options, TimeProvider time,
+    RegionSurvey? survey = null)
 {
     /// <summary>
     /// Bills a month. If the month is already billed, regenerates the invoices and verifies that they match the stored
@@ -63,9 +65,10 @@ internal sealed class Biller(
     private async Task<(PeriodFreeze Freeze, string Hash)> FreezeAsync(
         Period period, List<PeriodFreeze> before, CancellationToken cancellationToken)
     {
+        var regions = survey is null ? [] : await survey.ReadAsync(cancellationToken);
         var previous = await PeriodSerializer.ReadCloseAsync(store, period.Previous, cancellationToken);
         var (planPeriods, prices) = await ReadPlanPeriodsAsync(period, cancellationToken);
-        var lost = await new EpochStatusReader(store, null, options).ReadLossesAsync(cancellationToken);
+        var lost = await new EpochStatusReader(store, options).ReadLossesAsync(cancellationToken);
         var freeze = new PeriodFreeze
         {
             Period = period.ToString(),
@@ -79,6 +82,9 @@ internal sealed class Biller(
             Prices = prices,
             PlanPeriods = planPeriods,
             Lost = [.. lost.Where(each => each.Epoch < period.Until.ToUnixTimeMilliseconds())],
+            LostRegions = regions.Count == 0
+                ? null
+                : [.. regions.SelectMany(region => region.GetLosses(period.From, period.Until))],
         };
         var bytes = PeriodSerializer.Write(freeze);
         await store.PutAsync(BillingKeys.Freeze(period), bytes, PutMode.Create, cancellationToken);

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Millrace.Billing.Plans;
+using Millrace.Billing.Regions;
 using Millrace.Billing.Sealing;
 
 namespace Millrace.Billing.Periods;
@@ -50,6 +51,9 @@ internal sealed record PeriodFreeze
     /// Usage records that were declared lost, for edge and worker processes that started before the end of the month.
     /// </summary>
     public required IReadOnlyList<LostRecords> Lost { get; init; }
+
+    /// <summary>The regions that were lost during the month. Null if the installation has no regions.</summary>
+    public IReadOnlyList<RegionLoss>? LostRegions { get; init; }
 
     /// <summary>Parses <see cref="Period"/>.</summary>
     public Period ToPeriod() => Billing.Period.TryParse(Period, out var period)

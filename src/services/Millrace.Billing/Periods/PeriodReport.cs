@@ -23,6 +23,10 @@ internal sealed record PeriodReport(IReadOnlyList<string> Lines, IReadOnlyList<s
         lines.AddRange(freeze.Lost.Select(lost =>
             $"declared lost: {lost.Recorder}, epoch {Format(lost.Epoch)}, sequences "
             + $"{(lost.Ranges.Count > 0 ? string.Join(", ", lost.Ranges) : "none")}; {lost.Reason} ({lost.Operator})"));
+        lines.AddRange((freeze.LostRegions ?? []).Select(loss => string.Create(
+            CultureInfo.InvariantCulture,
+            $"declared lost: region {loss.Region}, from {loss.From:yyyy-MM-dd'T'HH}Z; ")
+            + $"{loss.Reason} ({loss.Operator})"));
         return new(lines, [.. close.Unrated.Select(use =>
             $"{use.Tenant} had no plan for {Format(use.Answers)} answers of {use.Period}: nobody is billed for "
                 + $"them.")]);

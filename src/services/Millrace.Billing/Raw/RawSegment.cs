@@ -12,7 +12,13 @@ namespace Millrace.Billing.Raw;
 internal sealed partial record RawSegment(
     ObjectKey Key, DateTimeOffset Hour, string Recorder, long Epoch, long First, long Last)
 {
-    public EpochId EpochId => new(Recorder, Epoch);
+    /// <summary>The store that contains the segment.</summary>
+    public UsageSource Source { get; } = UsageSource.FromKey(Key.ToString());
+
+    /// <summary>The segment's key within its store.</summary>
+    public string UnqualifiedKey => Key.ToString()[Source.KeyPrefix.Length..];
+
+    public EpochId EpochId { get; } = new(UsageSource.FromKey(Key.ToString()).NamePrefix + Recorder, Epoch);
 
     /// <summary>Parses an object key. Returns null if the key is not a segment key.</summary>
     public static RawSegment? TryParse(ObjectKey key)
@@ -40,13 +46,15 @@ internal sealed partial record RawSegment(
     private static bool TryParseNumber(Match match, string group, out long number) =>
         long.TryParse(match.Groups[group].ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture, out number);
 
-    [GeneratedRegex("^" + UsageKeys.Raw + @"region=[^/]+/date=(?<date>[0-9-]{10})/hour=(?<hour>[0-9]{2})/"
+    [GeneratedRegex("^(?:" + UsageSource.KeyRoot + "[^/]+/)?" + UsageKeys.Raw
+        + @"region=[^/]+/date=(?<date>[0-9-]{10})/hour=(?<hour>[0-9]{2})/"
         + @"(?<recorder>[a-z0-9-]{1,64})\.(?<epoch>[0-9]{1,19})\."
         + @"(?<first>[0-9]{12,19})-(?<last>[0-9]{12,19})\.parquet$")]
     private static partial Regex Pattern();
 }
 
 /// <summary>Identifies an epoch, which is one run of a recorder (an edge or worker) from startup to exit.</summary>
+/// <param name="Recorder">The recorder's name, qualified by its <see cref="UsageSource"/>.</param>
 /// <param name="Epoch">The startup time, in Unix milliseconds.</param>
 internal readonly record struct EpochId(string Recorder, long Epoch) : IComparable<EpochId>
 {

@@ -20,10 +20,11 @@ internal sealed class RawSegmentCatalog(IObjectStore store, BillingOptions optio
     /// </summary>
     /// <param name="from">The first day to list.</param>
     /// <exception cref="ObjectStoreException">An object store request failed.</exception>
-    public async Task<List<RawSegment>> ListAsync(DateTimeOffset from, CancellationToken cancellationToken)
+    public async Task<List<RawSegment>> ListAsync(
+        UsageSource source, DateTimeOffset from, CancellationToken cancellationToken)
     {
         var segments = new List<RawSegment>();
-        await foreach (var region in ListRegionsAsync(cancellationToken))
+        await foreach (var region in ListRegionsAsync(source.KeyPrefix + UsageKeys.Raw, cancellationToken))
             await ListAsync(region, from, segments, cancellationToken);
         return segments;
     }
@@ -45,20 +46,20 @@ internal sealed class RawSegmentCatalog(IObjectStore store, BillingOptions optio
     }
 
     private async IAsyncEnumerable<string> ListRegionsAsync(
-        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
+        string root, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
     {
         ObjectKey? after = null;
         for (var count = 0; count < RegionsMax; count++)
         {
-            if (await GetFirstKeyAsync(UsageKeys.Raw, after, cancellationToken) is not { } key) yield break;
+            if (await GetFirstKeyAsync(root, after, cancellationToken) is not { } key) yield break;
             var text = key.ToString();
-            var region = text[..(text.IndexOf('/', UsageKeys.Raw.Length) + 1)];
+            var region = text[..(text.IndexOf('/', root.Length) + 1)];
             yield return region;
 
             // A tilde sorts after every character of a date partition, so the next key belongs to the next region.
             after = ObjectKey.Parse(region + "~");
         }
-        throw new InvalidDataException($"There are more than {RegionsMax} regions under {UsageKeys.Raw}.");
+        throw new InvalidDataException($"There are more than {RegionsMax} regions under {root}.");
     }
 
     private async Task<ObjectKey?> GetFirstKeyAsync(

@@ -11,7 +11,7 @@ namespace Millrace.Billing.Reconciling;
 /// Compares the sealed usage that invoices are based on with the usage ledger that tenants see. The comparison is
 /// exact, by tenant, hour, lane and class.
 /// </summary>
-internal sealed class Reconciler(IObjectStore store, IUsageLedger ledger, SealLog log, BillingOptions options)
+internal sealed class Reconciler(IObjectStore store, LedgerCoverage coverage, SealLog log, BillingOptions options)
 {
     /// <summary>Reconciles a month. Unsealed hours are skipped and counted.</summary>
     /// <param name="tenants">
@@ -24,6 +24,7 @@ internal sealed class Reconciler(IObjectStore store, IUsageLedger ledger, SealLo
     {
         await log.ReadAsync(cancellationToken);
         var seals = log.Seals.Where(seal => seal.Hour >= period.From && seal.Hour < period.Until)
+            .Where(seal => !coverage.Excluded.Contains(seal.Hour))
             .Select(seal => new BilledSeal(seal.Number, seal.Hour, seal.Sums)).ToList();
         using var engine = new DuckDbEngine(options);
         var reading = new SealedUsageReader(store, engine, options);
@@ -47,7 +48,8 @@ internal sealed class Reconciler(IObjectStore store, IUsageLedger ledger, SealLo
         foreach (var tenant in tenants.Where(asked.Add))
             await CompareAsync(period, tenant, [], differences, cancellationToken);
         reading.Remove(seals);
-        var hours = (int)(period.Until - period.From).TotalHours - seals.Select(seal => seal.Hour).Distinct().Count();
+        var hours = (int)(period.Until - period.From).TotalHours - seals.Select(seal => seal.Hour).Distinct().Count()
+            - coverage.Excluded.Count;
         return new Reconciliation(asked.Count, answers, hours, differences);
     }
 
@@ -57,10 +59,11 @@ internal sealed class Reconciler(IObjectStore store, IUsageLedger ledger, SealLo
         CancellationToken cancellationToken)
     {
         var told = new Dictionary<ReconciledKey, ReconciledTotals>();
-        await foreach (var sum in ledger.ReadAsync(tenant, period.From, period.Until, cancellationToken))
+        await foreach (var sum in coverage.Ledgers.ToAsyncEnumerable().SelectMany(
+            ledger => ledger.ReadAsync(tenant, period.From, period.Until, cancellationToken)))
         {
             var hour = Inventory.TruncateToHour(sum.Minute);
-            if (!log.IsSealed(hour)) continue;
+            if (!log.IsSealed(hour) || coverage.Excluded.Contains(hour)) continue;
             var place = new ReconciledKey(tenant, hour, sum.Lane, sum.Class);
             told[place] = told.GetValueOrDefault(place, ReconciledTotals.None).Add(sum);
         }

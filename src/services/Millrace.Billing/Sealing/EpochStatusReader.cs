@@ -8,35 +8,42 @@ namespace Millrace.Billing.Sealing;
 /// Reads the upload progress (checkpoint) of each edge and worker run (epoch) from the object store and the usage
 /// ledger. Also reads operators' declarations of lost records.
 /// </summary>
-internal sealed class EpochStatusReader(IObjectStore store, IUsageLedger? ledger, BillingOptions options)
+internal sealed class EpochStatusReader(IObjectStore store, BillingOptions options)
 {
     // A checkpoint never changes after its process has exited, so it can be cached.
     private readonly Dictionary<ObjectKey, UsageEpoch> _ended = [];
 
-    /// <summary>
-    /// Returns every epoch that is known to the object store or the ledger. Record counts are not filled in.
-    /// </summary>
-    /// <param name="endedAfter">The ledger may omit epochs that ended before this time.</param>
+    /// <summary>Returns every epoch that has a checkpoint in a store. Record counts are not filled in.</summary>
     /// <exception cref="ObjectStoreException">An object store request failed.</exception>
-    /// <exception cref="UsageLedgerException">A usage ledger request failed.</exception>
     /// <exception cref="InvalidDataException">A checkpoint is malformed.</exception>
-    public async Task<List<EpochStatus>> ReadAsync(DateTimeOffset endedAfter, CancellationToken cancellationToken)
+    public async Task<SortedDictionary<EpochId, EpochStatus>> ReadAsync(
+        UsageSource source, CancellationToken cancellationToken)
     {
         var standings = new SortedDictionary<EpochId, EpochStatus>();
-        foreach (var checkpoint in await ReadFromStoreAsync(cancellationToken))
+        foreach (var checkpoint in await ReadFromStoreAsync(source, cancellationToken))
         {
             // A process that has exited has two checkpoints, the periodic one and the final one. Use the one that shows
             // more progress, because a delayed write may have replaced the periodic checkpoint with an older version.
-            var id = new EpochId(checkpoint.Recorder, checkpoint.Epoch);
+            var id = new EpochId(source.NamePrefix + checkpoint.Recorder, checkpoint.Epoch);
             if (!standings.TryGetValue(id, out var known) || checkpoint.IsAheadOf(known.Raw!))
                 standings[id] = new EpochStatus { Id = id, Raw = checkpoint };
         }
-        if (ledger is not null)
+        return standings;
+    }
+
+    /// <summary>Adds the checkpoints in a ledger to the epochs of the corresponding store.</summary>
+    /// <param name="endedAfter">The ledger may omit epochs that ended before this time.</param>
+    /// <exception cref="UsageLedgerException">A usage ledger request failed.</exception>
+    public static async Task AddLedgerAsync(
+        SortedDictionary<EpochId, EpochStatus> standings, UsageSource source, IUsageLedger ledger,
+        DateTimeOffset endedAfter, CancellationToken cancellationToken)
+    {
+        await foreach (var checkpoint in ledger.ListEpochsAsync(endedAfter, cancellationToken))
         {
-            await foreach (var checkpoint in ledger.ListEpochsAsync(endedAfter, cancellationToken))
-                Add(standings, checkpoint);
+            var id = new EpochId(source.NamePrefix + checkpoint.Recorder, checkpoint.Epoch);
+            var known = standings.GetValueOrDefault(id) ?? new EpochStatus { Id = id };
+            standings[id] = known with { Ledger = checkpoint };
         }
-        return [.. standings.Values];
     }
 
     /// <summary>Returns all loss declarations, ordered by epoch.</summary>
@@ -53,17 +60,11 @@ internal sealed class EpochStatusReader(IObjectStore store, IUsageLedger? ledger
         return lost;
     }
 
-    private static void Add(SortedDictionary<EpochId, EpochStatus> standings, UsageEpoch checkpoint)
-    {
-        var id = new EpochId(checkpoint.Recorder, checkpoint.Epoch);
-        var known = standings.GetValueOrDefault(id) ?? new EpochStatus { Id = id };
-        standings[id] = known with { Ledger = checkpoint };
-    }
-
-    private async Task<UsageEpoch[]> ReadFromStoreAsync(CancellationToken cancellationToken)
+    private async Task<UsageEpoch[]> ReadFromStoreAsync(UsageSource source, CancellationToken cancellationToken)
     {
         var keys = new List<ObjectKey>();
-        await foreach (var head in store.ListAsync(UsageKeys.Epochs, null, cancellationToken)) keys.Add(head.Key);
+        await foreach (var head in store.ListAsync(source.KeyPrefix + UsageKeys.Epochs, null, cancellationToken))
+            keys.Add(head.Key);
         var checkpoints = new UsageEpoch?[keys.Count];
         await BoundedParallel.RunAsync(keys.Count, options.StoreParallelism, ReadAsync, cancellationToken);
         foreach (var (key, checkpoint) in keys.Zip(checkpoints))

@@ -28,7 +28,7 @@ internal sealed class HourAggregator(DuckDbEngine engine, StagingArea staging)
         var epochs = engine.Query(
             DuckDbEngine.LoadSql("marks"),
             row => new EpochCount(row.GetString(0), row.GetInt64(1), row.GetInt64(2))).ToList();
-        var path = staging.GetTemporaryPath("sums.part");
+        var path = staging.GetTemporaryPath(before.Count == 0 ? "sums.part" : "late.part");
         Write(path, before);
         engine.CreateSumsView("written", [path]);
         var (rows, answers) = engine.Query(
@@ -41,7 +41,7 @@ internal sealed class HourAggregator(DuckDbEngine engine, StagingArea staging)
     public List<SequenceRange> GetSequenceRanges(IReadOnlyList<string> paths)
     {
         if (paths.Count == 0) return [];
-        engine.CreateUsageView("usage_again", paths);
+        engine.CreateUsageView("usage_again", paths.ToLookup(_ => ""));
         return [.. engine.Query(
             DuckDbEngine.LoadSql("runs"), row => new SequenceRange(row.GetInt64(0), row.GetInt64(1)))];
     }
@@ -49,10 +49,14 @@ internal sealed class HourAggregator(DuckDbEngine engine, StagingArea staging)
     private void CreateSegmentViews(IReadOnlyList<(RawSegment Segment, string Path)> segments)
     {
         var again = FindOverlappingEpochs(segments.Select(each => each.Segment));
-        var parts = segments.ToLookup(each => again.Contains(each.Segment.EpochId), each => each.Path);
-        engine.CreateUsageView("usage_once", [.. parts[false].Distinct()]);
-        engine.CreateUsageView("usage_again", [.. parts[true].Distinct()]);
+        var parts = segments.ToLookup(each => again.Contains(each.Segment.EpochId));
+        engine.CreateUsageView("usage_once", GroupBySource(parts[false]));
+        engine.CreateUsageView("usage_again", GroupBySource(parts[true]));
     }
+
+    private static ILookup<string, string> GroupBySource(IEnumerable<(RawSegment Segment, string Path)> segments) =>
+        segments.Select(each => (each.Segment.Source.NamePrefix, each.Path)).Distinct()
+            .ToLookup(each => each.NamePrefix, each => each.Path, StringComparer.Ordinal);
 
     // Duplicate records can occur only if two segments from the same process run (epoch) have overlapping sequence
     // numbers. Deduplication needs a lot of memory, so it is applied only to those epochs.

@@ -12,27 +12,44 @@ internal sealed record HourWork(
     DateTimeOffset Hour, IReadOnlyList<Seal> Seals, IReadOnlyList<SealInputs> Earlier,
     IReadOnlyList<FoundSegment> Found)
 {
+    private readonly HashSet<UsageSource> _affected = [.. Found.Select(found => found.Segment.Source)];
+
+    /// <summary>Whether the hour's earlier seals include a store that has no new segments.</summary>
+    public bool IsPartial => Earlier.SelectMany(inputs => inputs.Segments).Any(segment => !IsAffected(segment));
+
     /// <summary>
-    /// Returns the objects to download: all segments of the hour and the totals files of its earlier seals.
+    /// Returns the objects to download: the hour's segments in the stores that have new segments, and the totals files
+    /// of its earlier seals.
     /// </summary>
     public IReadOnlyList<(ObjectKey Key, string Hash)> GetRequiredObjects() =>
     [
-        .. Earlier.SelectMany(inputs => inputs.Segments).Select(segment => (segment.ToKey(), segment.Hash)),
+        .. Earlier.SelectMany(inputs => inputs.Segments).Where(IsAffected)
+            .Select(segment => (segment.ToKey(), segment.Hash)),
         .. Found.Select(found => (found.Segment.Key, found.Manifest!.Hash)),
         .. GetEarlierSumHashes().Select(hash => (BillingKeys.Sums(hash), hash)),
     ];
 
-    public IEnumerable<RawSegment> GetSegments() =>
-        Earlier.SelectMany(inputs => inputs.Segments).Select(segment => RawSegment.TryParse(segment.ToKey())!)
-            .Concat(Found.Select(found => found.Segment));
+    /// <summary>Returns the sealed segments of the stores that have new segments.</summary>
+    public IEnumerable<RawSegment> GetEarlierSegments() => Earlier.SelectMany(inputs => inputs.Segments)
+        .Where(IsAffected).Select(segment => RawSegment.TryParse(segment.ToKey())!);
+
+    public IEnumerable<RawSegment> GetSegments() => GetEarlierSegments().Concat(Found.Select(found => found.Segment));
 
     /// <summary>
-    /// Returns the hashes of the usage totals files that were written when this hour was sealed earlier.
+    /// Returns the hashes of the totals files of the hour's earlier seals. Returns none if <see cref="IsPartial"/> is
+    /// true, because the files then include usage that is not aggregated again.
     /// </summary>
-    public IEnumerable<string> GetEarlierSumHashes() => Seals.Select(seal => seal.Sums).OfType<string>();
+    public IEnumerable<string> GetEarlierSumHashes() =>
+        IsPartial ? [] : Seals.Select(seal => seal.Sums).OfType<string>();
+
+    /// <summary>Adds the hour's record counts from the stores that have no new segments.</summary>
+    public IReadOnlyList<EpochCount> AddUnaffectedCounts(IReadOnlyList<EpochCount> counts) => IsPartial
+        ? [.. Earlier[^1].Epochs.Where(count => !_affected.Contains(UsageSource.FromRecorder(count.Recorder)))
+            .Concat(counts).OrderBy(count => new EpochId(count.Recorder, count.Epoch))]
+        : counts;
 
     /// <summary>Builds the record that lists the inputs from which the new seal log entry was computed.</summary>
-    public SealInputs ToInputs(SummedHour summed, IReadOnlyList<PlanBoundary> cuts, IReadOnlyList<LostRecords> lost) =>
+    public SealInputs ToInputs(SummedHour summed, IReadOnlyList<PlanBoundary> cuts, Inventory inventory) =>
         new()
         {
             Hour = Hour,
@@ -44,7 +61,10 @@ internal sealed record HourWork(
         ],
             Epochs = summed.Epochs,
             Cuts = cuts,
-            Lost = [.. lost.Where(each => each.Epoch < Hour.AddHours(1).ToUnixTimeMilliseconds())],
+            Lost = [.. inventory.Lost.Where(each => each.Epoch < Hour.AddHours(1).ToUnixTimeMilliseconds())],
+            LostRegions = inventory.Regions.Count == 0
+                ? null
+                : [.. inventory.Regions.SelectMany(region => region.GetLosses(Hour, Hour.AddHours(1)))],
         };
 
     /// <summary>Computes the cumulative record count of each epoch, including the new seal.</summary>
@@ -61,6 +81,8 @@ internal sealed record HourWork(
         return [.. counts.Where(count => !isDone(count.Key))
             .Select(count => new EpochCount(count.Key.Recorder, count.Key.Epoch, count.Value))];
     }
+
+    private bool IsAffected(SealedSegment segment) => _affected.Contains(UsageSource.FromKey(segment.Key));
 
     private static void Add(SortedDictionary<EpochId, long> counts, IEnumerable<EpochCount> more, int sign)
     {

@@ -1,4 +1,5 @@
 using Millrace.Billing.Raw;
+using Millrace.Billing.Regions;
 using Millrace.Core.Objects;
 using Millrace.Core.Usage;
 
@@ -22,19 +23,34 @@ internal sealed class Inventory
     /// <summary>All loss declarations.</summary>
     public required IReadOnlyList<LostRecords> Lost { get; init; }
 
+    /// <summary>All regions. Empty if the installation has no region records.</summary>
+    public required IReadOnlyList<RegionState> Regions { get; init; }
+
+    /// <summary>Returns the epochs for which an hour waits, which excludes those of lost regions.</summary>
+    public IEnumerable<EpochStatus> GetAwaitedEpochs(DateTimeOffset hour) => Epochs.Where(epoch =>
+        SealRules.IsRelevant(hour, epoch) && !Regions.IsLostIn(UsageSource.FromRecorder(epoch.Id.Recorder), hour));
+
+    /// <summary>Returns one blocker for each region for which an hour must wait.</summary>
+    public IEnumerable<Blocker> GetRegionBlockers(DateTimeOffset hour) => Regions
+        .Select(region => region.GetWaitReason(hour) is { } reason
+            ? new Blocker(new EpochId(region.Name, 0), BlockerKind.Region, reason)
+            : null)
+        .OfType<Blocker>();
+
     /// <summary>Returns all segments of an epoch that are in the hot store.</summary>
     public IEnumerable<RawSegment> GetSegments(EpochId epoch) =>
         Open.SelectMany(hour => hour).Select(found => found.Segment).Concat(Sealed.SelectMany(hour => hour))
             .Where(segment => segment.EpochId == epoch);
 
     /// <summary>
-    /// Returns the earliest hour that has unsealed usage or in which an edge or worker started, or null if there is
-    /// none.
+    /// Returns the earliest hour that has unsealed usage or in which an edge or worker started or a region was created,
+    /// or null if there is none.
     /// </summary>
     public DateTimeOffset? GetFirstHour()
     {
+        var created = Regions.Select(region => region.Record?.CreatedAt).OfType<DateTimeOffset>();
         var hours = Open.Select(hour => hour.Key).Concat(
-            Epochs.Select(epoch => TruncateToHour(epoch.BeganAt))).ToList();
+            Epochs.Select(epoch => epoch.BeganAt).Concat(created).Select(TruncateToHour)).ToList();
         return hours.Count == 0 ? null : hours.Min();
     }
 
@@ -44,10 +60,12 @@ internal sealed class Inventory
 
 /// <summary>Builds an <see cref="Inventory"/> from the object store and the usage ledger.</summary>
 internal sealed class InventoryReader(
-    IObjectStore store, IUsageLedger? ledger, SealLog log, BillingOptions options, TimeProvider time)
+    IObjectStore store, IUsageLedger? ledger, RegionSurvey? survey, SealLog log, BillingOptions options,
+    TimeProvider time)
 {
     private readonly RawSegmentCatalog _listing = new(store, options);
-    private readonly EpochStatusReader _epochReader = new(store, ledger, options);
+    private readonly EpochStatusReader _epochReader = new(store, options);
+    private readonly SourceScanner _scanner = new(store, ledger, survey, options);
 
     // The inputs of a seal never change, so they are cached. An entry is evicted when its hour is too old to be
     // scanned.
@@ -60,21 +78,18 @@ internal sealed class InventoryReader(
     public async Task<Inventory> ReadAsync(CancellationToken cancellationToken)
     {
         var from = GetScanStart();
-
-        // Read the checkpoints first, so that every segment they report as delivered exists when the segments are
-        // listed.
-        var epochs = await _epochReader.ReadAsync(from - SealRules.EndedEpochGracePeriod, cancellationToken);
+        var (regions, epochs, segments) = await _scanner.ScanAsync(from, cancellationToken);
         var lost = await _epochReader.ReadLossesAsync(cancellationToken);
-        var segments = await _listing.ListAsync(from, cancellationToken);
         var sealedKeys = await GetSealedKeysAsync(from, cancellationToken);
         var parts = segments.ToLookup(segment => sealedKeys.Contains(segment.Key.ToString()));
-        var open = await _listing.ReadAsync([.. parts[false]], cancellationToken);
+        var open = RejectCopies(await _listing.ReadAsync([.. parts[false]], cancellationToken), segments);
         return new Inventory
         {
             Open = open.ToLookup(found => found.Segment.Hour),
             Sealed = parts[true].ToLookup(segment => segment.Hour),
             Epochs = [.. epochs.Select(epoch => WithRecordCounts(epoch, open, lost))],
             Lost = lost,
+            Regions = regions,
         };
     }
 
@@ -88,6 +103,20 @@ internal sealed class InventoryReader(
                 $"'{key}', which lists the usage files finalized by billing seal {seal.Number}, is missing.");
         if (hash != seal.Inputs) throw new InvalidDataException($"'{key}' was altered: its SHA-256 hash is {hash}.");
         return _inputs[seal.Inputs] = inputs;
+    }
+
+    // Records are deduplicated within each store, so a segment that was copied to another store would count twice.
+    private static List<FoundSegment> RejectCopies(List<FoundSegment> open, List<RawSegment> all)
+    {
+        var copied = all.CountBy(segment => segment.UnqualifiedKey).Where(count => count.Value > 1)
+            .Select(count => count.Key).ToHashSet();
+        return open.ConvertAll(found => copied.Contains(found.Segment.UnqualifiedKey)
+            ? found with
+            {
+                Fault = $"'{found.Segment.UnqualifiedKey}' is in the usage stores of several regions. Stop copying "
+                    + "usage between the stores, and delete the copy that is not sealed.",
+            }
+            : found);
     }
 
     private DateTimeOffset GetScanStart()

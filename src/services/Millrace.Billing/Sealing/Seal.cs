@@ -1,3 +1,4 @@
+using Millrace.Billing.Regions;
 using Millrace.Core.Objects;
 
 namespace Millrace.Billing.Sealing;
@@ -68,6 +69,9 @@ internal sealed record SealInputs
     /// Usage records that were declared lost, for edge and worker processes that started before the end of the hour.
     /// </summary>
     public required IReadOnlyList<LostRecords> Lost { get; init; }
+
+    /// <summary>The lost regions for which the hour did not wait. Null if the installation has no regions.</summary>
+    public IReadOnlyList<RegionLoss>? LostRegions { get; init; }
 }
 
 /// <summary>The key, hash and record count of a segment at the time it was sealed.</summary>

@@ -121,11 +121,13 @@ internal sealed record EpochStatus
 }
 
 /// <summary>A problem that prevents an hour from being sealed.</summary>
-/// <param name="Epoch">The epoch that has the problem.</param>
+/// <param name="Epoch">The epoch that has the problem. For a region's problem, the recorder is the region.</param>
 /// <param name="Text">A description that is appended to the epoch's name in messages.</param>
 internal sealed record Blocker(EpochId Epoch, BlockerKind Kind, string Text)
 {
-    public override string ToString() => $"{Epoch.Recorder}, epoch {Epoch.Epoch}: {Text}";
+    public override string ToString() => Kind == BlockerKind.Region
+        ? $"region {Epoch.Recorder}: {Text}"
+        : $"{Epoch.Recorder}, epoch {Epoch.Epoch}: {Text}";
 }
 
 /// <summary>The types of problems that prevent an hour from being sealed.</summary>
@@ -142,4 +144,9 @@ internal enum BlockerKind
 
     /// <summary>A segment is missing, corrupt or invalid.</summary>
     Segment,
+
+    /// <summary>
+    /// A region is unreachable, or has not shown that it was delivering usage at the end of the hour.
+    /// </summary>
+    Region,
 }

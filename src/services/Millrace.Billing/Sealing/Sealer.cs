@@ -1,5 +1,6 @@
 using Millrace.Billing.Plans;
 using Millrace.Billing.Raw;
+using Millrace.Billing.Regions;
 using Millrace.Core.Objects;
 using Millrace.Core.Usage;
 
@@ -23,23 +24,30 @@ internal sealed class Sealer : IDisposable
 
     /// <summary>Creates a sealer that aggregates with an embedded DuckDB instance.</summary>
     public Sealer(
-        IObjectStore store, IUsageLedger? ledger, IPlanHistory plans, BillingOptions options, TimeProvider time)
-        : this(store, ledger, plans, options, time, new SealStorage(store, options))
+        IObjectStore store, IUsageLedger? ledger, IPlanHistory plans, BillingOptions options, TimeProvider time,
+        RegionSurvey? regions = null)
+        : this(store, ledger, plans, options, time, new SealStorage(regions?.Store ?? store, options), regions)
     {
     }
 
     /// <summary>Creates a sealer that uses, and takes ownership of, the specified storage.</summary>
+    /// <param name="regions">The regions, or null to read only <paramref name="store"/>.</param>
+    /// <param name="storage">The storage, which must download from the combined store of the regions.</param>
     public Sealer(
         IObjectStore store, IUsageLedger? ledger, IPlanHistory plans, BillingOptions options, TimeProvider time,
-        ISealStorage storage)
+        ISealStorage storage, RegionSurvey? regions = null)
     {
-        (_store, _plans, _options, _time, _storage) = (store, plans, options, time, storage);
+        (_store, _plans, _options, _time, _storage) = (regions?.Store ?? store, plans, options, time, storage);
+        Regions = regions;
         Log = new SealLog(store, options);
-        Inventory = new InventoryReader(store, ledger, Log, options, time);
+        Inventory = new InventoryReader(_store, ledger, regions, Log, options, time);
     }
 
     /// <summary>The seal log entries that have been loaded so far.</summary>
     public SealLog Log { get; }
+
+    /// <summary>The regions, or null if the sealer reads only one store.</summary>
+    public RegionSurvey? Regions { get; }
 
     /// <summary>Reads the current segments, epochs and declared losses.</summary>
     public InventoryReader Inventory { get; }
@@ -61,6 +69,9 @@ internal sealed class Sealer : IDisposable
         foreach (var hour in GetDueHours(inventory))
         {
             cancellationToken.ThrowIfCancellationRequested();
+
+            // Hours before the first seal count as complete, so the log must not start after a blocked hour.
+            if (Log.First is null && inventory.Regions.Count > 0 && report.OpenHours.Count > 0) break;
             await TrySealHourAsync(hour, inventory, report, progress, cancellationToken);
         }
         return report;
@@ -147,7 +158,7 @@ internal sealed class Sealer : IDisposable
     private async Task<IReadOnlyList<Blocker>> GetBlockersAsync(
         DateTimeOffset hour, Inventory inventory, CancellationToken cancellationToken)
     {
-        var epochs = inventory.Epochs.Where(epoch => SealRules.IsRelevant(hour, epoch)).ToList();
+        var epochs = inventory.GetAwaitedEpochs(hour).ToList();
         var gaps = SealRules.GetBlockers(hour, epochs).Where(blocker => blocker.Kind == BlockerKind.Gap)
             .Select(blocker => blocker.Epoch).ToHashSet();
         for (var i = 0; i < epochs.Count; i++)
@@ -157,7 +168,7 @@ internal sealed class Sealer : IDisposable
                 _missing[epochs[i].Id] = missing = await FindMissingAsync(epochs[i], inventory, cancellationToken);
             epochs[i] = epochs[i] with { Missing = missing };
         }
-        return SealRules.GetBlockers(hour, epochs);
+        return [.. inventory.GetRegionBlockers(hour), .. SealRules.GetBlockers(hour, epochs)];
     }
 
     private static IEnumerable<Blocker> GetSegmentBlockers(IEnumerable<FoundSegment> segments) =>
@@ -176,10 +187,8 @@ internal sealed class Sealer : IDisposable
         var cuts = work.Earlier is [var first, ..]
             ? first.Cuts
             : await ReadPlanBoundariesAsync(work.Hour, cancellationToken);
-        var summed = _storage.Sum(
-            work.Hour, [.. work.GetSegments().Select(segment => (segment, paths[segment.Key]))], cuts,
-            [.. work.GetEarlierSumHashes().Select(hash => paths[BillingKeys.Sums(hash)])]);
-        var inputs = work.ToInputs(summed, cuts, inventory.Lost);
+        var summed = Sum(work, cuts, paths);
+        var inputs = work.ToInputs(summed, cuts, inventory);
         var hash = await StoreAsync(inputs, cancellationToken);
         var sums = summed.Path is { } path ? await StoreAsync(path, cancellationToken) : null;
         var counts = work.ComputeCumulativeCounts(Log.Counts, summed.Epochs, epoch => IsDone(epoch, inventory));
@@ -198,6 +207,19 @@ internal sealed class Sealer : IDisposable
             cancellationToken);
         if (!isMine) throw new SealRaceException(work.Hour);
         report.AddSeal(Log.Seals[^1]);
+    }
+
+    // Late usage is aggregated only with the earlier segments from the same stores, because another region may be lost.
+    private SummedHour Sum(HourWork work, IReadOnlyList<PlanBoundary> cuts, Dictionary<ObjectKey, string> paths)
+    {
+        List<(RawSegment, string)> Locate(IEnumerable<RawSegment> segments) =>
+            [.. segments.Select(segment => (segment, paths[segment.Key]))];
+
+        var before = work.GetEarlierSumHashes().Select(hash => paths[BillingKeys.Sums(hash)]).ToList();
+        if (work.IsPartial && _storage.Sum(work.Hour, Locate(work.GetEarlierSegments()), cuts, []).Path is { } path)
+            before.Add(path);
+        var summed = _storage.Sum(work.Hour, Locate(work.GetSegments()), cuts, before);
+        return summed with { Epochs = work.AddUnaffectedCounts(summed.Epochs) };
     }
 
     // Returns true if a process run (epoch) can no longer affect an unsealed hour. Later seal log entries then omit its

@@ -58,12 +58,10 @@ internal sealed class DuckDbEngine : IDisposable
     /// Creates a view over segment files. The view is empty if there are no files. Columns that are missing from
     /// segments written by older versions are null.
     /// </summary>
-    public void CreateUsageView(string view, IReadOnlyCollection<string> paths) => CreateView(
+    /// <param name="paths">The files, by the prefix that is added to their recorder names and IDs.</param>
+    public void CreateUsageView(string view, ILookup<string, string> paths) => CreateView(
         view, [.. Columns.Select(column => column.Name)],
-        paths.Count == 0
-            ? "no_usage"
-            : $"(SELECT * FROM no_usage UNION ALL BY NAME SELECT * FROM "
-                + $"{BuildReadParquet(paths, ", union_by_name = true")})");
+        $"(SELECT * FROM no_usage{string.Concat(paths.Select(BuildUsageUnion))})");
 
     /// <summary>Creates a view over totals files. The view is empty if there are no files.</summary>
     public void CreateSumsView(string view, IReadOnlyCollection<string> paths) =>
@@ -118,6 +116,13 @@ internal sealed class DuckDbEngine : IDisposable
         "lane" or "class" => " INTEGER",
         _ => " BIGINT",
     };
+
+    private static string BuildUsageUnion(IGrouping<string, string> paths)
+    {
+        var prefix = QuoteLiteral(paths.Key);
+        var replace = paths.Key.Length == 0 ? "" : $"REPLACE ({prefix} || id AS id, {prefix} || recorder AS recorder) ";
+        return $" UNION ALL BY NAME SELECT * {replace}FROM {BuildReadParquet(paths, ", union_by_name = true")}";
+    }
 
     private static string BuildReadParquet(IEnumerable<string> paths, string options = "") =>
         $"read_parquet([{string.Join(", ", paths.Select(QuoteLiteral))}]{options})";
