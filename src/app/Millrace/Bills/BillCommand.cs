@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Millrace.Billing;
 using Millrace.Billing.Sealing;
 using Millrace.Core.Availability;
@@ -47,15 +48,18 @@ internal static class BillCommand
         CustomParser = BillOptions.ParsePeriod,
     };
 
-    private static readonly Argument<string> Recorder = new("recorder")
+    private static readonly Argument<string?> Recorder = new("recorder")
     {
-        Description = "Name of the edge or worker process that lost the usage records.",
+        Description = "Name of the edge or worker process that lost the usage records, as 'millrace bill status' "
+            + "shows it. Required unless --region is given.",
+        Arity = ArgumentArity.ZeroOrOne,
     };
 
-    private static readonly Argument<long> Epoch = new("epoch")
+    private static readonly Argument<long?> Epoch = new("epoch")
     {
         Description = "Number that identifies the run of the process that lost the records. 'millrace bill status' "
-            + "shows this number as the epoch.",
+            + "shows this number as the epoch. Required unless --region is given.",
+        Arity = ArgumentArity.ZeroOrOne,
     };
 
     private static readonly Argument<string?> Range = new("range")
@@ -63,6 +67,12 @@ internal static class BillCommand
         Description = "Range of sequence numbers of the lost records, in the format FROM-TO. If omitted, all missing "
             + "records from that run of the process are declared lost, and billing stops waiting for more.",
         Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    private static readonly Option<string?> Region = new("--region")
+    {
+        Description = "Declare this entire region lost, even if its usage store is unreachable. Billing stops waiting "
+            + "for the region until the region delivers usage again.",
     };
 
     private static readonly Option<string> Reason = new("--reason")
@@ -86,8 +96,8 @@ internal static class BillCommand
                 "seal", "Finalizes the usage totals of every hour whose records are complete, then exits.",
                 (office, _, token) => office.SealAsync(CreateProgress(), token)),
             CreateSubcommand(
-                "status", "Shows which hours of usage are finalized, which processes have yet to deliver usage "
-                    + "records, and which records were declared lost.",
+                "status", "Shows which hours of usage are finalized, which regions and processes have yet to deliver "
+                    + "usage records, and which records were declared lost.",
                 (office, _, token) => office.GetStatusAsync(token)),
             CreateDeclareLostCommand(),
             CreateReconcileCommand(),
@@ -106,15 +116,34 @@ internal static class BillCommand
     {
         var command = CreateSubcommand(
             "declare-lost", "Declares usage records lost, so that the affected hours can be finalized and billed.",
-            (office, parsed, token) => office.DeclareLostAsync(
-                parsed.GetRequiredValue(Recorder), parsed.GetRequiredValue(Epoch), parsed.GetValue(Range),
-                parsed.GetRequiredValue(Reason), parsed.GetRequiredValue(Operator), token));
+            DeclareLostAsync);
+        command.Validators.Add(result =>
+        {
+            var hasRegion = result.GetResult(Region) is not null;
+            if (hasRegion ? HasValue(result, Recorder) : !HasValue(result, Epoch))
+                result.AddError("Specify either a recorder and an epoch, or --region.");
+        });
+        command.Add(Region);
         command.Add(Recorder);
         command.Add(Epoch);
         command.Add(Range);
         command.Add(Reason);
         command.Add(Operator);
         return command;
+    }
+
+    private static bool HasValue(CommandResult result, Argument argument) =>
+        result.GetResult(argument) is { Tokens.Count: > 0 };
+
+    private static Task<BillingReport> DeclareLostAsync(
+        BillingService billing, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var (reason, operatorName) = (parsed.GetRequiredValue(Reason), parsed.GetRequiredValue(Operator));
+        return parsed.GetValue(Region) is { } region
+            ? billing.DeclareRegionLostAsync(region, reason, operatorName, cancellationToken)
+            : billing.DeclareLostAsync(
+                parsed.GetValue(Recorder)!, parsed.GetValue(Epoch)!.Value, parsed.GetValue(Range), reason, operatorName,
+                cancellationToken);
     }
 
     private static Command CreateReconcileCommand()

@@ -14,10 +14,10 @@ namespace Millrace.Bills;
 /// <summary>Configures the billing services for the billing commands and the billing role.</summary>
 internal static class BillHost
 {
+    public const string DatabaseFileSetting = "Management:Store:File";
+    public const string PostgresSetting = "Management:Store:Postgres";
     private const string PlanFileSetting = "Billing:PlanFile";
     private const string WorkFolderSetting = "Billing:WorkFolder";
-    private const string DatabaseFileSetting = "Management:Store:File";
-    private const string PostgresSetting = "Management:Store:Postgres";
 
     /// <summary>Loads the settings and registers the configured stores.</summary>
     /// <exception cref="InvalidDataException">The settings are invalid.</exception>
@@ -36,7 +36,7 @@ internal static class BillHost
                 "No object store is configured. Billing reads raw usage from it. Set the Storage section.");
         }
         Ledgers.Add(builder);
-        AddPlans(builder);
+        AddPlans(builder, hasDatabase: RegionConnections.Add(builder));
         ColdStores.Add(builder);
         builder.Services.AddBilling();
         return builder;
@@ -85,7 +85,7 @@ internal static class BillHost
 
     // A plan file takes precedence over the management database. The file is intended for testing prices and for
     // deployments that have no management service.
-    private static void AddPlans(WebApplicationBuilder builder)
+    private static void AddPlans(WebApplicationBuilder builder, bool hasDatabase)
     {
         var settings = builder.Configuration;
         if (settings[PlanFileSetting] is { Length: > 0 } path)
@@ -93,13 +93,12 @@ internal static class BillHost
             builder.Services.AddSingleton<IPlanHistory>(PlanFile.Read(path));
             return;
         }
-        if (string.IsNullOrEmpty(settings[DatabaseFileSetting]) && string.IsNullOrEmpty(settings[PostgresSetting]))
+        if (!hasDatabase)
         {
             throw Settings.CreateMissingException(
                 settings,
                 $"No prices are configured. Set {PlanFileSetting}, {PostgresSetting} or {DatabaseFileSetting}.");
         }
-        builder.Services.AddManagementStore();
         builder.Services.AddSingleton<IPlanHistory>(provider => new ManagedPlans(
             provider.GetRequiredService<PlanHistoryReader>(), provider.GetRequiredService<PlanRepository>()));
     }
