@@ -75,10 +75,10 @@ internal static class BillCommand
             + "for the region until the region delivers usage again.",
     };
 
-    private static readonly Option<string> Reason = new("--reason")
+    private static readonly Option<string?> Reason = new("--reason")
     {
-        Description = "Reason why the usage records were lost. The reason appears in the monthly report.",
-        Required = true,
+        Description = "Reason why the usage records were lost. The reason appears in the monthly report. Required "
+            + "unless --region is given.",
     };
 
     private static readonly Option<string> Operator = new("--operator")
@@ -122,6 +122,8 @@ internal static class BillCommand
             var hasRegion = result.GetResult(Region) is not null;
             if (hasRegion ? HasValue(result, Recorder) : !HasValue(result, Epoch))
                 result.AddError("Specify either a recorder and an epoch, or --region.");
+            else if (!hasRegion && result.GetResult(Reason) is null)
+                result.AddError("Option '--reason' is required.");
         });
         command.Add(Region);
         command.Add(Recorder);
@@ -138,7 +140,7 @@ internal static class BillCommand
     private static Task<BillingReport> DeclareLostAsync(
         BillingService billing, ParseResult parsed, CancellationToken cancellationToken)
     {
-        var (reason, operatorName) = (parsed.GetRequiredValue(Reason), parsed.GetRequiredValue(Operator));
+        var (reason, operatorName) = (parsed.GetValue(Reason) ?? "region lost", parsed.GetRequiredValue(Operator));
         return parsed.GetValue(Region) is { } region
             ? billing.DeclareRegionLostAsync(region, reason, operatorName, cancellationToken)
             : billing.DeclareLostAsync(
