@@ -19,6 +19,10 @@ internal static class ImageUrlDrills
     private const string Sources = "source servers hang and fail";
     private const double FailedShareMax = 0.02;
 
+    // While the slow readers connect, the source server and an edge copy eight 32 MiB files on the cores that all hosts
+    // of the drill share. Latency in that time measures the machine, so only failures count.
+    private static readonly TimeSpan ReadersStart = TimeSpan.FromSeconds(10);
+
     public static IReadOnlyList<Drill> All { get; } =
     [
         new("pictures", "When clients download large files slowly, source servers hang or fail, an edge's cache disk "
@@ -28,7 +32,10 @@ internal static class ImageUrlDrills
         {
             Limits = new() { FailureRateMax = FailedShareMax },
             Checks = static (_, facts) =>
-                [BystanderChecker.Check(facts, 1.5), CheckResponses(facts), CheckUncached(facts), CheckBytes(facts)],
+            [
+                BystanderChecker.Check(facts, 1.5, ReadersStart), CheckResponses(facts), CheckUncached(facts),
+                CheckBytes(facts),
+            ],
         },
     ];
 
@@ -90,7 +97,7 @@ internal static class ImageUrlDrills
                             tenants[number % tenants.Count],
                             FormattableString.Invariant($"w:100/plain/{origin}/{number}.jpg"), UncachedOperation),
                         stop),
-                    () => context.WaitAsync(15, cancellationToken), cancellationToken);
+                    () => context.WaitAsync(25, cancellationToken), cancellationToken);
                 context.Faults.Record(
                     Readers, readers.All(each => each.Downloading > 0) ? EntryType.Ok : EntryType.Info,
                     $"{string.Join(" and ", readers.Select(each => each.Downloading))} downloads were in progress");
