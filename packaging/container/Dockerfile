@@ -8,7 +8,8 @@ RUN dpkg -x "$(ls -t /package/millrace_*_"$(dpkg --print-architecture)".deb | he
 FROM ${BASE}
 RUN apt-get update \
  && apt-get install -y --no-install-recommends \
-      ca-certificates fonts-dejavu-core libgcc-s1 libseccomp2 libssl3 libstdc++6 zlib1g \
+      ca-certificates fontconfig-config fonts-dejavu-core fonts-wqy-microhei \
+      libgcc-s1 libseccomp2 libssl3 libstdc++6 zlib1g \
  && rm -rf /var/lib/apt/lists/* \
  && useradd --uid 10001 --user-group --no-create-home --shell /usr/sbin/nologin millrace \
  && install -d -o millrace -g millrace -m 750 /data

@@ -6,6 +6,7 @@ using Millrace.Kernel.Decode;
 using Millrace.Kernel.Frames;
 using Millrace.Kernel.Pixels;
 using Millrace.Kernel.Sandbox;
+using Millrace.Kernel.Typefaces;
 
 namespace Millrace.Kernel;
 
@@ -49,10 +50,13 @@ public static class KernelHost
             return ReportUsageError($"fault injection is not available in a production build. Unset {FaultSwitch}.");
 
         var missing = KernelSandbox.ApplyLimits(settings);
+        FontCache.Configure();
+        InstalledFonts.Open();
         var channel = new FrameChannel();
         ParentWatch.Start();
         var converter = new Converter(settings.Limits, new JpegFastPath(settings.Limits).Convert);
         WarmUp.Run(converter);
+        FontAccess.Redirect();
         missing.AddRange(KernelSandbox.Enable());
         channel.SendHello(new KernelHello(DescribeBuild(), missing));
         return Serve(channel, converter, settings, onImage);
@@ -94,7 +98,8 @@ public static class KernelHost
     {
         var version = typeof(KernelHost).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>();
         return $"kernel {version?.InformationalVersion ?? "0"}; libvips "
-            + $"{Vips.GetVersion()}{ExternalCodecs.DescribeBuild()}";
+            + $"{Vips.GetVersion()}{ExternalCodecs.DescribeBuild()}; "
+            + KernelBuild.GetFontsToken(InstalledFonts.Fingerprint);
     }
 
     private static int ReportUsageError(string reason)

@@ -24,7 +24,8 @@ internal static class KernelDiagnostics
         {
             await pool.StartAsync(cancellationToken);
             return Finding.Ok(
-                "kernel", $"{pool.Build} converts images and is fully sandboxed{DescribeFormats([pool.Build])}");
+                "kernel", $"{pool.Build} converts images and is fully sandboxed{DescribeFormats([pool.Build])}"
+                    + DescribeFonts(pool.Build));
         }
         catch (KernelStartException exception)
         {
@@ -45,6 +46,11 @@ internal static class KernelDiagnostics
                 .Select(format => $"; to write {format.Title()}: {KernelBuild.GetEncoderInstallCommand(format)}"));
         return $"; reads {JoinTitles(read)}; writes {JoinTitles(written)}{string.Concat(missing)}";
     }
+
+    private static string DescribeFonts(string build) =>
+        build.Contains(KernelBuild.GetFontsToken(null), StringComparison.Ordinal)
+            ? "; to draw text: apt-get install fontconfig-config fonts-dejavu-core"
+            : "";
 
     private static string JoinTitles(IEnumerable<ImageFormat> formats) =>
         string.Join(", ", formats.Select(ImageFormats.Title));

@@ -52,6 +52,13 @@ public static class KernelBuild
     public static string GetEncoderToken(ImageFormat format) => "writes " + format.Name();
 
     /// <summary>
+    /// Returns the token in a build string that identifies the installed fonts, which affect the bytes of a result.
+    /// </summary>
+    /// <param name="fingerprint">A hash of the fonts, or null if there are none.</param>
+    public static string GetFontsToken(string? fingerprint) =>
+        fingerprint is null ? "no fonts" : "fonts " + fingerprint;
+
+    /// <summary>
     /// Writes the JSON property <c>formats</c>, which lists the input and output formats of the builds.
     /// </summary>
     public static void WriteFormats(Utf8JsonWriter writer, IReadOnlyList<string> builds)

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace Millrace.Imaging.Transforms;
 
 /// <summary>
-/// The subset of Pango markup allowed in watermark text. Markup is excluded if it is slow to render or needs a font
-/// other than the two that kernels load at startup.
+/// The subset of Pango markup allowed in watermark text. Markup is excluded if it is slow to render or selects another
+/// font family or style.
 /// </summary>
 internal static partial class WatermarkMarkup
 {

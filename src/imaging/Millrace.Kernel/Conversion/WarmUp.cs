@@ -37,8 +37,6 @@ internal static class WarmUp
 
     public static void Run(Converter converter)
     {
-        // Load fonts before rendering any SVG. Loading sets the font resolution, and changing the resolution later
-        // would unload all fonts.
         Fonts.Load();
         ExternalCodecs.Load();
         var samples = ImageFormats.OutputFormats.Where(ExternalCodecs.CanWrite).ToDictionary(

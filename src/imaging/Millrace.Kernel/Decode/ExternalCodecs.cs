@@ -1,9 +1,9 @@
 using System.Reflection;
-using System.Text;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Typefaces;
 using NetVips;
 using Sdcb.SimdCodecs.Bmp;
 using Sdcb.SimdCodecs.Ico;
@@ -17,20 +17,31 @@ namespace Millrace.Kernel.Decode;
 /// </summary>
 internal static class ExternalCodecs
 {
-    // An SVG that uses the common fonts. It is rendered at startup to load those fonts before the sandbox is enabled.
-    private static readonly byte[] FontSampleSvg = Encoding.UTF8.GetBytes(
-        "<svg xmlns='http://www.w3.org/2000/svg' width='9' height='9'>" + string.Concat(
-            from family in (string[])["sans-serif", "serif", "monospace"]
-            from style in (string[])["", " font-weight='bold'", " font-style='italic'"]
-            select $"<text y='9' font-family='{family}'{style}>a</text>") + "</svg>");
+    private static ReadOnlySpan<byte> SampleSvg =>
+        "<svg xmlns='http://www.w3.org/2000/svg' width='9' height='9'><text y='9'>a</text></svg>"u8;
 
-    /// <summary>Loads the installed libraries and the fonts. Must be called before the sandbox is enabled.</summary>
+    // PDFium lists the installed fonts when it first meets a font that is not embedded.
+    private static ReadOnlySpan<byte> SamplePdf =>
+        """
+        %PDF-1.4
+        1 0 obj <</Type/Catalog/Pages 2 0 R>> endobj
+        2 0 obj <</Type/Pages/Kids[3 0 R]/Count 1>> endobj
+        3 0 obj <</Type/Page/MediaBox[0 0 9 9]/Contents 4 0 R/Resources<</Font<</F 5 0 R>>>>>> endobj
+        4 0 obj <</Length 20>> stream
+        BT /F 9 Tf (a) Tj ET
+        endstream endobj
+        5 0 obj <</Type/Font/Subtype/TrueType/BaseFont/Absent>> endobj
+        trailer <</Root 1 0 R>>
+        """u8;
+
+    /// <summary>Loads the installed libraries. Must be called before the sandbox is enabled.</summary>
     public static void Load()
     {
         HeifLibrary.Load();
         JxlLibrary.Load();
-        PdfLibrary.Load();
-        using var drawing = Image.SvgloadBuffer(FontSampleSvg);
+        PdfLibrary.Load(InstalledFonts.Directories);
+        _ = VectorRenderer.RenderPdf(SamplePdf.ToArray(), 0, Transform.None, RenderedPixelsMax);
+        using var drawing = Image.SvgloadBuffer(SampleSvg.ToArray());
         _ = drawing.Avg();
 
         // Writing a PNG makes the .NET runtime load its native compression library.

@@ -14,11 +14,13 @@ internal static unsafe partial class PdfLibrary
     private const string Library = "pdfium";
 
     /// <summary>Initializes PDFium. Must be called before the sandbox blocks file access.</summary>
-    public static void Load()
+    /// <param name="fontDirectories">Where to look for fonts that a PDF does not embed.</param>
+    public static void Load(IReadOnlyList<string> fontDirectories)
     {
-        // No font directories are configured, so fonts that a PDF does not embed fall back to PDFium's built-in fonts.
-        nint none = 0;
-        var settings = new Settings { Version = 2, FontFolders = &none };
+        // The list ends with a null pointer. It is never freed, because PDFium may keep it.
+        var list = (nint*)NativeMemory.AllocZeroed((nuint)fontDirectories.Count + 1, (nuint)sizeof(nint));
+        for (var i = 0; i < fontDirectories.Count; i++) list[i] = Marshal.StringToCoTaskMemUTF8(fontDirectories[i]);
+        var settings = new Settings { Version = 2, FontFolders = list };
         FPDF_InitLibraryWithConfig(in settings);
     }
 
