@@ -62,6 +62,31 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
         Assert.Equal(6, _counts[Subscriptions]);
     }
 
+    [Fact]
+    [Trait("Length", "slow")]
+    public async Task Lease_WithTenUnequalWorkersAndOneCell_FillsEverySlotAndLeasesEachTicketOnce()
+    {
+        var fleet = new List<ConcurrentQueue<ILease>>();
+        for (var credit = 55; credit <= 145; credit += 10) fleet.Add((await StartWorkerAsync(credit, 2 * credit)).Held);
+        var leased = new List<ILease>();
+
+        for (var wave = 0; wave < 3; wave++)
+        {
+            await EnqueueAsync(first: wave * 1_000, count: 1_000, cell: 0);
+            await Deadline.Until(() => fleet.Sum(held => held.Count) == 1_000, "every slot is in use");
+            foreach (var held in fleet)
+            {
+                while (held.TryDequeue(out var lease)) leased.Add(lease);
+            }
+            foreach (var lease in leased.TakeLast(1_000)) Assert.True(await lease.CompleteAsync());
+        }
+
+        Assert.Equal(Enumerable.Range(0, 3_000), leased.Select(lease => lease.Ticket.Number()).Order());
+        Assert.All(leased, lease => Assert.Equal(1, lease.Deliveries));
+        Assert.Equal(60, _counts[Subscriptions]);
+        TestContext.Current.TestOutputHelper!.WriteLine($"{_counts.GetValueOrDefault(Returned)} tickets returned.");
+    }
+
     [Theory]
     [InlineData(Lane.Interactive)]
     [InlineData(Lane.Bulk)]
@@ -129,9 +154,11 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
         $"element(2, element(2, ra:leader_query({{'%2F_{_store.Options.QueuePrefix}.{cell}.interactive', node()}}, "
         + "fun rabbit_fifo:query_messages_total/1)))")).Trim();
 
-    private async Task<(Consumer Worker, ConcurrentQueue<ILease> Held)> StartWorkerAsync(int credit)
+    private async Task<(Consumer Worker, ConcurrentQueue<ILease> Held)> StartWorkerAsync(int credit, int peak = 1)
     {
         var (consumer, held) = (new Consumer(_store.Queue(), credit), new ConcurrentQueue<ILease>());
+        consumer.Credit.Tickets = peak;
+        consumer.Credit.Tickets = credit;
         _workers.Add((consumer, consumer.HoldAllAsync(held.Enqueue)));
         await Deadline.Until(
             () => _counts.GetValueOrDefault(Subscriptions) >= _workers.Count * 6, "the worker has subscribed");

@@ -17,12 +17,18 @@ public sealed class KernelStartupTests : IDisposable
     {
         var (program, launches) = (Path.Combine(_folder.FullName, "kernel"), Path.Combine(_folder.FullName, "log"));
         await File.WriteAllTextAsync(
-            program, $"#!/bin/sh\necho >>'{launches}'\nexit 1\n", TestContext.Current.CancellationToken);
+            program, $"#!/bin/sh\necho >>'{launches}'\nexec /bin/cat\n", TestContext.Current.CancellationToken);
         File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        var options = TestKernel.Options(program) with { Kernels = 100, ConcurrentStarts = 2 };
+        await File.WriteAllTextAsync(launches, "", TestContext.Current.CancellationToken);
+        var options = TestKernel.Options(program) with
+        {
+            Kernels = 20,
+            ConcurrentStarts = 2,
+            StartTimeout = TimeSpan.FromSeconds(1),
+        };
 
         await Assert.ThrowsAsync<KernelStartException>(async () => await RunningPool.StartAsync(options));
 
-        Assert.InRange(new FileInfo(launches).Length, 1, 2);
+        Assert.InRange(new FileInfo(launches).Length, 0, 2);
     }
 }

@@ -62,6 +62,8 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
     /// <summary>Updates the monitors of the given lanes now. Returns false if the broker did not respond.</summary>
     public async Task<bool> TryPollAsync(IReadOnlyList<Lane> lanes, CancellationToken cancellationToken)
     {
+        // A cancelled lease stream can outlive this monitor and its semaphore.
+        cancellationToken.ThrowIfCancellationRequested();
         await _polling.WaitAsync(cancellationToken);
         try
         {
