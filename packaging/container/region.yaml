@@ -27,6 +27,10 @@ x-millrace: &millrace
 x-edge: &edge
   <<: *millrace
   secrets: [region, feed]
+  environment:
+    <<: *environment
+    Pictures__Cache__Folder: /data/pictures
+    Pictures__Cache__SharedKeep: "7.00:00:00"
   healthcheck: { test: [CMD, millrace, health], interval: 10s, timeout: 5s, start_period: 60s }
 
 x-rabbit-settings: &rabbit-settings ./packaging/container/rabbitmq.conf:/etc/rabbitmq/conf.d/20-region.conf:ro

@@ -114,6 +114,7 @@ internal sealed class DrillRegion : IAsyncDisposable
                 Faulty = true,
                 TracesTickets = true,
                 UsageFolder = Path.Combine(disks.Folder, "usage"),
+                HasSmallEdgeDisks = true,
             };
             var startedAt = TimeProvider.System.GetUtcNow();
             var region = new DrillRegion(

@@ -94,5 +94,8 @@ internal sealed record RegionOptions
         init;
     }
 
+    /// <summary>Whether each edge's directory is a small disk, which the default cache limits do not fit.</summary>
+    public bool HasSmallEdgeDisks { get; init; }
+
     public string SecretPath => Path.Combine(Folder, "cluster.secret");
 }

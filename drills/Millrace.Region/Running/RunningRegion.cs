@@ -157,13 +157,8 @@ internal sealed class RunningRegion : IAsyncDisposable
         };
     }
 
-    // The image cache shares the edge's disk with the usage journal, and is limited to a small part of it.
-    private Dictionary<string, string> GetEdgeEnvironment(string edge) => new(Environment())
-    {
-        ["Pictures__Cache__Folder"] = Path.Combine(_options.UsageFolder, edge, "pictures"),
-        ["Pictures__Cache__BytesMax"] = "33554432",
-        ["Pictures__Cache__FreeBytesMin"] = "16777216",
-    };
+    private Dictionary<string, string> GetEdgeEnvironment(string edge) =>
+        Environment().UnionBy(RegionCache.GetEnvironment(_options, edge), pair => pair.Key).ToDictionary();
 
     private string[] GetIdentityArguments(string role) => Management is { } management
         ? ["--management", management.Addresses, "--identity", Path.Combine(_options.Folder, $"identity-{role}")]

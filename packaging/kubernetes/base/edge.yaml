@@ -1,4 +1,4 @@
-# Each edge has a persistent volume for usage records that have not been shipped yet.
+# Each edge has a persistent volume for its image cache and for usage records that have not been shipped yet.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: { name: millrace-edge, labels: { app: millrace-edge } }

@@ -31,6 +31,9 @@ public sealed class InitRegionTests
         var written = Roles.Select(role => folder[$"region/a/millrace/{role}.json"]).Where(File.Exists).ToList();
         Assert.Equal(hosts == Small ? 5 : 3, written.Count);
         foreach (var file in written) await CheckAsync(file);
+        var edge = await ReadAsync(folder, "a/millrace/edge.json");
+        Assert.Contains("\"Cache\": { \"Folder\": \"/", edge, StringComparison.Ordinal);
+        Assert.Equal(hosts == Small, edge.Contains("\"SharedKeep\"", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -15,6 +15,7 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
     private const string ExampleLedger =
         """{ "Endpoint": "https://dynamodb.us-east-1.amazonaws.com", "Region": "us-east-1",""";
 
+    private const string ExampleSharedCache = ", \"SharedKeep\": \"7.00:00:00\"";
     private const string ExampleKeys = "#AWS_ACCESS_KEY_ID=\n#AWS_SECRET_ACCESS_KEY=";
     private static readonly string[] Roles = ["edge", "worker", "webhooks", "bill", "manage"];
     private static readonly string[] WithBroker = ["edge", "worker", "webhooks"];
@@ -78,6 +79,7 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
         if (role is "manage") return text;
         if (role is "bill") text = Substitute(text, "database-1", region.GetHosts("database")[0]);
         if (role is "edge" or "worker") text = Substitute(text, "eu-1", region.Region);
+        if (role is "edge" && region.Store is null) text = Substitute(text, ExampleSharedCache, "");
         text = region.Store is { } store
             ? Substitute(text, ExampleStore, FormatBucket(store))
             : DisableMetering(RemoveSection(text, "Storage"));
