@@ -3,10 +3,12 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Core.Plans;
+using Millrace.Core.Purges;
 using Millrace.Core.Tickets;
 using Millrace.Management.Audit;
 using Millrace.Management.Keys;
 using Millrace.Management.Plans;
+using Millrace.Management.Purges;
 using Millrace.Management.Regions;
 using Millrace.Management.Store;
 using Millrace.Management.Tenants;
@@ -37,6 +39,10 @@ public sealed class TestApp : IAsyncDisposable
     public AuditReader Audit => _services.GetRequiredService<AuditReader>();
 
     public IIdentityFeed Feed => _services.GetRequiredService<IIdentityFeed>();
+
+    public IPurgeFeed PurgeFeed => _services.GetRequiredService<IPurgeFeed>();
+
+    internal PurgeRepository Purges => _services.GetRequiredService<PurgeRepository>();
 
     internal DatabaseConnector Connector => _services.GetRequiredService<DatabaseConnector>();
 

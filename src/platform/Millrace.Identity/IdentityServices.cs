@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Core.Identity;
+using Millrace.Core.Purges;
 using Millrace.Core.Retries;
 using Millrace.Identity.Feed;
 using Millrace.Identity.Following;
@@ -53,6 +54,8 @@ public static class IdentityServices
         services.AddSettings<HttpFeedOptions>();
         services.AddSingleton<IValidateOptions<HttpFeedOptions>, HttpFeedConnectionValidator>();
         services.AddSingleton<IIdentityFeed, HttpIdentityFeed>();
+        // A second instance has its own connections, so purges never hold up the replication of keys.
+        services.AddSingleton<IPurgeFeed, HttpIdentityFeed>();
         return services;
     }
 

@@ -2,6 +2,7 @@ using Millrace.Management.Audit;
 using Millrace.Management.Keys;
 using Millrace.Management.Operators;
 using Millrace.Management.Plans;
+using Millrace.Management.Purges;
 using Millrace.Management.Routes;
 using Millrace.Management.Team;
 using Millrace.Management.Tenants;
@@ -11,7 +12,7 @@ namespace Millrace.Management;
 /// <summary>Maps the operator and tenant endpoints of the management API.</summary>
 internal sealed class ManagementApi(
     TenantRepository tenants, KeyRepository keys, PlanRepository plans, ExtrasRepository extras, AuditReader audit,
-    OperatorTokens tokens)
+    PurgeRepository purges, OperatorTokens tokens)
 {
     private readonly TenantEndpoints _tenants = new(tenants, plans);
 
@@ -37,6 +38,7 @@ internal sealed class ManagementApi(
     private void MapTenantResources(RouteTable routes, TenantRoute at)
     {
         new KeyEndpoints(keys).Map(routes, at);
+        new PurgeEndpoints(purges).Map(routes, at);
         new SigningPairEndpoints(extras).Map(routes, at);
         new WebhookConfigEndpoints(extras).Map(routes, at);
         new ExtrasEndpoints(extras, tenants).Map(routes, at);

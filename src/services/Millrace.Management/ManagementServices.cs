@@ -2,10 +2,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Core.Identity;
+using Millrace.Core.Purges;
 using Millrace.Management.Audit;
 using Millrace.Management.Feed;
 using Millrace.Management.Keys;
 using Millrace.Management.Plans;
+using Millrace.Management.Purges;
 using Millrace.Management.Regions;
 using Millrace.Management.Store;
 using Millrace.Management.Tenants;
@@ -40,6 +42,7 @@ public static class ManagementServices
             provider.GetRequiredService<TenantRepository>(), GetDatabase(provider),
             provider.GetRequiredService<SecretEncryptor>()));
         services.AddSingleton<IIdentityFeed, DatabaseIdentityFeed>();
+        services.AddSingleton<PurgeRepository>().AddSingleton<IPurgeFeed, DatabasePurgeFeed>();
         services.AddSingleton<Housekeeping>();
         services.AddHostedService<DatabaseStartupService>();
         services.AddHostedService(provider => provider.GetRequiredService<Housekeeping>());

@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
+using Millrace.Core.Purges;
 using Millrace.Edge.Delivery;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Tests.Api.Jobs;
@@ -44,7 +45,7 @@ public sealed class DeletedTenantPurgerTests : IDisposable
         await KeyServer.UntilAsync(() => after.Cache.TimeSinceSync is not null, "the identity table is current");
         await after.Server.App.Services.GetRequiredService<DeletedTenantPurger>().PurgeAsync();
 
-        Assert.Equal([CacheLabels.HashTenant("bob")], GetCachedTenants());
+        Assert.Equal([PurgeHashes.HashTenant("bob")], GetCachedTenants());
     }
 
     private ulong[] GetCachedTenants() =>

@@ -1,4 +1,5 @@
 using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Time.Testing;
 using Millrace.Core.Identity;
 using Millrace.Management.Keys;
 using Millrace.Management.Tenants;
@@ -71,6 +72,39 @@ public sealed class RestoredBackupTests : IDisposable
         Assert.False(page.NeedsSnapshot);
         Assert.Single(page.Entries);
     }
+
+    [Theory]
+    [InlineData(60)]
+    [InlineData(-60)]
+    public async Task Purges_AfterAnOlderBackupIsRestored_CoverTheLostPurgeOnce(int secondsLater)
+    {
+        var start = new DateTimeOffset(2026, 11, 25, 12, 0, 0, TimeSpan.Zero);
+        var time = new FakeTimeProvider(start);
+        string tenant;
+        long kept, lost;
+        await using (var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder), time))
+        {
+            tenant = await CreateTenantAsync(app);
+            kept = await PurgeAsync(app, tenant);
+            SaveBackup();
+            time.Advance(TimeSpan.FromSeconds(1));
+            lost = await PurgeAsync(app, tenant);
+        }
+
+        RestoreBackup();
+        await using var restored = await TestApp.OpenAsync(
+            TestApp.Sqlite(_folder), new FakeTimeProvider(start.AddSeconds(secondsLater)));
+        await PurgeAsync(restored, tenant);
+        var upToDate = await restored.PurgeFeed.GetPurgesAsync(Edge, lost, TimeSpan.Zero, Token);
+        await restored.PurgeFeed.GetPurgesAsync(Edge, lost, TimeSpan.Zero, Token);
+        var returning = await restored.PurgeFeed.GetPurgesAsync(Edge, kept, TimeSpan.Zero, Token);
+
+        Assert.Null(upToDate.Purges[^1].Scope);
+        Assert.Equal([false, true], returning.Purges.Select(purge => purge.Scope is null));
+    }
+
+    private static async Task<long> PurgeAsync(TestApp app, string tenant) =>
+        (await app.Purges.AddAsync(TestApp.Actor, tenant, new(), isRateLimited: false, Token)).Value!.Position;
 
     private static async Task<string> CreateTenantAsync(TestApp app)
     {

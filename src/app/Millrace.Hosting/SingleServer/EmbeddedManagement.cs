@@ -1,4 +1,5 @@
 using Millrace.Core.Identity;
+using Millrace.Core.Purges;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Roles;
 using Millrace.Management;
@@ -22,6 +23,9 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
 
     /// <summary>The in-process feed of tenants and keys for the edge.</summary>
     public IIdentityFeed Feed => Services.GetRequiredService<IIdentityFeed>();
+
+    /// <summary>The in-process feed of cache purges for the edge.</summary>
+    public IPurgeFeed Purges => Services.GetRequiredService<IPurgeFeed>();
 
     /// <summary>Opens the database, starts the listener and creates the first tenant if none exists.</summary>
     /// <exception cref="SettingsException">The management settings are invalid.</exception>

@@ -94,6 +94,7 @@ internal static class Server
         }
         services.AddSingleton(management.Feed).AddEdgeIdentity(
             RandomNumberGenerator.GetInt32(int.MaxValue), IdentityRole.Embedded);
+        services.AddSingleton(management.Purges);
         services.AddHostedService<TenantTableWaiter>();
     }
 

@@ -46,6 +46,21 @@ internal static class AdminOptions
         return command;
     }
 
+    /// <summary>Adds only the URL and token options, to a command that has its own <c>--data</c> option.</summary>
+    public static void AddConnectionTo(Command command)
+    {
+        command.Add(Management);
+        command.Add(TokenFile);
+    }
+
+    /// <summary>Returns whether the command line has the URL or token option.</summary>
+    public static bool HasConnectionOption(ParseResult parsed) =>
+        parsed.GetResult(Management) is not null || parsed.GetResult(TokenFile) is not null;
+
+    /// <summary>Returns whether the environment names a management service.</summary>
+    public static bool HasAddressVariable() =>
+        !string.IsNullOrEmpty(Environment.GetEnvironmentVariable(AddressVariable));
+
     /// <summary>Creates a management client, runs an action with it and prints any error to stderr.</summary>
     /// <returns>An <see cref="ExitCode"/>.</returns>
     public static Task<int> RunAsync(ParseResult parsed, Func<AdminClient, Task<int>> act) =>

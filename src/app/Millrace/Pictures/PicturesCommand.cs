@@ -1,5 +1,8 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
+using Millrace.Admin;
 using Millrace.Hosting;
+using Millrace.Hosting.Roles;
 using Millrace.Poison;
 
 namespace Millrace.Pictures;
@@ -10,7 +13,7 @@ internal static class PicturesCommand
     private static readonly Argument<string> Tenant = new("tenant")
     {
         Description = "ID of the tenant whose cached images are purged. URLs without a tenant belong to the tenant in "
-            + "Pictures:Tenant ('open' by default).",
+            + "Pictures:Tenant ('open' by default), which needs --data or --edge unless management knows it.",
     };
 
     private static readonly Option<string?> Source = new("--source")
@@ -25,12 +28,13 @@ internal static class PicturesCommand
 
     private static readonly Option<DirectoryInfo?> Data = new("--data")
     {
-        Description = "Data directory of a server running on this machine. Specify either --data or --edge.",
+        Description = "Data directory of a server running on this machine. Specify one of --data, --edge and "
+            + "--management.",
     };
 
     private static readonly Option<string[]> Edges = new("--edge")
     {
-        Description = "Internal URLs of the edges. Each edge has its own cache, so list all of them.",
+        Description = "Internal URLs of edges to purge directly, without management. Other edges are not purged.",
         AllowMultipleArgumentsPerToken = true,
     };
 
@@ -41,7 +45,8 @@ internal static class PicturesCommand
 
     private static readonly Option<string> Operator = new("--operator")
     {
-        Description = "Operator name to record in the log. Default: the current user name.",
+        Description = "Operator name to record in the edge's log, with --data or --edge. Default: the current user "
+            + "name.",
         DefaultValueFactory = _ => Environment.UserName,
     };
 
@@ -56,6 +61,7 @@ internal static class PicturesCommand
         {
             Tenant, Source, Tag, Data, Edges, SecretFile, Operator,
         };
+        AdminOptions.AddConnectionTo(purge);
         purge.SetAction(PurgeAsync);
         return new Command("pictures", "Manages the cache of images served by URL.") { purge };
     }
@@ -63,8 +69,29 @@ internal static class PicturesCommand
     private static bool IsValidUrl(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https";
 
+    // The options that name an edge take precedence over the environment, so existing scripts keep their behavior.
+    private static Task<int> PurgeAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var namesEdge = IsGiven(Data) || IsGiven(Edges) || IsGiven(SecretFile);
+        if (!AdminOptions.HasConnectionOption(parsed) && (namesEdge || !AdminOptions.HasAddressVariable()))
+            return PurgeEdgesAsync(parsed, cancellationToken);
+        return namesEdge || IsGiven(Operator)
+            ? Task.FromResult(RoleHost.Fail("A purge through management reaches all edges and is audited under the "
+                + "token's name. Remove --data, --edge, --secret-file and --operator."))
+            : PurgeThroughManagementAsync(parsed, cancellationToken);
+
+        bool IsGiven(Option option) => parsed.GetResult(option) is { Implicit: false };
+    }
+
+    private static Task<int> PurgeThroughManagementAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var path = $"tenants/{Uri.EscapeDataString(parsed.GetRequiredValue(Tenant))}/purges";
+        var body = new JsonObject { ["source"] = parsed.GetValue(Source), ["tag"] = parsed.GetValue(Tag) };
+        return AdminOptions.RunAsync(parsed, client => client.PostAsync(path, body, cancellationToken));
+    }
+
     // Sends the request to every edge, even if some of them fail.
-    private static async Task<int> PurgeAsync(ParseResult parsed, CancellationToken cancellationToken)
+    private static async Task<int> PurgeEdgesAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var wanted = "tenant=" + Uri.EscapeDataString(parsed.GetRequiredValue(Tenant));
         if (parsed.GetValue(Source) is { } source) wanted += "&source=" + Uri.EscapeDataString(source);

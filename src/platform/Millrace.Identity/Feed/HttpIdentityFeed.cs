@@ -2,6 +2,7 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
+using Millrace.Core.Purges;
 using Millrace.Core.Retries;
 
 namespace Millrace.Identity.Feed;
@@ -10,7 +11,7 @@ namespace Millrace.Identity.Feed;
 /// Reads the identity feed from a remote management service using <see cref="IdentityProtocol"/>. Each request goes to
 /// the URL that responded last and fails over to each of the other URLs once. Thread-safe.
 /// </summary>
-public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
+public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IDisposable
 {
     private const int ConnectionsMax = 16;
     private const int HeaderKilobytesMax = 16;
@@ -80,6 +81,11 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IDisposable
         await GetAsync(
             IdentityProtocol.DigestPath + IdentityProtocol.BuildQuery(reader), TimeSpan.Zero,
             text => IdentitySerializer.ReadDigest(text), cancellationToken);
+
+    public async ValueTask<PurgePage> GetPurgesAsync(
+        IdentityReader reader, long after, TimeSpan wait, CancellationToken cancellationToken) => await GetAsync(
+            PurgeProtocol.BuildUrl(reader, after, wait), wait, text => PurgeProtocol.Read(text, after),
+            cancellationToken);
 
     public void Dispose() => _http.Dispose();
 

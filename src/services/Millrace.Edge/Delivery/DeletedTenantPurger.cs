@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
+using Millrace.Core.Purges;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Identity.Following;
 
@@ -53,12 +54,12 @@ internal sealed class DeletedTenantPurger(
     private HashSet<ulong> FindDeleted(IdentityTable table)
     {
         var deleted = cache.GetTenants();
-        deleted.Remove(CacheLabels.HashTenant(options.Value.Tenant));
+        deleted.Remove(PurgeHashes.HashTenant(options.Value.Tenant));
         foreach (var tenant in table.GetEntries().OfType<TenantEntry>())
         {
             // A deleted tenant can have entries in the shared cache even if it has none on this edge.
-            if (tenant.State == TenantState.Deleted) deleted.Add(CacheLabels.HashTenant(tenant.Tenant));
-            else deleted.Remove(CacheLabels.HashTenant(tenant.Tenant));
+            if (tenant.State == TenantState.Deleted) deleted.Add(PurgeHashes.HashTenant(tenant.Tenant));
+            else deleted.Remove(PurgeHashes.HashTenant(tenant.Tenant));
         }
         return deleted;
     }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Options;
+using Millrace.Core.Purges;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Conversions;
@@ -128,7 +129,7 @@ internal sealed class ImagePipeline(
 
     // Spellings share a purge label, but a 404 for a%2Fb.jpg must not invalidate the results for a/b.jpg.
     private static bool IsNormalized(Attempt attempt) =>
-        CacheLabels.Normalize(attempt.Work.Request.Url.Source) == attempt.Work.Request.Url.Source;
+        PurgeHashes.Normalize(attempt.Work.Request.Url.Source) == attempt.Work.Request.Url.Source;
 
     // An entry counts as a miss if its source exceeds the current limits, for example after a change of plan.
     private Cached? Evaluate(ImageRequest request, CacheEntry? entry)

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Urls;
 using Millrace.Urls.Imgproxy;
@@ -70,5 +71,9 @@ internal static class ImageUrlComposition
         services.AddSingleton<CacheRefresher>();
         services.AddSingleton<DeletedTenantPurger>();
         services.AddHostedService(provider => provider.GetRequiredService<DeletedTenantPurger>());
+        services.AddSingleton<PurgeReader>().AddSingleton<PurgePositionFile>();
+        services.AddSingleton<PurgeFollower>().AddSingleton<SharedPurgeEraser>();
+        services.AddHostedService(provider => provider.GetRequiredService<PurgeFollower>());
+        services.AddHostedService(provider => provider.GetRequiredService<SharedPurgeEraser>());
     }
 }

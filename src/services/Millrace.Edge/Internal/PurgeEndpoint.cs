@@ -6,7 +6,7 @@ namespace Millrace.Edge.Internal;
 
 /// <summary>
 /// Handles <c>DELETE /internal/v1/pictures?tenant=…</c>, which purges a tenant's images from this edge's cache,
-/// optionally filtered by <c>source</c> or <c>tag</c>. Each edge has its own cache and must be purged separately.
+/// optionally filtered by <c>source</c> or <c>tag</c>. Purges that must reach every edge go through management instead.
 /// </summary>
 internal sealed partial class PurgeEndpoint(ILogger<PurgeEndpoint> log, ImageCache? cache = null)
 {

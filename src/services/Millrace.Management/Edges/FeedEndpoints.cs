@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Millrace.Core.Identity;
+using Millrace.Core.Purges;
 using Millrace.Management.Callers;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
@@ -10,17 +11,18 @@ namespace Millrace.Management.Edges;
 /// <summary>
 /// Serves the identity feed to edges and webhook senders over HTTP. See <see cref="IdentityProtocol"/>.
 /// </summary>
-internal sealed class FeedEndpoints(IIdentityFeed feed)
+internal sealed class FeedEndpoints(IIdentityFeed feed, IPurgeFeed purges)
 {
     private static readonly byte[] LineEnd = [(byte)'\n'];
 
-    /// <summary>Maps the four feed endpoints, which require a feed credential or the cluster secret.</summary>
+    /// <summary>Maps the feed endpoints, which require a feed credential or the cluster secret.</summary>
     public void Map(RouteTable routes)
     {
         Map(routes, IdentityProtocol.SnapshotPath, GetSnapshotAsync);
         Map(routes, IdentityProtocol.ChangesPath, GetChangesAsync);
         Map(routes, IdentityProtocol.KeysPath + "{hash}", FindKeyAsync);
         Map(routes, IdentityProtocol.DigestPath, GetDigestAsync);
+        Map(routes, PurgeProtocol.Path, GetPurgesAsync);
     }
 
     private static void Map(RouteTable routes, string path, Func<HttpContext, IdentityReader, Task> tell) =>
@@ -52,6 +54,19 @@ internal sealed class FeedEndpoints(IIdentityFeed feed)
         }
         var page = await feed.GetChangesAsync(reader, after.Value, wait.Value, context.RequestAborted);
         await WriteAsync(context, IdentitySerializer.Write(IdentityPages.Split(page).First()));
+    }
+
+    private async Task GetPurgesAsync(HttpContext context, IdentityReader reader)
+    {
+        var query = context.Request.Query;
+        if (IdentityProtocol.ParsePosition(query[IdentityProtocol.After], history: null) is not { } after
+            || IdentityProtocol.ParseWait(query[IdentityProtocol.WaitMs]) is not { } wait)
+        {
+            await RejectAsync(context, "The 'after' or 'waitMs' parameter is missing or out of range.");
+            return;
+        }
+        var page = await purges.GetPurgesAsync(reader, after.Revision, wait, context.RequestAborted);
+        await WriteAsync(context, PurgeProtocol.Write(page));
     }
 
     private async Task FindKeyAsync(HttpContext context, IdentityReader reader)

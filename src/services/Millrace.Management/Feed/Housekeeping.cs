@@ -2,17 +2,19 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Management.Purges;
 using Millrace.Management.Store;
 using Millrace.Management.Tenants;
 
 namespace Millrace.Management.Feed;
 
 /// <summary>
-/// Purges deleted tenants after the grace period, and deletes revoked keys after the retention period.
+/// Purges deleted tenants after the grace period, deletes revoked keys after the retention period, and limits the
+/// number of stored cache purges.
 /// </summary>
 internal sealed partial class Housekeeping(
-    DatabaseConnector database, ChangeLog changes, TenantRepository tenants, IOptions<StoreOptions> options,
-    TimeProvider time, ILogger<Housekeeping> log) : BackgroundService
+    DatabaseConnector database, ChangeLog changes, TenantRepository tenants, PurgeRepository purges,
+    IOptions<StoreOptions> options, TimeProvider time, ILogger<Housekeeping> log) : BackgroundService
 {
     private const string Actor = "millrace";
     private const int KeysMax = 1_000;
@@ -21,10 +23,11 @@ internal sealed partial class Housekeeping(
 
     private readonly ClockGuard _clockGuard = new(time, options.Value.ClockRest);
 
-    /// <summary>Runs one cleanup pass. Skipped shortly after startup or a system clock jump.</summary>
+    /// <summary>Runs one cleanup pass. Nothing expires shortly after startup or a system clock jump.</summary>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
+        await purges.CompactAsync(cancellationToken);
         if (!_clockGuard.IsStable()) return;
         for (var round = 0; round < RoundsMax && await HasTenantsToPurgeAsync(cancellationToken); round++)
         {

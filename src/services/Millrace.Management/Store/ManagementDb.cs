@@ -23,6 +23,8 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
 
     public DbSet<PlanVersionRow> PlanVersions => Set<PlanVersionRow>();
 
+    public DbSet<PurgeRow> Purges => Set<PurgeRow>();
+
     public DbSet<AuditRow> Audit => Set<AuditRow>();
 
     public DbSet<ReaderRow> Readers => Set<ReaderRow>();
@@ -49,6 +51,7 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
         });
         MapTenants(modelBuilder);
         MapKeysAndPlans(modelBuilder);
+        MapPurges(modelBuilder);
         MapAuditReadersAndTokens(modelBuilder);
     }
 
@@ -72,6 +75,14 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
         model.Entity<TenantPlanRow>(row =>
             row.ToTable("tenant_plans").HasKey(each => new { each.Tenant, each.Revision }));
     }
+
+    private static void MapPurges(ModelBuilder model) => model.Entity<PurgeRow>(row =>
+    {
+        row.ToTable("purges").HasKey(each => each.Position);
+        row.Property(each => each.Position).ValueGeneratedNever();
+        row.Property(each => each.Tenant).HasMaxLength(NameMax);
+        row.HasIndex(each => new { each.Tenant, each.Position });
+    });
 
     private static void MapKeysAndPlans(ModelBuilder model)
     {

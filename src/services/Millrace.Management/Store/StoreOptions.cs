@@ -71,6 +71,18 @@ public sealed record StoreOptions
     [Range(1, 1_000)] public int KeysMax { get; init; } = 20;
 
     /// <summary>
+    /// Number of cache purges in the last minute at which a tenant's own purge requests are rejected. Operators are not
+    /// limited. Range: 1 to 600. Default: 60.
+    /// </summary>
+    [Range(1, 600)] public int PurgesPerMinute { get; init; } = 60;
+
+    /// <summary>
+    /// Number of cache purges that the feed retains. An edge that has missed older purges discards everything that was
+    /// cached before them. Range: 1 to 1,000,000. Default: 100,000.
+    /// </summary>
+    [Range(1, 1_000_000)] public int PurgesKept { get; init; } = 100_000;
+
+    /// <summary>
     /// Interval for polling for changes made by other replicas. Range: 50 ms to 10 s. Default: 250 ms.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.050", "00:00:10")]

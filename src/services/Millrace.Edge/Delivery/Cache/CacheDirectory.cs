@@ -60,7 +60,7 @@ internal sealed class CacheDirectory
     public void Write(CacheLease lease, CacheEntry entry)
     {
         if (!_isLoaded) Load();
-        var header = CacheFile.SerializeHeader(lease.Key, entry);
+        var header = CacheFile.SerializeHeader(lease, entry);
         _stamp = Math.Max(_stamp + 1, _time.GetUtcNow().UtcTicks);
         var file = new CacheFileInfo(_stamp, lease.Key, lease.Labels, header.Length + entry.Image.Bytes.Length);
         if (lease.IsRevoked || !TryMakeRoom(file.DiskBytes)) return;

@@ -19,6 +19,9 @@ internal sealed class CacheEntry(ConvertedImage image, string etag, long sourceB
     /// <summary>The build that made the result, or null for an entry that release 0.2 wrote.</summary>
     public string? Build => build;
 
+    /// <summary>The <see cref="CacheLease.PurgePosition"/> in the file that the entry was read from, or 0.</summary>
+    public long PurgePosition { get; init; }
+
     /// <summary>Creates another reference to the entry, which must also be disposed.</summary>
     public CacheEntry Share() => WithImage(image.Share());
 

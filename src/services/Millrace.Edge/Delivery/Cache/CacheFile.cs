@@ -16,16 +16,17 @@ internal static class CacheFile
     private const int HeaderOffset = SHA256.HashSizeInBytes + sizeof(int);
 
     /// <summary>Returns the bytes that precede the image.</summary>
-    public static byte[] SerializeHeader(UInt128 key, CacheEntry entry)
+    public static byte[] SerializeHeader(CacheLease lease, CacheEntry entry)
     {
         var image = entry.Image;
         var head = JsonSerializer.SerializeToUtf8Bytes(
             new CacheFileHeader(
-                key, entry.ETag, image.Format, image.Width, image.Height, image.Frames, image.Source,
+                lease.Key, entry.ETag, image.Format, image.Width, image.Height, image.Frames, image.Source,
                 entry.SourceBytes, entry.Source)
             {
                 Build = entry.Build,
                 IsDamaged = image.IsDamaged,
+                PurgePosition = lease.PurgePosition,
             },
             CacheFileJsonContext.Default.CacheFileHeader);
         var begin = new byte[HeaderOffset + head.Length];
@@ -82,7 +83,7 @@ internal static class CacheFile
         {
             IsDamaged = head.IsDamaged,
         };
-        return new(image, head.Tag, head.SourceBytes, head.Source, head.Build);
+        return new(image, head.Tag, head.SourceBytes, head.Source, head.Build) { PurgePosition = head.PurgePosition };
     }
 
     private static (CacheFileHeader Head, int ImageOffset) Check(ReadOnlySpan<byte> file, UInt128 key)
@@ -120,6 +121,9 @@ internal sealed record CacheFileHeader(
 
     /// <inheritdoc cref="ConvertedImage.IsDamaged"/>
     public bool IsDamaged { get; init; }
+
+    /// <inheritdoc cref="CacheLease.PurgePosition"/>
+    public long PurgePosition { get; init; }
 }
 
 /// <summary>Serializes formats by name, because their numeric values can change.</summary>

@@ -67,7 +67,7 @@ internal sealed class CacheIndex<TKey, TValue>(Action<TValue>? removed = null)
     /// <summary>
     /// Removes the matching entries and returns their keys. Only a filter without a source scans them all.
     /// </summary>
-    public IReadOnlyList<TKey> Purge(PurgeFilter filter)
+    public IReadOnlyList<TKey> Purge(IPurgeFilter filter)
     {
         var candidates = filter.Sources.Count == 0 ? _byKey.Select(pair => pair.Value) : FindBySource(filter.Sources);
         List<Item> matches = [.. candidates.Select(node => node.Value).Where(item => filter.Matches(item.Labels))];

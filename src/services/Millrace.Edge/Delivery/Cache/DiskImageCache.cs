@@ -106,7 +106,7 @@ internal sealed partial class DiskImageCache : IDisposable
 
     /// <summary>Removes the matching entries, and waits until their files are deleted.</summary>
     /// <returns>The keys of the removed entries, or null if their files may still exist.</returns>
-    public async Task<IReadOnlyList<UInt128>?> PurgeAsync(PurgeFilter filter, TimeSpan timeout)
+    public async Task<IReadOnlyList<UInt128>?> PurgeAsync(IPurgeFilter filter, TimeSpan timeout)
     {
         if (!_options.IsOn) return [];
         var wasLoaded = _directory.IsLoaded;

@@ -36,8 +36,10 @@ internal sealed class ImageCache : IDisposable
 
     public WatermarkCache Watermarks { get; }
 
+    public PurgeHistory History { get; } = new();
+
     /// <inheritdoc cref="PurgeLog.Begin"/>
-    public CacheLease Begin(UInt128 key, CacheLabels labels) => _purges.Begin(key, labels);
+    public CacheLease Begin(UInt128 key, CacheLabels labels) => _purges.Begin(key, labels, History.Position);
 
     /// <summary>Looks in the memory tier only. The caller must dispose the entry.</summary>
     public CacheEntry? FindInMemory(UInt128 key)
@@ -52,8 +54,7 @@ internal sealed class ImageCache : IDisposable
     {
         if (FindInMemory(lease.Key) is { } inMemory) return inMemory;
         var entry = await _disk.FindAsync(lease.Key);
-        if (entry is null && _shared is not null && (entry = await _shared.FindAsync(lease)) is not null)
-            _disk.Store(lease, entry);
+        if (entry is null && (entry = await FindSharedAsync(lease)) is not null) _disk.Store(lease, entry);
         if (entry is not null) _memory.Store(lease, entry);
         return entry;
     }
@@ -88,12 +89,12 @@ internal sealed class ImageCache : IDisposable
     public async Task<int?> PurgeAsync(PurgeFilter filter)
     {
         _shared?.Bypass(filter);
-        var local = await PurgeLocalAsync(filter, FailureBackoff.Length);
+        var local = await PurgeLocalAsync(filter);
         if (_shared is not { IsOn: true }) return local;
         var shared = await _shared.PurgeAsync(filter);
         // If that took longer than the bypass lasts, requests may have copied shared entries before their deletion.
         _shared.Bypass(filter);
-        return await PurgeLocalAsync(filter, FailureBackoff.Length) is null ? null : local + shared;
+        return await PurgeLocalAsync(filter) is null ? null : local + shared;
     }
 
     /// <summary>
@@ -108,9 +109,21 @@ internal sealed class ImageCache : IDisposable
             _shared?.InvalidateAsync(labels) ?? Task.CompletedTask);
     }
 
+    /// <summary>Removes the matching entries from memory and disk only.</summary>
+    /// <returns>The number of entries removed, or null if some files could not be deleted.</returns>
+    public Task<int?> PurgeLocalAsync(IPurgeFilter filter) => PurgeLocalAsync(filter, FailureBackoff.Length);
+
     public void Dispose() => _disk.Dispose();
 
-    private async Task<int?> PurgeLocalAsync(PurgeFilter filter, TimeSpan timeout)
+    private async Task<CacheEntry?> FindSharedAsync(CacheLease lease)
+    {
+        if (_shared is null || await _shared.FindAsync(lease) is not { } entry) return null;
+        if (!History.IsPurged(lease.Labels, entry.PurgePosition)) return entry;
+        entry.Dispose();
+        return null;
+    }
+
+    private async Task<int?> PurgeLocalAsync(IPurgeFilter filter, TimeSpan timeout)
     {
         _purges.Add(filter);
         var inMemory = PurgeMemory(filter);
@@ -121,7 +134,7 @@ internal sealed class ImageCache : IDisposable
         return onDisk?.Union(inMemory).Count();
     }
 
-    private IReadOnlyList<UInt128> PurgeMemory(PurgeFilter filter)
+    private IReadOnlyList<UInt128> PurgeMemory(IPurgeFilter filter)
     {
         Sources.Purge(filter);
         Watermarks.Purge(filter);

@@ -66,8 +66,8 @@ public sealed record ImageCacheOptions
 
     /// <summary>
     /// Retention time for the shared cache in the object store, which all edges in the region use. Entries are stored
-    /// under <c>pictures/</c> and <c>picture-tags/</c>, and edges delete expired entries. Range: 0, or 1 hour to 1
-    /// year. Default: 0 (disabled).
+    /// under <c>pictures/</c>, <c>picture-tags/</c> and <c>picture-purges/</c>, and edges delete expired entries.
+    /// Range: 0, or 1 hour to 1 year. Default: 0 (disabled); the packaged edge settings use 7 days.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "365.00:00:00")]
     public TimeSpan SharedKeep { get; init; }

@@ -29,7 +29,7 @@ internal sealed class KnownSources(PurgeLog purges)
         _index.Trim(BytesMax);
     }
 
-    public void Purge(PurgeFilter filter) => _index.Purge(filter);
+    public void Purge(IPurgeFilter filter) => _index.Purge(filter);
 }
 
 /// <summary>The state of a source image when it was last fetched or revalidated.</summary>

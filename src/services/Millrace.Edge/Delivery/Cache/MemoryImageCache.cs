@@ -41,5 +41,5 @@ internal sealed class MemoryImageCache(long bytesMax, PurgeLog purges)
         purges.TryCommit(lease, () => _index.Set(lease.Key, entry.WithImage(copy), lease.Labels, bytes));
     }
 
-    public IReadOnlyList<UInt128> Purge(PurgeFilter filter) => _index.Purge(filter);
+    public IReadOnlyList<UInt128> Purge(IPurgeFilter filter) => _index.Purge(filter);
 }

@@ -10,9 +10,10 @@ internal sealed class PurgeLog
     private volatile PurgeMark _last = new(null);
 
     /// <summary>Starts work on an entry. Call this method before reading the cache or the source.</summary>
-    public CacheLease Begin(UInt128 key, CacheLabels labels) => new(key, labels, _last);
+    public CacheLease Begin(UInt128 key, CacheLabels labels, long purgePosition = 0) =>
+        new(key, labels, _last) { PurgePosition = purgePosition };
 
-    public void Add(PurgeFilter filter)
+    public void Add(IPurgeFilter filter)
     {
         lock (_lock) _last = _last.Append(filter);
     }
@@ -30,9 +31,9 @@ internal sealed class PurgeLog
 }
 
 /// <summary>A position in the <see cref="PurgeLog"/>.</summary>
-internal sealed class PurgeMark(PurgeFilter? filter)
+internal sealed class PurgeMark(IPurgeFilter? filter)
 {
-    private readonly PurgeFilter? _filter = filter;
+    private readonly IPurgeFilter? _filter = filter;
     private volatile PurgeMark? _next;
 
     /// <summary>Returns whether any purge after this position matches the labels.</summary>
@@ -45,11 +46,14 @@ internal sealed class PurgeMark(PurgeFilter? filter)
         return false;
     }
 
-    public PurgeMark Append(PurgeFilter next) => _next = new PurgeMark(next);
+    public PurgeMark Append(IPurgeFilter next) => _next = new PurgeMark(next);
 }
 
 /// <summary>Permission to store one cache entry. A matching purge revokes the permission.</summary>
 internal sealed record CacheLease(UInt128 Key, CacheLabels Labels, PurgeMark Since)
 {
+    /// <summary>The <see cref="PurgeHistory.Position"/> when the work started.</summary>
+    public long PurgePosition { get; init; }
+
     public bool IsRevoked => Since.WasPurged(Labels);
 }

@@ -119,6 +119,12 @@ internal sealed partial class SharedImageCache : BackgroundService
         }
     }
 
+    /// <summary>Deletes the matching entries that were written no later than the given time.</summary>
+    /// <exception cref="IOException">The object store failed.</exception>
+    /// <exception cref="OperationCanceledException">The deletion timed out or was canceled.</exception>
+    public Task EraseAsync(PurgeFilter filter, DateTimeOffset until, CancellationToken cancellationToken) =>
+        _store is null ? Task.CompletedTask : DeleteAsync(_store, filter, PurgeTimeout, until, cancellationToken);
+
     /// <summary>
     /// Deletes all variants of a source on behalf of a request. If that fails, lookups of the source miss and retry the
     /// deletion until it succeeds.
@@ -164,16 +170,20 @@ internal sealed partial class SharedImageCache : BackgroundService
         }
     }
 
-    private async Task<int> DeleteAsync(IObjectStore store, PurgeFilter filter, TimeSpan limit)
+    private async Task<int> DeleteAsync(
+        IObjectStore store, PurgeFilter filter, TimeSpan limit, DateTimeOffset? until = null,
+        CancellationToken cancellationToken = default)
     {
         var count = 0;
         using var timeout = new CancellationTokenSource(limit, _time);
-        var parallel = new ParallelOptions { MaxDegreeOfParallelism = CallsMax, CancellationToken = timeout.Token };
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        var parallel = new ParallelOptions { MaxDegreeOfParallelism = CallsMax, CancellationToken = linked.Token };
         foreach (var prefix in SharedCacheKeys.GetPrefixes(filter))
         {
             await Parallel.ForEachAsync(
-                store.ListAsync(prefix, null, timeout.Token), parallel, async (head, cancelled) =>
+                store.ListAsync(prefix, null, linked.Token), parallel, async (head, cancelled) =>
             {
+                if (head.ModifiedAt > until) return;
                 if (SharedCacheKeys.GetEntryKeyForMarker(head.Key) is { } entry)
                     await store.DeleteAsync(entry, cancelled);
                 await store.DeleteAsync(head.Key, cancelled);
@@ -211,7 +221,7 @@ internal sealed partial class SharedImageCache : BackgroundService
         // The markers are written first, so that a purge by tag can always find the entry.
         foreach (var marker in SharedCacheKeys.GetMarkerKeys(lease))
             await store.PutAsync(marker, ReadOnlyMemory<byte>.Empty, PutMode.Replace, cancellationToken);
-        byte[] file = [.. CacheFile.SerializeHeader(lease.Key, entry), .. entry.Image.Bytes.Span];
+        byte[] file = [.. CacheFile.SerializeHeader(lease, entry), .. entry.Image.Bytes.Span];
         await store.PutAsync(key, file, PutMode.Replace, cancellationToken);
         if (lease.IsRevoked) await store.DeleteAsync(key, cancellationToken);
     }

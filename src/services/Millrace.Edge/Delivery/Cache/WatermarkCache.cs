@@ -23,7 +23,7 @@ internal sealed class WatermarkCache(PurgeLog purges)
 
     public void Remove(WatermarkKey key) => _index.Remove(key);
 
-    public void Purge(PurgeFilter filter) => _index.Purge(filter);
+    public void Purge(IPurgeFilter filter) => _index.Purge(filter);
 }
 
 /// <summary>Identifies a cached watermark.</summary>

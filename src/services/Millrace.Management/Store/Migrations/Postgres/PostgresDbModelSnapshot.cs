@@ -233,6 +233,28 @@ namespace Millrace.Management.Store.Migrations.Postgres
                     b.ToTable("plan_versions", (string)null);
                 });
 
+            modelBuilder.Entity("Millrace.Management.Store.PurgeRow", b =>
+                {
+                    b.Property<long>("Position")
+                        .HasColumnType("bigint");
+
+                    b.Property<long>("At")
+                        .HasColumnType("bigint");
+
+                    b.Property<string>("Scope")
+                        .HasColumnType("text");
+
+                    b.Property<string>("Tenant")
+                        .HasMaxLength(64)
+                        .HasColumnType("character varying(64)");
+
+                    b.HasKey("Position");
+
+                    b.HasIndex("Tenant", "Position");
+
+                    b.ToTable("purges", (string)null);
+                });
+
             modelBuilder.Entity("Millrace.Management.Store.ReaderRow", b =>
                 {
                     b.Property<string>("Id")

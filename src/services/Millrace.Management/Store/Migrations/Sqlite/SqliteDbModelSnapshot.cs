@@ -228,6 +228,28 @@ namespace Millrace.Management.Store.Migrations.Sqlite
                     b.ToTable("plan_versions", (string)null);
                 });
 
+            modelBuilder.Entity("Millrace.Management.Store.PurgeRow", b =>
+                {
+                    b.Property<long>("Position")
+                        .HasColumnType("INTEGER");
+
+                    b.Property<long>("At")
+                        .HasColumnType("INTEGER");
+
+                    b.Property<string>("Scope")
+                        .HasColumnType("TEXT");
+
+                    b.Property<string>("Tenant")
+                        .HasMaxLength(64)
+                        .HasColumnType("TEXT");
+
+                    b.HasKey("Position");
+
+                    b.HasIndex("Tenant", "Position");
+
+                    b.ToTable("purges", (string)null);
+                });
+
             modelBuilder.Entity("Millrace.Management.Store.ReaderRow", b =>
                 {
                     b.Property<string>("Id")

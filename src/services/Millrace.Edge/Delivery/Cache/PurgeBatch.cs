@@ -1,0 +1,21 @@
+using Millrace.Core.Purges;
+
+namespace Millrace.Edge.Delivery.Cache;
+
+/// <summary>Combines any number of purges into one filter, so that they share one scan of the cache.</summary>
+internal sealed class PurgeBatch : IPurgeFilter
+{
+    private readonly PurgeTable _table = new();
+
+    public PurgeBatch(IReadOnlyList<CachePurge> purges)
+    {
+        _table.Add(purges);
+        Sources = purges.All(purge => purge.Scope is { Sources.Count: > 0 })
+            ? [.. purges.SelectMany(purge => purge.Scope!.Sources).Distinct()]
+            : [];
+    }
+
+    public IReadOnlyList<ulong> Sources { get; }
+
+    public bool Matches(CacheLabels labels) => _table.FindLatest(labels) > 0;
+}

@@ -1,0 +1,155 @@
+using System.Globalization;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Purges;
+using Millrace.Management.Store;
+
+namespace Millrace.Management.Purges;
+
+/// <summary>
+/// Stores cache purges. The number of rows is limited, but no purge is ever dropped: old purges are replaced with one
+/// wider purge that covers them. Methods throw <see cref="ManagementStoreException"/> if the database fails.
+/// </summary>
+internal sealed class PurgeRepository(
+    ChangeLog changes, DatabaseConnector database, IOptions<StoreOptions> options, TimeProvider time)
+{
+    /// <summary>The rows per tenant. It exceeds every allowed <see cref="StoreOptions.PurgesPerMinute"/>.</summary>
+    public const int TenantRowsMax = 1_000;
+
+    public static readonly TimeSpan RateWindow = TimeSpan.FromMinutes(1);
+
+    private const string SystemActor = "millrace";
+    private const long UnknownPositionMax = long.MaxValue / 2;
+    private const int SourceLengthMax = 8_192;
+    private const int TagLengthMax = 1_024;
+
+    /// <summary>Records a purge of a tenant's images.</summary>
+    /// <param name="isRateLimited">Whether <see cref="StoreOptions.PurgesPerMinute"/> applies.</param>
+    public async Task<Outcome<CachePurge>> AddAsync(
+        string actor, string tenant, PurgeBody wanted, bool isRateLimited, CancellationToken cancellationToken)
+    {
+        if ((Validate("source", wanted.Source, SourceLengthMax) ?? Validate("tag", wanted.Tag, TagLengthMax))
+            is { } invalid)
+        {
+            return invalid;
+        }
+        // This check takes no lock, so a flood of rejected requests does not delay other changes.
+        if (isRateLimited && await database.ReadAsync(db => CheckRateAsync(db, tenant, cancellationToken)) is { } limit)
+            return limit;
+        return await changes.RunAsync(
+            actor, change => AddAsync(change, tenant, wanted, isRateLimited), cancellationToken);
+    }
+
+    /// <summary>
+    /// Ensures that a reader at the given position misses nothing. A position that this database never issued proves
+    /// that purges were lost in a restore from backup. Their scopes are unknown, so all images are purged, once.
+    /// </summary>
+    /// <param name="reader">The reader's ID for the audit log.</param>
+    public async Task CoverLostPurgesAsync(string reader, long position, CancellationToken cancellationToken)
+    {
+        if (await database.ReadAsync(db => IsCoveredAsync(db, position, cancellationToken))) return;
+        await changes.RunAsync<bool>(
+            SystemActor,
+            async change =>
+            {
+                if (await IsCoveredAsync(change.Db, position, change.CancellationToken)) return false;
+                // Following an absurd position would leave no room for later purges.
+                if (position > UnknownPositionMax) throw new InvalidDataException("The purge position is too high.");
+                var row = await AppendAsync(change, above: position);
+                change.Audit("cache.purge-all", GetSubject(row.Position), null, string.Create(
+                    CultureInfo.InvariantCulture, $"reader {reader} has applied the unknown purge {position}"));
+                return true;
+            },
+            cancellationToken);
+    }
+
+    /// <summary>Replaces the rows beyond <see cref="StoreOptions.PurgesKept"/> with one purge of all images.</summary>
+    public async Task CompactAsync(CancellationToken cancellationToken)
+    {
+        var kept = options.Value.PurgesKept;
+        if (await database.ReadAsync(db => FindOldestKeptAsync(db.Purges, kept, cancellationToken)) is null) return;
+        await changes.RunAsync<int>(
+            SystemActor,
+            async change =>
+            {
+                var rows = change.Db.Purges;
+                if (await FindOldestKeptAsync(rows, kept, cancellationToken) is not { } oldest) return 0;
+                var cover = await rows.SingleAsync(row => row.Position == oldest, cancellationToken);
+                (cover.Tenant, cover.Scope) = (null, null);
+                var count = await rows.Where(row => row.Position < oldest).ExecuteDeleteAsync(cancellationToken);
+                change.Audit("cache.compact", "purges", string.Create(
+                    CultureInfo.InvariantCulture, $"{count} purges before {oldest}"), null);
+                return count;
+            },
+            cancellationToken);
+    }
+
+    private async Task<Outcome<CachePurge>> AddAsync(Change change, string tenant, PurgeBody wanted, bool isRateLimited)
+    {
+        var (db, cancellationToken) = (change.Db, change.CancellationToken);
+        if (!await db.Tenants.AnyAsync(row => row.Id == tenant && !row.IsRemoved, cancellationToken))
+            return ManagementError.NotFound("tenant");
+        if (isRateLimited && await CheckRateAsync(db, tenant, cancellationToken) is { } limit) return limit;
+        await CompactTenantAsync(db, tenant, cancellationToken);
+        var scope = PurgeScope.Create(tenant, wanted.Source, wanted.Tag);
+        var added = await AppendAsync(change, above: 0);
+        (added.Tenant, added.Scope) = (tenant, scope.ToString());
+        // The query string of a source can contain credentials.
+        var selection = $"source {wanted.Source?.Split('?')[0] ?? "(any)"}, tag {wanted.Tag ?? "(any)"}";
+        change.Audit("cache.purge", GetSubject(added.Position), null, selection, tenant);
+        return new CachePurge(added.Position, added.At, scope);
+    }
+
+    // Positions are based on the time, so a database that was restored from a backup does not issue one again.
+    private static async Task<PurgeRow> AppendAsync(Change change, long above)
+    {
+        var latest = await change.Db.Purges.MaxAsync(row => (long?)row.Position, change.CancellationToken) ?? 0;
+        var position = Math.Max(Math.Max(latest, above) + 1, change.Now.ToUnixTimeMilliseconds() * 1_000);
+        return change.Db.Purges.Add(new PurgeRow { Position = position, At = change.Now }).Entity;
+    }
+
+    // One tenant's purges must not push out those of other tenants.
+    private static async Task CompactTenantAsync(ManagementDb db, string tenant, CancellationToken cancellationToken)
+    {
+        var rows = db.Purges.Where(row => row.Tenant == tenant);
+        if (await FindOldestKeptAsync(rows, TenantRowsMax - 1, cancellationToken) is not { } oldest) return;
+        var everything = PurgeScope.Create(tenant, null, null).ToString();
+        await rows.Where(row => row.Position == oldest)
+            .ExecuteUpdateAsync(set => set.SetProperty(row => row.Scope, everything), cancellationToken);
+        await rows.Where(row => row.Position < oldest).ExecuteDeleteAsync(cancellationToken);
+    }
+
+    // Returns the position of the oldest row to keep if there are too many rows, or null otherwise.
+    private static async Task<long?> FindOldestKeptAsync(
+        IQueryable<PurgeRow> rows, int kept, CancellationToken cancellationToken) =>
+        await rows.OrderByDescending(row => row.Position).Select(row => row.Position).Skip(kept - 1).Take(2)
+            .ToListAsync(cancellationToken) is [var oldest, _] ? oldest : null;
+
+    // The audit log still has the purges whose rows were replaced.
+    private static async Task<bool> IsCoveredAsync(ManagementDb db, long position, CancellationToken cancellationToken)
+    {
+        var subject = GetSubject(position);
+        return position == 0
+            || await db.Audit.AnyAsync(row => row.Subject == subject, cancellationToken)
+            || await db.Purges.AnyAsync(row => row.Tenant == null && row.Position > position, cancellationToken);
+    }
+
+    private async Task<ManagementError?> CheckRateAsync(
+        ManagementDb db, string tenant, CancellationToken cancellationToken)
+    {
+        var (now, limit) = (time.GetUtcNow(), options.Value.PurgesPerMinute);
+        var since = now - RateWindow;
+        var recent = await db.Purges.CountAsync(
+            row => row.Tenant == tenant && row.At > since && row.At <= now, cancellationToken);
+        return recent < limit ? null : ManagementError.Limit(
+            string.Create(CultureInfo.InvariantCulture, $"A tenant can request {limit} purges per minute."));
+    }
+
+    private static ManagementError? Validate(string field, string? value, int lengthMax) =>
+        value is null || (value.Length > 0 && PlainText.IsValid(value, lengthMax))
+            ? null
+            : ManagementError.Invalid(string.Create(CultureInfo.InvariantCulture,
+                $"The {field} must have 1 to {lengthMax} characters and no control characters, or be omitted."));
+
+    private static string GetSubject(long position) => string.Create(CultureInfo.InvariantCulture, $"purge/{position}");
+}
