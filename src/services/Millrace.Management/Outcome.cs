@@ -18,6 +18,10 @@ public readonly record struct Outcome<T>(T? Value, ManagementError? Error)
 /// </param>
 public sealed record ManagementError(ManagementErrorCode Code, string Message)
 {
+    /// <summary>The error for a change that is based on an outdated revision of the resource.</summary>
+    public static ManagementError Outdated { get; } =
+        new(ManagementErrorCode.Outdated, "The resource was modified by another request. Fetch it again and retry.");
+
     /// <summary>Creates an error for a resource that does not exist or is not visible to the caller.</summary>
     public static ManagementError NotFound(string what) =>
         new(ManagementErrorCode.NotFound, $"The {what} was not found.");

@@ -59,7 +59,7 @@ public sealed class PlanRepository
         if (Check(plan, terms) is { } refusal) return refusal;
         var token = change.CancellationToken;
         var row = await change.Db.Plans.SingleOrDefaultAsync(each => each.Id == plan, token);
-        if (expected is { } seen && row?.Revision != seen) return Outdated;
+        if (expected is { } seen && row?.Revision != seen) return ManagementError.Outdated;
         if (row is null && await change.Db.Plans.CountAsync(token) >= PlansMax)
             return ManagementError.Limit($"At most {PlansMax} plans are allowed.");
         var text = JsonSerializer.Serialize(terms, StoreJson.Default.PlanTerms);
@@ -87,9 +87,6 @@ public sealed class PlanRepository
             .ToListAsync(change.CancellationToken);
         foreach (var row in rows) change.Db.Entry(row).Property(each => each.Plan).IsModified = true;
     }
-
-    internal static ManagementError Outdated { get; } =
-        new(ManagementErrorCode.Outdated, "The resource was modified by another request. Fetch it again and retry.");
 
     private static ManagementError? Check(string plan, PlanTerms terms)
     {

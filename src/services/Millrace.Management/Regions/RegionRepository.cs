@@ -1,6 +1,5 @@
 using Microsoft.EntityFrameworkCore;
 using Millrace.Core.Identity;
-using Millrace.Management.Plans;
 using Millrace.Management.Store;
 
 namespace Millrace.Management.Regions;
@@ -52,7 +51,7 @@ public sealed class RegionRepository
             async change =>
             {
                 if (await FindAsync(change, name) is not { } row) return ManagementError.NotFound("region");
-                if (expected is { } seen && row.Revision != seen) return PlanRepository.Outdated;
+                if (expected is { } seen && row.Revision != seen) return ManagementError.Outdated;
                 if (RegionRules.Check(settings) is { } message) return ManagementError.Invalid(message);
                 var before = FormatForAudit(row);
                 Set(row, settings);

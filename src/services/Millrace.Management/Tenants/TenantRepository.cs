@@ -144,7 +144,7 @@ public sealed class TenantRepository
                 var row = await change.Db.Tenants.SingleOrDefaultAsync(
                     each => each.Id == tenant && !each.IsRemoved, change.CancellationToken);
                 if (row is null) return ManagementError.NotFound("tenant");
-                if (expected is { } seen && row.Revision != seen) return PlanRepository.Outdated;
+                if (expected is { } seen && row.Revision != seen) return ManagementError.Outdated;
                 if (await edit(change, row) is { } refusal) return refusal;
                 if (change.IsAudited) change.AssignRevisions();
                 return ToView(row);
