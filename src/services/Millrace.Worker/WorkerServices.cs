@@ -108,7 +108,9 @@ public static class WorkerServices
     {
         services.AddSettings<EdgeLinkOptions>();
         services.AddSingleton<EdgeConnector>();
-        services.AddSingleton<IEdgeLink, HttpEdgeLink>();
+        services.AddSingleton<HttpEdgeLink>();
+        services.AddSingleton<IEdgeLink>(provider => provider.GetRequiredService<HttpEdgeLink>());
+        services.AddSingleton<IStrikeReporter, HttpStrikeReporter>();
         return services;
     }
 

@@ -36,6 +36,8 @@ internal sealed class MemoryLedger : IPoisonLedger
     public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request) =>
         _state.GetLiftableStrikes(image, request, Now);
 
+    public IReadOnlyList<Strike> GetStrikes(Fingerprint fingerprint) => _state.GetStrikes(fingerprint, Now);
+
     public IReadOnlyList<PoisonEntry> List() => _state.List(Now);
 
     /// <summary>Quarantines an image by adding the strikes of two recent kernel crashes.</summary>

@@ -80,6 +80,9 @@ internal sealed class SimLedger : IPoisonLedger
     public PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work) =>
         _state.GetVerdict(image, request, tenant, work, _process.Time.GetUtcNow());
 
+    public IReadOnlyList<Strike> GetStrikes(Fingerprint fingerprint) =>
+        _state.GetStrikes(fingerprint, _process.Time.GetUtcNow());
+
     public IReadOnlyList<PoisonEntry> List() => _state.List(_process.Time.GetUtcNow());
 
     public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request) =>

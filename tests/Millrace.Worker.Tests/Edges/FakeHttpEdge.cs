@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.Logging;
+using Millrace.Core.Poison;
 using Millrace.Core.WorkerProtocol;
 
 namespace Millrace.Worker.Tests.Edges;
@@ -41,6 +42,7 @@ internal sealed class FakeHttpEdge : IAsyncDisposable
         _app.MapGet(WorkerProtocolHttp.SourcePath + "{id}", context => OnFetch(context));
         _app.MapDelete(WorkerProtocolHttp.SourcePath + "{id}", HandleReleaseClaimAsync);
         _app.MapPost(WorkerProtocolHttp.ResultPath + "{id}", ResultAsync);
+        _app.MapPost(WorkerProtocolHttp.StrikesPath, StrikesAsync);
     }
 
     public string Address => _app.Urls.First();
@@ -52,6 +54,12 @@ internal sealed class FakeHttpEdge : IAsyncDisposable
 
     /// <summary>The status code for a request that releases a claim, or null to never respond.</summary>
     public int? ReleaseClaimStatus { get; set; } = StatusCodes.Status204NoContent;
+
+    /// <summary>The status code for a strike report, or null to never respond.</summary>
+    public int? StrikesStatus { get; set; } = StatusCodes.Status204NoContent;
+
+    /// <summary>The strikes of all reports, in order of arrival.</summary>
+    public ConcurrentQueue<Strike> Strikes { get; } = [];
 
     public ConcurrentQueue<WorkerIdentity> Hellos { get; } = [];
 
@@ -133,6 +141,15 @@ internal sealed class FakeHttpEdge : IAsyncDisposable
             return Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
         context.Response.StatusCode = status;
         return Task.CompletedTask;
+    }
+
+    private async Task StrikesAsync(HttpContext context)
+    {
+        using var body = new MemoryStream();
+        await context.Request.Body.CopyToAsync(body);
+        foreach (var strike in StrikeReport.Read(body.ToArray())!) Strikes.Enqueue(strike);
+        if (StrikesStatus is { } status) context.Response.StatusCode = status;
+        else await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
     }
 
     private async Task ResultAsync(HttpContext context)

@@ -36,6 +36,8 @@ internal sealed class LinkedWorker : IAsyncDisposable
 
     public IEdgeLink Link => _services.GetRequiredService<IEdgeLink>();
 
+    public IStrikeReporter Reporter => _services.GetRequiredService<IStrikeReporter>();
+
     public EdgePaces Paces => _services.GetRequiredService<EdgePaces>();
 
     public EdgeClocks Clocks => _services.GetRequiredService<EdgeClocks>();

@@ -35,6 +35,7 @@ internal sealed class RunningWorker : IAsyncDisposable
         builder.Services.AddSingleton<IJobQueue>(Queue);
         builder.Services.AddSingleton<IEdgeLink>(Edge);
         builder.Services.AddSingleton<IPoisonLedger>(Ledger);
+        builder.Services.AddSingleton<IStrikeReporter>(OtherEdge);
         _host = builder.Build();
     }
 
@@ -43,6 +44,8 @@ internal sealed class RunningWorker : IAsyncDisposable
     public MemoryEdge Edge { get; } = new();
 
     public MemoryLedger Ledger { get; } = new();
+
+    public LaggingEdge OtherEdge { get; } = new();
 
     public KernelPool Pool => _host.Services.GetRequiredService<KernelPool>();
 

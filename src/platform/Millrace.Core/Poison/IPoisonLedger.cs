@@ -29,6 +29,9 @@ public interface IPoisonLedger
     /// <param name="request">The fingerprint from <see cref="Fingerprint.ForRequest"/>.</param>
     IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request);
 
+    /// <summary>Returns the crashes that currently count against a fingerprint, oldest first.</summary>
+    IReadOnlyList<Strike> GetStrikes(Fingerprint fingerprint);
+
     /// <summary>Returns all fingerprints that currently have crashes counted against them, most recent first.</summary>
     IReadOnlyList<PoisonEntry> List();
 

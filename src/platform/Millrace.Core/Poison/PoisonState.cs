@@ -111,6 +111,10 @@ public sealed class PoisonState
     public int CountStrikes(Fingerprint fingerprint, DateTimeOffset now) =>
         Fingerprints.ContainsKey(fingerprint) ? GetActiveStrikes(fingerprint, now).Count() : 0;
 
+    /// <summary>Returns the crashes that currently count against a fingerprint, oldest first.</summary>
+    public IReadOnlyList<Strike> GetStrikes(Fingerprint fingerprint, DateTimeOffset now) =>
+        [.. GetActiveStrikes(fingerprint, now)];
+
     /// <summary>
     /// Returns the crashes that would no longer count if this request succeeded in an isolated process. The list is
     /// empty once <see cref="PoisonRules.AcquittalsMax"/> crashes have been cleared in this way.

@@ -19,6 +19,8 @@ namespace Millrace.Core.WorkerProtocol;
 /// <item>Release: <c>DELETE <see cref="SourcePath"/>{id}</c> releases the claim and returns 204. If the request fails,
 /// the worker reports the release over its session, so the edge either receives the message or sees the session
 /// end.</item>
+/// <item>Strikes: after a kernel crash, <c>POST <see cref="StrikesPath"/></c> sends a <see cref="StrikeReport"/> to
+/// every edge that has a session. Returns 204 once the edge counts the strikes. Older edges return 404.</item>
 /// </list>
 /// </remarks>
 public static class WorkerProtocolHttp
@@ -31,6 +33,9 @@ public static class WorkerProtocolHttp
 
     /// <summary>The path prefix for a ticket's result, followed by the ID as 32 hexadecimal digits.</summary>
     public const string ResultPath = "/internal/v1/results/";
+
+    /// <summary>The path to which a worker reports the strikes of an image that has crashed a kernel.</summary>
+    public const string StrikesPath = "/internal/v1/strikes";
 
     /// <summary>
     /// The request header that carries the worker's instance ID, as 32 hexadecimal digits, in fetch, result and release

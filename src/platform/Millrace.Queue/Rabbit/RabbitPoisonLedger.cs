@@ -10,7 +10,7 @@ namespace Millrace.Queue.Rabbit;
 /// The poison ledger on a RabbitMQ stream, which serves as both a durable log and a broadcast. Every edge and worker
 /// reads the whole stream and therefore blocks the same images. An added event is considered stored only after it has
 /// been read back from the stream. While the stream is unavailable, each process applies its own events locally and
-/// publishes them later.
+/// publishes them later. A damaged stream is replaced, and restored from the processes' memory.
 /// </summary>
 public sealed class RabbitPoisonLedger : IPoisonLedger, IAsyncDisposable
 {
@@ -51,6 +51,9 @@ public sealed class RabbitPoisonLedger : IPoisonLedger, IAsyncDisposable
 
     public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request) =>
         _replica.Known.GetLiftableStrikes(image, request, _time.GetUtcNow());
+
+    public IReadOnlyList<Strike> GetStrikes(Fingerprint fingerprint) =>
+        _replica.Known.GetStrikes(fingerprint, _time.GetUtcNow());
 
     public IReadOnlyList<PoisonEntry> List() => _replica.Known.List(_time.GetUtcNow());
 

@@ -96,6 +96,9 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
     public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request) =>
         _state.GetLiftableStrikes(image, request, _time.GetUtcNow());
 
+    public IReadOnlyList<Strike> GetStrikes(Fingerprint fingerprint) =>
+        _state.GetStrikes(fingerprint, _time.GetUtcNow());
+
     public IReadOnlyList<PoisonEntry> List() => _state.List(_time.GetUtcNow());
 
     private async Task StoreAsync(PoisonEvent happened, CancellationToken cancellationToken)

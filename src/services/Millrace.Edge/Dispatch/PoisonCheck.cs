@@ -89,20 +89,14 @@ internal sealed partial class PoisonCheck(
     /// Records that a worker loss returned by <see cref="GetUnreplicatedLosses"/> no longer counts against the image.
     /// Responses must not wait for this task.
     /// </summary>
-    public async Task AcquitAsync(Strike loss)
-    {
-        using var timeout = new CancellationTokenSource(options.Value.StrikeTimeout, time);
-        try
-        {
-            await ledger.AddAsync(
-                PoisonEvent.Acquitted.Create(loss, options.Value.Name, time.GetUtcNow()), timeout.Token);
-        }
-        catch (Exception exception) when (exception is OperationCanceledException or IOException or TimeoutException)
-        {
-            // This is expected while the ledger is unavailable. The change takes effect on this edge and is stored
-            // after the ledger recovers.
-        }
-    }
+    public Task AcquitAsync(Strike loss) =>
+        AddAsync(PoisonEvent.Acquitted.Create(loss, options.Value.Name, time.GetUtcNow()));
+
+    /// <summary>
+    /// Counts a crash that a worker has reported directly. The crash counts on this edge immediately. The method does
+    /// not wait for the ledger, which may be slow or unavailable.
+    /// </summary>
+    public void AddReportedStrike(Strike strike) => _ = AddAsync(new PoisonEvent.Struck(strike));
 
     /// <summary>
     /// Returns the fingerprint that a worker loss is recorded against, and the fingerprint of the request whose later
@@ -116,6 +110,20 @@ internal sealed partial class PoisonCheck(
         return order.Request.Watermark.IsEmpty
             ? (Fingerprint.ForImage(order.ContentHash, build), request)
             : (request, null);
+    }
+
+    private async Task AddAsync(PoisonEvent happened)
+    {
+        using var timeout = new CancellationTokenSource(options.Value.StrikeTimeout, time);
+        try
+        {
+            await ledger.AddAsync(happened, timeout.Token);
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or IOException or TimeoutException)
+        {
+            // This is expected while the ledger is unavailable. The change takes effect on this edge and is stored
+            // after the ledger recovers.
+        }
     }
 
     // When no worker is connected, the next worker to connect normally checks the ledger itself. While the ledger is

@@ -19,6 +19,7 @@ public static class InternalComposition
         services.AddSingleton<SessionEndpoint>();
         services.AddSingleton<SourceEndpoint>();
         services.AddSingleton<ResultEndpoint>();
+        services.AddSingleton<StrikeEndpoint>();
         services.AddSingleton<OperatorEndpoints>();
         services.AddSingleton<PurgeEndpoint>();
         services.AddSingleton<InternalAddresses>();

@@ -20,7 +20,7 @@ namespace Millrace.Edge.Internal;
 /// </summary>
 internal sealed partial class InternalServer(
     SessionEndpoint session, SourceEndpoint source, ResultEndpoint result, OperatorEndpoints operators,
-    PurgeEndpoint purge,
+    PurgeEndpoint purge, StrikeEndpoint strikes,
     EdgeAddress address, InternalAddresses addresses, IOptions<InternalOptions> options, TimeProvider time,
     ILoggerFactory logs, ILogger<InternalServer> log, UsageEndpoint? usage = null) : IHostedService, IAsyncDisposable
 {
@@ -81,6 +81,7 @@ internal sealed partial class InternalServer(
         routes.MapGet(WorkerProtocolHttp.SourcePath + "{id}", (RequestDelegate)source.FetchAsync);
         routes.MapDelete(WorkerProtocolHttp.SourcePath + "{id}", (RequestDelegate)source.ReleaseClaimAsync);
         routes.MapPost(WorkerProtocolHttp.ResultPath + "{id}", (RequestDelegate)result.HandleAsync);
+        routes.MapPost(WorkerProtocolHttp.StrikesPath, (RequestDelegate)strikes.HandleAsync);
     }
 
     private void MapForOperators(RouteGroupBuilder routes)

@@ -30,6 +30,13 @@ internal sealed class EdgeConnections(int edgesMax, Func<EdgeConnection, Task<Ed
         lock (_lock) return _connections.TryGetValue(source, out var line) ? line.Current : null;
     }
 
+    /// <summary>Returns the addresses of the edges that have an open session.</summary>
+    public IReadOnlyList<Uri> GetConnectedEdges()
+    {
+        lock (_lock)
+            return [.. _connections.Values.Where(one => one.Current is { IsOpen: true }).Select(one => one.Address)];
+    }
+
     /// <summary>Closes all sessions.</summary>
     public async ValueTask DisposeAsync()
     {

@@ -41,6 +41,9 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         _connections = new EdgeConnections(_options.EdgesMax, OpenAsync);
     }
 
+    /// <summary>The addresses of the edges that have an open session.</summary>
+    public IReadOnlyList<Uri> ConnectedEdges => _connections.GetConnectedEdges();
+
     public async Task<ClaimResult> FetchAsync(Ticket ticket, CancellationToken cancellationToken)
     {
         if (_connector.ParseAddress(ticket.Source) is not { } address)

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Poison;
 using Millrace.Imaging.Conversions;
+using Millrace.Worker.Edges;
 using Millrace.Worker.Kernels;
 
 namespace Millrace.Worker.Leases;
@@ -14,7 +15,7 @@ namespace Millrace.Worker.Leases;
 internal sealed partial class PoisonDetector(
     IPoisonLedger ledger, PendingStrikes pending, LocalWorker self, LeaseMetrics metrics,
     IOptions<LeaseOptions> options,
-    TimeProvider time, Func<Guid> newId, ILogger<PoisonDetector> logger)
+    TimeProvider time, Func<Guid> newId, ILogger<PoisonDetector> logger, IStrikeReporter? edges = null)
 {
     /// <summary>
     /// Returns whether an image can run normally, must run in isolation or is quarantined. Uses only in-memory state,
@@ -49,26 +50,19 @@ internal sealed partial class PoisonDetector(
     }
 
     /// <summary>
-    /// Writes a crash record to the ledger. After a failure or timeout, the write is retried in the background.
+    /// Writes a crash record to the ledger, and then reports the image's crashes to the connected edges. After a
+    /// failure or timeout, the write is retried in the background.
     /// </summary>
     /// <returns>The image's status including this crash, or null if the record is not stored yet.</returns>
-    [SuppressMessage("Design", "CA1031", Justification = "The strike must survive any ledger exception.")]
     public async Task<PoisonVerdict?> StoreAsync(Strike strike, PoisonSuspect judged)
     {
-        using var timeout = new CancellationTokenSource(options.Value.StrikeTimeout, time);
-        try
-        {
-            var verdict = await pending.AddToLedgerAsync(new PoisonEvent.Struck(strike), timeout.Token);
-            pending.Remove(strike);
-            var judgement = GetVerdict(judged);
-            return judgement > verdict ? judgement : verdict;
-        }
-        catch (Exception exception)
-        {
-            LogNotStored(strike.Fingerprint, exception);
-            pending.StoreLater(strike);
-            return null;
-        }
+        var verdict = await WriteToLedgerAsync(strike, judged);
+
+        // The client may send the image to any edge as soon as it has the response, so the edges must be up to date by
+        // then. The report includes the crashes on other workers, which this worker has read while storing its own.
+        if (edges is not null)
+            await edges.ReportAsync([.. ledger.GetStrikes(strike.Fingerprint).UnionBy([strike], known => known.Id)]);
+        return verdict;
     }
 
     /// <summary>
@@ -92,6 +86,25 @@ internal sealed partial class PoisonDetector(
         metrics.RecordAcquittal();
         return pending.StoreLaterAsync(PoisonEvent.Acquitted.Create(loss, self.Name, time.GetUtcNow()));
     }));
+
+    [SuppressMessage("Design", "CA1031", Justification = "The strike must survive any ledger exception.")]
+    private async Task<PoisonVerdict?> WriteToLedgerAsync(Strike strike, PoisonSuspect judged)
+    {
+        using var timeout = new CancellationTokenSource(options.Value.StrikeTimeout, time);
+        try
+        {
+            var verdict = await pending.AddToLedgerAsync(new PoisonEvent.Struck(strike), timeout.Token);
+            pending.Remove(strike);
+            var judgement = GetVerdict(judged);
+            return judgement > verdict ? judgement : verdict;
+        }
+        catch (Exception exception)
+        {
+            LogNotStored(strike.Fingerprint, exception);
+            pending.StoreLater(strike);
+            return null;
+        }
+    }
 
     // An external kill, like a lost worker, is probably not caused by the image. Both are therefore recorded as crashes
     // that a later successful conversion can withdraw.

@@ -1,0 +1,71 @@
+using Millrace.Core.Poison;
+using Millrace.Testing;
+
+namespace Millrace.Worker.Tests.Leases;
+
+/// <summary>
+/// When a client receives the response for a crash, every edge knows the image's strikes, however far the edge lags
+/// behind the poison ledger. Otherwise the client's next request could crash a third kernel.
+/// </summary>
+public sealed class StrikeReportingTests
+{
+    private static readonly byte[] PoisonImage = BadImage.Faulty("crash");
+
+    [Fact]
+    public async Task Response_AfterTwoCrashes_FollowsQuarantineOnLaggingEdge()
+    {
+        await using var worker = await RunningWorker.StartAsync();
+        var ticket = worker.Ticket(PoisonImage);
+        var response = worker.Edge.WaitForOutcomeAsync(ticket);
+        var wasLate = false;
+        worker.OtherEdge.OnReport = async () =>
+        {
+            // A worker that does not wait for its report responds within this time.
+            await Task.WhenAny(response, Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System));
+            wasLate |= response.IsCompleted;
+        };
+
+        await worker.ConvertAsync(ticket);
+
+        Assert.False(wasLate);
+        Assert.True(Assert.Single(worker.OtherEdge.Known.List()).IsQuarantined);
+    }
+
+    [Fact]
+    public async Task Report_IncludesStrikeOfAnotherWorker()
+    {
+        await using var worker = await RunningWorker.StartAsync();
+        var ticket = worker.Ticket(PoisonImage);
+        var earlier = new Strike(
+            new Guid(1, 0, 0, new byte[8]), Fingerprint.ForImage(ticket.ContentHash, worker.Pool.Build), "tenant",
+            CrashCause.Signal, "another worker", TimeProvider.System.GetUtcNow());
+        await worker.Ledger.AddStrikeAsync(earlier, TestContext.Current.CancellationToken);
+
+        await worker.ConvertAsync(ticket);
+
+        Assert.Equal(2, Assert.Single(worker.OtherEdge.Known.List()).Strikes);
+    }
+
+    [Fact]
+    public async Task Report_WhenLedgerIsDown_IsStillSent()
+    {
+        await using var worker = await RunningWorker.StartAsync();
+        worker.Ledger.WriteError = new IOException("The ledger is down.");
+
+        await worker.ConvertAsync(worker.Ticket(PoisonImage));
+
+        Assert.Equal(1, Assert.Single(worker.OtherEdge.Known.List()).Strikes);
+    }
+
+    [Fact]
+    public async Task Convert_WithoutCrash_ReportsNothing()
+    {
+        await using var worker = await RunningWorker.StartAsync();
+        var reports = 0;
+        worker.OtherEdge.OnReport = () => Task.FromResult(Interlocked.Increment(ref reports));
+
+        await worker.ConvertAsync(worker.Ticket(TestFiles.Photo("p16-fossa.jpg")));
+
+        Assert.Equal(0, reports);
+    }
+}
