@@ -169,5 +169,5 @@ tests:
         eval_time: 7m
         exp_alerts:
           - exp_labels: { severity: critical }
-            exp_annotations: { summary: "2 processes cannot read the poison ledger, so they do not share which images cause crashes" }
+            exp_annotations: { summary: "2 processes cannot read the poison ledger and have not repaired it automatically; check the RabbitMQ nodes" }
       - { alertname: MillracePoisonLedgerBehind, eval_time: 12m }

@@ -58,7 +58,7 @@ groups:
         expr: sum(millrace_queue_rabbit_poison_behind) > 0
         for: 2m
         labels: { severity: critical }
-        annotations: { summary: "{{ $value }} processes cannot read the poison ledger, so they do not share which images cause crashes" }
+        annotations: { summary: "{{ $value }} processes cannot read the poison ledger and have not repaired it automatically; check the RabbitMQ nodes" }
       - alert: MillraceDiskFull
         expr: sum by (instance) (increase(millrace_metering_failures_total{act!~"ledger|raw"}[5m])) > 0
         for: 5m

@@ -14,7 +14,7 @@ public sealed class RabbitDeletedQueueTests(SharedRabbit shared)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Ledger_WhenStreamIsDeleted_RedeclaresAndReadsIt()
+    public async Task Ledger_WhenStreamIsDeleted_RedeclaresAndRestoresIt()
     {
         await using var store = new RabbitStore(await shared.ClusterAsync());
         var ledger = store.Ledger();
@@ -24,9 +24,7 @@ public sealed class RabbitDeletedQueueTests(SharedRabbit shared)
 
         var other = store.Ledger();
         await other.AddStrikeAsync(PoisonStrike.Create(2), Token).Within();
-        await Deadline.Until(
-            () => ledger.LagReason is null && ledger.List().SequenceEqual(other.List()), "both read the new stream");
-        Assert.Single(ledger.List());
+        await Deadline.Until(() => (ledger.List().Count, other.List().Count) == (2, 2), "both know both strikes");
     }
 
     [Fact]

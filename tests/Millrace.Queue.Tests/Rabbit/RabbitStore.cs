@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Security.Cryptography;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Millrace.Core.Poison;
 using Millrace.Engines;
@@ -78,11 +79,11 @@ internal sealed class RabbitStore : IAsyncDisposable
     }
 
     /// <summary>Creates a poison ledger with a new broker client.</summary>
-    public RabbitPoisonLedger Ledger()
+    public RabbitPoisonLedger Ledger(ILogger<RabbitPoisonLedger>? logger = null)
     {
         var ledger = new RabbitPoisonLedger(
             ToOptions.Create(Options), Broker(), new PoisonRules(), TimeProvider.System,
-            NullLogger<RabbitPoisonLedger>.Instance);
+            logger ?? NullLogger<RabbitPoisonLedger>.Instance);
         _open.Add(ledger);
         return ledger;
     }

@@ -18,7 +18,7 @@ public sealed record RabbitQueueOptions : IValidatableObject
     /// <summary>The environment variable that provides the password if <see cref="PasswordFile"/> is not set.</summary>
     public const string PasswordVariable = "MILLRACE_RABBIT_PASSWORD";
 
-    private const int NodesMax = 16;
+    internal const int NodesMax = 16;
 
     /// <summary>
     /// URLs of all RabbitMQ nodes, without credentials: <c>amqp://host:5672</c>, or <c>amqps://host:5671</c> for TLS.
@@ -153,6 +153,13 @@ public sealed record RabbitQueueOptions : IValidatableObject
     /// TiB. Default: 64 MiB (about 150,000 recorded crashes).
     /// </summary>
     [Range(1L << 20, 1L << 40)] public long PoisonBytesMax { get; init; } = 64L << 20;
+
+    /// <summary>
+    /// Time for which the poison ledger stream must be unreadable, while all nodes are connected, before a process
+    /// checks whether the stream is damaged and replaces it. Range: 1 second to 30 days. Default: 30 seconds.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:01", "30.00:00:00")]
+    public TimeSpan PoisonRepairAfter { get; init; } = TimeSpan.FromSeconds(30);
 
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {

@@ -51,6 +51,16 @@ public sealed partial class RabbitBroker : IAsyncDisposable
     /// <summary>The number of configured nodes, whether or not they are connected.</summary>
     internal int NodeCount => _nodes.Length;
 
+    /// <summary>The sessions with all nodes, or an empty list if any node is down or blocks publishing.</summary>
+    internal IReadOnlyList<NodeSession> HealthyCluster
+    {
+        get
+        {
+            var sessions = _nodes.Select(node => node.Session).OfType<NodeSession>().ToList();
+            return sessions.Count(session => !session.IsBlocked) == _nodes.Length ? sessions : [];
+        }
+    }
+
     /// <summary>Whether at least one node is connected and every connected node has blocked publishing.</summary>
     internal bool IsBlocked
     {

@@ -14,6 +14,8 @@ public sealed class RabbitMetrics
     private readonly Counter<long> _parked;
     private readonly Counter<long> _subscriptions;
     private readonly Counter<long> _returned;
+    private readonly Counter<long> _poisonReplaced;
+    private readonly Counter<long> _poisonRestored;
 
     public RabbitMetrics(IMeterFactory factory, IOptions<RabbitQueueOptions> options)
     {
@@ -40,6 +42,14 @@ public sealed class RabbitMetrics
             "millrace.queue.rabbit.returned", "{ticket}",
             "Number of prefetched tickets that a busy worker returned to the queue for other workers.")
             .InitializeToZero();
+        _poisonReplaced = _meter.CreateCounter<long>(
+            "millrace.queue.rabbit.poison.replaced", "{stream}",
+            "Number of times this process replaced a damaged poison ledger stream.")
+            .InitializeToZero();
+        _poisonRestored = _meter.CreateCounter<long>(
+            "millrace.queue.rabbit.poison.restored", "{event}",
+            "Number of events that this process found missing from the poison ledger stream and queued to republish.")
+            .InitializeToZero();
     }
 
     internal void RecordConfirm(string node, TimeSpan time) =>
@@ -60,6 +70,10 @@ public sealed class RabbitMetrics
         "millrace.queue.rabbit.poison.behind", () => isBehind() ? 1 : 0,
         description:
             "Whether this process has fallen behind in reading the shared log of decoder crashes (1) or not (0).");
+
+    internal void RecordPoisonReplaced() => _poisonReplaced.Add(1);
+
+    internal void RecordPoisonRestored(int events) => _poisonRestored.Add(events);
 
     internal void RecordDeadLetter() => _parked.Add(1);
 

@@ -20,6 +20,14 @@ internal sealed class RabbitTopology
         _options = options;
         DeadLetterQueue = $"{options.QueuePrefix}.dead";
         PoisonStream = $"{options.QueuePrefix}.poison";
+        PoisonRepairLock = $"{PoisonStream}.repair";
+        PoisonProbe = new($"{PoisonStream}.probe", new Dictionary<string, object?>
+        {
+            ["x-queue-type"] = "stream",
+
+            // A node can read a stream only from its own replica. RabbitMQ reduces this value to the cluster size.
+            ["x-initial-cluster-size"] = RabbitQueueOptions.NodesMax,
+        });
         Queues =
         [
             new(DeadLetterQueue, CreateQuorumArguments(options.DeadMax)),
@@ -37,7 +45,13 @@ internal sealed class RabbitTopology
     /// <summary>The name of the poison ledger stream.</summary>
     public string PoisonStream { get; }
 
-    /// <summary>The declarations of all queues and the stream.</summary>
+    /// <summary>The name of the exclusive queue that a process holds to replace the poison ledger stream.</summary>
+    public string PoisonRepairLock { get; }
+
+    /// <summary>A temporary stream that shows whether streams work in general.</summary>
+    public QueueDeclaration PoisonProbe { get; }
+
+    /// <summary>The declarations of all permanent queues and the stream.</summary>
     public IReadOnlyList<QueueDeclaration> Queues { get; }
 
     /// <summary>Returns the name of the queue for a cell and lane.</summary>

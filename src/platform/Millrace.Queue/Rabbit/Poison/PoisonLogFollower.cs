@@ -8,13 +8,19 @@ namespace Millrace.Queue.Rabbit.Poison;
 /// <summary>
 /// Synchronizes the local replica with the poison ledger stream through any available node. It uses a dedicated
 /// connection, because RabbitMQ closes any connection that accesses a corrupted stream, and ticket traffic must not be
-/// affected.
+/// affected. If the stream stays unreadable, the follower has it checked for damage.
 /// </summary>
 internal sealed partial class PoisonLogFollower(
     RabbitBroker broker, PoisonReplica replica, RabbitQueueOptions options, TimeProvider time, ILogger logger)
 {
     private const string NotRead = "the poison ledger has not been read yet";
 
+    // All processes restore a replaced stream concurrently. After each batch, a process skips the events that the
+    // others have published in the meantime.
+    private const int BatchMax = 100;
+
+    private readonly PoisonRepairSchedule _schedule = new(options.PoisonRepairAfter, time);
+    private readonly PoisonStreamRepair _repair = new(broker, options, time, logger);
     private readonly Backoff _backoff = new(TimeSpan.FromMilliseconds(100), options.ReconnectMax);
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string? _behind = NotRead;
@@ -40,9 +46,19 @@ internal sealed partial class PoisonLogFollower(
             {
                 if (!cancellationToken.IsCancellationRequested) RecordFailure(NodeAddress.DescribeFailure(exception));
             }
+            await RepairIfDueAsync(cancellationToken);
             await Task.Delay(_backoff.Next(), time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+        await _repair.LockReleased;
+    }
+
+    private async Task RepairIfDueAsync(CancellationToken cancellationToken)
+    {
+        var nodes = broker.HealthyCluster;
+        if (cancellationToken.IsCancellationRequested || !_schedule.RecordFailure(nodes)) return;
+        if (await _repair.TryDeleteAsync(nodes, cancellationToken)) _backoff.Reset();
+        _schedule.Reset();
     }
 
     private async Task FollowAsync(NodeSession node, CancellationToken cancellationToken)
@@ -54,15 +70,12 @@ internal sealed partial class PoisonLogFollower(
             var log = await PoisonChannel.OpenAsync(
                 connection, broker.Topology.PoisonStream, options.CallTimeout, time, logger, ended.Token);
             await log.CatchUpAsync(replica.BeginReading(), ended.Token);
-            replica.MarkCaughtUp();
-            _behind = null;
-            _settled.TrySetResult();
-            _backoff.Reset();
+            RecordCaughtUp();
             while (true)
             {
                 var (events, more) = replica.GetPending();
-                await log.StoreAsync(events, ended.Token);
-                await log.WaitWhileOpenAsync(more, ended.Token);
+                await log.StoreAsync([.. events.Take(BatchMax)], ended.Token);
+                if (events.Count <= BatchMax) await log.WaitWhileOpenAsync(more, ended.Token);
             }
         }
         catch (OperationInterruptedException exception) when (QueueDeclaration.IsMissing(exception))
@@ -76,6 +89,19 @@ internal sealed partial class PoisonLogFollower(
         }
     }
 
+    private void RecordCaughtUp()
+    {
+        if (replica.MarkCaughtUp(time.GetUtcNow()) is > 0 and var lost)
+        {
+            broker.Metrics.RecordPoisonRestored(lost);
+            LogRestoring(lost);
+        }
+        _behind = null;
+        _settled.TrySetResult();
+        _backoff.Reset();
+        _schedule.Reset();
+    }
+
     private void RecordFailure(string reason)
     {
         if (_behind is null or NotRead) LogBehind(reason);
@@ -86,4 +112,8 @@ internal sealed partial class PoisonLogFollower(
         "The poison ledger stream cannot be read: {Reason}. Until it recovers, this process counts crashes locally. "
         + "If the problem persists while RabbitMQ is up, see MillracePoisonLedgerBehind in the runbook")]
     private partial void LogBehind(string reason);
+
+    [LoggerMessage(4124, LogLevel.Information,
+        "The poison ledger stream has lost {Count} events that this process knows; republishing them")]
+    private partial void LogRestoring(int count);
 }

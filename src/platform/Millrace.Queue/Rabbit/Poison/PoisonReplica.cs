@@ -5,15 +5,19 @@ namespace Millrace.Queue.Rabbit.Poison;
 /// <summary>
 /// This process's in-memory replica of the poison ledger. Local events take effect as soon as they are added, even
 /// before they are stored. After a reconnect, the previous state stays in effect until the stream has been read again
-/// completely. Thread-safe.
+/// completely. Recent events that the stream no longer contains are then published again. Thread-safe.
 /// </summary>
 internal sealed class PoisonReplica(PoisonRules rules)
 {
     /// <summary>Maximum number of local events waiting to be stored in the stream.</summary>
     public const int PendingMax = 10_000;
 
+    /// <summary>Maximum number of events retained for restoring the stream. The oldest are evicted first.</summary>
+    public const int HistoryMax = 10_000;
+
     private readonly Lock _lock = new();
-    private readonly OrderedDictionary<Guid, PendingEvent> _pending = [];
+    private OrderedDictionary<Guid, PendingEvent> _pending = [];
+    private Queue<PoisonEvent> _history = [];
     private TaskCompletionSource _added = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private PoisonState _stored = new(rules);
     private volatile PoisonState _known = new(rules);
@@ -79,15 +83,39 @@ internal sealed class PoisonReplica(PoisonRules rules)
     }
 
     /// <summary>
-    /// Records that the stream has been read to its end, and discards events that are no longer in the stream.
+    /// Records that the stream has been read to its end. Unexpired events that the stream has lost become pending
+    /// again, in their original order and ahead of the local events.
     /// </summary>
-    public void MarkCaughtUp()
+    /// <returns>The number of lost events.</returns>
+    public int MarkCaughtUp(DateTimeOffset now)
     {
         lock (_lock)
         {
-            _isCaughtUp = true;
-            _known = _pending.Values.Aggregate(_stored, (state, pending) => state.Apply(pending.Event));
+            var lost = FindLostEvents(now - rules.EventLifetime);
+            _history = new(_history.Where(happened => _stored.HasApplied(happened.EventId)));
+            var pending = new OrderedDictionary<Guid, PendingEvent>();
+            foreach (var happened in lost)
+                pending[happened.EventId] = new(happened, new(TaskCreationOptions.RunContinuationsAsynchronously));
+            foreach (var (id, local) in _pending) pending[id] = local;
+            (_pending, _isCaughtUp) = (pending, true);
+            _known = _pending.Values.Aggregate(_stored, (state, next) => state.Apply(next.Event));
+            return lost.Count;
         }
+    }
+
+    // An event that precedes a stored release is omitted. Appending it after the release would quarantine the image
+    // again.
+    private List<PoisonEvent> FindLostEvents(DateTimeOffset expiredAt)
+    {
+        var (lost, released) = (new List<PoisonEvent>(), new HashSet<Fingerprint>());
+        foreach (var happened in _history.Reverse())
+        {
+            var isStored = _stored.HasApplied(happened.EventId);
+            if (isStored && happened is PoisonEvent.Released) released.Add(happened.Subject);
+            if (!isStored && happened.Time > expiredAt && !released.Contains(happened.Subject)) lost.Add(happened);
+        }
+        lost.Reverse();
+        return lost;
     }
 
     private void Read(int reading, PoisonEvent happened)
@@ -97,6 +125,8 @@ internal sealed class PoisonReplica(PoisonRules rules)
             if (reading != _reading) return;
             _stored = _stored.Apply(happened);
             _pending.Remove(happened.EventId, out var pending);
+            if (pending is not null || !_known.HasApplied(happened.EventId)) _history.Enqueue(happened);
+            if (_history.Count > HistoryMax) _history.Dequeue();
             // Local events were applied before they appeared in the stream. Once none are pending, use the state built
             // in stream order, so that all processes agree.
             _known = _isCaughtUp && _pending.Count == 0 ? _stored : _known.Apply(happened);
