@@ -20,7 +20,7 @@ internal static class DiskDrills
         new("power-cut", "When the queue leader loses power, no acknowledged work is lost and no request fails.",
             PowerCutAsync),
         new("power-cut-all", "When all queue nodes lose power at the same time, every acknowledged job is recovered. "
-            + "An operator may have to replace the poison stream.", PowerCutAllAsync)
+            + "A damaged poison stream is replaced automatically.", PowerCutAllAsync)
         {
             Limits = QueueDrills.OutageLimits,
         },
@@ -54,15 +54,12 @@ internal static class DiskDrills
         await context.InjectAsync(new PowerCutFault((target, disk)), DownSeconds, cancellationToken);
     }
 
-    // RabbitMQ does not flush streams, so a power cut can corrupt the poison stream. If it does, repair the stream as
-    // the runbook describes.
+    // RabbitMQ does not flush streams, so a power cut can corrupt the poison stream. Like every drill, this one
+    // fails unless all edges and workers can read the stream at the end.
     private static async Task PowerCutAllAsync(DrillContext context, CancellationToken cancellationToken)
     {
         var nodes = context.Region.Region.Brokers.Nodes.Select(node => GetTargetAndDisk(context, node)).ToList();
         await context.InjectAsync(new PowerCutFault(nodes), 5, cancellationToken);
-        if (await PoisonStream.CountStuckAsync(context.Region.Region, context.Time, cancellationToken) == 0) return;
-        Console.Out.WriteLine("  the poison stream is corrupt; deleting it as the runbook describes");
-        await PoisonStream.DeleteAsync(context.Region.Region);
     }
 
     private static async Task HangAsync(DrillContext context, CancellationToken cancellationToken)

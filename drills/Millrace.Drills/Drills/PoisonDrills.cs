@@ -19,7 +19,9 @@ internal static class PoisonDrills
     private const int ConcurrentRequests = 200;
     private const int Concurrency = 20;
     private const int SequentialCrashes = 2;
+    private const int DelayedImages = 10;
     private const long Mebibyte = 1024 * 1024;
+    private static readonly TimeSpan StreamDelay = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan CountedWithin = TimeSpan.FromSeconds(2);
 
     // Both limits are the Worker:Pool defaults plus a margin, because the worker checks them only periodically. The
@@ -30,7 +32,8 @@ internal static class PoisonDrills
     public static IReadOnlyList<Drill> All { get; } =
     [
         new("poison-crash", "A poison image sent by five tenants crashes two kernels if the requests are sequential, "
-            + "and at most one per edge plus one if they are concurrent. No other request fails.", CrashAsync)
+            + "and at most one per edge plus one if they are concurrent, even if the poison stream is delayed by "
+            + "200 ms. No other request fails.", CrashAsync)
         {
             Checks = CheckCrashes,
         },
@@ -47,7 +50,8 @@ internal static class PoisonDrills
             Checks = static (context, facts) => CheckLostWorkers(context, facts, SequentialCrashes),
         },
         new("poison-stream-torn", "While the poison stream is corrupt, edges stay ready and a poison image crashes at "
-            + "most two workers per edge. After the stream is replaced, the image crashes no more.", CorruptStreamAsync)
+            + "most two workers per edge. The stream is replaced automatically and only once, and its strikes are "
+            + "restored.", CorruptStreamAsync)
         {
             HasBalancer = true,
             Limits = QueueDrills.OutageLimits,
@@ -73,6 +77,29 @@ internal static class PoisonDrills
         context.Faults.Record(
             Name, bit ? EntryType.Ok : EntryType.Info, bit ? $"{after - before} kernels crashed" : "");
         context.Faults.Record(Name, EntryType.Ok, "", Operation.Heal);
+        await context.Faults.InjectAsync(
+            new DelayedStreamFault(context.Region.Region, StreamDelay, context.Time),
+            () => CrashWhileDelayedAsync(context, variant + 2, cancellationToken), cancellationToken);
+    }
+
+    // Each image has its own tenant, so that no tenant exceeds its crash budget and is slowed down by isolation.
+    private static async Task CrashWhileDelayedAsync(
+        DrillContext context, int variant, CancellationToken cancellationToken)
+    {
+        var callers = await context.Region.CreateCallersAsync($"delayed {variant}", DelayedImages, cancellationToken);
+        var before = await CountCrashesAsync(context, "signal", cancellationToken);
+        foreach (var (number, caller) in callers.Index())
+        {
+            await SendAsync(context, [caller], CreatePoisonImage(context, "crash", variant + number), Copies, 1);
+            await context.WaitAsync(1, cancellationToken);
+        }
+        var between = await CountCrashesAsync(context, "signal", cancellationToken);
+        await SendAsync(
+            context, callers, CreatePoisonImage(context, "crash", variant + DelayedImages), ConcurrentRequests,
+            Concurrency);
+        var after = await CountCrashesAsync(context, "signal", cancellationToken);
+        context.Measurements["delayed in turn"] = between - before;
+        context.Measurements["delayed at once"] = after - between;
     }
 
     private static byte[] CreatePoisonImage(DrillContext context, string fault, int variant) =>
@@ -105,6 +132,13 @@ internal static class PoisonDrills
             "sequential poison", turn == SequentialCrashes, $"{SequentialRequests} requests crashed {turn} kernels");
         yield return CheckResult.Expect(
             "concurrent poison", once is >= SequentialCrashes and <= most,
+            $"{ConcurrentRequests} requests crashed {once} kernels (limit {most})");
+        (turn, once) = (context.Measurements["delayed in turn"], context.Measurements["delayed at once"]);
+        yield return CheckResult.Expect(
+            "delayed sequential", turn == SequentialCrashes * DelayedImages,
+            $"{DelayedImages} images crashed {turn} kernels (limit {SequentialCrashes} each)");
+        yield return CheckResult.Expect(
+            "delayed concurrent", once is >= SequentialCrashes and <= most,
             $"{ConcurrentRequests} requests crashed {once} kernels (limit {most})");
         yield return CheckErrorResponses(facts);
     }
@@ -159,8 +193,15 @@ internal static class PoisonDrills
         // Drills with the same seed draw the same numbers. Halve the number to avoid an image that another drill has
         // already had quarantined.
         var poison = CreatePoisonImage(context, "hang", context.Random.Next() / 2);
+        var earlier = CreatePoisonImage(context, "crash", context.Random.Next() / 2);
+        var callers = await context.Region.CreateCallersAsync($"torn {context.Random.Next()}", 1, cancellationToken);
+        await SendAsync(context, callers, earlier, SequentialCrashes, 1);
         var fault = new TornStreamFault(context.Region.Region, context.Time);
         await context.Faults.InjectAsync(fault, WhileTornAsync, cancellationToken);
+        context.Measurements["replaced"] = fault.Replacements;
+        var crashes = await CountCrashesAsync(context, "signal", cancellationToken);
+        await SendAsync(context, callers, earlier, Copies, 1);
+        context.Measurements["forgotten"] = await CountCrashesAsync(context, "signal", cancellationToken) - crashes;
         context.Measurements["after"] = await CountKilledWorkersAsync(context, poison, Copies, cancellationToken);
 
         async Task WhileTornAsync()
@@ -168,7 +209,7 @@ internal static class PoisonDrills
             // Wait for the lanes to elect their leaders.
             await context.WaitAsync(15, cancellationToken);
             var before = Failed();
-            await context.WaitAsync(15, cancellationToken);
+            await context.WaitAsync(5, cancellationToken);
             context.Measurements["failed"] = Failed() - before;
             // Let killed workers restart before the next request, because two per edge is more workers than the region
             // has.
@@ -186,6 +227,10 @@ internal static class PoisonDrills
         CheckResult.Expect("served", context.Measurements["failed"] == 0,
             $"{context.Measurements["failed"]} failures without the stream"),
         .. CheckLostWorkers(context, facts, SequentialCrashes * DrillRegion.Edges),
+        CheckResult.Expect("replaced", context.Measurements["replaced"] == 1,
+            $"the stream was replaced {context.Measurements["replaced"]} times"),
+        CheckResult.Expect("restored", context.Measurements["forgotten"] == 0,
+            $"an image that was quarantined before the damage crashed {context.Measurements["forgotten"]} kernels"),
         CheckResult.Expect("remembered", context.Measurements["after"] == 0,
             $"{context.Measurements["after"]} workers lost after the repair"),
     ];

@@ -2,12 +2,13 @@ using Millrace.Region.Running;
 
 namespace Millrace.Region.Watch;
 
-/// <summary>Monitors the poison ledger's stream and repairs it as the runbook describes.</summary>
+/// <summary>Monitors the poison ledger's stream.</summary>
 internal static class PoisonStream
 {
     public const string Name = "millrace.v1.poison";
 
-    private static readonly TimeSpan ReconnectTimeout = TimeSpan.FromSeconds(30);
+    // Edges and workers must replace a damaged stream before the alert MillracePoisonLedgerBehind fires.
+    private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>Returns the number of edges and workers that are not following the stream.</summary>
     public static async Task<int> CountBehindAsync(RunningRegion region, CancellationToken cancellationToken)
@@ -19,7 +20,7 @@ internal static class PoisonStream
     }
 
     /// <summary>
-    /// Returns the number of edges and workers that are still not following the stream after time to reconnect.
+    /// Returns the number of edges and workers that are still not following the stream after time to recover.
     /// </summary>
     public static async Task<int> CountStuckAsync(
         RunningRegion region, TimeProvider time, CancellationToken cancellationToken)
@@ -28,11 +29,15 @@ internal static class PoisonStream
         while (true)
         {
             var behind = await CountBehindAsync(region, cancellationToken);
-            if (behind == 0 || time.GetElapsedTime(start) > ReconnectTimeout) return behind;
+            if (behind == 0 || time.GetElapsedTime(start) > RecoveryTimeout) return behind;
             await Task.Delay(TimeSpan.FromSeconds(1), time, cancellationToken);
         }
     }
 
-    /// <summary>Deletes the stream. Edges and workers declare it again.</summary>
-    public static Task DeleteAsync(RunningRegion region) => region.Brokers.Nodes[0].ControlAsync("delete_queue", Name);
+    /// <summary>
+    /// Returns how often the stream has been replaced. Reads the logs, because a restart resets a process's counters.
+    /// </summary>
+    public static int CountReplacements(RunningRegion region) => region.Edges.Concat(region.Workers)
+        .Concat(region.WebhookSenders).SelectMany(role => File.ReadLines(role.Start.LogPath))
+        .Count(line => line.Contains("Replacing the damaged poison ledger stream", StringComparison.Ordinal));
 }
