@@ -48,14 +48,20 @@ public sealed class SweepCursor(IObjectStore store, string prefix)
     /// <param name="cancellationToken">Stops the sweep. Completed deletions are not undone.</param>
     /// <returns>True if the sweep reached the end of the last directory.</returns>
     /// <exception cref="ObjectStoreException">An object store operation failed.</exception>
+    public Task<bool> DeleteAsync(DateTimeOffset before, SweepLimits limits, CancellationToken cancellationToken) =>
+        DeleteAsync(before, limits, _ => true, cancellationToken);
+
+    /// <summary>Deletes only those old objects that match a filter.</summary>
+    /// <returns>True if the sweep reached the end of the last directory.</returns>
+    /// <exception cref="ObjectStoreException">An object store operation failed.</exception>
     public async Task<bool> DeleteAsync(
-        DateTimeOffset before, SweepLimits limits, CancellationToken cancellationToken)
+        DateTimeOffset before, SweepLimits limits, Func<ObjectHead, bool> filter, CancellationToken cancellationToken)
     {
         for (var folders = 0; folders < limits.ObjectsMax; folders++)
         {
             if (!await EnterAsync(before, cancellationToken)) return true;
             var last = await store.DeleteAsync(
-                DirectoryPrefix, Position, head => head.ModifiedAt < before, limits, cancellationToken);
+                DirectoryPrefix, Position, head => head.ModifiedAt < before && filter(head), limits, cancellationToken);
             AdvancePast(last ?? End);
             if (last is not null) return false;
         }

@@ -84,8 +84,8 @@ public sealed record S3ObjectStoreOptions : IValidatableObject
     /// </summary>
     [Range(0, 64 << 20)] public int KeptBytesMax { get; init; } = 1 << 20;
 
-    /// <summary>Maximum number of connections to the store. Range: 1 to 10,000. Default: 128.</summary>
-    [Range(1, 10_000)] public int ConnectionsMax { get; init; } = 128;
+    /// <summary>Maximum number of connections to the store. Range: 1 to 10,000. Default: 256.</summary>
+    [Range(1, 10_000)] public int ConnectionsMax { get; init; } = 256;
 
     /// <summary>Number of objects per page when listing. Range: 1 to 1,000. Default: 1,000.</summary>
     [Range(1, 1_000)] public int PageObjects { get; init; } = 1_000;

@@ -82,14 +82,14 @@ public sealed class AcceptanceStepTests
         var sweep = (JobSweep)server.App.Services.GetService(typeof(JobSweep))!;
         server.Parts.Time.Shift(TimeSpan.FromDays(2));
         await sweep.SweepAsync(Cancel);
-        var keys = server.Store.Keys;
+        var keys = server.Keys;
         var records = keys.Where(key => key.EndsWith(".job", StringComparison.Ordinal)).ToList();
         Assert.All(records, key => Assert.Contains(key[..^"job".Length] + "outcome", keys));
         Assert.DoesNotContain(keys, key => key.EndsWith(".source", StringComparison.Ordinal)
             && !records.Contains(key[..^"source".Length] + "job"));
         server.Parts.Time.Shift(TimeSpan.FromDays(10));
         await sweep.SweepAsync(Cancel);
-        Assert.Empty(server.Store.Keys);
+        Assert.Empty(server.Keys);
     }
 
     private static async Task<Ticket?> TicketAsync(JobServer server) =>

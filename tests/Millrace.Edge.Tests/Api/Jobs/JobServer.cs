@@ -52,6 +52,10 @@ internal sealed class JobServer : IAsyncDisposable
 
     public MemoryObjectStore Store => Parts.Store;
 
+    /// <summary>The keys of all stored objects except the leases of the cleanup.</summary>
+    public IReadOnlyList<string> Keys =>
+        [.. Store.Keys.Where(key => !key.StartsWith(SweepLease.Prefix, StringComparison.Ordinal))];
+
     public MemoryQueue Queue => Parts.Queue;
 
     public JobRepository Objects => new(Store);

@@ -19,15 +19,15 @@ public sealed class JobSweepTests
         await server.EndAsync(ticket);
 
         await SweepAfterAsync(server, TimeSpan.FromHours(23));
-        var before = server.Store.Keys.Count;
+        var before = server.Keys.Count;
         await SweepAfterAsync(server, TimeSpan.FromHours(1));
-        var expired = server.Store.Keys;
+        var expired = server.Keys;
         await SweepAfterAsync(server, TimeSpan.FromDays(7));
 
         Assert.Equal(5, before);
         Assert.Equal(
             ["claim", "job", "outcome"], expired.Select(key => key[(key.LastIndexOf('.') + 1)..]));
-        Assert.Empty(server.Store.Keys);
+        Assert.Empty(server.Keys);
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class JobSweepTests
 
         await SweepAfterAsync(server, TimeSpan.FromDays(20));
 
-        Assert.Empty(server.Store.Keys);
+        Assert.Empty(server.Keys);
     }
 
     [Fact]
@@ -100,10 +100,10 @@ public sealed class JobSweepTests
         for (var i = 0; i < 6; i++) await server.EndAsync(await SubmitAsync(server));
         server.Parts.Time.Shift(TimeSpan.FromDays(20));
 
-        for (var sweeps = 0; sweeps < 40 && server.Store.Keys.Count > 0; sweeps++)
+        for (var sweeps = 0; sweeps < 40 && server.Keys.Count > 0; sweeps++)
             await SweepAfterAsync(server, default);
 
-        Assert.Empty(server.Store.Keys);
+        Assert.Empty(server.Keys);
     }
 
     [Fact]
@@ -115,7 +115,7 @@ public sealed class JobSweepTests
 
         await UntilEmptyAsync(server);
 
-        Assert.Empty(server.Store.Keys);
+        Assert.Empty(server.Keys);
     }
 
     [Fact]
@@ -129,7 +129,7 @@ public sealed class JobSweepTests
 
         await UntilEmptyAsync(server);
 
-        Assert.Empty(server.Store.Keys);
+        Assert.Empty(server.Keys);
     }
 
     [Fact]
@@ -142,8 +142,8 @@ public sealed class JobSweepTests
 
         await SweepAfterAsync(server, TimeSpan.FromDays(20));
 
-        Assert.Contains(server.Store.Keys, key => key.StartsWith("jobs/", StringComparison.Ordinal));
-        Assert.All(server.Store.Keys, key => Assert.StartsWith("jobs/", key, StringComparison.Ordinal));
+        Assert.Contains(server.Keys, key => key.StartsWith("jobs/", StringComparison.Ordinal));
+        Assert.All(server.Keys, key => Assert.StartsWith("jobs/", key, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -159,7 +159,7 @@ public sealed class JobSweepTests
         await SweepAfterAsync(server, TimeSpan.FromHours(21));
 
         Assert.Equal(gets, again);
-        Assert.DoesNotContain(server.Store.Keys, key => key.EndsWith(".source", StringComparison.Ordinal));
+        Assert.DoesNotContain(server.Keys, key => key.EndsWith(".source", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -172,7 +172,7 @@ public sealed class JobSweepTests
             await server.EndAsync(await SubmitAsync(server, $"?width=20&keepSeconds={3_600 * (1 + (hours * 7 % 40))}"));
             await SweepAfterAsync(server, TimeSpan.FromHours(1));
             var now = server.Parts.Time.GetUtcNow();
-            foreach (var source in server.Store.Keys.Where(key => key.EndsWith(".source", StringComparison.Ordinal)))
+            foreach (var source in server.Keys.Where(key => key.EndsWith(".source", StringComparison.Ordinal)))
             {
                 var id = JobObject.Parse(Core.Objects.ObjectKey.Parse(source))!.Value.Id;
                 Assert.True(
@@ -188,11 +188,11 @@ public sealed class JobSweepTests
         await server.SendAsync(HttpMethod.Post, "/v1/uploads", FakeImages.Body());
 
         await SweepAfterAsync(server, TimeSpan.FromHours(23));
-        var early = server.Store.Keys.Count;
+        var early = server.Keys.Count;
         await SweepAfterAsync(server, TimeSpan.FromHours(2));
 
         Assert.Equal(1, early);
-        Assert.Empty(server.Store.Keys);
+        Assert.Empty(server.Keys);
     }
 
     private static async Task<Ticket> SubmitAsync(JobServer server, string query = "?width=20")
@@ -205,7 +205,7 @@ public sealed class JobSweepTests
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
         patience.CancelAfter(EdgeServer.WaitTimeout);
-        while (server.Store.Keys.Count > 0)
+        while (server.Keys.Count > 0)
             await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, patience.Token);
     }
 

@@ -36,7 +36,15 @@ internal sealed partial class JobExpiry(
         if (left.Count == 0) return new(0, DateTimeOffset.MaxValue);
         if (step == SweepStep.GiveUp) return new(left.Count, now);
         kinds.IntersectWith(left.Select(part => part.Part));
-        return new(left.Count, JobSweepPolicy.GetNextCheckTime(id, kinds, record, _rules) ?? now);
+        return new(left.Count, JobSweepPolicy.GetNextCheckTime(id, kinds, record, _rules) ?? BackOff(id, now));
+    }
+
+    // A job without a record is examined each time its age doubles, because its neighbors are examined with it.
+    private DateTimeOffset BackOff(Guid id, DateTimeOffset now)
+    {
+        var created = JobSweepPolicy.GetCreationTime(id);
+        var age = (now - created) * 2;
+        return created + (age < _rules.OrphanAge ? age : _rules.OrphanAge);
     }
 
     // Returns the objects that remain after the action.

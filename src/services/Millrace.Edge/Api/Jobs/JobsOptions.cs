@@ -104,9 +104,9 @@ public sealed record JobsOptions
 
     /// <summary>
     /// Maximum number of jobs that a sweep processes concurrently, each with one object store call at a time. Range: 1
-    /// to 256. Default: 32.
+    /// to 256. Default: 128.
     /// </summary>
-    [Range(1, 256)] public int SweepCallsMax { get; init; } = 32;
+    [Range(1, 256)] public int SweepCallsMax { get; init; } = 128;
 }
 
 /// <summary>An origin from which source images can be fetched.</summary>

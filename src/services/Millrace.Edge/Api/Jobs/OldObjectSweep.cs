@@ -3,31 +3,37 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Edge.Api.Jobs;
 
-/// <summary>Deletes expired uploads, idempotency entries and dead job entries.</summary>
+/// <summary>Deletes expired uploads, idempotency entries and dead job entries in this edge's share.</summary>
 internal sealed class OldObjectSweep(IObjectStore store, JobsOptions options, TimeProvider time)
 {
+    // Each of these objects takes one call to delete, whereas a job takes about eight.
+    private const int CallsMax = 32;
+
     // Idempotency keys do not encode their age, so each pass must list all entries and runs less often.
     private static readonly TimeSpan EntriesInterval = IdempotencyEntry.Lifetime / 24;
 
     private readonly SweepCursor _uploads = new(store, JobKeys.Uploads);
-    private readonly SweepLimits _limits = new(options.SweepObjectsMax, options.SweepCallsMax);
+    private readonly SweepLimits _limits = new(options.SweepObjectsMax, Math.Min(options.SweepCallsMax, CallsMax));
     private ObjectKey? _entriesDone;
     private DateTimeOffset _entriesAt;
 
     /// <summary>Runs one sweep. Must not be called concurrently.</summary>
     /// <returns>True if the sweep reached the end of all objects.</returns>
     /// <exception cref="IOException">An object store operation failed. Completed work is not undone.</exception>
-    public async Task<bool> SweepAsync(CancellationToken cancellationToken)
+    public async Task<bool> SweepAsync(SweepShare share, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
-        var areUploadsDone = await _uploads.DeleteAsync(now - options.UploadKeep, _limits, cancellationToken);
-        var areEntriesDone = await SweepEntriesAsync(now, cancellationToken);
+        var areUploadsDone = await _uploads.DeleteAsync(now - options.UploadKeep, _limits, IsOwned, cancellationToken);
+        var areEntriesDone = await SweepEntriesAsync(now, IsOwned, cancellationToken);
         var dead = ObjectKey.Parse(JobKeys.Dead + JobKeys.GetIdBoundary(now - options.OrphanAge - options.RecordKeep));
-        return await store.DeleteAsync(JobKeys.Dead, dead, _ => true, _limits, cancellationToken) is null
+        return await store.DeleteAsync(JobKeys.Dead, dead, IsOwned, _limits, cancellationToken) is null
             && areUploadsDone && areEntriesDone;
+
+        bool IsOwned(ObjectHead head) => share.Owns(head.Key.ToString());
     }
 
-    private async Task<bool> SweepEntriesAsync(DateTimeOffset now, CancellationToken cancellationToken)
+    private async Task<bool> SweepEntriesAsync(
+        DateTimeOffset now, Func<ObjectHead, bool> isOwned, CancellationToken cancellationToken)
     {
         if (_entriesDone is null)
         {
@@ -36,8 +42,9 @@ internal sealed class OldObjectSweep(IObjectStore store, JobsOptions options, Ti
             _entriesAt = now;
         }
         _entriesDone = await store.DeleteAsync(
-            JobKeys.Idempotency, _entriesDone, head => head.ModifiedAt < now - IdempotencyEntry.Lifetime, _limits,
-            cancellationToken);
+            JobKeys.Idempotency, _entriesDone,
+            head => head.ModifiedAt < now - IdempotencyEntry.Lifetime && isOwned(head),
+            _limits, cancellationToken);
         return _entriesDone is null;
     }
 }
