@@ -7,6 +7,13 @@ set -e
 cd "$(dirname "$0")"
 . ./region.env
 
+# 0. Check that no host has the seal file of another installation
+for host in $manage $bill; do
+  ssh root@"$host" 'new=$(cat); for seal in /var/lib/millrace-*/seal; do
+    [ ! -e "$seal" ] || [ "$(cat "$seal")" = "$new" ] || { echo "$seal belongs to another installation; use init region --join" >&2; exit 1; }
+  done' <secrets/seal
+done
+
 # 1. Install RabbitMQ with its configuration and the shared Erlang cookie
 for host in $queue; do
   ssh -n root@"$host" 'apt-get update -qq && apt-get install -y -qq rabbitmq-server && systemctl stop rabbitmq-server'
@@ -47,7 +54,8 @@ done
 # 5. Start management with the same seal file on every replica, and fetch the owner's token
 for host in $manage; do
   ssh -n root@"$host" 'install -d -o millrace -g millrace -m 750 /var/lib/millrace-manage'
-  ssh root@"$host" 'install -o millrace -g millrace -m 600 /dev/stdin /var/lib/millrace-manage/seal' <secrets/seal
+  ssh root@"$host" 'seal=/var/lib/millrace-manage/seal
+    if [ -e $seal ]; then cmp - $seal; else install -o millrace -g millrace -m 600 /dev/stdin $seal; fi' <secrets/seal
   ssh -n root@"$host" 'systemctl enable --now millrace-manage'
 done
 ssh -n root@"$manage_first" 'cat /var/lib/millrace-manage/first-owner.token' >secrets/owner.token
@@ -66,7 +74,8 @@ for host in $edge; do ssh -n root@"$host" 'systemctl enable --now millrace-edge'
 for host in $webhooks; do ssh -n root@"$host" 'systemctl enable --now millrace-webhooks'; done
 for host in $bill; do
   ssh -n root@"$host" 'install -d -o millrace -g millrace -m 750 /var/lib/millrace-bill'
-  ssh root@"$host" 'install -o millrace -g millrace -m 600 /dev/stdin /var/lib/millrace-bill/seal' <secrets/seal
+  ssh root@"$host" 'seal=/var/lib/millrace-bill/seal
+    if [ -e $seal ]; then cmp - $seal; else install -o millrace -g millrace -m 600 /dev/stdin $seal; fi' <secrets/seal
   ssh -n root@"$host" 'systemctl enable --now millrace-bill'
 done
 

@@ -123,7 +123,7 @@ public sealed class InitRegionTests
         var parts = steps.Split("\n# ").Where(part => char.IsAsciiDigit(part[0]))
             .Select(part => part[(part.IndexOf('\n', StringComparison.Ordinal) + 1)..].Trim()).ToList();
 
-        Assert.Equal(8, parts.Count);
+        Assert.Equal(9, parts.Count);
         foreach (var part in parts) Assert.Contains(part, page);
     }
 

@@ -17,6 +17,7 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
 
     private const string ExampleSharedCache = ", \"SharedKeep\": \"7.00:00:00\"";
     private const string ExampleKeys = "#AWS_ACCESS_KEY_ID=\n#AWS_SECRET_ACCESS_KEY=";
+    private const string ExampleSecret = " --secret-file /etc/millrace/region.secret";
     private static readonly string[] Roles = ["edge", "worker", "webhooks", "bill", "manage"];
     private static readonly string[] WithBroker = ["edge", "worker", "webhooks"];
     private static readonly string[] WithDatabase = ["bill", "manage"];
@@ -40,7 +41,8 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
             files[$"millrace/{role}.conf"] = BuildEnvironmentFile(role, host);
             files[$"millrace/{role}.json"] = BuildSettingsFile(role);
         }
-        if (roles.Any(role => role != "bill")) files["millrace/region.secret"] = secrets.Region + "\n";
+        if (roles.Exists(role => role is "edge" or "worker")) files["millrace/region.secret"] = secrets.Region + "\n";
+        if (roles.Exists(UsesFeedFile) && secrets.Feed is { } feed) files["millrace/" + secrets.FeedName] = feed + "\n";
         if (roles.Intersect(WithDatabase).Any()) files["millrace/postgres.password"] = secrets.Postgres + "\n";
         if (roles.Intersect(WithBroker).Any())
         {
@@ -62,12 +64,28 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
             ? region.GetHosts("edge").Select(edge => line.Replace("edge-1", edge, StringComparison.Ordinal))
             : [line]));
 
+    // Management verifies a feed credential against its database, so it needs no copy.
+    private bool UsesFeedFile(string role) =>
+        role is "edge" or "webhooks" || (role is "manage" && secrets.FeedName != RegionSecrets.FeedCredentialName);
+
+    private string GetSecretOptions(string role)
+    {
+        var feed = "/etc/millrace/" + secrets.FeedName;
+        return role switch
+        {
+            _ when secrets.FeedName == RegionSecrets.RegionName => ExampleSecret,
+            "edge" => $"{ExampleSecret} --feed-secret-file {feed}",
+            "webhooks" => $" --feed-secret-file {feed}",
+            "manage" => UsesFeedFile(role) ? $" --secret-file {feed}" : "",
+            _ => ExampleSecret,
+        };
+    }
+
     private string BuildEnvironmentFile(string role, string host)
     {
-        var text = ReadSample(role + ".conf");
-        var addresses = region.GetHosts("manage").Select(each => $"http://{each}:9300");
+        var text = ReadSample(role + ".conf").Replace(ExampleSecret, GetSecretOptions(role), StringComparison.Ordinal);
         if (role is "edge") text = Substitute(text, "http://edge-1:9000", $"http://{host}:9000");
-        if (role is "edge" or "webhooks") text = Substitute(text, "http://manage-1:9300", string.Join(',', addresses));
+        if (role is "edge" or "webhooks") text = Substitute(text, "http://manage-1:9300", region.Management);
         if (WithBroker.Contains(role)) text = Substitute(text, ExampleBrokers, GetBrokerUrls());
         if (role is "manage") return Substitute(text, "database-1", region.GetHosts("database")[0]);
         return secrets.Store is { } keys ? Substitute(text, ExampleKeys, keys) : text;
@@ -78,8 +96,8 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
         var text = ReadSample(role + ".json");
         if (role is "manage") return text;
         if (role is "bill") text = Substitute(text, "database-1", region.GetHosts("database")[0]);
-        if (role is "edge" or "worker") text = Substitute(text, "eu-1", region.Region);
         if (role is "edge" && region.Store is null) text = Substitute(text, ExampleSharedCache, "");
+        if (WithBroker.Contains(role)) text = Substitute(text, "eu-1", region.Region);
         text = region.Store is { } store
             ? Substitute(text, ExampleStore, FormatBucket(store))
             : DisableMetering(RemoveSection(text, "Storage"));
@@ -104,8 +122,8 @@ internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
 
     private static string Quote(string text) => JsonSerializer.Serialize(text);
 
-    private static string DisableMetering(string text) =>
-        RemoveSection(text, "Metering").TrimEnd().TrimEnd('}') + "  \"Metering\": { \"Enabled\": false }\n}\n";
+    private string DisableMetering(string text) => RemoveSection(text, "Metering").TrimEnd().TrimEnd('}')
+        + $"  \"Metering\": {{ \"Enabled\": false, \"Region\": {Quote(region.Region)} }}\n}}\n";
 
     // Removes a top-level section and its preceding comment from a sample. Top-level lines are indented by two spaces.
     private static string RemoveSection(string text, string section)

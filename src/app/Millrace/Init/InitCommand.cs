@@ -12,7 +12,13 @@ internal static class InitCommand
         Description = "Hosts and storage services of the region. Specify ROLE=VALUE pairs, or the path of a file that "
             + "contains the pairs. Required entries: edge, worker, queue (RabbitMQ), manage, database (PostgreSQL) "
             + "and store (S3-compatible URL, or none). Optional entries: webhooks, bill, ledger (DynamoDB-compatible "
-            + $"URL) and region (the region's name). Example: '{RegionHosts.Example}'",
+            + $"URL), region (the region's name) and url (its public URL). Example: '{RegionHosts.Example}'",
+    };
+
+    private static readonly Option<string?> Join = new("--join")
+    {
+        Description = "Comma-separated management URLs of an existing installation to which the region is added. The "
+            + "hosts must then include region and url, and must not include manage, database or bill.",
     };
 
     private static readonly Option<DirectoryInfo> Out = new("--out")
@@ -27,7 +33,7 @@ internal static class InitCommand
         var region = new Command(
             "region", "Generates the secrets, setup commands and per-host settings for a multi-machine region.")
         {
-            Hosts, Out,
+            Hosts, Join, Out,
         };
         region.SetAction((parsed, _) => RoleHost.GuardAsync(() => Task.FromResult(Write(parsed))));
         return new Command("init", "Generates the initial configuration for a multi-machine deployment.") { region };
@@ -37,7 +43,8 @@ internal static class InitCommand
     {
         var path = parsed.GetRequiredValue(Out).FullName;
         var folder = new RegionDirectory(path);
-        var region = folder.MergeHosts(Read(parsed.GetValue(Hosts)));
+        var join = parsed.GetValue(Join) is { } management ? $"\njoin={management}" : "";
+        var region = folder.MergeHosts(Read(parsed.GetValue(Hosts)) + join);
         var (added, kept) = folder.Write(region);
         Console.Out.WriteLine(added.Count == 0
             ? $"{path}: all {region.All.Count} hosts are already configured"

@@ -17,7 +17,7 @@ internal sealed class RegionDirectory(string path)
     private const UnixFileMode OwnerOnlyDirectory =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    private static readonly string[] Stores = ["store", "ledger", "region"];
+    private static readonly string[] Properties = ["store", "ledger", "region", "url", "join"];
     private static readonly string[] Proxies = ["nginx.conf", "haproxy.cfg", "Caddyfile"];
     private static readonly string[] RolesWithFirstHost = ["edge", "manage", "queue"];
     private static readonly string[] Roles = ["edge", "worker", "webhooks", "bill", "queue", "manage", "database"];
@@ -30,7 +30,10 @@ internal sealed class RegionDirectory(string path)
         var known = File.Exists(GetPath(HostsName)) ? File.ReadAllText(GetPath(HostsName)) : "";
         if (known.Length + (given ?? "").Length == 0)
             throw new InvalidDataException($"Specify the hosts, for example: --hosts '{RegionHosts.Example}'");
-        return RegionHosts.Parse($"{known}\n{given}");
+        // A saved list without a name describes the default region, which a later run must not rename.
+        var isUnnamed = known.Length > 0 && given?.Contains("region=", StringComparison.Ordinal) == true
+            && !known.Split('\n').Any(line => line.Split('#')[0].Contains("region=", StringComparison.Ordinal));
+        return RegionHosts.Parse($"{known}\n{(isUnnamed ? "region=local" : "")}\n{given}");
     }
 
     /// <summary>Writes the files that do not exist yet.</summary>
@@ -41,7 +44,8 @@ internal sealed class RegionDirectory(string path)
     {
         CreatePrivateDirectory(path);
         CreatePrivateDirectory(GetPath("secrets"));
-        var secrets = new RegionSecrets(GetPath("secrets"));
+        var secrets = new RegionSecrets(GetPath("secrets"), region.IsJoining);
+        if (!File.Exists(GetPath(HostsName))) secrets.CreateInitialSecrets();
         secrets.CreateSetupSecrets();
         var settings = new HostSettings(region, secrets);
         var (added, kept) = (new List<string>(), new List<string>());
@@ -53,11 +57,9 @@ internal sealed class RegionDirectory(string path)
                 settings.BuildFiles(host).Where(file => !WriteWithoutOverwrite($"{host}/{file.Key}", file.Value))
                 .Select(file => $"{host}/{file.Key}"));
         }
-        foreach (var name in new[] { "standard.json", "steps.sh" })
-        {
-            WriteWithoutOverwrite(
-                name, HostSettings.ReadSample(name));
-        }
+        if (!region.IsJoining) WriteWithoutOverwrite("standard.json", HostSettings.ReadSample("standard.json"));
+        if (!WriteWithoutOverwrite("steps.sh", HostSettings.ReadSample(region.IsJoining ? "join.sh" : "steps.sh")))
+            kept.Add("steps.sh");
         kept.AddRange(Proxies.Select(name => $"proxy/{name}").Where(
             name => !WriteWithoutOverwrite(name, settings.BuildProxyConfig(Path.GetFileName(name)))));
         // These two files are derived from the host list and are always regenerated.
@@ -94,10 +96,8 @@ internal sealed class RegionDirectory(string path)
     private static string FormatHostList(RegionHosts region)
     {
         var text = new StringBuilder(ListHead + '\n');
-        foreach (var role in Roles.Where(role => region.GetHosts(role).Count > 0))
+        foreach (var role in Roles.Concat(Properties).Where(role => region.GetHosts(role).Count > 0))
             text.Append(role).Append('=').AppendJoin(',', region.GetHosts(role)).Append('\n');
-        foreach (var store in Stores.Where(store => region.GetHosts(store).Count > 0))
-            text.Append(store).Append('=').Append(region.GetHosts(store)[0]).Append('\n');
         return text.ToString();
     }
 
@@ -108,6 +108,11 @@ internal sealed class RegionDirectory(string path)
         foreach (var role in RolesWithFirstHost) Add(role + "_first", region.GetHosts(role).Take(1));
         Add("queue_others", region.GetHosts("queue").Skip(1));
         Add("millrace", region.Members);
+        Add("management", [region.Management]);
+        Add("region_name", [region.Region]);
+        Add("region_url", region.GetHosts("url"));
+        Add("region_store", [region.Store?.OriginalString ?? ""]);
+        Add("region_ledger", [region.Ledger?.OriginalString ?? ""]);
         return text.ToString();
 
         void Add(string name, IEnumerable<string> hosts) =>

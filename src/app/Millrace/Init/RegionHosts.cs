@@ -25,7 +25,12 @@ internal sealed partial record RegionHosts
     private static readonly string[] MemberRoles = ["edge", "worker", "webhooks", "bill", "manage"];
 
     private static readonly string[] ValidKeys =
-        [.. RequiredRoles.Select(one => one.Role), "webhooks", "bill", "store", "ledger", "region"];
+        [.. RequiredRoles.Select(one => one.Role), "webhooks", "bill", "store", "ledger", "region", "url", "join"];
+
+    private static readonly string[] UrlKeys = ["store", "ledger", "url", "join"];
+
+    // These roles exist once per installation, so a region that joins does not have them.
+    private static readonly string[] GlobalRoles = ["manage", "database", "bill"];
 
     private readonly ILookup<string, string> _given;
 
@@ -45,6 +50,13 @@ internal sealed partial record RegionHosts
 
     /// <summary>The region name under which usage is recorded.</summary>
     public string Region => _given["region"].FirstOrDefault("local");
+
+    /// <summary>Whether the region uses the management service of an existing installation.</summary>
+    public bool IsJoining => _given.Contains("join");
+
+    /// <summary>The URLs of the management service, separated by commas.</summary>
+    public string Management =>
+        string.Join(',', IsJoining ? GetHosts("join") : GetHosts("manage").Select(host => $"http://{host}:9300"));
 
     /// <summary>Returns the distinct hosts of a role in the order in which they were specified.</summary>
     public IReadOnlyList<string> GetHosts(string role) => [.. _given[role].Distinct()];
@@ -69,10 +81,11 @@ internal sealed partial record RegionHosts
             .. given.Select(role => role.Key).Except(ValidKeys).Select(role =>
                 $"Unknown role '{role}'.{NearestName.Hint(role, ValidKeys)} Valid roles: "
                     + $"{string.Join(", ", ValidKeys)}."),
-            .. RequiredRoles.Where(one => !given.Contains(one.Role)).Select(one =>
+            .. RequiredRoles.Where(one => hosts.IsMissing(one.Role)).Select(one =>
                 $"{one.Role} is missing. Specify {one.Hosts}, for example {GetExample(one.Role)}."),
-            .. given.Where(role => role.Key is not ("store" or "ledger")).SelectMany(ValidateNames),
-            .. hosts.ValidateTopology(), .. hosts.ValidateStores(),
+            .. given.Where(role => !UrlKeys.Contains(role.Key)).SelectMany(ValidateNames),
+            .. hosts.ValidateTopology(), .. hosts.ValidateStores(), .. hosts.ValidateIdentity(),
+            .. hosts.IsJoining ? hosts.ValidateJoin() : [],
         ];
         return failures.Length == 0 ? hosts : throw new SettingsException(failures);
     }
@@ -104,6 +117,33 @@ internal sealed partial record RegionHosts
             else if (name is "localhost" || name.StartsWith("127.", StringComparison.Ordinal))
                 yield return $"{role.Key}: '{name}' is a loopback host. Use a name that the other hosts can reach.";
         }
+    }
+
+    private bool IsMissing(string role) => !_given.Contains(role) && !(IsJoining && GlobalRoles.Contains(role));
+
+    private IEnumerable<string> ValidateIdentity()
+    {
+        if (GetHosts("region") is [var first, var second, ..])
+        {
+            yield return $"region: This directory describes the region '{first}', so it cannot describe '{second}'. "
+                + "To add a region, use --join with a new --out directory.";
+        }
+        if (GetHosts("url").Count > 1) yield return "url: Specify only one URL. To change it, edit the 'hosts' file.";
+        foreach (var url in GetHosts("url").Concat(GetHosts("join")).Where(url => !IsValidUrl(url)))
+            yield return $"'{url}' is not a valid http or https URL.";
+    }
+
+    private IEnumerable<string> ValidateJoin()
+    {
+        foreach (var role in GlobalRoles.Where(_given.Contains))
+        {
+            yield return $"{role}: A region that joins uses the existing management service, database and billing. "
+                + "Omit this role, and use a new --out directory.";
+        }
+        if (!_given.Contains("region")) yield return "region is missing. Name the new region, for example region=us.";
+        if (!_given.Contains("url"))
+            yield return "url is missing. Specify the region's public URL, for example url=https://us.example.com.";
+        if (GetHosts("store") is [None]) yield return "store: A region that joins needs a bucket for its usage.";
     }
 
     private IEnumerable<string> ValidateTopology()
@@ -156,9 +196,10 @@ internal sealed partial record RegionHosts
     private static string GetExample(string role) => Example.Split(' ').First(
         word => word.StartsWith(role + "=", StringComparison.Ordinal));
 
+    // URLs are written to shell and systemd environment files, so they cannot contain quotes or expansions.
     private static bool IsValidUrl(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Scheme is "http" or "https"
-        && address.UserInfo.Length == 0;
+        && address.UserInfo.Length == 0 && !text.AsSpan().ContainsAny("'\"`$\\");
 
     [GeneratedRegex(@"^(?!-)[A-Za-z0-9-]{1,63}(?<!-)(\.(?!-)[A-Za-z0-9-]{1,63}(?<!-))*$")]
     private static partial Regex HostName();
