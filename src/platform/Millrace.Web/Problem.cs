@@ -1,3 +1,5 @@
+using Millrace.Core.Identity;
+
 namespace Millrace.Web;
 
 /// <summary>An error to return to the client as RFC 9457 problem details.</summary>
@@ -9,6 +11,12 @@ public sealed record Problem(ProblemKind Kind, string Detail)
 
     /// <summary>A description of the allowed values.</summary>
     public string? Allowed { get; init; }
+
+    /// <summary>The regions that can handle the request, or null if the error does not concern regions.</summary>
+    public IReadOnlyList<RegionInfo>? Regions { get; init; }
+
+    /// <summary>The absolute URL to which the client is redirected, or null for no redirect.</summary>
+    public string? Location { get; init; }
 
     /// <summary>The value of the WWW-Authenticate header, or null to omit the header.</summary>
     public string? Challenge { get; init; }

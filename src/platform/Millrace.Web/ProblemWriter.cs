@@ -4,6 +4,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.WebUtilities;
+using Millrace.Core.Identity;
 
 namespace Millrace.Web;
 
@@ -65,8 +66,23 @@ public sealed class ProblemWriter(Func<int, ProblemKind?> kindOf) : IProblemDeta
         writer.WriteString("detail", problem.Detail);
         if (problem.Parameter is not null) writer.WriteString("parameter", problem.Parameter);
         if (problem.Allowed is not null) writer.WriteString("allowed", problem.Allowed);
+        if (problem.Regions is not null) Write(writer, problem.Regions);
+        if (problem.Location is not null) writer.WriteString("location", problem.Location);
         writer.WriteString("job", job);
         writer.WriteEndObject();
+    }
+
+    private static void Write(Utf8JsonWriter writer, IReadOnlyList<RegionInfo> regions)
+    {
+        writer.WriteStartArray("regions");
+        foreach (var region in regions)
+        {
+            writer.WriteStartObject();
+            writer.WriteString("name", region.Name);
+            writer.WriteString("url", region.PublicUrl.AbsoluteUri);
+            writer.WriteEndObject();
+        }
+        writer.WriteEndArray();
     }
 
     private static void SetHeaders(HttpContext context, Problem problem, int length)
@@ -80,6 +96,7 @@ public sealed class ProblemWriter(Func<int, ProblemKind?> kindOf) : IProblemDeta
         response.Headers[JobHeader] = context.TraceIdentifier;
         SecurityHeaders.Set(context);
         if (problem.ClosesConnection) response.Headers.Connection = "close";
+        if (problem.Location is not null) response.Headers.Location = problem.Location;
         if (problem.Challenge is not null) response.Headers.WWWAuthenticate = problem.Challenge;
         if (problem.RetryAfter is { } wait) RateHeaders.SetRetryAfter(response.Headers, wait);
     }

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.OpenApi;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
@@ -19,6 +20,7 @@ using Millrace.Edge.Delivery;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Health;
 using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Regions;
 using Millrace.Edge.Http.Serving;
 using Millrace.Edge.Http.Telemetry;
 using Millrace.Identity;
@@ -67,6 +69,7 @@ public static class EdgeComposition
         services.AddImageUrls();
         AddServing(services);
         AddDescription(services);
+        services.PostConfigure<OpenApiOptions>("v1", document => document.AddDocumentTransformer<RegionDescription>());
         return services;
     }
 
@@ -75,6 +78,7 @@ public static class EdgeComposition
     {
         var requests = app.Services.GetRequiredService<RequestLog>();
         app.Use(next => context => requests.HandleAsync(context, next));
+        RegionHeader.Use(app);
         app.UseWebDefaults(new EdgeResponseClassifier(), ApiReferencePage.Path);
         ImageUrlComposition.Use(app);
         IdentityComposition.Use(app);

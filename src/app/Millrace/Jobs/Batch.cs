@@ -177,7 +177,11 @@ internal sealed class Batch : IDisposable
 
     private static HttpClient CreateHttpClient(BatchArguments arguments)
     {
-        var http = new HttpClient { BaseAddress = arguments.Server, Timeout = ResponseTimeout };
+        var http = new HttpClient(new RegionRedirectHandler())
+        {
+            BaseAddress = arguments.Server,
+            Timeout = ResponseTimeout,
+        };
         http.DefaultRequestHeaders.UserAgent.Add(new ProductInfoHeaderValue("millrace-jobs", null));
         if (arguments.KeyPath is { } path)
         {

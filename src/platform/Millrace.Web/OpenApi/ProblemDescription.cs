@@ -20,6 +20,10 @@ public static class ProblemDescription
             ("detail", Text("An explanation of this error and how to resolve it.")),
             ("parameter", Text("The invalid field or query parameter, if any.")),
             ("allowed", Text("The allowed values for that field or parameter.")),
+            ("regions", List(Object(
+                ("name", Text("The name of a region that can handle the request.")),
+                ("url", Text("The public URL of that region."))))),
+            ("location", Text("The URL at which to repeat the request, if the response is a redirect.")),
             ("job", Text("The request ID, which is also in the Millrace-Job header.")));
         schema.Description = "An error response in the RFC 9457 problem details format.";
         document.AddSchema(SchemaName, schema.WithRequired("type", "title", "status", "detail", "job"));

@@ -1,6 +1,8 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
+using Millrace.Edge.Http.Regions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 using Millrace.Urls;
@@ -12,7 +14,7 @@ namespace Millrace.Edge.Delivery;
 /// </summary>
 internal sealed class ImageRequestParser(
     OwnerPolicies owners, IUrlDialect dialect, IOptions<ImageServingOptions> options, IOptions<ImageInfoOptions> info,
-    TimeProvider time)
+    IRegionDirectory regions, TimeProvider time)
 {
     // Paths with these prefixes are never image URLs, even if no route matches them.
     private static readonly string[] ReservedPrefixes = ["/v1/", "/health/", "/docs/", "/openapi/", "/metrics/"];
@@ -39,6 +41,10 @@ internal sealed class ImageRequestParser(
     public ParsedRequest? Parse(HttpRequest http, string target, out Problem? problem)
     {
         if (owners.Find(http.Host.Host.ToLowerInvariant(), ref target, out problem) is not { } owner) return null;
+
+        // This precedes the signature check, because a region does not receive the signing keys of such a tenant.
+        problem = regions.CheckResidency(owner.Caller);
+        if (problem is not null) return null;
         var accept = http.Headers.Accept.ToString();
         var parsed = _recent.Find(owner, target, accept);
         if (parsed is null)

@@ -7,6 +7,7 @@ using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Delivery.Sources;
+using Millrace.Edge.Http.Regions;
 using Millrace.Urls;
 using Millrace.Urls.Imgproxy;
 
@@ -55,7 +56,7 @@ internal static class ImageUrlComposition
             app.UseCors(policy => policy.WithOrigins([.. origins]).AllowAnyHeader().AllowAnyMethod()
                 .WithExposedHeaders(
                     "ETag", "Millrace-Job", "Retry-After", "RateLimit", "Location", ConvertEndpoint.DamagedHeader,
-                    CachingHeaders.StatusHeader, "Content-Range"));
+                    CachingHeaders.StatusHeader, "Content-Range", RegionHeader.Name));
         }
         var handler = app.Services.GetRequiredService<ImageUrlHandler>();
         app.Use(next => context => handler.HandleAsync(context, next));

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 using Millrace.Core.Poison;
 using Millrace.Edge.Conversion;
@@ -15,7 +16,8 @@ namespace Millrace.Edge.Api.Jobs;
 /// <summary>
 /// Validates a received image by the same rules as an interactive request and creates a job draft for it.
 /// </summary>
-internal sealed class JobDraftFactory(PoisonCheck poison, OutputFormatCheck written, TimeProvider time)
+internal sealed class JobDraftFactory(
+    PoisonCheck poison, OutputFormatCheck written, IRegionDirectory regions, TimeProvider time)
 {
     /// <summary>Creates a job draft.</summary>
     /// <param name="call">The tenant, limits and media type of the request.</param>
@@ -40,7 +42,7 @@ internal sealed class JobDraftFactory(PoisonCheck poison, OutputFormatCheck writ
         }
         draft = new JobDraft
         {
-            Id = Guid.CreateVersion7(time.GetUtcNow()),
+            Id = JobRegions.AddTag(Guid.CreateVersion7(time.GetUtcNow()), regions.LocalName),
             Tenant = call.Tenant,
             Source = source!,
             Watermark = GetWatermark(upload),

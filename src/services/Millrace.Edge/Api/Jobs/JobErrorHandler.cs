@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Callers;
@@ -12,7 +13,8 @@ namespace Millrace.Edge.Api.Jobs;
 /// Wraps the job endpoints with metrics and with common handling of rejections, object store outages and client
 /// disconnects.
 /// </summary>
-internal sealed partial class JobErrorHandler(JobMetrics metrics, ImageLimits limits, ILogger<JobErrorHandler> log)
+internal sealed partial class JobErrorHandler(
+    JobMetrics metrics, ImageLimits limits, IRegionDirectory regions, ILogger<JobErrorHandler> log)
 {
     private static readonly TimeSpan FaultRetry = TimeSpan.FromSeconds(5);
 
@@ -24,6 +26,7 @@ internal sealed partial class JobErrorHandler(JobMetrics metrics, ImageLimits li
         try
         {
             var problem = await answer(context);
+            if (problem is not null) problem = JobRegions.Redirect(regions, context.Request, problem);
             metrics.Completed(kind, problem?.Kind.Code);
             if (problem is not null) await RejectAsync(context, problem);
         }

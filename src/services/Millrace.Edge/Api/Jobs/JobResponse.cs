@@ -3,6 +3,8 @@ using System.Globalization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Formats;
@@ -29,7 +31,7 @@ internal static class JobResponse
         : $"{GetUrl(root, record.Id)}/result/{name}";
 
     public static Task WriteAsync(HttpContext context, JobView view, int status) =>
-        SendAsync(context, status, writer => Write(writer, context.Request.PathBase, view));
+        SendAsync(context, status, writer => Write(writer, Links.From(context), view));
 
     /// <summary>Writes a page of jobs.</summary>
     public static Task WriteAsync(HttpContext context, IReadOnlyList<JobView> views, string? next) =>
@@ -37,7 +39,8 @@ internal static class JobResponse
         {
             writer.WriteStartObject();
             writer.WriteStartArray("jobs");
-            foreach (var view in views) Write(writer, context.Request.PathBase, view);
+            var links = Links.From(context);
+            foreach (var view in views) Write(writer, links, view);
             writer.WriteEndArray();
             writer.WriteString("next", next);
             writer.WriteEndObject();
@@ -62,13 +65,14 @@ internal static class JobResponse
     public static Problem ToProblem(JobFailure failure) =>
         Problem.Create(ProblemKinds.FromStoredFailure(failure.Failure), failure.Reason);
 
-    private static void Write(Utf8JsonWriter writer, PathString root, JobView view)
+    private static void Write(Utf8JsonWriter writer, Links links, JobView view)
     {
         var (record, outcome) = (view.Record, view.Outcome);
         writer.WriteStartObject();
         writer.WriteString("id", record.Id);
         writer.WriteString("state", view.State.Name());
-        writer.WriteString("href", GetUrl(root, record.Id));
+        if (links.Region is { } region) writer.WriteString("region", region.Name);
+        links.Write(writer, GetUrl(default, record.Id));
         writer.WriteString("acceptedAt", record.AcceptedAt);
         writer.WriteString("expiresAt", record.ExpiresAt);
         if (outcome is not null)
@@ -79,7 +83,7 @@ internal static class JobResponse
         if (record.Webhook is not null) writer.WriteString("webhook", record.Webhook);
         WriteSource(writer, record.Source);
         writer.WriteStartArray("results");
-        foreach (var transform in record.Transforms) Write(writer, root, view, transform);
+        foreach (var transform in record.Transforms) Write(writer, links, view, transform);
         writer.WriteEndArray();
         writer.WriteEndObject();
     }
@@ -96,13 +100,13 @@ internal static class JobResponse
         writer.WriteEndObject();
     }
 
-    private static void Write(Utf8JsonWriter writer, PathString root, JobView view, JobTransform transform)
+    private static void Write(Utf8JsonWriter writer, Links links, JobView view, JobTransform transform)
     {
         var made = view.Outcome?.Transforms.FirstOrDefault(one => one.Name == transform.Name);
         writer.WriteStartObject();
         writer.WriteString("name", transform.Name);
         writer.WriteString("transform", transform.Transform);
-        if (made?.Result is { } result) Write(writer, root, view, transform, result);
+        if (made?.Result is { } result) Write(writer, links, view, transform, result);
         if (made?.Failure is { } failure)
         {
             writer.WritePropertyName("problem");
@@ -112,9 +116,9 @@ internal static class JobResponse
     }
 
     private static void Write(
-        Utf8JsonWriter writer, PathString root, JobView view, JobTransform transform, JobResult result)
+        Utf8JsonWriter writer, Links links, JobView view, JobTransform transform, JobResult result)
     {
-        if (view.State.HasResults()) writer.WriteString("href", GetUrl(root, view.Record, transform.Name));
+        if (view.State.HasResults()) links.Write(writer, GetUrl(default, view.Record, transform.Name));
         writer.WriteString("type", result.Format.MediaType());
         writer.WriteNumber("bytes", result.Bytes);
         writer.WriteNumber("width", result.Width);
@@ -128,4 +132,22 @@ internal static class JobResponse
     /// <summary>Formats a duration as whole seconds for a header value.</summary>
     public static string FormatSeconds(TimeSpan span) =>
         Math.Max(0, (long)span.TotalSeconds).ToString(CultureInfo.InvariantCulture);
+
+    /// <summary>Writes the relative and absolute URLs of a resource.</summary>
+    /// <param name="Root">The path base that a reverse proxy has removed from the request.</param>
+    /// <param name="Region">This edge's region, or null if it has no record and therefore no public URL.</param>
+    private sealed record Links(PathString Root, RegionInfo? Region)
+    {
+        public static Links From(HttpContext context)
+        {
+            var regions = context.RequestServices.GetRequiredService<IRegionDirectory>();
+            return new(context.Request.PathBase, regions.Regions.FirstOrDefault(one => one.Name == regions.LocalName));
+        }
+
+        public void Write(Utf8JsonWriter writer, string path)
+        {
+            writer.WriteString("href", $"{Root}{path}");
+            if (Region is not null) writer.WriteString("url", JobRegions.GetUrl(Region, path));
+        }
+    }
 }

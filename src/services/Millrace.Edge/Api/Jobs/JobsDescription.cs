@@ -92,7 +92,7 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
     private static IEnumerable<IOpenApiParameter> SubmitHeaders() =>
     [
         Header(IdempotencyKey.Name, "A unique key in double quotes. For 24 hours, requests with the same key and "
-            + "payload return the same job."),
+            + "payload return the same job. Each region has its own keys."),
         Header("Prefer", "Set to wait=N to wait up to N seconds for the job to finish."),
     ];
 
@@ -180,7 +180,9 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
     private static OpenApiSchema DescribeJob(OpenApiDocument document) => Object(
         ("id", Text("The job ID, a version 7 UUID.")),
         ("state", Text(null, Enum.GetValues<JobState>().Select(state => state.Name()))),
-        ("href", Text("The URL of the job.")),
+        ("region", Text("The region that stores the job. Omitted if the installation has no region records.")),
+        ("href", Text("The URL path of the job.")),
+        ("url", Text("The absolute URL of the job. Included together with 'region'.")),
         ("acceptedAt", Time()),
         ("expiresAt", Time("The time until which the source image and results are retained.")),
         ("finishedAt", Time("The time at which the job finished. Omitted until the job has finished.")),
@@ -194,7 +196,8 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
     [
         ("name", Text("The transform name.")),
         ("transform", Text("The transform in canonical form.")),
-        ("href", Text("The URL of the result. Included only while the result is available.")),
+        ("href", Text("The URL path of the result. Included only while the result is available.")),
+        ("url", Text("The absolute URL of the result. Included with 'href' if the job has a 'region'.")),
         .. DescribeImageProperties(),
         ("damaged", Flag("True if the source image had missing or corrupt pixel data.")),
         ("etag", Text()),

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
 using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Regions;
 
 namespace Millrace.Edge.Http.Callers;
 
@@ -9,7 +10,7 @@ namespace Millrace.Edge.Http.Callers;
 /// Middleware that authenticates and authorizes requests to endpoints that require a scope. It runs before the request
 /// body is read and before metering and admission.
 /// </summary>
-internal sealed class CallerGate(ICallerSource source, TimeProvider time)
+internal sealed class CallerGate(ICallerSource source, IRegionDirectory regions, TimeProvider time)
 {
     /// <summary>Passes an authorized request to the next middleware, and rejects any other request.</summary>
     public Task HandleAsync(HttpContext context, RequestDelegate next)
@@ -28,7 +29,7 @@ internal sealed class CallerGate(ICallerSource source, TimeProvider time)
     {
         var began = time.GetTimestamp();
         var reading = await source.ReadAsync(context);
-        if ((reading.Problem ?? Check(reading.Caller, scope)) is { } problem)
+        if ((reading.Problem ?? CheckResidency(reading.Caller) ?? Check(reading.Caller, scope)) is { } problem)
         {
             await ProblemWriter.WriteAsync(context, problem);
             return;
@@ -36,6 +37,9 @@ internal sealed class CallerGate(ICallerSource source, TimeProvider time)
         context.Features.Set(new AuthenticatedCaller(reading.Caller, time.GetElapsedTime(began)));
         await next(context);
     }
+
+    private Problem? CheckResidency(Caller caller) =>
+        regions.CheckResidency(caller) is { } problem ? problem with { ClosesConnection = true } : null;
 
     private static Problem? Check(Caller caller, KeyScopes scope) => (caller.Scopes & scope) == scope
         ? null

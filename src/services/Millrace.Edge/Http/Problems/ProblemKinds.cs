@@ -54,6 +54,12 @@ public static class ProblemKinds
     public static ProblemKind TenantSuspended { get; } = new(403, "tenant-suspended",
         "The tenant is suspended", "Contact the service operator. The tenant's data has not been deleted.");
 
+    public static ProblemKind RegionNotAllowed { get; } = new(403, "region-not-allowed",
+        "The tenant is restricted to other regions", "Send the request to one of the tenant's regions.");
+
+    public static ProblemKind JobInOtherRegion { get; } = new(307, "job-in-other-region",
+        "The job belongs to another region", "Repeat the request at the URL in 'location', with your API key.");
+
     public static ProblemKind LaneNotAllowed { get; } = new(403, "lane-not-allowed",
         "The tenant's plan does not include this type of request",
         "Use one of the request types (lanes) in the response's 'allowed' field, or change the plan.");
@@ -281,7 +287,7 @@ public static class ProblemKinds
     public static IReadOnlyList<ProblemKind> JobProblems { get; } =
     [
         BadJob, BadIdempotencyKey, SourceRefused, JobNotFound, DeliveryNotFound, ResultNotFound, SourceNotFound,
-        JobBegun, JobNotFinished, JobsOpenLimited,
+        JobBegun, JobNotFinished, JobsOpenLimited, JobInOtherRegion,
         JobCancelled, IdempotencyPending, JobExpired, LengthRequired, RangeNotSatisfiable, IdempotencyMismatch,
         SourceGone, NotWorkedOn, StoreUnavailable, StoreFull, SourceFailed, SourceTimedOut,
     ];
@@ -289,8 +295,8 @@ public static class ProblemKinds
     /// <summary>All error types.</summary>
     public static IReadOnlyList<ProblemKind> All { get; } =
     [
-        BadParameter, BadRequest, AmbiguousLength, EmptyBody, BadMultipart, WatermarkMismatch, BadJob,
-        LaneNotAllowed,
+        JobInOtherRegion, BadParameter, BadRequest, AmbiguousLength, EmptyBody, BadMultipart, WatermarkMismatch, BadJob,
+        LaneNotAllowed, RegionNotAllowed,
         BadIdempotencyKey, KeyMissing, KeyUnknown, ScopeMissing, TenantSuspended, SourceRefused, NotFound,
         JobNotFound, DeliveryNotFound, ResultNotFound, SourceNotFound,
         MethodNotAllowed,
