@@ -2,7 +2,7 @@
 # shellcheck disable=SC1091,SC2154 # region.env defines the host lists
 # Adds a region to an existing installation. Run the steps one by one, or all of them with `sh steps.sh`.
 # docs/operate/multiple-regions.md explains the procedure. Requires root SSH access to every host, millrace on this machine,
-# an operator token in MILLRACE_TOKEN, and the package as millrace.deb in this directory.
+# an owner's token in MILLRACE_TOKEN, and the package as millrace.deb in this directory.
 set -e
 cd "$(dirname "$0")"
 . ./region.env

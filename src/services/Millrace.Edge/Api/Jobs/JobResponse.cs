@@ -136,7 +136,7 @@ internal static class JobResponse
     /// <summary>Writes the relative and absolute URLs of a resource.</summary>
     /// <param name="Root">The path base that a reverse proxy has removed from the request.</param>
     /// <param name="Region">This edge's region, or null if it has no record and therefore no public URL.</param>
-    private sealed record Links(PathString Root, RegionInfo? Region)
+    private sealed record Links(PathString Root, Core.Identity.RegionInfo? Region)
     {
         public static Links From(HttpContext context)
         {
