@@ -18,6 +18,7 @@ internal static class ErrorsPage
         | `status` | The HTTP status |
         | `detail` | What went wrong and what to do. The wording can change, so programs should use `type`. |
         | `parameter`, `allowed` | The invalid parameter and its valid values, if applicable |
+        | `regions`, `location` | The regions that can handle the request, and the URL of a redirect |
         | `job` | The request ID, which also appears in the `Millrace-Job` header and in the log |
 
         Status 429 means that the caller has reached one of its own limits, and 503 means that the service is
