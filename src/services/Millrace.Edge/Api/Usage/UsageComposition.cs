@@ -22,6 +22,7 @@ public static class UsageComposition
         services.AddSettings<UsageOptions>();
         services.AddSingleton<FreshnessCache>();
         services.AddSingleton<UsageTotals>();
+        services.AddSingleton<RegionUsageClient>();
         services.AddSingleton<UsageEndpoint>();
         services.Configure<OpenApiOptions>("v1", document => document.AddDocumentTransformer<UsageDescription>());
         return services;
@@ -31,6 +32,7 @@ public static class UsageComposition
     internal static void Map(IEndpointRouteBuilder routes, IServiceProvider services)
     {
         if (services.GetService<UsageEndpoint>() is not { } usage) return;
-        routes.MapGet(UsageEndpoint.Path, usage.GetAsync).Requires(KeyScopes.Usage).AcceptsQuery(UsageQuery.Names);
+        routes.MapGet(UsageEndpoint.Path, usage.GetAsync).Requires(KeyScopes.Usage)
+            .AcceptsQuery([UsageQuery.ScopeName, .. UsageQuery.Names]);
     }
 }

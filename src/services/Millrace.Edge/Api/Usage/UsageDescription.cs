@@ -41,6 +41,8 @@ internal sealed class UsageDescription : IOpenApiDocumentTransformer
         Query("format", "Response format. If omitted, the Accept header determines the format, and the default "
             + "is JSON. CSV responses are not paginated.",
             Text(null, "json", "csv")),
+        Query("scope", "Whether to return the usage in all regions, or only in the region that responds. Default: all.",
+            Text(null, "all", "region")),
         Query("limit", "Maximum number of periods per page. Range: 1 to 1,440. Default: 1,000.", Integer()),
         Query("cursor", "The value of 'next' from the previous response. Also pass that response's 'from' and 'to'."),
     ];
@@ -50,15 +52,24 @@ internal sealed class UsageDescription : IOpenApiDocumentTransformer
         var answer = Json("The usage recorded so far.", Object(
             ("tenant", Text("The tenant.")), ("from", Time("The start of the first period.")),
             ("to", Time("The end of the last period.")), ("granularity", Text("Period length: minute, hour or day.")),
-            ("freshness", Object(
-                ("completeUntil", Time("The time up to which the data is complete.")), ("recorders", Integer()),
-                ("behind", List(
-                    Object(("completeUntil", Time())), "The server processes whose usage records are delayed.")))),
+            ("freshness", DescribeFreshness()),
             ("usage", List(DescribeTotal(), "The totals for each period, request type (lane) and class.")),
-            ("next", NextCursor())));
+            ("next", NextCursor()), ("region", Text("The region that responded. Present if scope is region.")),
+            ("partial", Flag("Whether the totals omit a region that could not be read. Present with 'regions'.")),
+            ("regions", List(DescribeRegion(), "Each region's part. Present if the usage covers several regions."))));
         answer.Content!["text/csv"] = new OpenApiMediaType { Schema = Text("One row per period, lane and class.") };
         return answer;
     }
+
+    private static OpenApiSchema DescribeFreshness() => Object(
+        ("completeUntil", Time("The time up to which the data is complete.")), ("recorders", Integer()),
+        ("behind", List(Object(("completeUntil", Time())), "The server processes whose usage records are delayed.")));
+
+    private static OpenApiSchema DescribeRegion() => Object(
+        ("name", Text()),
+        ("status", Text(
+            "Only an included region has 'freshness' and 'usage'.", "included", "unavailable", "not-allowed")),
+        ("freshness", DescribeFreshness()), ("usage", List(DescribeTotal())));
 
     private static OpenApiSchema DescribeTotal() => Object(
         ("at", Time("The start of the period.")), ("lane", Text()), ("class", Text()), ("answers", Integer()),

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
 using Millrace.Core.Usage;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
@@ -9,12 +10,12 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Api.Usage;
 
 /// <summary>
-/// Handles <c>GET /v1/account/usage</c>, which returns the usage of the caller's tenant, and the operator endpoint that
-/// returns the usage of any tenant or of all tenants.
+/// Handles <c>GET /v1/account/usage</c>, which returns the usage of the caller's tenant in all regions, and the
+/// operator endpoint that returns this region's usage of any tenant or of all tenants.
 /// </summary>
 internal sealed partial class UsageEndpoint(
-    IUsageLedger ledger, UsageTotals totals, FreshnessCache board, IOptions<UsageOptions> options, TimeProvider time,
-    ILogger<UsageEndpoint> log) : IDisposable
+    IUsageLedger ledger, UsageTotals totals, FreshnessCache board, IRegionDirectory regions, RegionUsageClient remote,
+    IOptions<UsageOptions> options, TimeProvider time, ILogger<UsageEndpoint> log) : IDisposable
 {
     /// <summary>The path of the tenant endpoint.</summary>
     public const string Path = "/v1/account/usage";
@@ -23,6 +24,10 @@ internal sealed partial class UsageEndpoint(
     private static readonly TimeSpan FaultRetry = TimeSpan.FromSeconds(5);
 
     private readonly SemaphoreSlim _slots = new(options.Value.ReadsMax);
+
+    // An edge that still has the default name predates the region records, so it belongs to the oldest region.
+    private string LocalName => regions is { LocalName: RegionNames.Default, Regions: [var oldest, ..] all }
+        && all.All(region => region.Name != RegionNames.Default) ? oldest.Name : regions.LocalName;
 
     /// <summary>Returns the usage of the caller's tenant.</summary>
     public Task GetAsync(HttpContext context) =>
@@ -63,7 +68,8 @@ internal sealed partial class UsageEndpoint(
         }
         try
         {
-            await RespondAsync(context, tenant, query with { NamesRecorders = isOperator });
+            await RespondAsync(
+                context, tenant, isOperator ? query with { NamesRecorders = true, IsRegional = true } : query);
         }
         finally
         {
@@ -77,7 +83,10 @@ internal sealed partial class UsageEndpoint(
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.RequestAborted);
         try
         {
-            await WriteAsync(context, tenant, query, linked.Token);
+            var others = regions.Regions.Where(region => region.Name != LocalName).ToList();
+            await (query.IsRegional || others.Count == 0
+                ? WriteAsync(context, tenant, query, linked.Token)
+                : WriteCombinedAsync(context, tenant!, query, others, linked.Token));
         }
         catch (Exception e) when (context.RequestAborted.IsCancellationRequested
             && e is OperationCanceledException or IOException)
@@ -109,7 +118,48 @@ internal sealed partial class UsageEndpoint(
             stream, cancellationToken);
         await (query.IsCsv
             ? UsageResponse.WriteCsvAsync(context, freshness, periods, cancellationToken)
-            : UsageResponse.WriteJsonAsync(context, tenant, query, freshness, periods, cancellationToken));
+            : UsageResponse.WriteJsonAsync(
+                context, new(tenant, query, freshness, LocalName, null), periods, cancellationToken));
+    }
+
+    private async Task WriteCombinedAsync(
+        HttpContext context, string tenant, UsageQuery query, List<RegionInfo> others,
+        CancellationToken cancellationToken)
+    {
+        var limit = query.IsCsv ? int.MaxValue - 1 : query.Limit;
+        var allowed = AuthenticatedCaller.From(context).Caller.Extras?.Regions ?? [];
+        var authorization = context.Request.Headers.Authorization.ToString();
+        var parts = await Task.WhenAll(others
+            .Select(region => allowed.Count == 0 || allowed.Contains(region.Name)
+                ? remote.ReadAsync(region, query, limit + 1, authorization, cancellationToken)
+                : Task.FromResult(new RegionUsage(region.Name, RegionUsageStatus.NotAllowed, null, [])))
+            .Append(ReadLocalAsync(tenant, query, limit + 1, cancellationToken)));
+        var usage = CombinedUsage.Create(parts, limit);
+        if (query.IsCsv && usage.Unavailable is { Count: > 0 } names)
+        {
+            // CSV has no field in which to report that the totals are incomplete.
+            var detail = $"The usage in these regions could not be read: {string.Join(", ", names)}. Retry later, or "
+                + "request JSON to get the usage in the other regions.";
+            await ProblemWriter.WriteAsync(
+                context, new Problem(ProblemKinds.LedgerUnavailable, detail) { RetryAfter = FaultRetry });
+            return;
+        }
+        await using var periods = await PrefetchedStream<IReadOnlyList<UsageSum>>.CreateAsync(
+            usage.GetTotals(query.Granularity), cancellationToken);
+        await (query.IsCsv
+            ? UsageResponse.WriteCsvAsync(context, usage.GetFreshness(), periods, cancellationToken)
+            : UsageResponse.WriteJsonAsync(
+                context, new(tenant, query, usage.GetFreshness(), LocalName, usage), periods,
+                cancellationToken));
+    }
+
+    private async Task<RegionUsage> ReadLocalAsync(
+        string tenant, UsageQuery query, int periods, CancellationToken cancellationToken)
+    {
+        var freshness = await board.ReadAsync(cancellationToken);
+        var sums = await UsagePeriods.AggregateAsync(ReadSumsAsync(tenant, query, cancellationToken), query.Granularity)
+            .Take(periods).SelectMany(period => period).ToListAsync(cancellationToken);
+        return new(LocalName, RegionUsageStatus.Included, freshness, sums);
     }
 
     private async IAsyncEnumerable<UsageSum> ReadSumsAsync(

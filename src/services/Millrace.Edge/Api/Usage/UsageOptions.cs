@@ -17,6 +17,13 @@ public sealed record UsageOptions
     public TimeSpan ReadTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
+    /// Timeout for reading a tenant's usage from another region, which is then reported as unavailable. Keep it below
+    /// <see cref="ReadTimeout"/>. Range: 0.1 s to 10 min. Default: 30 s.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:00.100", "00:10:00")]
+    public TimeSpan RegionTimeout { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>
     /// How long the freshness information in usage responses is cached. Range: 0 to 5 min. Default: 5 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:05:00")]

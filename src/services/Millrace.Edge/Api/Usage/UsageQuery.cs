@@ -17,8 +17,13 @@ internal sealed record UsageQuery(
     /// <summary>The accepted query parameters.</summary>
     public static readonly string[] Names = ["from", "to", "granularity", "limit", "cursor", "format"];
 
+    /// <summary>The parameter that selects all regions or only this one. Only tenants can specify it.</summary>
+    public const string ScopeName = "scope";
+
+    /// <summary>The maximum number of periods on a page.</summary>
+    public const int LimitMax = 1_440;
+
     private const int LimitDefault = 1_000;
-    private const int LimitMax = 1_440;
     private const string TimeAllowed =
         "a timestamp such as 2026-11-25T12:00:00Z or a date such as 2026-11-25, in the year 2000 or later";
 
@@ -27,6 +32,9 @@ internal sealed record UsageQuery(
 
     /// <summary>Whether the response includes recorder names, which only operators may see.</summary>
     public bool NamesRecorders { get; init; }
+
+    /// <summary>Whether to return only the usage of this region.</summary>
+    public bool IsRegional { get; init; }
 
     /// <summary>The earliest time that a query can specify.</summary>
     private static readonly DateTimeOffset Earliest = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -54,7 +62,7 @@ internal sealed record UsageQuery(
         var whole = new UsageQuery(
             UsagePeriods.Floor(from, length), UsagePeriods.Ceiling(to, length), granularity,
             UsagePeriods.Floor(from, length), limit, isCsv);
-        return ApplyCursor(request, whole);
+        return ApplyScope(request, whole);
     }
 
     /// <summary>
@@ -83,6 +91,14 @@ internal sealed record UsageQuery(
         UsageGranularity.Hour => TimeSpan.FromDays(31),
         _ => TimeSpan.FromDays(366),
     };
+
+    private static (UsageQuery?, Problem?) ApplyScope(HttpRequest request, UsageQuery whole) =>
+        Text(request, ScopeName) switch
+        {
+            "" or "all" => ApplyCursor(request, whole),
+            "region" => ApplyCursor(request, whole with { IsRegional = true }),
+            _ => InvalidParameter(ScopeName, "all or region"),
+        };
 
     private static (UsageQuery?, Problem?) ApplyCursor(HttpRequest request, UsageQuery whole)
     {

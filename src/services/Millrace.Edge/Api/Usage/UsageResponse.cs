@@ -17,11 +17,11 @@ internal static class UsageResponse
     private const int FlushEvery = 50;
 
     /// <summary>Writes one page of usage as JSON.</summary>
-    /// <param name="tenant">The tenant, or null for the total of all tenants.</param>
     public static async Task WriteJsonAsync(
-        HttpContext context, string? tenant, UsageQuery query, UsageFreshness freshness,
-        PrefetchedStream<IReadOnlyList<UsageSum>> periods, CancellationToken cancellationToken)
+        HttpContext context, UsagePage page, PrefetchedStream<IReadOnlyList<UsageSum>> periods,
+        CancellationToken cancellationToken)
     {
+        var (tenant, query, freshness, region, combined) = page;
         await BeginAsync(context, "application/json", cancellationToken);
         await using var json = new Utf8JsonWriter(context.Response.BodyWriter);
         json.WriteStartObject();
@@ -31,7 +31,7 @@ internal static class UsageResponse
         json.WriteString("granularity", query.Granularity.ToString().ToLowerInvariant());
         WriteFreshness(json, freshness, query.NamesRecorders);
         json.WriteStartArray("usage");
-        DateTimeOffset? next = null;
+        var next = combined?.Next;
         var written = 0;
         await foreach (var period in periods.ReadAllAsync())
         {
@@ -47,6 +47,8 @@ internal static class UsageResponse
         }
         json.WriteEndArray();
         WriteTime(json, "next", next);
+        if (combined is not null) WriteRegions(json, combined);
+        else if (query.IsRegional) json.WriteString("region", region);
         json.WriteEndObject();
         await json.FlushAsync(cancellationToken);
     }
@@ -81,6 +83,27 @@ internal static class UsageResponse
         context.Response.Headers.CacheControl = "no-store";
         context.Response.Headers.Vary = "Accept";
         return context.Response.StartAsync(cancellationToken);
+    }
+
+    private static void WriteRegions(Utf8JsonWriter json, CombinedUsage usage)
+    {
+        json.WriteBoolean("partial", usage.Unavailable.Count > 0);
+        json.WriteStartArray("regions");
+        foreach (var region in usage.Regions)
+        {
+            json.WriteStartObject();
+            json.WriteString("name", region.Name);
+            json.WriteString("status", JsonNamingPolicy.KebabCaseLower.ConvertName(region.Status.ToString()));
+            if (region.Freshness is { } freshness)
+            {
+                WriteFreshness(json, freshness, namesRecorders: false);
+                json.WriteStartArray("usage");
+                foreach (var sum in region.Sums) Write(json, sum);
+                json.WriteEndArray();
+            }
+            json.WriteEndObject();
+        }
+        json.WriteEndArray();
     }
 
     private static void WriteFreshness(Utf8JsonWriter json, UsageFreshness freshness, bool namesRecorders)
@@ -126,3 +149,10 @@ internal static class UsageResponse
     private static string Name(UsageClass kind) =>
         Enum.IsDefined(kind) ? kind.ToString().ToLowerInvariant() : $"{kind:D}";
 }
+
+/// <summary>The parts of a JSON usage response other than its totals.</summary>
+/// <param name="Tenant">The tenant, or null for the total of all tenants.</param>
+/// <param name="Region">The name of the region that responds.</param>
+/// <param name="Combined">Each region's part, or null if the response covers only one region.</param>
+internal sealed record UsagePage(
+    string? Tenant, UsageQuery Query, UsageFreshness Freshness, string Region, CombinedUsage? Combined);

@@ -1,0 +1,142 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
+using Millrace.Core.Tickets;
+using Millrace.Core.Usage;
+
+namespace Millrace.Edge.Api.Usage;
+
+/// <summary>
+/// Reads a tenant's usage from another region's public API with the tenant's own key, so that an edge needs no
+/// credentials for other regions. Thread-safe.
+/// </summary>
+internal sealed partial class RegionUsageClient(
+    IOptions<UsageOptions> options, TimeProvider time, ILogger<RegionUsageClient> log) : IDisposable
+{
+    private const int ResponseBytesMax = 16 << 20;
+
+    // The longest range has one period more than the largest page.
+    private const int PagesMax = 2;
+
+    private readonly HttpClient _http = new(new SocketsHttpHandler
+    {
+        AllowAutoRedirect = false,
+        UseCookies = false,
+        ConnectTimeout = TimeSpan.FromSeconds(5),
+        PooledConnectionLifetime = TimeSpan.FromMinutes(1),
+    })
+    {
+        MaxResponseContentBufferSize = ResponseBytesMax,
+        Timeout = Timeout.InfiniteTimeSpan,
+    };
+
+    /// <summary>Reads the first periods of a query. A failure is logged and returned as an unavailable part.</summary>
+    /// <param name="periods">The number of non-empty periods to read, if there are that many.</param>
+    /// <param name="authorization">The Authorization header of the tenant's request.</param>
+    public async Task<RegionUsage> ReadAsync(
+        RegionInfo region, UsageQuery query, int periods, string authorization, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(options.Value.RegionTimeout, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            var page = query with { Limit = Math.Min(periods, UsageQuery.LimitMax) };
+            return await ReadPagesAsync(region, page, periods, authorization, linked.Token);
+        }
+        catch (Exception e) when (e is HttpRequestException or JsonException or InvalidDataException
+            || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        {
+            LogUnavailable(region.Name, e is OperationCanceledException ? "The request timed out." : e.Message);
+            return new(region.Name, RegionUsageStatus.Unavailable, null, []);
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    // Rounding can make a range longer than the maximum. The other region therefore receives the shortest range that
+    // it rounds to the same periods.
+    private static Uri CreateUrl(RegionInfo region, UsageQuery query)
+    {
+        var inset = query.To - query.Begin > UsageQuery.GetMaxRange(query.Granularity)
+            ? query.Granularity.Length() - TimeSpan.FromTicks(1)
+            : TimeSpan.Zero;
+        return new(string.Create(
+            CultureInfo.InvariantCulture,
+            $"{region.PublicUrl.AbsoluteUri.TrimEnd('/')}{UsageEndpoint.Path}?scope=region&limit={query.Limit}"
+            + $"&granularity={query.Granularity.ToString().ToLowerInvariant()}"
+            + $"&from={(query.Begin + inset).UtcDateTime:O}&to={(query.To - inset).UtcDateTime:O}"));
+    }
+
+    private static T ParseName<T>(string name) where T : struct, Enum => Enum.TryParse<T>(name, true, out var value)
+        ? value
+        : throw new InvalidDataException($"The response contains the unknown {typeof(T).Name} '{name}'.");
+
+    private static UsageSum ToSum(UsageRowDto row) => new()
+    {
+        Tenant = "",
+        Minute = row.At,
+        Lane = ParseName<Lane>(row.Lane),
+        Class = ParseName<UsageClass>(row.Class),
+        Answers = row.Answers,
+        Billable = row.Billable,
+        BytesIn = row.BytesIn,
+        BytesOut = row.BytesOut,
+        Pixels = row.Pixels,
+    };
+
+    private async Task<RegionUsage> ReadPagesAsync(
+        RegionInfo region, UsageQuery query, int periods, string authorization, CancellationToken cancellationToken)
+    {
+        var (sums, freshness) = (new List<UsageSum>(), (UsageFreshness?)null);
+        for (var count = 1; count <= PagesMax; count++)
+        {
+            var page = await GetAsync(region, query, authorization, cancellationToken);
+            freshness ??= new(
+                page.Freshness.CompleteUntil, page.Freshness.Recorders,
+                [.. page.Freshness.Behind.Select(each => new RecorderBehind("", each.CompleteUntil))]);
+            sums.AddRange(page.Usage.Select(ToSum));
+            if (page.Next is not { } next || count * query.Limit >= periods)
+                return new(region.Name, RegionUsageStatus.Included, freshness, sums);
+            query = query with { Begin = next };
+        }
+        throw new InvalidDataException($"The response has more than {PagesMax} pages.");
+    }
+
+    private async Task<UsagePageDto> GetAsync(
+        RegionInfo region, UsageQuery query, string authorization, CancellationToken cancellationToken)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, CreateUrl(region, query));
+        request.Headers.TryAddWithoutValidation("Authorization", authorization);
+        using var response = await _http.SendAsync(request, cancellationToken);
+        var body = await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync(cancellationToken);
+        var page = JsonSerializer.Deserialize(body, UsagePageJson.Default.UsagePageDto);
+
+        // If the URL leads to a different region, that region's usage would be counted twice.
+        return page?.Region == region.Name ? page : throw new InvalidDataException(
+            $"{region.PublicUrl} responded as region '{page?.Region}'. Check the region's URL and Metering:Region.");
+    }
+
+    [LoggerMessage(3081, LogLevel.Warning, "A usage response omits region {Region}, which could not be read: {Reason}")]
+    private partial void LogUnavailable(string region, string reason);
+}
+
+internal sealed record UsagePageDto(
+    string Region, UsageFreshnessDto Freshness, IReadOnlyList<UsageRowDto> Usage, DateTimeOffset? Next);
+
+internal sealed record UsageFreshnessDto(
+    DateTimeOffset? CompleteUntil, int Recorders, IReadOnlyList<RecorderBehindDto> Behind);
+
+internal sealed record RecorderBehindDto(DateTimeOffset CompleteUntil);
+
+internal sealed record UsageRowDto(
+    DateTimeOffset At, string Lane, string Class, long Answers, long Billable, long BytesIn, long BytesOut,
+    long Pixels);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(UsagePageDto))]
+internal sealed partial class UsagePageJson : JsonSerializerContext;
