@@ -35,14 +35,17 @@ internal static class Export
         {
             var builder = Compose(arguments);
             if (arguments.IsByHour) AddSeals(builder);
-            else AddLedger(builder);
+            else AddLedgers(builder);
             if (Settings.Validate(builder.Services) is { Count: > 0 } failures) return RoleHost.Fail([.. failures]);
             await using var app = builder.Build();
-            if (await ValidateAsync(arguments, app.Services, cancellationToken) is { } refusal)
+            var ledgers = arguments.IsByHour
+                ? []
+                : await RegionLedgers.ListAsync(app.Services, arguments.From, cancellationToken);
+            if (await ValidateAsync(arguments, app.Services, ledgers, cancellationToken) is { } refusal)
                 return RoleHost.Fail(refusal);
             try
             {
-                var rows = ReadRows(arguments, app.Services, cancellationToken);
+                var rows = ReadRows(arguments, app.Services, ledgers, cancellationToken);
                 return await ExportRowsAsync(arguments, rows, cancellationToken);
             }
             catch (Exception exception) when (exception is TimeoutException or RequestRejectedException)
@@ -52,6 +55,22 @@ internal static class Export
                 return ExitCode.Failed;
             }
         });
+
+    /// <summary>Registers the ledger in the settings and the ledgers in the region records.</summary>
+    public static void AddLedgers(WebApplicationBuilder builder)
+    {
+        var hasRegions = RegionConnections.Add(builder);
+        if (Ledgers.Add(builder) || hasRegions) return;
+        throw Settings.CreateMissingException(
+            builder.Configuration, "No usage ledger is configured. See Ledger:Kind in docs/reference/settings.md.");
+    }
+
+    /// <summary>Returns an error message if a ledger cannot be queried for a time range.</summary>
+    public static string? ValidateRange(DateTimeOffset from, DateTimeOffset to)
+    {
+        if (from >= to) return "--from must be earlier than --to.";
+        return to - from > RangeMax ? "--from must be at most 400 days before --to." : null;
+    }
 
     private static WebApplicationBuilder Compose(ExportArguments arguments)
     {
@@ -70,13 +89,6 @@ internal static class Export
         return builder;
     }
 
-    private static void AddLedger(WebApplicationBuilder builder)
-    {
-        if (Ledgers.Add(builder)) return;
-        throw Settings.CreateMissingException(
-            builder.Configuration, "No usage ledger is configured. See Ledger:Kind in docs/reference/settings.md.");
-    }
-
     private static void AddSeals(WebApplicationBuilder builder)
     {
         if (!ObjectStores.Add(builder))
@@ -89,12 +101,14 @@ internal static class Export
     }
 
     private static IAsyncEnumerable<UsageRow> ReadRows(
-        ExportArguments arguments, IServiceProvider services, CancellationToken cancellationToken)
+        ExportArguments arguments, IServiceProvider services, List<RegionLedger> ledgers,
+        CancellationToken cancellationToken)
     {
-        IUsageRows source = arguments.IsByHour
-            ? services.GetRequiredService<SealedHours>()
-            : services.GetRequiredService<IUsageRows>();
-        var rows = source.ReadRowsAsync(arguments.Tenant, arguments.From, arguments.To, cancellationToken);
+        IEnumerable<IUsageRows> sources = arguments.IsByHour
+            ? [services.GetRequiredService<SealedHours>()]
+            : ledgers.Select(region => region.Rows!);
+        var rows = sources.ToAsyncEnumerable().SelectMany(
+            source => source.ReadRowsAsync(arguments.Tenant, arguments.From, arguments.To, cancellationToken));
 
         // Stripe events do not distinguish queue lanes or usage classes, so merge each tenant's rows for the same hour.
         return arguments is { IsByHour: true, Form: "stripe" } ? SealedHours.MergeByHourAsync(rows) : rows;
@@ -102,11 +116,11 @@ internal static class Export
 
     // Rows that arrive after a period was exported would never be sent, so only complete periods can be exported.
     private static async Task<string?> ValidateAsync(
-        ExportArguments arguments, IServiceProvider services, CancellationToken cancellationToken)
+        ExportArguments arguments, IServiceProvider services, List<RegionLedger> ledgers,
+        CancellationToken cancellationToken)
     {
         var now = services.GetRequiredService<TimeProvider>().GetUtcNow();
-        if (arguments.From >= arguments.To) return "--from must be earlier than --to.";
-        if (arguments.To - arguments.From > RangeMax) return "--from must be at most 400 days before --to.";
+        if (ValidateRange(arguments.From, arguments.To) is { } range) return range;
         if (CreateFormat(arguments, []).AgeMax is { } age && now - arguments.From > age)
             return $"--from: {arguments.Form} does not accept events older than {age.TotalDays:0} days.";
         if (arguments.IsByHour)
@@ -114,10 +128,21 @@ internal static class Export
             return await CheckHoursSealedAsync(
                 arguments, services.GetRequiredService<SealedHours>(), cancellationToken);
         }
+        foreach (var region in ledgers)
+        {
+            if (await CheckRegionAsync(arguments, region, now, cancellationToken) is { } error)
+                return ledgers.Count > 1 ? $"Region {region.Region}: {error}" : error;
+        }
+        return null;
+    }
+
+    private static async Task<string?> CheckRegionAsync(
+        ExportArguments arguments, RegionLedger region, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        if (region.Ledger is not { } ledger) return $"{RegionLedger.Missing} Add one, or export with --by hour.";
         return arguments.EvenIfIncomplete
             ? null
-            : await CheckLedgerCompleteAsync(
-                arguments, services.GetRequiredService<IUsageLedger>(), now, cancellationToken);
+            : await CheckLedgerCompleteAsync(arguments, ledger, now, cancellationToken);
     }
 
     private static async Task<string?> CheckLedgerCompleteAsync(

@@ -5,7 +5,7 @@ using Millrace.Roles;
 
 namespace Millrace.Usage;
 
-/// <summary>The <c>millrace usage export</c> command, which exports usage to an external billing system.</summary>
+/// <summary>The <c>millrace usage</c> commands, which show usage or export it to a billing system.</summary>
 internal static class UsageCommand
 {
     private static readonly Option<DateTimeOffset> From =
@@ -30,7 +30,7 @@ internal static class UsageCommand
 
     private static readonly Option<string?> Tenant = new("--tenant")
     {
-        Description = "ID of the tenant to export. Default: all tenants.",
+        Description = "ID of the tenant. Default: all tenants.",
     };
 
     private static readonly Option<DirectoryInfo?> Data = new("--data")
@@ -89,6 +89,10 @@ internal static class UsageCommand
             + "86400.", otherwise: 300, least: 1,
         most: 86_400);
 
+    private static readonly Option<FileInfo?> ShowSettingsFile = RoleOptions.SettingsFile();
+
+    private static readonly Option<bool> Json = new("--json") { Description = "Print JSON instead of a table." };
+
     public static Command Create()
     {
         EventName.Validators.Add(result =>
@@ -102,7 +106,24 @@ internal static class UsageCommand
             Customers, EvenIfIncomplete, RetryTimeout,
         };
         export.SetAction((parsed, cancellationToken) => Export.RunAsync(Read(parsed), cancellationToken));
-        return new Command("usage", "Exports tenants' usage to external billing systems.") { export };
+        return new Command("usage", "Shows tenants' usage or exports it to external billing systems.")
+        {
+            CreateShowCommand(), export,
+        };
+    }
+
+    private static Command CreateShowCommand()
+    {
+        var show = new Command("show", "Shows the usage of a period in each region and in total.")
+        {
+            From, To, Tenant, Data, ShowSettingsFile, Json,
+        };
+        show.SetAction((parsed, cancellationToken) => UsageSummary.RunAsync(
+            new(
+                parsed.GetRequiredValue(From), parsed.GetRequiredValue(To), parsed.GetValue(Tenant),
+                parsed.GetValue(Data), parsed.GetValue(ShowSettingsFile), parsed.GetValue(Json)),
+            cancellationToken));
+        return show;
     }
 
     private static ExportArguments Read(ParseResult parsed) => new()
