@@ -36,7 +36,7 @@ public sealed class RegionCommandTests : IDisposable
     [Fact]
     public async Task Commands_WithTwoRegions_ReadEachWithItsOwnCredentials()
     {
-        await using var swift = await SwiftCluster.StartAsync(_folder["swift"], 1, Cancel);
+        await using var swift = await SwiftCluster.StartAsync(_folder.Path, 1, Cancel);
         await using var dynalite = await DynaliteServer.StartAsync(_folder["dynalite"], EngineHost.Loopback);
         await CreateRegionsAsync(swift.Endpoint, dynalite.Endpoint);
 

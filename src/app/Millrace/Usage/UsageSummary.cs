@@ -96,7 +96,7 @@ internal static class UsageSummary
     {
         public static Totals Zero { get; } = new(0, 0, 0, 0, 0);
 
-        public Totals Add(Totals other) => checked(new(
+        public Totals Add(Totals other) => checked(new Totals(
             Answers + other.Answers, Billable + other.Billable, BytesIn + other.BytesIn, BytesOut + other.BytesOut,
             Pixels + other.Pixels));
     }

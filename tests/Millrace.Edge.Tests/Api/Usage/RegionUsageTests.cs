@@ -45,13 +45,13 @@ public sealed class RegionUsageTests : IAsyncDisposable
         {
             var usage = await ReadAsync(edge, Day);
 
-            Assert.Equal([180, 2], GetCounts(usage));
+            Assert.Equal([180L, 2], GetCounts(usage));
             Assert.Equal(["eu included 100", "us included 82"], DescribeRegions(usage));
             Assert.False(usage.GetProperty("partial").GetBoolean());
             var freshness = usage.GetProperty("freshness");
             Assert.Equal(Start.AddHours(1), freshness.GetProperty("completeUntil").GetDateTimeOffset());
         }
-        Assert.Equal([100], GetCounts(await ReadAsync(_edges[0], Day + "&scope=region")));
+        Assert.Equal([100L], GetCounts(await ReadAsync(_edges[0], Day + "&scope=region")));
     }
 
     [Fact]

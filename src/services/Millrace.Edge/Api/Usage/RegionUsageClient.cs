@@ -3,9 +3,9 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Identity;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
+using RegionInfo = Millrace.Core.Identity.RegionInfo;
 
 namespace Millrace.Edge.Api.Usage;
 
