@@ -51,7 +51,8 @@ public sealed class RegionUsageTests : IAsyncDisposable
             var freshness = usage.GetProperty("freshness");
             Assert.Equal(Start.AddHours(1), freshness.GetProperty("completeUntil").GetDateTimeOffset());
         }
-        Assert.Equal([100L], GetCounts(await ReadAsync(_edges[0], Day + "&scope=region")));
+        var regional = await ReadAsync(_edges[0], Day + "&scope=region");
+        Assert.Equal([100L], GetCounts(regional));
     }
 
     [Fact]
