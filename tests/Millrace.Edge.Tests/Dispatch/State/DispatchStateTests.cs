@@ -77,6 +77,18 @@ public sealed class DispatchStateTests
     }
 
     [Fact]
+    public void Overtaken_WhenOriginalIsClaimedFirst_GrantsNoSecondClaim()
+    {
+        var repeated = DispatchState.Begin(strikes: 0).State.Stored(new TicketCopy(1, 0, IsHedge: false))
+            .Overtaken().State;
+
+        var claimed = repeated.Fetch(Ann, isHedge: false).State;
+
+        Assert.Equal(ClaimStatus.Taken, claimed.Fetch(Bob, isHedge: true).Answer);
+        Assert.Equal(ClaimStatus.Granted, claimed.GaveUp(Ann, number: null).Fetch(Bob, isHedge: true).Answer);
+    }
+
+    [Fact]
     public void Overtaken_WhenUnstoredClaimedEndedOrSuspect_EnqueuesNothing()
     {
         var unstored = DispatchState.Begin(strikes: 0).State;

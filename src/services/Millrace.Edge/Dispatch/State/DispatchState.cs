@@ -42,6 +42,9 @@ public readonly record struct DispatchState
     /// <summary>The second claim, or null unless the conversion is hedged.</summary>
     public Claim? Second { get; private init; }
 
+    /// <summary>Whether the hedge ticket only replaces a delayed ticket, and so grants no second claim.</summary>
+    private bool IsRepeated { get; init; }
+
     private int Claims { get; init; }
 
     /// <summary>Whether no worker holds a claim.</summary>
@@ -87,8 +90,7 @@ public readonly record struct DispatchState
         // A worker that already holds a claim has no use for the other ticket. If it fetches the same ticket again, the
         // response to its earlier fetch was lost.
         if (FindClaim(worker) is { } own) return isHedge == own.IsHedge ? Grant(own) : Taken();
-        if (First is { } first) return isHedge && Second is null && !first.IsHedge ? Grant(worker, true) : Taken();
-        return Grant(worker, isHedge);
+        return First is null || (isHedge && MayClaimTwice) ? Grant(worker, isHedge) : Taken();
     }
 
     /// <summary>Records that the worker has passed the image to a kernel.</summary>
@@ -151,7 +153,8 @@ public readonly record struct DispatchState
     /// Sends a hedge ticket because the stored ticket is delayed: later tickets have been claimed but this one has not.
     /// The first worker to claim either ticket gets the conversion.
     /// </summary>
-    public DispatchStep Overtaken() => Hedge(MayRepeat);
+    public DispatchStep Overtaken() =>
+        MayRepeat ? (this with { IsRepeated = true }).Hedge(mayBe: true) : new DispatchStep(this);
 
     /// <summary>Fails the conversion if its stored ticket was not claimed within the maximum wait time.</summary>
     public DispatchStep Unclaimed() =>
@@ -169,6 +172,8 @@ public readonly record struct DispatchState
     public DispatchState ClientDisconnected() => this with { HasEnded = true };
 
     private bool IsIdle => !HasEnded && IsUnclaimed && PendingStrikes == 0;
+
+    private bool MayClaimTwice => !IsRepeated && First is { IsHedge: false } && Second is null;
 
     private bool IsLatest(TicketCopy copy) => !copy.IsHedge && copy.Attempt == Attempt;
 
