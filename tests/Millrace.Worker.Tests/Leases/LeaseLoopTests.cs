@@ -212,6 +212,16 @@ public sealed class LeaseLoopTests
     }
 
     [Fact]
+    public async Task Result_WhenEdgeRefusesConnections_IsDroppedWithoutRetry()
+    {
+        await using var worker = await RunningWorker.StartAsync();
+        (worker.Edge.DeliveriesLost, worker.Edge.DeliveryFailure) = (3, MemoryEdge.Refused());
+
+        Assert.Null(await worker.Queue.Put(worker.Ticket(Good)).End);
+        Assert.Equal(2, worker.Edge.DeliveriesLost);
+    }
+
+    [Fact]
     public async Task Result_WhenNotDeliveredInTime_IsDropped()
     {
         await using var worker = await RunningWorker.StartAsync();

@@ -65,10 +65,12 @@ internal sealed class MemoryEdge : IEdgeLink
         return ValueTask.CompletedTask;
     }
 
+    public IOException DeliveryFailure { get; set; } = new("The connection to the edge was interrupted.");
+
     public Task<bool> DeliverAsync(Ticket ticket, ConversionOutcome outcome, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (DeliveriesLost-- > 0) throw new IOException("The connection to the edge was interrupted.");
+        if (DeliveriesLost-- > 0) throw DeliveryFailure;
         if (IsClientDisconnected) return Task.FromResult(false);
         Delivered.Enqueue(ticket.Id);
         _waiting[ticket.Id].Outcome.TrySetResult(outcome);

@@ -9,7 +9,7 @@ namespace Millrace.Worker.Leases;
 
 /// <summary>
 /// Adds timing metrics and retries to calls to edges. A fetch is retried once, immediately. A delivery is retried with
-/// backoff until the client's deadline, for at most 20 attempts.
+/// backoff until the client's deadline, for at most 20 attempts, unless the edge process is gone.
 /// </summary>
 internal sealed partial class RetryingEdgeClient(
     IEdgeLink link, LeaseMetrics metrics, Jitter jitter, TimeProvider time, ILogger<RetryingEdgeClient> logger)
@@ -59,6 +59,7 @@ internal sealed partial class RetryingEdgeClient(
             }
             catch (IOException exception)
             {
+                if (IsConnectionRefused(exception)) return false;
                 LogDeliverAgain(ticket.Source, exception.Message);
             }
             await Task.Delay(jitter.Around(backoff.Next()), time, deadline);
