@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Millrace.Cluster.Checks.Regions;
 using Millrace.Region.Load;
 using Millrace.Region.Running;
 
@@ -56,6 +57,8 @@ internal sealed record Check(
         new("billing", "Kill edges, workers and the ledger under load from 50 tenants, then bill the month.",
             options => options with { Management = 1, StorageNodes = StorageNodes, HasLedger = true },
             BillingCheck.RunAsync),
+        new("regions", "Cut off and then destroy one of two regions, and bill both. Requires root.",
+            RegionsCheck.RunAsync),
         new("alerts", "Trigger five Prometheus alerts, resolve them with the runbook and render the dashboards.",
             options => options with
             {

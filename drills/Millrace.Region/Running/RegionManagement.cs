@@ -221,8 +221,8 @@ internal sealed partial class RegionManagement : IAsyncDisposable
         string[] arguments =
         [
             "manage", "--urls", Text(address), "--database", place,
-            "--seal-file", Path.Combine(options.Folder, "management.seal"), "--secret-file", options.SecretPath,
-            "--log", "json",
+            "--seal-file", Path.Combine(options.Folder, "management.seal"), "--log", "json",
+            .. options.ManagementArguments ?? ["--secret-file", options.SecretPath],
         ];
         return new RoleStart(
             name, options.ProgramPath, arguments,

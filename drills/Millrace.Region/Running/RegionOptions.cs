@@ -41,6 +41,9 @@ internal sealed record RegionOptions
     /// <summary>Number of management replicas. With 0, edges run without authentication.</summary>
     public int Management { get; init; }
 
+    /// <summary>Options for management that replace the default, which is to accept the cluster secret.</summary>
+    public IReadOnlyList<string>? ManagementArguments { get; init; }
+
     /// <summary>Whether the region has a usage ledger. If so, usage is shipped every one to two seconds.</summary>
     public bool HasLedger { get; init; }
 
