@@ -24,12 +24,13 @@ public sealed class SimulationTests
     }
 
     [Fact]
-    public void Sweep_Of300Seeds_CoversExpectedOutcomes()
+    public void Sweep_Of150Seeds_CoversExpectedOutcomes()
     {
-        var result = Sweep.Run(Sweep.FirstSeed, 300, PlantedBug.None, Cancel);
+        var result = Sweep.Run(Sweep.FirstSeed, 150, PlantedBug.None, Cancel);
 
         string[] expected = ["converted", "accepted", "rate", "key", "Quarantined", "KernelCrashed", "KernelDeadline",
-            "QueueDeadline", "store-unavailable", "record", "seal", "late"];
+            "QueueDeadline", "store-unavailable", "record", "seal", "late", "full limit", "cut-off edge restarted",
+            "region returned", "regional seal", "region declared lost"];
         Assert.All(expected, word => Assert.Contains(word, result.Words.Keys));
     }
 

@@ -70,11 +70,22 @@ public enum PlantedBug
 
     /// <summary>An hour is sealed before every epoch has delivered its records for that hour.</summary>
     SealedUnwaited,
-}
 
-/// <summary>Classifies planted bugs.</summary>
-internal static class PlantedBugs
-{
-    /// <summary>Returns whether the bug affects usage recording, shipping or sealing.</summary>
-    public static bool IsUsageBug(this PlantedBug bug) => bug >= PlantedBug.CutNotWritten;
+    /// <summary>Management reports the number of edges in all regions instead of in the reader's region.</summary>
+    EdgesCountedGlobally,
+
+    /// <summary>An edge's snapshot file does not contain the number of edges.</summary>
+    EdgeCountNotSaved,
+
+    /// <summary>An edge that starts while its region is cut off never reads the feed.</summary>
+    FeedAbandoned,
+
+    /// <summary>Billing does not know one of the regions.</summary>
+    RegionForgotten,
+
+    /// <summary>Billing treats an unreachable region as removed, without an operator's declaration.</summary>
+    LossAssumed,
+
+    /// <summary>Billing confuses recorders that have the same name in different regions.</summary>
+    RecordersConfused,
 }

@@ -13,7 +13,7 @@ internal sealed class SimFeed(SimManagement management, SimNetwork network, SimP
         IdentityReader reader, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var pages = await CallAsync(
-            "read snapshot", () => management.SnapshotAsync(reader.Id), CallTimeout, cancellationToken);
+            "read snapshot", () => management.SnapshotAsync(reader), CallTimeout, cancellationToken);
         foreach (var page in pages)
         {
             await Task.Delay(network.Faults.Delay(), process.Time, cancellationToken);
@@ -25,7 +25,7 @@ internal sealed class SimFeed(SimManagement management, SimNetwork network, SimP
     public async ValueTask<IdentityPage> GetChangesAsync(
         IdentityReader reader, FeedPosition after, TimeSpan wait, CancellationToken cancellationToken) =>
         await CallAsync(
-            "get changes", () => management.ChangesAsync(reader.Id, after.Revision, wait), wait + CallTimeout,
+            "get changes", () => management.ChangesAsync(reader, after.Revision, wait), wait + CallTimeout,
             cancellationToken);
 
     public async ValueTask<IReadOnlyList<IdentityEntry>> FindKeyAsync(

@@ -6,7 +6,8 @@ using Millrace.Simulation.VirtualTime;
 namespace Millrace.Simulation.Ports;
 
 /// <summary>
-/// The simulated management service. It serves changes in pages by revision, prunes old changes, and counts live edges.
+/// The simulated management service. It serves changes in pages by revision, prunes old changes, and counts the live
+/// edges of each region.
 /// </summary>
 internal sealed class SimManagement
 {
@@ -14,7 +15,7 @@ internal sealed class SimManagement
     private static readonly TimeSpan ReaderTimeout = TimeSpan.FromSeconds(12);
 
     private readonly Dictionary<string, IdentityEntry> _entries = [];
-    private readonly Dictionary<string, TimeSpan> _readers = [];
+    private readonly Dictionary<IdentityReader, TimeSpan> _readers = [];
     private readonly PlantedBug _bug;
     private TaskCompletionSource _changed = new();
     private long _forgottenBelow;
@@ -33,9 +34,6 @@ internal sealed class SimManagement
     public bool IsDown { get; set; }
 
     public long Revision { get; private set; }
-
-    /// <summary>The number of feed readers that were active recently. At least 1.</summary>
-    public int LiveEdges => Math.Max(1, _readers.Values.Count(at => Process.Line.Now - at < ReaderTimeout));
 
     /// <summary>All entries that are not removed.</summary>
     public IEnumerable<IdentityEntry> Live => _entries.Values.Where(entry => !entry.IsRemoved);
@@ -62,7 +60,7 @@ internal sealed class SimManagement
     /// <summary>Returns the current entry for a key, or null if the key is unknown.</summary>
     public KeyEntry? Key(KeyHash hash) => _entries.GetValueOrDefault("key/" + hash) as KeyEntry;
 
-    public Task<IReadOnlyList<IdentityPage>> SnapshotAsync(string reader)
+    public Task<IReadOnlyList<IdentityPage>> SnapshotAsync(IdentityReader reader)
     {
         RecordReader(reader);
         var entries = Live.OrderBy(entry => entry.Revision).ToArray();
@@ -70,22 +68,22 @@ internal sealed class SimManagement
         return Task.FromResult<IReadOnlyList<IdentityPage>>([.. pages.Select((page, number) =>
         {
             var isLast = number == pages.Length - 1;
-            return CreatePage(page, isLast ? Revision : page[^1].Revision) with { IsLast = isLast };
+            return CreatePage(reader, page, isLast ? Revision : page[^1].Revision) with { IsLast = isLast };
         })]);
     }
 
-    public async Task<IdentityPage> ChangesAsync(string reader, long after, TimeSpan wait)
+    public async Task<IdentityPage> ChangesAsync(IdentityReader reader, long after, TimeSpan wait)
     {
         RecordReader(reader);
         if (after >= _forgottenBelow && after >= Revision)
             await Task.WhenAny(_changed.Task, Task.Delay(wait, Process.Time));
         RecordReader(reader);
         if (after < _forgottenBelow || after > Revision)
-            return CreatePage([], Math.Min(after, Revision)) with { NeedsSnapshot = true };
+            return CreatePage(reader, [], Math.Min(after, Revision)) with { NeedsSnapshot = true };
         var entries = _entries.Values.Where(entry => entry.Revision > after).OrderBy(entry => entry.Revision).ToArray();
-        if (entries.Length <= PageEntries) return CreatePage(entries, Revision);
+        if (entries.Length <= PageEntries) return CreatePage(reader, entries, Revision);
         var page = entries[..PageEntries];
-        return CreatePage(page, _bug == PlantedBug.PageCut ? Revision : page[^1].Revision);
+        return CreatePage(reader, page, _bug == PlantedBug.PageCut ? Revision : page[^1].Revision);
     }
 
     public Task<IReadOnlyList<IdentityEntry>> FindKeyAsync(KeyHash hash)
@@ -104,7 +102,7 @@ internal sealed class SimManagement
         return Task.FromResult(Digest);
     }
 
-    private void RecordReader(string reader)
+    private void RecordReader(IdentityReader reader)
     {
         ThrowIfDown();
         _readers[reader] = Process.Line.Now;
@@ -115,13 +113,17 @@ internal sealed class SimManagement
         if (IsDown) throw new IOException("The management service is unavailable.");
     }
 
-    private IdentityPage CreatePage(IReadOnlyList<IdentityEntry> entries, long reaches) => new()
+    private int CountLiveEdges(string? region) => Math.Max(1, _readers.Count(each =>
+        Process.Line.Now - each.Value < ReaderTimeout
+        && (each.Key.Region == region || _bug == PlantedBug.EdgesCountedGlobally)));
+
+    private IdentityPage CreatePage(IdentityReader reader, IReadOnlyList<IdentityEntry> entries, long reaches) => new()
     {
         Entries = entries,
         Reaches = reaches,
         Head = Revision,
         At = Process.Time.GetUtcNow(),
-        LiveEdges = LiveEdges,
+        LiveEdges = CountLiveEdges(reader.Region),
     };
 
     private static string GetName(IdentityEntry entry) => entry switch

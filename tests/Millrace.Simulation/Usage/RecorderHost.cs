@@ -39,6 +39,7 @@ internal sealed class RecorderHost(UsageRegion region, int number)
     /// <summary>Starts a new process with the existing disk contents.</summary>
     public void Start()
     {
+        if (region.IsLost) return;
         var process = region.NewProcess($"{_name}.{++_starts}");
         process.Died += () =>
         {
@@ -78,7 +79,7 @@ internal sealed class RecorderHost(UsageRegion region, int number)
             IsBillable = true,
         });
         process.Log($"records {record.Mark.Sequence} in epoch {record.Mark.Epoch} at {record.Record.At.TimeOfDay}");
-        region.Seals.Recorded(record);
+        region.World.Seals.Recorded(record, region.World.GetNamePrefix(region));
     }
 
     private SimEpoch Begin(DateTimeOffset now)
@@ -100,7 +101,7 @@ internal sealed class RecorderHost(UsageRegion region, int number)
     private void Ship(SimProcess process, List<SimEpoch> earlier, SimEpoch current)
     {
         // An operator can change the batch size between restarts.
-        var options = DefaultOptions with { BatchRecordsMax = region.Line.Chance.Next(2, 8) };
+        var options = DefaultOptions with { Region = region.Name, BatchRecordsMax = region.Line.Chance.Next(2, 8) };
         var metrics = new MeteringMetrics(region);
         IDelivery[] deliveries =
         [

@@ -12,14 +12,15 @@ namespace Millrace.Simulation.Usage;
 /// <summary>
 /// Compares the seal log and the usage ledger with all recorded usage. Each record must be sealed exactly once, in its
 /// own hour. Except for late jobs, each record must be in the hour's first seal, because an hour is sealed only when it
-/// is complete.
+/// is complete. Only the records of a region that was declared lost may be missing.
 /// </summary>
-internal sealed class SealChecker(InvariantChecker checker, SimBucket bucket, SimUsageRows ledger)
+internal sealed class SealChecker(InvariantChecker checker, SimBucket bucket)
 {
     private readonly Dictionary<string, UsageRecord> _recorded = [];
     private readonly HashSet<string> _sealed = [];
     private readonly SortedDictionary<DateTimeOffset, int> _hours = [];
     private int _entries;
+    private string? _lostPrefix;
 
     /// <summary>The number of records so far.</summary>
     public int Records => _recorded.Count;
@@ -31,13 +32,21 @@ internal sealed class SealChecker(InvariantChecker checker, SimBucket bucket, Si
     public int LateEntries { get; private set; }
 
     /// <summary>Adds a record to the expected usage.</summary>
-    public void Recorded(MarkedUsage usage)
+    /// <param name="prefix">The prefix that billing gives to names from the record's region.</param>
+    public void Recorded(MarkedUsage usage, string prefix)
     {
         var (mark, record) = (usage.Mark, usage.Record);
         var name = record.Lane == Lane.Bulk
             ? record.Id.ToString("N")
             : string.Create(CultureInfo.InvariantCulture, $"{mark.Recorder}.{mark.Epoch}.{mark.Sequence}");
-        _recorded.Add(name, record);
+        _recorded.Add(prefix + name, record);
+    }
+
+    /// <summary>Allows all later seals to omit the records of a region.</summary>
+    public void DeclareLost(string prefix)
+    {
+        Check();
+        _lostPrefix = prefix;
     }
 
     /// <summary>Checks the seals that were written since the last call.</summary>
@@ -50,7 +59,7 @@ internal sealed class SealChecker(InvariantChecker checker, SimBucket bucket, Si
         }
     }
 
-    /// <summary>Checks at the end of the run that all usage is sealed and in the ledger.</summary>
+    /// <summary>Checks at the end of the run that all usage is sealed.</summary>
     /// <param name="from">The first hour.</param>
     /// <param name="until">All hours that ended by this time must be sealed.</param>
     public void CheckFinalState(DateTimeOffset from, DateTimeOffset until)
@@ -61,12 +70,17 @@ internal sealed class SealChecker(InvariantChecker checker, SimBucket bucket, Si
         }
         foreach (var (name, record) in _recorded)
         {
-            if (record.At < until && !_sealed.Contains(name))
+            if (record.At < until && IsMissing(name))
                 checker.ReportViolation("seal", $"{name} was never sealed");
         }
+    }
+
+    /// <summary>Checks at the end of the run that the ledgers together contain all usage.</summary>
+    public void CheckLedgers(IEnumerable<SimUsageRows> ledgers)
+    {
         var expected = Totals(_recorded.Values.Select(record =>
             (record.Tenant, record.At, record.Lane, 1L, record.BytesIn, record.BytesOut, record.Pixels)));
-        var found = Totals(ledger.Sums.Select(sum =>
+        var found = Totals(ledgers.SelectMany(ledger => ledger.Sums).Select(sum =>
             (sum.Tenant, sum.Minute, sum.Lane, sum.Answers, sum.BytesIn, sum.BytesOut, sum.Pixels)));
         if (expected != found)
             checker.ReportViolation("ledger", $"the ledger contains\n{found}but expected\n{expected}");
@@ -83,11 +97,14 @@ internal sealed class SealChecker(InvariantChecker checker, SimBucket bucket, Si
         if (isFirst) CheckForMissing(seal.Hour);
     }
 
+    private bool IsMissing(string name) =>
+        !_sealed.Contains(name) && (_lostPrefix is null || !name.StartsWith(_lostPrefix, StringComparison.Ordinal));
+
     private void CheckForMissing(DateTimeOffset hour)
     {
         foreach (var (name, record) in _recorded)
         {
-            if (record.Lane != Lane.Bulk && GetHour(record) == hour && !_sealed.Contains(name))
+            if (record.Lane != Lane.Bulk && GetHour(record) == hour && IsMissing(name))
                 checker.ReportViolation("seal", $"{hour:HH} was sealed without {name}");
         }
     }

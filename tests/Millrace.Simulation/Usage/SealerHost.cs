@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Millrace.Billing;
 using Millrace.Billing.Plans;
+using Millrace.Billing.Regions;
 using Millrace.Billing.Sealing;
 using Millrace.Core.Objects;
 using Millrace.Core.Usage;
@@ -38,9 +39,10 @@ internal sealed class SealerHost(UsageRegion region, int number)
     {
         IObjectStore store = new SimStore(region.Bucket, region.Network, process);
         if (region.Bug == PlantedBug.SealedUnwaited) store = new FalseProgressStore(store, process.Time);
+        var survey = new RegionSurvey(store, new SimRegionRecords(region.World, process), process.Time);
         using var sealer = new Sealer(
             store, new SimUsageLedger(region.Ledger, region.Network, process), new NoPlans(), Options, process.Time,
-            new SimSums(store));
+            new SimSums(survey.Store, region.Bug), survey);
         while (process.IsAlive)
         {
             await TryAsync(process, sealer);
@@ -48,10 +50,20 @@ internal sealed class SealerHost(UsageRegion region, int number)
         }
     }
 
-    private static async Task TryAsync(SimProcess process, Sealer sealer)
+    // Acts as the operator. Billing rejects the declaration if another process has already stored it.
+    private async Task DeclareLossAsync(SimProcess process, Sealer sealer)
+    {
+        if (region.World.Abandoned is not { } lost) return;
+        var (declared, _) = await new RegionLossDeclarer(sealer, sealer.Regions!, process.Time).RunAsync(
+            lost.Name, "destroyed", "operator", CancellationToken.None);
+        if (declared is not null) process.Log($"declared region {lost.Name} lost");
+    }
+
+    private async Task TryAsync(SimProcess process, Sealer sealer)
     {
         try
         {
+            await DeclareLossAsync(process, sealer);
             var report = await sealer.RunAsync(null, CancellationToken.None);
             foreach (var seal in report.Seals)
                 process.Log($"sealed hour {seal.Hour.Hour} as entry {seal.Number} with {seal.Answers} responses");

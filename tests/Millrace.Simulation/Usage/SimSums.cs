@@ -3,6 +3,7 @@ using Millrace.Billing;
 using Millrace.Billing.Raw;
 using Millrace.Billing.Sealing;
 using Millrace.Core.Objects;
+using Millrace.Simulation.Bugs;
 
 namespace Millrace.Simulation.Usage;
 
@@ -10,7 +11,7 @@ namespace Millrace.Simulation.Usage;
 /// Simulates a sealer's disk and query engine. Files are stored by hash. A sums file lists the names of the records it
 /// counts, so that the checker can identify them.
 /// </summary>
-internal sealed class SimSums(IObjectStore store) : ISealStorage
+internal sealed class SimSums(IObjectStore store, PlantedBug bug) : ISealStorage
 {
     private const string New = "new";
     private readonly Dictionary<string, byte[]> _files = [];
@@ -54,7 +55,8 @@ internal sealed class SimSums(IObjectStore store) : ISealStorage
         IReadOnlyList<PlanBoundary> cuts,
         IReadOnlyList<string> before)
     {
-        var lines = Lines(segments.Select(each => each.Path));
+        var lines = segments.SelectMany(each => Lines([each.Path]).Select(line => Qualify(line, each.Segment)))
+            .Distinct().ToList();
         var known = before.SelectMany(path => Read(_files[path])).ToHashSet();
         var names = lines.Select(line => line.Name).Distinct().Where(name => !known.Contains(name))
             .Order(StringComparer.Ordinal).ToList();
@@ -69,6 +71,12 @@ internal sealed class SimSums(IObjectStore store) : ISealStorage
 
     public List<SequenceRange> GetSequenceRanges(IReadOnlyList<string> paths) =>
         [.. Lines(paths).Select(line => new SequenceRange(line.Sequence, line.Sequence)).OrderBy(run => run.First)];
+
+    private SegmentLine Qualify(SegmentLine line, RawSegment segment) => line with
+    {
+        Recorder = bug == PlantedBug.RecordersConfused ? line.Recorder : segment.EpochId.Recorder,
+        Name = segment.Source.NamePrefix + line.Name,
+    };
 
     private List<SegmentLine> Lines(IEnumerable<string> paths) =>
         [.. paths.Distinct().SelectMany(path => SimSegmentSerializer.Read(_files[path])).Distinct()];

@@ -1,59 +1,59 @@
 using System.Diagnostics.Metrics;
 using Millrace.Simulation.Bugs;
-using Millrace.Simulation.Checkers;
 using Millrace.Simulation.Ports;
 using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Usage;
 
 /// <summary>
-/// A simulated region for usage: recorders, sealers, an object store and a ledger on a timeline that spans hours.
+/// A simulated region for usage: recorders, an object store and a ledger.
 /// </summary>
 internal sealed class UsageRegion : IMeterFactory
 {
-    private const int RecorderCount = 2;
-    private const int SealerCount = 2;
-    private const double CrashProbabilityMax = 0.06;
     private readonly List<Meter> _meters = [];
 
-    public UsageRegion(Timeline line, PlantedBug bug)
+    /// <param name="name">The region's name, which is also the prefix of its process names.</param>
+    public UsageRegion(UsageWorld world, string name, int recorders)
     {
-        (Line, Bug) = (line, bug);
-        Checker = new InvariantChecker(line);
-        Faults = new FaultModel(line, CrashProbabilityMax);
-        Network = new SimNetwork(line, Faults);
-        Bucket = new SimBucket(line, Checker, bug);
-        Ledger = new SimUsageRows(line, Faults, Checker, bug);
-        Seals = new SealChecker(Checker, Bucket, Ledger);
-        Recorders = [.. Enumerable.Range(0, RecorderCount).Select(number => new RecorderHost(this, number))];
-        Sealers = [.. Enumerable.Range(0, SealerCount).Select(number => new SealerHost(this, number))];
+        (World, Name) = (world, name);
+        Bucket = new SimBucket(Line, world.Checker, Bug);
+        Ledger = new SimUsageRows(Line, Faults, world.Checker, Bug);
+        Recorders = [.. Enumerable.Range(0, recorders).Select(number => new RecorderHost(this, number))];
     }
 
-    public Timeline Line { get; }
+    public UsageWorld World { get; }
 
-    public PlantedBug Bug { get; }
+    public string Name { get; }
 
-    public InvariantChecker Checker { get; }
+    public Timeline Line => World.Line;
 
-    public FaultModel Faults { get; }
+    public PlantedBug Bug => World.Bug;
 
-    public SimNetwork Network { get; }
+    public FaultModel Faults => World.Faults;
+
+    public SimNetwork Network => World.Network;
+
+    /// <summary>Whether billing cannot reach the region's stores. The region's own processes still can.</summary>
+    public bool IsCutOff { get; set; }
+
+    /// <summary>Whether the region has been destroyed, including its stores.</summary>
+    public bool IsLost { get; private set; }
 
     public SimBucket Bucket { get; }
 
     public SimUsageRows Ledger { get; }
 
-    public SealChecker Seals { get; }
-
     public IReadOnlyList<RecorderHost> Recorders { get; }
 
-    public IReadOnlyList<SealerHost> Sealers { get; }
+    /// <summary>Ends all outages, unless the region is lost.</summary>
+    public void Clear() => (Bucket.IsDown, Ledger.IsDown, IsCutOff) = (false, false, false);
 
-    /// <summary>Stops fault injection and ends all outages.</summary>
-    public void Clear()
+    /// <summary>Destroys the region permanently.</summary>
+    public void Lose()
     {
-        Faults.Clear();
-        (Bucket.IsDown, Ledger.IsDown) = (false, false);
+        Line.Trace?.Write(Line.Now, "NEMESIS", $"region {Name} is lost");
+        IsLost = true;
+        foreach (var recorder in Recorders) recorder.Kill();
     }
 
     /// <summary>Returns a random time for which a crashed machine stays down.</summary>
@@ -65,9 +65,9 @@ internal sealed class UsageRegion : IMeterFactory
     public SimProcess NewProcess(string name)
     {
         var skew = Line.Between(-20_000, 20_000);
-        return new SimProcess(Line, name, skew)
+        return new SimProcess(Line, $"{Name}/{name}", skew)
         {
-            OnUnexpectedException = fault => Checker.ReportException(name, fault),
+            OnUnexpectedException = fault => World.Checker.ReportException(name, fault),
             MayCrash = true
         };
     }

@@ -5,15 +5,16 @@ namespace Millrace.Simulation.Usage;
 
 /// <summary>
 /// Runs one seed of the usage scenario. For a few hours, usage is recorded, shipped and sealed while faults are
-/// injected. After faults stop, every record must be sealed exactly once and appear in the ledger.
+/// injected. After faults stop, every record must be sealed exactly once and appear in the ledger. With several
+/// regions, billing is also cut off from regions, and a region can be destroyed and then declared lost.
 /// </summary>
 internal sealed class UsageScenario : IDisposable
 {
     private const int BurstsMax = 10;
     private const int BurstRecordsMax = 9;
     private const int FaultsMax = 6;
+    private const int CutsMax = 3;
     private const long EventsMax = 200_000;
-    private static readonly DateTimeOffset Begin = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private static readonly TimeSpan FaultDuration = TimeSpan.FromHours(2.2);
     private static readonly TimeSpan HealthyDuration = TimeSpan.FromHours(2.2);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(20);
@@ -23,24 +24,31 @@ internal sealed class UsageScenario : IDisposable
     private static readonly TimeSpan Lateness = TimeSpan.FromMinutes(31) + SealerHost.Options.SealDelay
         + SealerHost.Options.Interval + TimeSpan.FromMinutes(3);
 
-    private readonly UsageRegion _region;
+    private readonly UsageWorld _world;
     private readonly Timeline _line;
 
-    private UsageScenario(int seed, PlantedBug bug, SimTrace? trace)
+    private UsageScenario(int seed, PlantedBug bug, SimTrace? trace, bool hasRegions)
     {
         _line = new Timeline(seed) { Trace = trace };
-        _region = new UsageRegion(_line, bug);
+        _world = new UsageWorld(_line, bug, hasRegions);
     }
 
-    /// <summary>Runs a seed.</summary>
-    /// <param name="bug">The bug to plant.</param>
-    /// <param name="trace">The trace to write, or null for none.</param>
-    public static SeedResult Run(int seed, PlantedBug bug, SimTrace? trace)
+    /// <summary>Runs a seed in an installation without region records.</summary>
+    public static SeedResult RunOneRegion(int seed, PlantedBug bug, SimTrace? trace) => Run(seed, bug, trace, false);
+
+    /// <summary>Runs a seed with two or three regions.</summary>
+    public static SeedResult RunSeveralRegions(int seed, PlantedBug bug, SimTrace? trace) =>
+        Run(seed, bug, trace, true);
+
+    /// <inheritdoc/>
+    public void Dispose() => _world.Dispose();
+
+    private static SeedResult Run(int seed, PlantedBug bug, SimTrace? trace, bool hasRegions)
     {
         var outside = SynchronizationContext.Current;
         try
         {
-            using var scenario = new UsageScenario(seed, bug, trace);
+            using var scenario = new UsageScenario(seed, bug, trace, hasRegions);
             return scenario.Run(seed);
         }
         finally
@@ -49,50 +57,63 @@ internal sealed class UsageScenario : IDisposable
         }
     }
 
-    /// <inheritdoc/>
-    public void Dispose() => _region.Dispose();
-
     private SeedResult Run(int seed)
     {
-        foreach (var recorder in _region.Recorders) recorder.Start();
-        foreach (var sealer in _region.Sealers) sealer.Start();
+        foreach (var recorder in _world.Recorders) recorder.Start();
+        foreach (var sealer in _world.Sealers) sealer.Start();
         Plan();
         RunUntil(FaultDuration);
         _line.Trace?.Write(_line.Now, "FAULTS", "stopped");
-        _region.Clear();
+        _world.Clear();
         RunUntil(FaultDuration + HealthyDuration);
-        if (_region.Checker.First is null) _region.Seals.CheckFinalState(Begin, Begin + _line.Now - Lateness);
+        if (_world.Checker.First is null) CheckFinalState();
         if (_line.HasCrossThreadCall)
-            _region.Checker.ReportViolation("thread", "code escaped from its context to the thread pool");
+            _world.Checker.ReportViolation("thread", "code escaped from its context to the thread pool");
         return new SeedResult(
-            seed, _region.Checker.First, _line.Events, _line.EventHash, _line.Now, CountOutcomes(), _line.Trace);
+            seed, _world.Checker.First, _line.Events, _line.EventHash, _line.Now, CountOutcomes(), _line.Trace);
+    }
+
+    private void CheckFinalState()
+    {
+        _world.Seals.CheckFinalState(UsageWorld.Begin, UsageWorld.Begin + _line.Now - Lateness);
+        if (_world.Abandoned is null) _world.Seals.CheckLedgers(_world.Regions.Select(region => region.Ledger));
     }
 
     private void Plan()
     {
         for (var burst = _line.Chance.Next(3, BurstsMax); burst > 0; burst--) ScheduleInFaultPhase(Burst);
         for (var fault = _line.Chance.Next(FaultsMax); fault > 0; fault--) ScheduleInFaultPhase(InjectFault);
+        if (!_world.HasRegions) return;
+        for (var cut = _line.Chance.Next(CutsMax); cut > 0; cut--) ScheduleInFaultPhase(CutOffRegion);
+        if (_line.Hits(0.5)) ScheduleInFaultPhase(_world.Regions[^1].Lose);
     }
 
     // Records several requests within a few minutes, so that they need more than one batch.
     private void Burst()
     {
-        var recorder = Any(_region.Recorders);
+        var recorder = Any(_world.Recorders);
         for (var record = _line.Chance.Next(1, BurstRecordsMax); record > 0; record--)
             _line.After(_line.Between(0, 400_000), null, () => recorder.Record(isJob: _line.Hits(0.2)));
     }
 
     private void InjectFault()
     {
+        var region = Any(_world.Regions);
         Action[] faults =
         [
-            () => Any(_region.Recorders).Kill(),
-            () => Any(_region.Recorders).Kill(),
-            () => Any(_region.Sealers).Kill(),
-            () => StartOutage("the store is", away => _region.Bucket.IsDown = away),
-            () => StartOutage("the ledger is", away => _region.Ledger.IsDown = away),
+            () => Any(_world.Recorders).Kill(),
+            () => Any(_world.Recorders).Kill(),
+            () => Any(_world.Sealers).Kill(),
+            () => StartOutage($"the store of {region.Name} is", away => region.Bucket.IsDown = away),
+            () => StartOutage($"the ledger of {region.Name} is", away => region.Ledger.IsDown = away),
         ];
         faults[_line.Chance.Next(faults.Length)]();
+    }
+
+    private void CutOffRegion()
+    {
+        var region = _world.Regions[_line.Chance.Next(1, _world.Regions.Count)];
+        StartOutage($"the link to {region.Name} is", away => region.IsCutOff = away);
     }
 
     private void StartOutage(string what, Action<bool> set)
@@ -110,7 +131,7 @@ internal sealed class UsageScenario : IDisposable
 
     private void RunUntil(TimeSpan time)
     {
-        while (_region.Checker.First is null && _line.Now < time)
+        while (_world.Checker.First is null && _line.Now < time)
         {
             var look = _line.Now + CheckInterval < time ? _line.Now + CheckInterval : time;
             while (_line.Events < EventsMax && _line.Step(look))
@@ -118,14 +139,23 @@ internal sealed class UsageScenario : IDisposable
                 // Each call to Step runs one event.
             }
             if (_line.Events >= EventsMax)
-                _region.Checker.ReportViolation("end", $"reached the limit of {EventsMax} events");
-            _region.Seals.Check();
+                _world.Checker.ReportViolation("end", $"reached the limit of {EventsMax} events");
+            _world.Seals.Check();
         }
     }
 
     private Dictionary<string, int> CountOutcomes()
     {
-        var checker = _region.Seals;
+        var checker = _world.Seals;
+        if (_world.HasRegions)
+        {
+            return new()
+            {
+                ["regional record"] = checker.Records,
+                ["regional seal"] = checker.Entries,
+                ["region declared lost"] = _world.Abandoned is null ? 0 : 1,
+            };
+        }
         return new()
         {
             ["record"] = checker.Records,

@@ -52,8 +52,13 @@ internal sealed class FaultModel
 
     public void Settle() => IsSettled = true;
 
+    /// <summary>
+    /// Returns whether a caller's region is disconnected from the callee. Not affected by <see cref="Clear"/>.
+    /// </summary>
+    public Func<SimProcess, SimProcess, bool> IsCutOff { get; set; } = static (_, _) => false;
+
     public bool IsPartitioned(SimProcess one, SimProcess other) =>
-        _partitions.Count > 0 && _partitions.Contains(Pair(one.Name, other.Name));
+        (_partitions.Count > 0 && _partitions.Contains(Pair(one.Name, other.Name))) || IsCutOff(one, other);
 
     /// <summary>Partitions two processes from each other for the given time.</summary>
     public void Partition(string one, string other, TimeSpan time)
