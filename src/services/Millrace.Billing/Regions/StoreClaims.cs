@@ -34,8 +34,17 @@ internal static class StoreClaims
     public static async Task<StoreClaim> ClaimOwnAsync(
         IObjectStore own, IReadOnlyList<BillingRegion> regions, CancellationToken cancellationToken)
     {
-        if (!await HasSealsAsync(own, cancellationToken))
-            await Task.WhenAll(regions.Select(region => RejectIfBilledAsync(region, cancellationToken)));
+        try
+        {
+            if (!await HasSealsAsync(own, cancellationToken))
+                await Task.WhenAll(regions.Select(region => RejectIfBilledAsync(region, cancellationToken)));
+        }
+        catch (InvalidDataException)
+        {
+            // Another process with the same store may have claimed the regions since the caller found no claim.
+            if (await ReadOwnAsync(own, cancellationToken) is { } concurrent) return concurrent;
+            throw;
+        }
         var claim = new StoreClaim(RandomNumberGenerator.GetHexString(LogIdDigits, lowercase: true), "");
         await own.PutAsync(BillingKeys.Claim, RegionSerializer.Write(claim), PutMode.Create, cancellationToken);
         return await ReadOwnAsync(own, cancellationToken) ?? throw CreateUnreadableException();
