@@ -16,14 +16,15 @@ internal static class DynamoFailure
 
     /// <summary>Returns whether an exception represents a failed request rather than a programming error.</summary>
     public static bool IsRequestFailure(Exception exception) =>
-        exception is AmazonServiceException or AmazonClientException or HttpRequestException or IOException;
+        exception is AmazonServiceException or AmazonClientException or HttpRequestException or IOException
+            or TimeoutException;
 
     /// <summary>
     /// Returns whether a retry may succeed because the store is unreachable, slow or throttling requests.
     /// </summary>
     public static bool IsTransient(Exception? exception) => exception switch
     {
-        OperationCanceledException or HttpRequestException or IOException => true,
+        OperationCanceledException or HttpRequestException or IOException or TimeoutException => true,
 
         // The response was truncated. The request may have been executed.
         AmazonUnmarshallingException => true,

@@ -20,7 +20,8 @@ internal static class S3Failure
 
     /// <summary>Checks whether an exception indicates a failed request rather than a bug.</summary>
     public static bool IsRequestFailure(Exception exception) =>
-        exception is AmazonServiceException or AmazonClientException or HttpRequestException or IOException;
+        exception is AmazonServiceException or AmazonClientException or HttpRequestException or IOException
+            or TimeoutException;
 
     /// <summary>Checks whether the store reported that the object does not exist.</summary>
     public static bool IsNotFound(AmazonS3Exception exception) =>
@@ -53,6 +54,8 @@ internal static class S3Failure
     {
         AmazonServiceException answer when answer.StatusCode != 0 => GetFault(answer.StatusCode, answer.ErrorCode),
         AmazonServiceException or HttpRequestException or IOException => ObjectStoreFault.Unavailable,
+        // The SDK throws this exception if no connection is established within the connect timeout.
+        TimeoutException => ObjectStoreFault.Unavailable,
         AmazonClientException { InnerException: HttpRequestException or IOException } => ObjectStoreFault.Unavailable,
         _ => ObjectStoreFault.Refused,
     };
