@@ -48,7 +48,8 @@ internal sealed class RegionsCheck(Scene scene, ImageOrigin origin)
     {
         await RunPhaseAsync(
             "both regions are connected", ExpectRoundTripAsync, _serving.ExpectFeedAccessAsync, _changes.PrepareAsync,
-            ConvertInBothAsync, _serving.ExpectResidencyAsync, () => _serving.ExpectJobRedirectAsync(Near, Far), ExpectFullLimitsInBothAsync, _changes.RevokeAsync,
+            ConvertInBothAsync, _serving.ExpectResidencyAsync, () => _serving.ExpectJobRedirectAsync(Near, Far),
+            ExpectFullLimitsInBothAsync, _changes.RevokeAsync,
             _changes.PurgeAsOperatorAsync, () => _changes.ExpectAppliedAsync(Near, Far), _changes.PrepareAsync);
         var cut = scene.DelayAsync(CutDuration);
         await RunPhaseAsync(
