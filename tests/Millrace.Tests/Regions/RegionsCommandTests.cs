@@ -76,6 +76,24 @@ public sealed partial class RegionsCommandTests : IAsyncLifetime, IDisposable
         Assert.Matches("BAD  feed: .*'eu'.*Metering:Region", separate.Output);
     }
 
+    [Fact]
+    public async Task Edge_WithTheCredentialOfAnotherRegion_LogsTheRegionAndTheSetting()
+    {
+        var credential = Write("credential", await CreateRegionAsync());
+
+        await using var edge = MillraceProcess.Start(
+            [
+                "edge", "--urls", "http://127.0.0.1:0", "--internal-urls", "http://127.0.0.1:0", "--management", _url,
+                "--brokers", "amqp://127.0.0.1:1", "--secret-file", _data["shared"], "--feed-secret-file", credential,
+            ],
+            ("MILLRACE_RABBIT_USER", "user"), ("MILLRACE_RABBIT_PASSWORD", "password"));
+        await Wait.UntilAsync(
+            () => edge.HasExited || edge.Errors.Contains("Metering:Region", StringComparison.Ordinal),
+            "the edge logs the mismatch");
+
+        Assert.Matches("'eu'.*Metering:Region", edge.Errors);
+    }
+
     private async Task<string> CreateRegionAsync() => (string)(await GetJsonAsync(
         "regions", "create", "eu", "--url", "https://eu.test", "--store", "http://s3:9000/usage"))["credential"]!;
 
