@@ -86,7 +86,8 @@ public sealed partial class RegionsCommandTests : IAsyncLifetime, IDisposable
                 "edge", "--urls", "http://127.0.0.1:0", "--internal-urls", "http://127.0.0.1:0", "--management", _url,
                 "--brokers", "amqp://127.0.0.1:1", "--secret-file", _data["shared"], "--feed-secret-file", credential,
             ],
-            ("MILLRACE_RABBIT_USER", "user"), ("MILLRACE_RABBIT_PASSWORD", "password"));
+            ("MILLRACE_RABBIT_USER", "user"), ("MILLRACE_RABBIT_PASSWORD", "password"),
+            ("Metering__Enabled", "false"));
         await Wait.UntilAsync(
             () => edge.HasExited || edge.Errors.Contains("Metering:Region", StringComparison.Ordinal),
             "the edge logs the mismatch");

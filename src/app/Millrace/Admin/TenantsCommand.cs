@@ -106,11 +106,15 @@ internal static class TenantsCommand
             ["plan"] = parsed.GetValue(NewPlan) ?? tenant?["plan"]?.GetValue<string>(),
         };
         if (tenant?["overrides"] is { } overrides) changed["overrides"] = overrides.DeepClone();
-        if (!parsed.GetValue(AllRegions)) return AddRegions(changed, parsed);
+        return parsed.GetValue(AllRegions) ? AllowAllRegions(changed, parsed) : AddRegions(changed, parsed);
+    }
+
+    private static JsonObject AllowAllRegions(JsonObject body, ParseResult parsed)
+    {
         if (parsed.GetValue(Regions) is not null)
             throw new InvalidDataException("Specify either --regions or --all-regions, not both.");
-        changed["regions"] = new JsonArray();
-        return changed;
+        body["regions"] = new JsonArray();
+        return body;
     }
 
     // Empty names are sent and rejected, so that an unset shell variable does not allow every region.

@@ -65,19 +65,21 @@ internal static class DoctorCommand
         return command;
     }
 
+    private static DoctorArguments ReadArguments(ParseResult parsed) => new()
+    {
+        SettingsPath = parsed.GetValue(SettingsFile)?.FullName,
+        Data = parsed.GetValue(Data)?.FullName,
+        Brokers = parsed.GetValue(Brokers),
+        Management = parsed.GetValue(Management),
+        SecretPath = parsed.GetValue(SecretFile)?.FullName,
+        FeedSecretPath = (parsed.GetValue(FeedSecretFile) ?? parsed.GetValue(SecretFile))?.FullName,
+        Members = parsed.GetValue(Members),
+        Urls = parsed.GetValue(Urls),
+    };
+
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var arguments = new DoctorArguments
-        {
-            SettingsPath = parsed.GetValue(SettingsFile)?.FullName,
-            Data = parsed.GetValue(Data)?.FullName,
-            Brokers = parsed.GetValue(Brokers),
-            Management = parsed.GetValue(Management),
-            SecretPath = parsed.GetValue(SecretFile)?.FullName,
-            FeedSecretPath = (parsed.GetValue(FeedSecretFile) ?? parsed.GetValue(SecretFile))?.FullName,
-            Members = parsed.GetValue(Members),
-            Urls = parsed.GetValue(Urls),
-        };
+        var arguments = ReadArguments(parsed);
         if (arguments.Data is { } data && !Directory.Exists(data))
             return RoleHost.Fail($"--data: The directory '{data}' does not exist.");
         if (arguments.ParseMemberUrls() is not { } members)

@@ -1,4 +1,3 @@
-using Millrace.Billing.Raw;
 using Millrace.Core.Objects;
 using Millrace.Core.Usage;
 
