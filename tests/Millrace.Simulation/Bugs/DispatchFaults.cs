@@ -9,8 +9,9 @@ internal static class DispatchFaults
     /// <summary>Returns a hook that alters dispatch steps according to the bug.</summary>
     public static Func<DispatchState, DispatchStep, DispatchStep> CreateHook(PlantedBug bug) => bug switch
     {
-        PlantedBug.RetryForgotten => static (_, step) =>
-            step.Enqueue is { Attempt: > 1, IsHedge: false } ? new DispatchStep(step.State) : step,
+        // The state is discarded too, because otherwise the broker's redelivery of the lost ticket acts as the retry.
+        PlantedBug.RetryForgotten => static (before, step) =>
+            step.Enqueue is { Attempt: > 1, IsHedge: false } ? new DispatchStep(before) : step,
         PlantedBug.LossNotCounted => static (_, step) =>
             step.IsStrike ? step.State.StrikeCounted(PoisonVerdict.Clear) : step,
         _ => static (_, step) => step,
