@@ -1,25 +1,24 @@
+using Millrace.Core.Cells;
+using Millrace.Queue.Rabbit;
+
 namespace Millrace.Plan;
 
 /// <summary>
 /// The capacity that a region needs for its peak load, and the load at which each component saturates.
 /// </summary>
 /// <param name="Parts">One entry per server type or store.</param>
+/// <param name="SingleServer">The same load on one <c>millrace serve</c> process.</param>
 /// <param name="KeptBytes">
 /// Bytes of job source images and results stored per day. By default, they are retained for one day.
 /// </param>
 /// <param name="RecordBytes">Bytes of usage records stored per day for billing.</param>
-internal sealed record CapacityPlan(IReadOnlyList<PlanPart> Parts, double KeptBytes, double RecordBytes)
+internal sealed record CapacityPlan(
+    IReadOnlyList<PlanPart> Parts, PlanPart SingleServer, double KeptBytes, double RecordBytes)
 {
     private const double SecondsPerDay = 86_400;
 
-    /// <summary>Minimum number of queue nodes. Each message must be replicated to a majority of the nodes.</summary>
-    private const int QueueNodesMin = 3;
-
-    /// <summary>
-    /// Number of objects stored per job: the source image, the job record, the worker's claim, the result image and the
-    /// final status.
-    /// </summary>
-    private const int ObjectsPerJob = 5;
+    /// <summary>Number of replicas of each queue, and therefore the minimum number of queue nodes.</summary>
+    private const int QueueReplicas = 3;
 
     /// <summary>Interval at which each edge reports each tenant's usage to the ledger, in seconds.</summary>
     private const double SecondsPerBatch = 10;
@@ -27,41 +26,89 @@ internal sealed record CapacityPlan(IReadOnlyList<PlanPart> Parts, double KeptBy
     /// <summary>Measured size of a usage record in Parquet, in bytes.</summary>
     private const double BytesPerRecord = 24.5;
 
+    /// <summary>Measured CPU time of a single server per conversion, excluding its kernels, in ms.</summary>
+    private const double SingleServerMs = 1.2;
+
+    /// <summary>Measured objects per second that a single server's file store writes.</summary>
+    private const double FileStorePuts = 640;
+
+    /// <summary>Whether a single server can carry the load within the load target.</summary>
+    public bool IsOneServerEnough { get; private init; }
+
+    /// <summary>The number of queue cells in the plan.</summary>
+    public int Cells { get; private init; }
+
+    /// <summary>The number of queue cells that meets the load target.</summary>
+    public int CellsNeeded { get; private init; }
+
     /// <summary>The component that saturates first as the request rate grows.</summary>
     public PlanPart Bottleneck => Parts.MinBy(part => part.HoldsTo)!;
 
     public static CapacityPlan Compute(PlanFigures figures)
     {
-        var (source, both) = (figures.ImageKb, figures.ImageKb + figures.ResultKb);
-        // An edge receives and forwards both the source and the result.
-        var edges = PlanServers("API servers", figures, figures.EdgeMs, both);
+        var load = new Workload(figures);
         var workers = PlanServers(
-            "workers", figures, figures.WorkerMs + figures.KernelMs, Math.Max(source, figures.ResultKb));
+            "workers", figures, figures.Workers,
+            [load.GetCores(figures.WorkerMs + figures.KernelMs), load.WorkerNetwork, load.Kernels]);
+        var edges = PlanEdges(figures, load, workers.Servers * load.Kernels.Capacity);
         // Queue messages contain no image data, so their network traffic is ignored.
-        var queue = PlanServers("queue nodes", figures, figures.QueueMs, kilobytes: 0, QueueNodesMin);
-        var jobs = figures.Rps * figures.JobsPercent / 100;
+        var queue = PlanServers(
+            "queue nodes", figures, given: 0, [load.GetCores(figures.QueueMs), new("Gbit/s", 0, figures.Gbit)],
+            QueueReplicas);
+        var store = PlanPart.Create("object store", figures.Rps, new PlanNeed("puts/s", load.Puts, figures.StorePuts));
+
+        // A queue's leader handles messages one at a time, so more cores or nodes do not make a cell faster. The model
+        // assumes that all of one replica's work for a message is sequential.
+        var leaders = load.GetCores(figures.QueueMs / QueueReplicas).Amount;
+        var cellsNeeded = Math.Min(CountNeeded(leaders, figures), CellSelector.CellsMax);
+        var cells = figures.Cells > 0 ? (int)figures.Cells : Math.Max(cellsNeeded, new RabbitQueueOptions().Cells);
+        var leaderPart = PlanPart.Create("queue cells", figures.Rps, new PlanNeed("busy leaders", leaders, cells));
+
+        var single = PlanSingleServer(figures, load);
         return new CapacityPlan(
-            [edges, workers, queue, PlanLedger(figures, edges.Servers), PlanStore(figures, jobs)],
-            jobs * both * 1000 * SecondsPerDay, figures.Rps * BytesPerRecord * SecondsPerDay);
+            [edges, workers, queue, PlanLedger(figures, edges.Servers), store, leaderPart], single,
+            load.Jobs * (figures.ImageKb + figures.ResultKb) * 1000 * SecondsPerDay,
+            figures.Rps * BytesPerRecord * SecondsPerDay)
+        {
+            IsOneServerEnough = CountNeeded(figures.Rps / single.HoldsTo, figures) == 1,
+            Cells = cells,
+            CellsNeeded = cellsNeeded,
+        };
+    }
+
+    // An edge's admission limit depends on the number of edges, so that number is first estimated from memory alone.
+    private static PlanPart PlanEdges(PlanFigures figures, Workload load, double kernels)
+    {
+        var estimate = PlanWith(load.GetInFlight(kernels: null, edges: 1));
+        return PlanWith(load.GetInFlight(kernels, estimate.Servers));
+
+        PlanPart PlanWith(PlanNeed inFlight) => PlanServers(
+            "API servers", figures, figures.Edges, [load.GetCoresWithHits(figures.EdgeMs), load.EdgeNetwork, inFlight]);
     }
 
     private static PlanPart PlanServers(
-        string name, PlanFigures figures, double milliseconds, double kilobytes, int serversMin = 1)
+        string name, PlanFigures figures, double given, PlanNeed[] needs, int serversMin = 1)
     {
-        PlanNeed[] needs =
-        [
-            new("cores", figures.Rps * milliseconds / 1000, figures.Cores),
-            new("Gbit/s", figures.Rps * kilobytes * 8 / 1_000_000, figures.Gbit),
-        ];
-        var busy = needs.Max(need => need.Amount / (need.Capacity * figures.BusyPercent / 100));
-        // Add one spare server. The epsilon keeps floating-point error from rounding a whole number up.
-        var servers = Math.Max((int)Math.Ceiling(busy - 1e-9) + 1, serversMin);
-        var limit = needs.MaxBy(need => need.Amount / need.Capacity)!;
-        return new PlanPart(name, needs, limit.Unit, figures.Rps * (servers - 1) * limit.Capacity / limit.Amount)
+        var one = PlanPart.Create(name, figures.Rps, needs);
+        // Add one spare server.
+        var needed = Math.Max(CountNeeded(figures.Rps / one.HoldsTo, figures) + 1, serversMin);
+        var servers = given > 0 ? (int)given : needed;
+        return one with
         {
             Servers = servers,
+            ServersNeeded = needed,
+            HoldsTo = servers == 1 ? 0 : one.HoldsTo * (servers - 1),
+            HoldsToAllUp = one.HoldsTo * servers,
         };
     }
+
+    // The epsilon keeps floating-point error from rounding a whole number up.
+    private static int CountNeeded(double load, PlanFigures figures) =>
+        (int)Math.Clamp(Math.Ceiling((load * 100 / figures.BusyPercent) - 1e-9), 1, int.MaxValue - 1);
+
+    private static PlanPart PlanSingleServer(PlanFigures figures, Workload load) => PlanPart.Create(
+        "single server", figures.Rps, load.GetCoresWithHits(SingleServerMs + figures.KernelMs), load.EdgeNetwork,
+        load.GetInFlight(load.Kernels.Capacity, edges: 1), load.Kernels, new("puts/s", load.Puts, FileStorePuts));
 
     // Each job writes one row. A tenant's other requests are combined into one row per batch.
     private static PlanPart PlanLedger(PlanFigures figures, int edges)
@@ -74,28 +121,4 @@ internal sealed record CapacityPlan(IReadOnlyList<PlanPart> Parts, double KeptBy
             : jobs == 0 ? double.PositiveInfinity : (figures.LedgerRows - batched) / jobs;
         return new PlanPart("usage ledger", [new("rows/s", rows, figures.LedgerRows)], "rows/s", holdsTo);
     }
-
-    private static PlanPart PlanStore(PlanFigures figures, double jobs)
-    {
-        var puts = jobs * ObjectsPerJob;
-        return new PlanPart(
-            "object store", [new("puts/s", puts, figures.StorePuts)], "puts/s",
-            puts == 0 || figures.StorePuts == 0 ? double.PositiveInfinity : figures.Rps * figures.StorePuts / puts);
-    }
 }
-
-/// <summary>A server type or a store in a capacity plan.</summary>
-/// <param name="Needs">The resources used at peak load, across all servers.</param>
-/// <param name="Limit">The unit of the resource that saturates first.</param>
-/// <param name="HoldsTo">
-/// The requests per second at which that resource saturates with one server down, or infinity if it never does.
-/// </param>
-internal sealed record PlanPart(string Name, IReadOnlyList<PlanNeed> Needs, string Limit, double HoldsTo)
-{
-    /// <summary>The number of servers, including one spare. 0 for a store.</summary>
-    public int Servers { get; init; }
-}
-
-/// <summary>The demand for one resource at peak load.</summary>
-/// <param name="Capacity">The capacity of one server or of the store, or 0 if it is unknown.</param>
-internal sealed record PlanNeed(string Unit, double Amount, double Capacity);

@@ -18,8 +18,6 @@ internal static class Measurement
     /// </summary>
     private const int Conversions = 50;
 
-    private const int ResultWidth = 300;
-
     /// <summary>
     /// JPEG size per pixel of the generated test image. Real photos range from 0.02 to 0.5 bytes per pixel.
     /// </summary>
@@ -31,7 +29,7 @@ internal static class Measurement
     /// <param name="photograph">The test image, or null to generate one of about the configured source size.</param>
     /// <exception cref="InvalidDataException">The test image cannot be converted.</exception>
     public static async Task<PlanFigures> RunAsync(
-        PlanFigures figures, FileInfo? photograph, CancellationToken cancellationToken)
+        PlanFigures figures, ConversionKind kind, FileInfo? photograph, CancellationToken cancellationToken)
     {
         if (photograph is null && figures.ImageKb > GeneratedKbMax)
             throw new InvalidDataException("--measure: Specify an image file if --image-kb is greater than 1000.");
@@ -41,7 +39,7 @@ internal static class Measurement
         var source = photograph is null
             ? await ConvertAsync(pool, GenerateTestImage(figures.ImageKb), "format=jpeg&quality=85", cancellationToken)
             : await File.ReadAllBytesAsync(photograph.FullName, cancellationToken);
-        var measured = await MeasureAsync(pool, source, cancellationToken);
+        var measured = await MeasureAsync(pool, source, kind.Transform, cancellationToken);
         await pool.StopAsync(CancellationToken.None);
         return figures with
         {
@@ -52,9 +50,8 @@ internal static class Measurement
     }
 
     private static async Task<(TimeSpan Processor, int ResultBytes)> MeasureAsync(
-        KernelPool pool, byte[] source, CancellationToken cancellationToken)
+        KernelPool pool, byte[] source, string transform, CancellationToken cancellationToken)
     {
-        var transform = string.Create(CultureInfo.InvariantCulture, $"width={ResultWidth}&format=jpeg");
         for (var i = 0; i < Conversions; i++) await ConvertAsync(pool, source, transform, cancellationToken);
         var before = GetProcessorTime(pool);
         var result = Array.Empty<byte>();

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Millrace.Core.Cells;
 
 namespace Millrace.Plan;
 
@@ -20,9 +21,22 @@ internal sealed record PlanOption(
             f => f.ResultKb, (f, v) => f with { ResultKb = v }),
         new("--jobs-percent", "Percentage of requests that are durable jobs.", 0, 100,
             f => f.JobsPercent, (f, v) => f with { JobsPercent = v }),
+        new("--cache-hit-percent",
+            "Percentage of the requests other than jobs that are served from the cache. Default: 0.", 0, 100,
+            f => f.CacheHitPercent, (f, v) => f with { CacheHitPercent = v }),
         new("--tenants", "Number of tenants that are active in a ten-second interval.", 1, Largest,
             f => f.Tenants, (f, v) => f with { Tenants = v }),
         new("--cores", "CPU cores per server.", 1, 1024, f => f.Cores, (f, v) => f with { Cores = v }),
+        new("--memory-gb", "Memory per edge (API server), in GB. It limits the requests in flight.", 0.25, 100_000,
+            f => f.MemoryGb, (f, v) => f with { MemoryGb = v }),
+        new("--edges", "Number of edges (API servers). Default: as many as needed.", 1, 10_000,
+            f => f.Edges, (f, v) => f with { Edges = v }) { IsCount = true },
+        new("--workers", "Number of workers. Default: as many as needed.", 1, 100_000,
+            f => f.Workers, (f, v) => f with { Workers = v }) { IsCount = true },
+        new("--kernels", "Number of kernels per worker. Default: --cores plus one.", 1, 1024,
+            f => f.Kernels, (f, v) => f with { Kernels = v }) { IsCount = true },
+        new("--cells", "Number of queue cells (Queue:Rabbit:Cells). Default: as many as needed, and at least 4.", 1,
+            CellSelector.CellsMax, f => f.Cells, (f, v) => f with { Cells = v }) { IsCount = true },
         new("--gbit", "Network bandwidth per server in each direction, in Gbit/s.", 0.1, 1000,
             f => f.Gbit, (f, v) => f with { Gbit = v }),
         new("--busy-percent",
@@ -33,8 +47,13 @@ internal sealed record PlanOption(
         new("--worker-ms", "CPU time that a worker uses per conversion, excluding image processing, in ms.", 0.01, 1000,
             f => f.WorkerMs, (f, v) => f with { WorkerMs = v }),
         new("--kernel-ms", "CPU time that a kernel (decoder process) uses per conversion, in ms. See also "
-            + "--measure.", 0.01, 100_000,
+            + "--conversion and --measure.", 0.01, 100_000,
             f => f.KernelMs, (f, v) => f with { KernelMs = v }),
+        new("--conversion-ms",
+            "Time for which a conversion occupies a kernel, in ms. Default and minimum: --kernel-ms.", 0.01, 100_000,
+            f => f.ConversionMs, (f, v) => f with { ConversionMs = v }),
+        new("--client-ms", "Time that a client needs to send a request and receive the response, in ms.", 0, 100_000,
+            f => f.ClientMs, (f, v) => f with { ClientMs = v }),
         new("--queue-ms", "CPU time per queued conversion, summed over all RabbitMQ nodes, in ms.", 0.01, 1000,
             f => f.QueueMs, (f, v) => f with { QueueMs = v }),
         new("--ledger-rows", "Write limit of the usage ledger in rows per second (the DynamoDB quota).", 1, Largest,
@@ -42,6 +61,9 @@ internal sealed record PlanOption(
         new("--store-puts", "Write limit of the object store in objects per second. Default: 0 (no limit).", 0, Largest,
             f => f.StorePuts, (f, v) => f with { StorePuts = v }),
     ];
+
+    /// <summary>Whether the value must be an integer.</summary>
+    public bool IsCount { get; init; }
 
     /// <summary>
     /// The option. It is parsed as a string, so that an invalid number produces a one-line error instead of the full
@@ -60,9 +82,10 @@ internal sealed record PlanOption(
     {
         if (parsed.GetValue(Option) is not { } text) return figures;
         var isNumber = double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value);
-        return isNumber && value >= Min && value <= Max
+        var kind = IsCount ? "an integer" : "a number";
+        return isNumber && value >= Min && value <= Max && (!IsCount || double.IsInteger(value))
             ? Set(figures, value)
             : throw new InvalidDataException(string.Create(
-                CultureInfo.InvariantCulture, $"{Name}: '{text}' is invalid. Use a number from {Min} to {Max}."));
+                CultureInfo.InvariantCulture, $"{Name}: '{text}' is invalid. Use {kind} from {Min} to {Max}."));
     }
 }

@@ -10,7 +10,7 @@ internal static class PlanReport
 {
     private const int NameWidth = 14;
     private const int ServersWidth = 9;
-    private const int NeedsWidth = 32;
+    private const int NeedsWidth = 48;
     private const double Gigabyte = 1e9;
 
     private static readonly JsonSerializerOptions Indented = new(JsonSerializerDefaults.Web) { WriteIndented = true };
@@ -21,14 +21,18 @@ internal static class PlanReport
         var text = new StringBuilder();
         text.AppendLine(Invariant(
             $"{figures.Rps:N0} requests/s of {figures.ImageKb:0.#} KB, results of {figures.ResultKb:0.#} KB, ")
-            + Invariant($"{figures.JobsPercent:0.#} % durable jobs"));
+            + Invariant($"{figures.JobsPercent:0.#} % durable jobs, {figures.CacheHitPercent:0.#} % cache hits"));
         text.AppendLine();
+        if (plan.IsOneServerEnough) AppendSingleServer(text, plan.SingleServer);
         AppendRow(text, "", "servers", "total usage at peak", "limit (requests/s)");
         foreach (var part in plan.Parts) AppendRow(text, part);
         text.AppendLine();
         text.AppendLine(Invariant(
-            $"Each server has {figures.Cores:0.#} cores and {figures.Gbit:0.#} Gbit/s in each direction. With one ")
-            + Invariant($"server of each type down, the others are at most {figures.BusyPercent:0.#} % busy."));
+            $"Each server has {figures.Cores:0.#} cores and {figures.Gbit:0.#} Gbit/s in each direction. The target ")
+            + Invariant($"is at most {figures.BusyPercent:0.#} % load with one server of each type down."));
+        foreach (var part in plan.Parts.Where(part => part.Servers < part.ServersNeeded))
+            text.AppendLine(Invariant($"Too few {part.Name}: the target requires {part.ServersNeeded}."));
+        text.AppendLine(DescribeCells(plan));
         text.AppendLine(Invariant($"Storage per day: {plan.KeptBytes / Gigabyte:N0} GB for durable jobs, ")
             + Invariant($"{plan.RecordBytes / Gigabyte:N1} GB for usage records."));
         text.Append("First bottleneck: " + DescribeBottleneck(plan.Bottleneck));
@@ -40,6 +44,14 @@ internal static class PlanReport
     {
         ["figures"] = JsonSerializer.SerializeToNode(figures, Indented),
         ["parts"] = new JsonArray([.. plan.Parts.Select(ToJson)]),
+        ["cells"] = plan.Cells,
+        ["cellsNeeded"] = plan.CellsNeeded,
+        ["singleServer"] = new JsonObject
+        {
+            ["isEnough"] = plan.IsOneServerEnough,
+            ["by"] = plan.SingleServer.Limit,
+            ["fullAtRps"] = Round(plan.SingleServer.HoldsTo),
+        },
         ["storage"] = new JsonObject
         {
             ["jobBytesADay"] = plan.KeptBytes,
@@ -55,8 +67,25 @@ internal static class PlanReport
         ["name"] = part.Name,
         ["servers"] = part.Servers == 0 ? null : part.Servers,
         ["needs"] = new JsonObject(part.Needs.Select(need => KeyValuePair.Create(need.Unit, (JsonNode?)need.Amount))),
-        ["fullAtRps"] = double.IsFinite(part.HoldsTo) ? Math.Round(part.HoldsTo) : null,
+        ["fullAtRps"] = Round(part.HoldsTo),
+        ["fullAtRpsAllUp"] = Round(part.HoldsToAllUp),
+        ["serversNeeded"] = part.Servers == 0 ? null : part.ServersNeeded,
     };
+
+    private static double? Round(double rps) => double.IsFinite(rps) ? Math.Round(rps) : null;
+
+    private static void AppendSingleServer(StringBuilder text, PlanPart server)
+    {
+        text.AppendLine(Invariant(
+            $"One server is enough: 'millrace serve' handles up to {server.HoldsTo:N0} requests/s, limited by ")
+            + $"{server.Limit}.");
+        text.AppendLine("Use the following region only if the service must survive the loss of a server.");
+        text.AppendLine();
+    }
+
+    private static string DescribeCells(CapacityPlan plan) => plan.Cells < plan.CellsNeeded
+        ? Invariant($"Too few queue cells: the target requires {plan.CellsNeeded}.")
+        : Invariant($"Queue cells (Queue:Rabbit:Cells): {plan.Cells}.");
 
     private static void AppendRow(StringBuilder text, PlanPart part) => AppendRow(
         text, part.Name, part.Servers == 0 ? "" : Invariant($"{part.Servers}"),

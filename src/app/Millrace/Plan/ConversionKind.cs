@@ -1,0 +1,33 @@
+namespace Millrace.Plan;
+
+/// <summary>A typical conversion of a JPEG photo, with its cost on the project's benchmark machine.</summary>
+/// <param name="Format">The output format.</param>
+/// <param name="Width">The output width in pixels.</param>
+/// <param name="KernelMs">CPU time of a kernel.</param>
+/// <param name="ResultKb">Size of the result, in kB.</param>
+internal sealed record ConversionKind(string Format, int Width, double KernelMs, double ResultKb)
+{
+    /// <summary>All kinds. The first is the default.</summary>
+    public static IReadOnlyList<ConversionKind> All { get; } =
+    [
+        new("jpeg", 300, new PlanFigures().KernelMs, new PlanFigures().ResultKb),
+        new("jpeg", 1024, 30, 112),
+        new("webp", 300, 12, 12),
+        new("webp", 1024, 50, 75),
+        new("avif", 300, 22, 10),
+        new("avif", 1024, 83, 63),
+        new("png", 300, 15, 190),
+        new("png", 1024, 58, 1700),
+    ];
+
+    /// <summary>The names of all kinds, separated by commas.</summary>
+    public static string Names => string.Join(", ", All.Select(kind => kind.Name));
+
+    public string Name => FormattableString.Invariant($"{Format}-{Width}");
+
+    public string Transform => FormattableString.Invariant($"width={Width}&format={Format}");
+
+    /// <exception cref="InvalidDataException">No kind has this name.</exception>
+    public static ConversionKind Parse(string name) => All.FirstOrDefault(kind => kind.Name == name)
+        ?? throw new InvalidDataException($"--conversion: '{name}' is invalid. Use one of {Names}.");
+}

@@ -1,0 +1,61 @@
+using Millrace.Edge.Admission.State;
+using Millrace.Edge.Http.Serving;
+
+namespace Millrace.Plan;
+
+/// <summary>Divides the peak load by kind of request, and computes the resources that it uses.</summary>
+internal sealed class Workload(PlanFigures figures)
+{
+    /// <summary>Measured CPU time of an edge per cache hit, in ms.</summary>
+    private const double CacheHitMs = 0.084;
+
+    /// <summary>
+    /// Number of objects stored per job: the source image, the job record, the worker's claim, the result image and the
+    /// final status.
+    /// </summary>
+    private const int ObjectsPerJob = 5;
+
+    /// <summary>Durable jobs per second.</summary>
+    public double Jobs => figures.Rps * figures.JobsPercent / 100;
+
+    /// <summary>Conversions per second, including jobs. Each needs one queue message.</summary>
+    public double Conversions => figures.Rps - Hits;
+
+    /// <summary>Objects written per second.</summary>
+    public double Puts => Jobs * ObjectsPerJob;
+
+    /// <summary>The traffic that an edge sends. A cache hit transfers only the result.</summary>
+    public PlanNeed EdgeNetwork => Network((Conversions * figures.ImageKb) + (figures.Rps * figures.ResultKb));
+
+    /// <summary>The traffic of a worker in the busier direction.</summary>
+    public PlanNeed WorkerNetwork => Network(Conversions * Math.Max(figures.ImageKb, figures.ResultKb));
+
+    /// <summary>The busy kernels.</summary>
+    public PlanNeed Kernels => new(
+        "kernels", Conversions * KernelOccupiedMs / 1000, figures.Kernels > 0 ? figures.Kernels : figures.Cores + 1);
+
+    private double Hits => (figures.Rps - Jobs) * figures.CacheHitPercent / 100;
+
+    private double KernelOccupiedMs => Math.Max(figures.KernelMs, figures.ConversionMs);
+
+    /// <summary>Returns the cores needed for a CPU time per conversion.</summary>
+    public PlanNeed GetCores(double conversionMs) => new("cores", Conversions * conversionMs / 1000, figures.Cores);
+
+    /// <summary>Returns the cores needed for a CPU time per conversion and for all cache hits.</summary>
+    public PlanNeed GetCoresWithHits(double conversionMs) =>
+        new("cores", ((Conversions * conversionMs) + (Hits * CacheHitMs)) / 1000, figures.Cores);
+
+    /// <summary>Returns the requests that hold an admission slot, and an edge's default limit for them.</summary>
+    /// <param name="kernels">The kernels of all workers, or null for the limit that the edge's memory allows.</param>
+    public PlanNeed GetInFlight(double? kernels, int edges)
+    {
+        var limits = new AdmissionSizing((long)(figures.MemoryGb * 1e9), new ServingOptions().ConnectionsMax)
+            .GetLimits((int?)kernels, edges, TimeSpan.FromMilliseconds(KernelOccupiedMs));
+        // A job's request ends before its conversion starts.
+        var requests = ((Conversions * figures.ClientMs) + ((Conversions - Jobs) * KernelOccupiedMs)) / 1000;
+        return new("in flight", requests, Math.Min(limits.RequestsMax, limits.BytesMax / (figures.ImageKb * 1000)));
+    }
+
+    private PlanNeed Network(double kilobytesPerSecond) =>
+        new("Gbit/s", kilobytesPerSecond * 8 / 1_000_000, figures.Gbit);
+}
