@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Millrace.Cluster.Checks.Fleet;
 using Millrace.Cluster.Checks.Regions;
 using Millrace.Region.Load;
 using Millrace.Region.Running;
@@ -57,6 +58,8 @@ internal sealed record Check(
         new("billing", "Kill edges, workers and the ledger under load from 50 tenants, then bill the month.",
             options => options with { Management = 1, StorageNodes = StorageNodes, HasLedger = true },
             BillingCheck.RunAsync),
+        new("fleet", "Occupy 1,000 sleeping kernels through three edges, kill an edge, and measure CPU per request.",
+            FleetCheck.Demand, (context, cancellationToken) => FleetCheck.RunAsync(context.Region, cancellationToken)),
         new("regions", "Cut off and then destroy one of two regions, and bill both. Requires root.",
             RegionsCheck.RunAsync),
         new("alerts", "Trigger five Prometheus alerts, resolve them with the runbook and render the dashboards.",

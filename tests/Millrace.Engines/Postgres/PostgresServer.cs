@@ -85,6 +85,19 @@ public sealed class PostgresServer : IAsyncDisposable
             "pg_restore", "--clean", "--if-exists", "--single-transaction", "--dbname", database, path),
         cancellationToken);
 
+    /// <summary>Runs a <c>psql</c> script in one transaction in the database <c>postgres</c>.</summary>
+    /// <returns>The resulting rows, one per line, with <c>|</c> between the columns.</returns>
+    /// <exception cref="InvalidOperationException">The script failed. The message has the output.</exception>
+    public async Task<string> QueryAsync(string script, CancellationToken cancellationToken)
+    {
+        var path = Path.Combine(_plan.Folder, "script.sql");
+        await File.WriteAllTextAsync(path, script, cancellationToken);
+        var psql = Client(
+            "psql", "--no-psqlrc", "--quiet", "--no-align", "--tuples-only", "--single-transaction",
+            "--set", "ON_ERROR_STOP=1", "--dbname", "postgres", "--file", path);
+        return await RunAsync(psql, cancellationToken);
+    }
+
     /// <summary>Starts or restarts the server and waits until it is ready.</summary>
     /// <exception cref="InvalidOperationException">The server exited during every startup attempt.</exception>
     /// <exception cref="TimeoutException">Startup took over two minutes.</exception>
@@ -156,15 +169,16 @@ public sealed class PostgresServer : IAsyncDisposable
             _plan.AccessFile, "host all all samenet scram-sha-256\n", cancellationToken);
     }
 
-    private static async Task RunAsync(ProcessStartInfo start, CancellationToken cancellationToken)
+    private static async Task<string> RunAsync(ProcessStartInfo start, CancellationToken cancellationToken)
     {
         (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
         using var process = Process.Start(start)!;
         var output = process.StandardOutput.ReadToEndAsync(cancellationToken);
         var error = process.StandardError.ReadToEndAsync(cancellationToken);
         await process.WaitForExitAsync(cancellationToken);
-        if (process.ExitCode != 0)
-            throw new InvalidOperationException($"{start.FileName} failed: {await output}{await error}");
+        return process.ExitCode == 0
+            ? await output
+            : throw new InvalidOperationException($"{start.FileName} failed: {await output}{await error}");
     }
 
     private async Task<bool> TryStartAsync(CancellationToken cancellationToken)
