@@ -37,7 +37,11 @@ public sealed class BillingService(
         var lines = report.Seals.Select(seal =>
             $"{FormatHour(seal.Hour)}: {(seal.IsLate ? "late, " : "")}{FormatNumber(seal.Answers)} responses, seal "
                 + $"{seal.Number}");
-        return new([.. lines, $"{report.Seals.Count} sealed, {report.OpenHours.Count} open"], FormatFailures(report))
+        var omissions = report.Omissions.Select(
+            each => $"{FormatHour(each.Hour)}: omitted a segment of a lost region: {each.Fault}");
+        var summary = $"{report.Seals.Count} sealed, {report.OpenHours.Count} open"
+            + (report.Omissions.Count > 0 ? $", {report.Omissions.Count} segments of lost regions omitted" : "");
+        return new([.. lines, .. omissions, summary], FormatFailures(report))
         {
             Sealing = new(report.Seals.Count, report.Seals.Sum(seal => seal.Answers), GetNextDueTime(report)),
         };
@@ -188,7 +192,7 @@ public sealed class BillingService(
             ],
             [
                 .. run.SkippedDays.Select(left => $"{left.Day} was not archived: {left.Reason}"),
-                .. states.Where(region => region is { Source: null, Lost: null })
+                .. states.Where(region => region is { Source: null, Lost: null, Problem: not null })
                     .Select(region => $"The usage of region {region.Name} was not archived: {region.Problem}"),
             ]);
     }

@@ -1,3 +1,4 @@
+using Millrace.Core.Usage;
 using Millrace.Testing;
 using static Millrace.Billing.Tests.Regions.RegionsFixture;
 
@@ -120,12 +121,50 @@ public sealed class RegionLossTests : IDisposable
         Assert.Equal(1, (await _regions.SealAsync()).Sealing!.Hours);
     }
 
+    [Theory]
+    [InlineData("missing")]
+    [InlineData("corrupt")]
+    [InlineData("manifest")]
+    public async Task Seal_WithAFaultySegmentOfALostRegion_OmitsAndReportsIt(string fault)
+    {
+        var us = Deliver(_regions.Us, "us", 75);
+        var key = us.Records("acme", Start, TimeSpan.FromHours(1), 7).ShipAndCheckpoint(_regions.Us, End)[0];
+        var damaged = fault == "manifest" ? UsageKeys.Manifest(key) : key;
+        var bytes = _regions.Us.Bytes(damaged)!;
+        if (fault == "missing") await _regions.Us.DeleteAsync(damaged, Cancel);
+        else _regions.Us.Set(damaged, [1]);
+        Assert.NotEmpty((await _regions.SealAsync()).Failures);
+
+        Assert.Empty((await _regions.DeclareLostAsync("us")).Failures);
+
+        Assert.Contains((await _regions.SealAsync()).Lines, line => line.Contains($"{key}", StringComparison.Ordinal));
+        Assert.Equal(0, (await _regions.SealAsync()).Sealing!.Hours);
+        Assert.Equal("175.00", await _regions.GetInvoiceTotalAsync());
+        _regions.Us.Set(damaged, bytes);
+        Assert.Equal(7, (await _regions.SealAsync()).Sealing!.Answers);
+    }
+
+    [Fact]
+    public async Task Seal_WhenALostRegionsSealedSegmentIsMissing_OmitsOnlyItsLateUsage()
+    {
+        var us = new TestRecorder("edge-1", Start, "us").Records("acme", Start, TimeSpan.FromHours(1), 75);
+        var key = us.ShipAndCheckpoint(_regions.Us, End)[0];
+        await _regions.SealAsync();
+        await _regions.Us.DeleteAsync(key, Cancel);
+        us.Record("acme", Start).Ship(_regions.Us);
+        _eu.Records("acme", Start, TimeSpan.FromHours(1), 7).ShipAndCheckpoint(_regions.Eu, End);
+
+        await _regions.DeclareLostAsync("us");
+
+        Assert.Equal("182.00", await _regions.GetInvoiceTotalAsync());
+    }
+
     private static bool NamesTheCommand(string failure) =>
         failure.Contains("declare-lost --region us", StringComparison.Ordinal);
 
     private async Task InjectAsync(string fault)
     {
-        if (fault is "behind" or "stopped")
+        if (fault is not ("unreachable" or "empty"))
             new TestRecorder("edge-1", Start).WriteCheckpoint(_regions.Us, Start, ended: fault == "stopped");
         if (fault is "replaced" or "no record") await _regions.GetStatusAsync();
         if (fault == "unreachable") Disconnect(_regions.Us);

@@ -10,7 +10,7 @@ public sealed class StoreClaimsTests
         var cancel = TestContext.Current.CancellationToken;
         using var regions = new RegionsFixture();
         var first = await StoreClaims.ClaimOwnAsync(regions.Eu, regions.Records, cancel);
-        await StoreClaims.IdentifyAsync(regions.Records[1], first.Log, mayClaim: true, cancel);
+        await StoreClaims.IdentifyAsync(regions.Records[1], first.Log, claimAs: "us", cancel);
 
         var second = await StoreClaims.ClaimOwnAsync(regions.Eu, regions.Records, cancel);
 

@@ -71,8 +71,14 @@ internal sealed class InvoiceRun(
         var rows = new Dictionary<string, List<Row>>(StringComparer.Ordinal);
         var months = freeze.Seals.Where(seal => seal.Hour < _period.From).GroupBy(seal => Period.FromTime(seal.Hour))
             .OrderBy(month => month.Key.From);
+        var firstBilled = before is [var first, ..] ? first.ToPeriod() : _period;
         foreach (var month in months)
         {
+            if (month.Key.From < firstBilled.From)
+            {
+                unrated.AddRange(await ReadUnbillableAsync(month, cancellationToken));
+                continue;
+            }
             var then = before.FirstOrDefault(each => each.Period == month.Key.ToString())
                 ?? throw new InvalidDataException(
                     $"{month.Key} has finalized usage but has not been billed. Bill that month first.");
@@ -85,6 +91,16 @@ internal sealed class InvoiceRun(
         }
         return rows;
     }
+
+    // A month before the first billed month has no frozen prices, and it can no longer be billed.
+    private async Task<IEnumerable<UnratedUsage>> ReadUnbillableAsync(
+        IGrouping<Period, BilledSeal> month, CancellationToken cancellationToken) =>
+        (await _reading.ReadAsync(month, [], cancellationToken)).OrderBy(each => each.Key, StringComparer.Ordinal)
+            .Select(each => new UnratedUsage(
+                each.Key, month.Key.ToString(), each.Value.Values.Sum(units => units.Answers))
+            {
+                IsBeforeFirstMonth = true,
+            });
 
     private static void AddLate(
         Dictionary<string, List<Row>> rows, List<UnratedUsage> unrated, PeriodFreeze then, string tenant,

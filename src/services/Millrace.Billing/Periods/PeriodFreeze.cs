@@ -95,5 +95,9 @@ internal sealed record PeriodClose
 internal sealed record ClosedInvoice(
     string Number, string Tenant, string Currency, string Total, string JsonHash, string CsvHash, string HtmlHash);
 
-/// <summary>Usage by a tenant that had no plan at the time.</summary>
-internal sealed record UnratedUsage(string Tenant, string Period, long Answers);
+/// <summary>Usage that has no price, because the tenant had no plan or the month was never billed.</summary>
+internal sealed record UnratedUsage(string Tenant, string Period, long Answers)
+{
+    /// <summary>True if the usage precedes the first billed month. Otherwise null, which is not stored.</summary>
+    public bool? IsBeforeFirstMonth { get; init; }
+}

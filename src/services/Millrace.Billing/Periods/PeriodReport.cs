@@ -27,13 +27,16 @@ internal sealed record PeriodReport(IReadOnlyList<string> Lines, IReadOnlyList<s
             CultureInfo.InvariantCulture,
             $"declared lost: region {loss.Region}, from {loss.From:yyyy-MM-dd'T'HH}Z; ")
             + $"{loss.Reason} ({loss.Operator})"));
-        return new(lines, [.. close.Unrated.Select(use =>
-            $"{use.Tenant} had no plan for {Format(use.Answers)} answers of {use.Period}: nobody is billed for "
-                + $"them.")]);
+        return new(lines, [.. close.Unrated.Select(Describe)]);
     }
 
     /// <summary>Formats the complete report as the contents of a text file.</summary>
     public string Format() => string.Concat(Lines.Concat(Failures).Select(line => line + "\n"));
+
+    private static string Describe(UnratedUsage use) => use.IsBeforeFirstMonth is true
+        ? $"{use.Tenant} has {Format(use.Answers)} responses in {use.Period}, before the first billed month. They are "
+            + "not invoiced."
+        : $"{use.Tenant} had no plan for {Format(use.Answers)} answers of {use.Period}: nobody is billed for them.";
 
     private static string FormatTotal(IEnumerable<ClosedInvoice> invoices) => invoices
         .Sum(invoice => decimal.Parse(invoice.Total, CultureInfo.InvariantCulture))

@@ -15,9 +15,10 @@ internal static class PeriodRules
         if (now < period.Until) return [$"{period} has not ended yet."];
         if (log.First is not { } first)
             return ["No usage has been finalized. Check the object store settings and run 'millrace bill status'."];
-        if (period.Until <= first)
-            return [FormattableString.Invariant($"No usage was recorded before {first.UtcDateTime:yyyy-MM-dd'T'HH}Z.")];
-        if (ValidateOrder(period, first, billed) is { } order) return [order];
+        var start = log.Seals.Min(seal => seal.Hour);
+        if (period.Until <= start)
+            return [FormattableString.Invariant($"No usage was recorded before {start.UtcDateTime:yyyy-MM-dd'T'HH}Z.")];
+        if (ValidateOrder(period, start, billed) is { } order) return [order];
         var open = EnumerateHours(period, first).Where(hour => !log.IsSealed(hour)).ToList();
         if (open.Count == 0) return [];
         var named = open.Take(HoursNamedMax).Select(hour => hour.UtcDateTime.ToString(

@@ -22,7 +22,7 @@ internal sealed record RegionEvent
 /// <summary>The types of <see cref="RegionEvent"/>. The names are part of the stored format.</summary>
 internal enum RegionEventKind
 {
-    /// <summary>Billing read the region's store for the first time.</summary>
+    /// <summary>Billing found a checkpoint in the region's store for the first time.</summary>
     Joined,
 
     /// <summary>An operator declared the region lost.</summary>
@@ -30,6 +30,9 @@ internal enum RegionEventKind
 
     /// <summary>A lost region delivered usage again.</summary>
     Returned,
+
+    /// <summary>The usage that the region's store contained when the region joined has been sealed.</summary>
+    BacklogSealed,
 }
 
 /// <summary>An operator's declaration that a region's unsealed usage is lost.</summary>

@@ -20,6 +20,11 @@ internal static class RegionSources
         return ledgers.Count == 0 && source == UsageSource.Own && own is not null ? [own] : ledgers;
     }
 
+    /// <summary>Returns whether a store may still contain unsealed usage from before its region joined.</summary>
+    public static bool HasBacklog(this IEnumerable<RegionState> regions, UsageSource source) =>
+        source != UsageSource.Own && !regions.SelectMany(region => region.Events).Any(
+            entry => entry.Kind == RegionEventKind.BacklogSealed && entry.Source == source.Name);
+
     /// <summary>Returns whether loss declarations cover an hour for every region that still uses a store.</summary>
     public static bool IsLostIn(this IEnumerable<RegionState> regions, UsageSource source, DateTimeOffset hour)
     {

@@ -14,13 +14,16 @@ internal sealed record RegionState
     /// <summary>The region's history, oldest first.</summary>
     public required IReadOnlyList<RegionEvent> Events { get; init; }
 
-    /// <summary>The region's store, or null if the store cannot be read.</summary>
+    /// <summary>The region's store, or null if the store cannot be read or is empty and unclaimed.</summary>
     public UsageSource? Source { get; init; }
 
     /// <summary>
     /// Why the region's usage cannot be verified and how to fix that, or null if there is no problem.
     /// </summary>
     public string? Problem { get; init; }
+
+    /// <summary>Whether an edge or worker has ever written a checkpoint to the region's store.</summary>
+    public bool IsStoreUsed { get; init; }
 
     /// <summary>The time of the latest checkpoint in the region's store, or null if there is none.</summary>
     public DateTimeOffset? Reaches { get; init; }
@@ -30,11 +33,13 @@ internal sealed record RegionState
         Events.LastOrDefault(entry => entry.Source is not null)?.Source is { } name ? new UsageSource(name) : null;
 
     /// <summary>The event that declared the region lost, or null if the region is not lost or has returned.</summary>
-    public RegionEvent? Lost =>
-        Events.LastOrDefault(entry => entry.Kind != RegionEventKind.Joined) is { Loss: not null } last ? last : null;
+    public RegionEvent? Lost => LossesAndReturns.LastOrDefault() is { Loss: not null } last ? last : null;
 
     /// <summary>Whether the region is neither removed nor lost.</summary>
     public bool IsActive => Lost is null && Record?.RemovedAt is null;
+
+    private IEnumerable<RegionEvent> LossesAndReturns =>
+        Events.Where(entry => entry.Kind is RegionEventKind.Lost or RegionEventKind.Returned);
 
     /// <summary>Returns whether a loss declaration covers an hour.</summary>
     public bool IsLostIn(DateTimeOffset hour) =>
@@ -67,7 +72,7 @@ internal sealed record RegionState
     }
 
     /// <summary>Describes each loss and return in one line.</summary>
-    public IEnumerable<string> DescribeLosses() => Events.Where(entry => entry.Kind != RegionEventKind.Joined).Select(
+    public IEnumerable<string> DescribeLosses() => LossesAndReturns.Select(
         entry => entry.Loss is { } loss
             ? $"lost: region {Name}, from {Format(loss.From)}; {loss.Reason} ({loss.Operator}, {Format(entry.At)})"
             : $"returned: region {Name}, at {Format(entry.At)}");

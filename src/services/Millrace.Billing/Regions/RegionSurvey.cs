@@ -29,8 +29,9 @@ internal sealed class RegionSurvey(IObjectStore own, IBillingRegions? directory,
             Name = name,
             Record = records.FirstOrDefault(record => record.Name == name),
             Events = [.. history[name]],
-        });
-        var probed = await Task.WhenAll(known.Select(region => ProbeAsync(region, claim.Log, cancellationToken)));
+        }).ToList();
+        var probed = await Task.WhenAll(known.Select(
+            region => ProbeAsync(region, claim.Log, ChooseSourceName(region, known), cancellationToken)));
         Store.Routes = probed.Where(region => region.Source is not null).DistinctBy(region => region.Source)
             .ToDictionary(region => region.Source!.Value, region => region.Record!.Store);
         var regions = new List<RegionState>();
@@ -50,6 +51,10 @@ internal sealed class RegionSurvey(IObjectStore own, IBillingRegions? directory,
             ? await AppendAsync(region, RegionEventKind.Returned, null, cancellationToken)
             : region;
 
+    /// <summary>Records that the usage from before a region joined has been sealed.</summary>
+    public Task RecordBacklogSealedAsync(RegionState region, CancellationToken cancellationToken) =>
+        AppendAsync(region, RegionEventKind.BacklogSealed, null, cancellationToken);
+
     /// <summary>Returns a copy of a region's state that reports a failed request to its store.</summary>
     public static RegionState MarkUnreadable(RegionState region, ObjectStoreException failure) => region with
     {
@@ -57,8 +62,16 @@ internal sealed class RegionSurvey(IObjectStore own, IBillingRegions? directory,
         Problem = $"its usage store cannot be read ({failure.Message.TrimEnd('.')}). Restore access to the store.",
     };
 
+    // A wrong record may have caused another region's store to be claimed under this region's name.
+    private static string ChooseSourceName(RegionState region, List<RegionState> all)
+    {
+        var name = region.Name;
+        while (all.Exists(other => other.Name != region.Name && other.KnownSource?.Name == name)) name += "_";
+        return name;
+    }
+
     private static async Task<RegionState> ProbeAsync(
-        RegionState region, string log, CancellationToken cancellationToken)
+        RegionState region, string log, string sourceName, CancellationToken cancellationToken)
     {
         if (region.Record is not { } record)
         {
@@ -71,9 +84,14 @@ internal sealed class RegionSurvey(IObjectStore own, IBillingRegions? directory,
         try
         {
             var expected = region.Lost is null ? region.KnownSource : null;
-            var source = await StoreClaims.IdentifyAsync(record, log, mayClaim: expected is null, cancellationToken);
+
+            // An unused store is not claimed, because the record may name the wrong bucket.
+            var isUsed = expected is not null
+                || await record.Store.ListAsync(UsageKeys.Epochs, null, cancellationToken).AnyAsync(cancellationToken);
+            var source = await StoreClaims.IdentifyAsync(
+                record, log, expected is null && isUsed ? sourceName : null, cancellationToken);
             return expected is null || source == expected
-                ? region with { Source = source }
+                ? region with { Source = source, IsStoreUsed = isUsed }
                 : region with
                 {
                     Problem = $"its usage store was emptied or replaced ('{BillingKeys.Claim}' is missing or "
@@ -111,7 +129,7 @@ internal sealed class RegionSurvey(IObjectStore own, IBillingRegions? directory,
     }
 
     private async Task<RegionState> JoinAsync(RegionState region, CancellationToken cancellationToken) =>
-        region is { Source: not null, KnownSource: null }
+        region is { Source: not null, KnownSource: null, Problem: null, IsStoreUsed: true }
             ? await AppendAsync(region, RegionEventKind.Joined, null, cancellationToken)
             : region;
 

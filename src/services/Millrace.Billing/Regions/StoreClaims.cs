@@ -51,18 +51,18 @@ internal static class StoreClaims
     }
 
     /// <summary>Returns the source that a region's store is known as, or null if the store has no claim.</summary>
-    /// <param name="mayClaim">Whether to claim the store if it has no claim.</param>
+    /// <param name="claimAs">The source name with which to claim an unclaimed store, or null to leave it.</param>
     /// <exception cref="InvalidDataException">Another seal log bills the store.</exception>
     /// <exception cref="ObjectStoreException">A request to the region's store failed.</exception>
     public static async Task<UsageSource?> IdentifyAsync(
-        BillingRegion region, string log, bool mayClaim, CancellationToken cancellationToken)
+        BillingRegion region, string log, string? claimAs, CancellationToken cancellationToken)
     {
         var claim = await ReadAsync(region.Store, cancellationToken);
         if (claim is null)
         {
             if (await HasSealsAsync(region.Store, cancellationToken)) throw CreateConflictException(region);
-            if (!mayClaim) return null;
-            var bytes = RegionSerializer.Write(new StoreClaim(log, region.Name));
+            if (claimAs is null) return null;
+            var bytes = RegionSerializer.Write(new StoreClaim(log, claimAs));
             await region.Store.PutAsync(BillingKeys.Claim, bytes, PutMode.Create, cancellationToken);
             claim = await ReadAsync(region.Store, cancellationToken) ?? throw CreateUnreadableException();
         }
@@ -73,7 +73,7 @@ internal static class StoreClaims
     {
         try
         {
-            await IdentifyAsync(region, log: "", mayClaim: false, cancellationToken);
+            await IdentifyAsync(region, log: "", claimAs: null, cancellationToken);
         }
         catch (ObjectStoreException)
         {

@@ -80,7 +80,7 @@ internal sealed class InventoryReader(
         var from = GetScanStart();
         var (regions, epochs, segments) = await _scanner.ScanAsync(from, cancellationToken);
         var lost = await _epochReader.ReadLossesAsync(cancellationToken);
-        var sealedKeys = await GetSealedKeysAsync(from, cancellationToken);
+        var sealedKeys = await GetSealedKeysAsync(from, segments, cancellationToken);
         var parts = segments.ToLookup(segment => sealedKeys.Contains(segment.Key.ToString()));
         var open = RejectCopies(await _listing.ReadAsync([.. parts[false]], cancellationToken), segments);
         return new Inventory
@@ -126,9 +126,12 @@ internal sealed class InventoryReader(
         return late < next ? late : next;
     }
 
-    private async Task<HashSet<string>> GetSealedKeysAsync(DateTimeOffset from, CancellationToken cancellationToken)
+    private async Task<HashSet<string>> GetSealedKeysAsync(
+        DateTimeOffset from, List<RawSegment> segments, CancellationToken cancellationToken)
     {
-        var seals = log.Seals.Where(seal => seal.Hour >= from.AddDays(-1)).ToList();
+        // The backlog of a new region can be older than the start of the scan.
+        var listed = segments.Select(segment => segment.Hour).ToHashSet();
+        var seals = log.Seals.Where(seal => seal.Hour >= from.AddDays(-1) || listed.Contains(seal.Hour)).ToList();
         var wanted = seals.Select(seal => seal.Inputs).ToHashSet();
         foreach (var hash in _inputs.Keys.Where(hash => !wanted.Contains(hash)).ToList()) _inputs.Remove(hash);
         var keys = new HashSet<string>(StringComparer.Ordinal);

@@ -22,7 +22,7 @@ internal sealed record Seal
     /// <summary>Start of the hour, in UTC.</summary>
     public required DateTimeOffset Hour { get; init; }
 
-    /// <summary>Whether this entry adds late usage to an hour that was already sealed.</summary>
+    /// <summary>Whether this entry adds late usage to a sealed hour or to an hour before the log starts.</summary>
     public required bool IsLate { get; init; }
 
     /// <summary>SHA-256 hash of the seal's inputs. The hash is also part of their object key.</summary>

@@ -24,8 +24,11 @@ internal sealed class SealLog
     /// <summary>The total number of sealed records for each process run (epoch), as of the latest entry.</summary>
     public IReadOnlyList<EpochCount> Counts => _seals.Count == 0 ? [] : _seals[^1].Epochs;
 
-    /// <summary>The earliest sealed hour, or null if the log is empty.</summary>
-    public DateTimeOffset? First => _ofHour.Count == 0 ? null : _ofHour.Keys.Min();
+    /// <summary>
+    /// The hour at which the log starts, or null if the log is empty. Earlier hours count as complete, and late usage
+    /// for them does not move the start.
+    /// </summary>
+    public DateTimeOffset? First { get; private set; }
 
     /// <summary>Returns an hour's seals in log order, or an empty list if the hour is not sealed.</summary>
     public IReadOnlyList<Seal> GetSeals(DateTimeOffset hour) => _ofHour.TryGetValue(hour, out var seals) ? seals : [];
@@ -84,6 +87,7 @@ internal sealed class SealLog
         _seals.Add(seal);
         if (!_ofHour.TryGetValue(seal.Hour, out var seals)) _ofHour[seal.Hour] = seals = [];
         seals.Add(seal);
+        if (!seal.IsLate && (First is null || seal.Hour < First)) First = seal.Hour;
         _head = hash;
     }
 }

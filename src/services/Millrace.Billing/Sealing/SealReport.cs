@@ -5,6 +5,7 @@ internal sealed class SealReport
 {
     private readonly List<Seal> _sealed = [];
     private readonly SortedDictionary<DateTimeOffset, IReadOnlyList<Blocker>> _open = [];
+    private readonly List<(DateTimeOffset Hour, string Fault)> _omissions = [];
 
     /// <summary>The seals that this run appended.</summary>
     public IReadOnlyList<Seal> Seals => _sealed;
@@ -13,6 +14,11 @@ internal sealed class SealReport
     /// The hours that could not be sealed or whose late segments could not be added, with the reasons.
     /// </summary>
     public IReadOnlyDictionary<DateTimeOffset, IReadOnlyList<Blocker>> OpenHours => _open;
+
+    /// <summary>The segments of lost regions that were omitted because they are unusable.</summary>
+    public IReadOnlyList<(DateTimeOffset Hour, string Fault)> Omissions => _omissions;
+
+    public void AddOmission(DateTimeOffset hour, string fault) => _omissions.Add((hour, fault));
 
     public void AddSeal(Seal seal) => _sealed.Add(seal);
 

@@ -74,6 +74,7 @@ internal sealed class Sealer : IDisposable
             if (Log.First is null && inventory.Regions.Count > 0 && report.OpenHours.Count > 0) break;
             await TrySealHourAsync(hour, inventory, report, progress, cancellationToken);
         }
+        if (Log.First is not null) await RecordSealedBacklogsAsync(inventory, report, cancellationToken);
         return report;
     }
 
@@ -131,8 +132,10 @@ internal sealed class Sealer : IDisposable
         DateTimeOffset hour, Inventory inventory, SealReport report, IProgress<SealProgress>? progress,
         CancellationToken cancellationToken)
     {
-        var blockers = Log.IsSealed(hour) ? [] : await GetBlockersAsync(hour, inventory, cancellationToken);
-        blockers = [.. blockers, .. GetSegmentBlockers(inventory.Open[hour])];
+        var isLate = IsLate(hour, inventory);
+        var blockers = isLate ? [] : await GetBlockersAsync(hour, inventory, cancellationToken);
+        var awaited = inventory.Open[hour].Where(found => !inventory.Regions.IsLostIn(found.Segment.Source, hour));
+        blockers = [.. blockers, .. GetSegmentBlockers(awaited)];
         if (blockers.Count > 0)
         {
             report.AddBlockedHour(hour, blockers);
@@ -142,7 +145,9 @@ internal sealed class Sealer : IDisposable
         var earlier = new List<SealInputs>();
         foreach (var seal in seals) earlier.Add(await Inventory.GetInputsAsync(seal, cancellationToken));
         var told = new Progress(progress, hour);
-        var work = new HourWork(hour, seals, earlier, [.. inventory.Open[hour]]);
+        var work = await new LostSegmentFilter(_storage, inventory, report).ApplyAsync(
+            new HourWork(hour, seals, earlier, [.. inventory.Open[hour]]), cancellationToken);
+        if (isLate && work.Found.Count == 0) return;
         var staged = await _storage.DownloadAsync(work.GetRequiredObjects(), told, cancellationToken);
         var faults = staged.Where(each => each.Fault is not null).Select(
             each => CreateSegmentBlocker(each.Key, each.Fault!)).ToList();
@@ -153,6 +158,26 @@ internal sealed class Sealer : IDisposable
         }
         await SealAsync(work, staged, inventory, report, cancellationToken);
         _storage.Remove(staged.Select(each => each.Hash));
+    }
+
+    // A new region's usage must not move the start of the log back. The hours in between would need the record counts
+    // of ended epochs, which the log no longer carries.
+    private bool IsLate(DateTimeOffset hour, Inventory inventory) => Log.IsSealed(hour)
+        || (hour < Log.First && inventory.Open[hour].Any(found => found.Segment.Source != UsageSource.Own));
+
+    private async Task RecordSealedBacklogsAsync(
+        Inventory inventory, SealReport report, CancellationToken cancellationToken)
+    {
+        var blocked = report.OpenHours.Keys.SelectMany(hour => inventory.Open[hour])
+            .Select(found => found.Segment.Source).ToHashSet();
+        foreach (var region in inventory.Regions)
+        {
+            if (region is { Source: { } source, Problem: null } && source == region.KnownSource
+                && inventory.Regions.HasBacklog(source) && !blocked.Contains(source))
+            {
+                await Regions!.RecordBacklogSealedAsync(region, cancellationToken);
+            }
+        }
     }
 
     private async Task<IReadOnlyList<Blocker>> GetBlockersAsync(
@@ -198,7 +223,7 @@ internal sealed class Sealer : IDisposable
                 Number = number,
                 Previous = previous,
                 Hour = work.Hour,
-                IsLate = work.Seals.Count > 0,
+                IsLate = IsLate(work.Hour, inventory),
                 Inputs = hash,
                 Sums = sums,
                 Answers = summed.Answers,

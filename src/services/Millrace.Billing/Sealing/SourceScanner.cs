@@ -16,7 +16,7 @@ internal sealed class SourceScanner(
     private readonly EpochStatusReader _epochs = new(store, options);
 
     /// <summary>Scans all stores.</summary>
-    /// <param name="from">The first day whose segments are listed.</param>
+    /// <param name="from">The first day whose segments are listed, except in stores that have a backlog.</param>
     public async Task<SourceScan> ScanAsync(DateTimeOffset from, CancellationToken cancellationToken)
     {
         var scan = new SourceScan(survey is null ? [] : await survey.ReadAsync(cancellationToken), [], []);
@@ -64,7 +64,8 @@ internal sealed class SourceScanner(
             var problem = $"its usage ledger cannot be read ({exception.Message.TrimEnd('.')}). Restore the ledger.";
             Update(scan, source, region => region.IsActive ? region with { Problem = problem } : region);
         }
-        scan.Segments.AddRange(await _listing.ListAsync(source, from, cancellationToken));
+        var start = scan.Regions.HasBacklog(source) ? DateTimeOffset.UnixEpoch : from;
+        scan.Segments.AddRange(await _listing.ListAsync(source, start, cancellationToken));
         scan.Epochs.AddRange(epochs.Values);
         Update(scan, source, region => region with { Reaches = reaches });
     }
