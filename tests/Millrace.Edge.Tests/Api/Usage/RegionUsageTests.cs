@@ -116,6 +116,24 @@ public sealed class RegionUsageTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Length", "slow")]
+    public async Task Get_AfterARegionTimedOut_WaitsForItInOneQueryAtATime()
+    {
+        const int queries = 8;
+        await StartAsync(timeout: "00:00:02");
+        Us.Hangs = true;
+        await ReadAsync(_edges[0], Day);
+        var before = Us.Reads;
+
+        var all = await Task.WhenAll(Enumerable.Range(0, queries).Select(_ => ReadAsync(_edges[0], Day)));
+
+        Assert.All(all, usage => Assert.True(usage.GetProperty("partial").GetBoolean()));
+        Assert.InRange(Us.Reads - before, 0, queries / 2);
+        Us.Hangs = false;
+        Assert.False((await ReadAsync(_edges[0], Day)).GetProperty("partial").GetBoolean());
+    }
+
+    [Fact]
     public async Task Get_ForARestrictedTenant_DoesNotQueryOtherRegions()
     {
         await StartAsync(allowed: ["eu"]);

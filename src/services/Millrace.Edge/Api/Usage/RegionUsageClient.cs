@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -21,6 +22,9 @@ internal sealed partial class RegionUsageClient(
     // The longest range has one period more than the largest page.
     private const int PagesMax = 2;
 
+    // The regions whose last read timed out. The value is true while a read tests whether the region has recovered.
+    private readonly ConcurrentDictionary<string, bool> _unresponsive = new(StringComparer.Ordinal);
+
     private readonly HttpClient _http = new(new SocketsHttpHandler
     {
         AllowAutoRedirect = false,
@@ -39,22 +43,37 @@ internal sealed partial class RegionUsageClient(
     public async Task<RegionUsage> ReadAsync(
         RegionInfo region, UsageQuery query, int periods, string authorization, CancellationToken cancellationToken)
     {
+        // Only one query at a time waits for an unresponsive region, so that the region cannot occupy all query slots.
+        var isProbe = _unresponsive.TryUpdate(region.Name, newValue: true, comparisonValue: false);
+        if (!isProbe && _unresponsive.ContainsKey(region.Name)) return CreateUnavailable(region);
         using var timeout = new CancellationTokenSource(options.Value.RegionTimeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             var page = query with { Limit = Math.Min(periods, UsageQuery.LimitMax) };
-            return await ReadPagesAsync(region, page, periods, authorization, linked.Token);
+            var usage = await ReadPagesAsync(region, page, periods, authorization, linked.Token);
+            _unresponsive.TryRemove(region.Name, out _);
+            return usage;
         }
         catch (Exception e) when (e is HttpRequestException or JsonException or InvalidDataException
             || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
             LogUnavailable(region.Name, e is OperationCanceledException ? "The request timed out." : e.Message);
-            return new(region.Name, RegionUsageStatus.Unavailable, null, []);
+            // An error response may concern only this tenant, such as its rate limit, and occupies no slot for long.
+            if (e is OperationCanceledException) _unresponsive.TryAdd(region.Name, false);
+            else _unresponsive.TryRemove(region.Name, out _);
+            return CreateUnavailable(region);
+        }
+        finally
+        {
+            if (isProbe) _unresponsive.TryUpdate(region.Name, newValue: false, comparisonValue: true);
         }
     }
 
     public void Dispose() => _http.Dispose();
+
+    private static RegionUsage CreateUnavailable(RegionInfo region) =>
+        new(region.Name, RegionUsageStatus.Unavailable, null, []);
 
     // Rounding can make a range longer than the maximum. The other region therefore receives the shortest range that
     // it rounds to the same periods.
