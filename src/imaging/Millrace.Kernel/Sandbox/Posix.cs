@@ -8,6 +8,7 @@ internal static partial class Posix
     public const int ResourceCpu = 0;
     public const int ResourceData = 2;
     public const int ResourceCore = 4;
+    public const int ResourceOpenFiles = 7;
     public const int PrSetDumpable = 4;
     public const int PrSetNoNewPrivs = 38;
     public const short PollIn = 1;
@@ -15,6 +16,9 @@ internal static partial class Posix
 
     [LibraryImport("libc", SetLastError = true)]
     public static partial int setrlimit(int resource, in ResourceLimit limit);
+
+    [LibraryImport("libc")]
+    public static partial int getrlimit(int resource, out ResourceLimit limit);
 
     [LibraryImport("libc", SetLastError = true)]
     public static partial int prctl(int option, nuint argument2, nuint argument3, nuint argument4, nuint argument5);

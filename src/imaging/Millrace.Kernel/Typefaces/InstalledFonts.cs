@@ -3,6 +3,7 @@ using System.IO.Hashing;
 using System.Text;
 using System.Text.RegularExpressions;
 using Microsoft.Win32.SafeHandles;
+using Millrace.Kernel.Sandbox;
 
 namespace Millrace.Kernel.Typefaces;
 
@@ -36,7 +37,7 @@ internal static partial class InstalledFonts
         Directories = [.. standard.Concat(ReadConfiguredDirectories()).Distinct().Where(Directory.Exists)];
         var paths = Directories.SelectMany(directory => Directory.EnumerateFiles(directory, "*", Recursive))
             .Where(path => Extensions.Contains(Path.GetExtension(path), StringComparer.OrdinalIgnoreCase))
-            .Distinct().Order(StringComparer.Ordinal).Take(CountMax);
+            .Distinct().Order(StringComparer.Ordinal).Take(GetCountLimit());
         var hash = new XxHash32();
         foreach (var path in paths)
         {
@@ -49,6 +50,11 @@ internal static partial class InstalledFonts
 
     /// <summary>Returns the open font file with the given path, or null if the path is not that of a font.</summary>
     public static SafeFileHandle? Find(string path) => Files.GetValueOrDefault(path);
+
+    // Half of the descriptors remain for the runtime and the renderers.
+    private static int GetCountLimit() => Posix.getrlimit(Posix.ResourceOpenFiles, out var limit) == 0
+        ? (int)Math.Min(CountMax, limit.Soft / 2)
+        : CountMax;
 
     private static IEnumerable<string> ReadConfiguredDirectories()
     {
