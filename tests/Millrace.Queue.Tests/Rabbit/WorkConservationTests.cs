@@ -104,8 +104,8 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
         Assert.All(idle, lease => Assert.Equal(1, lease.Deliveries));
         Assert.Equal(12, _counts[Subscriptions]);
         await Deadline.Until(() => _counts.GetValueOrDefault(Returned) > 0, "the returns are counted");
-        // Each returned ticket narrows the busy worker's window, so tickets do not circulate.
-        Assert.InRange(_counts[Returned], 1, 8);
+        // Each returned ticket, except a job, narrows the busy worker's window.
+        if (!lane.IsDurable()) Assert.InRange(_counts[Returned], 1, 8);
     }
 
     [Fact]
@@ -147,11 +147,62 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
         await Deadline.UntilAsync(async () => await CountMessagesAsync(cell: 0) == "28", "the rest is acknowledged");
     }
 
+    [Fact]
+    [Trait("Length", "slow")]
+    public async Task Job_ThatCirculatesBetweenFullWorkers_LeavesNoCopies()
+    {
+        var (_, first) = await StartWorkerAsync(credit: 1, peak: 20);
+        var (_, second) = await StartWorkerAsync(credit: 1, peak: 20);
+        await EnqueueAsync(first: 0, count: 2, cell: 0);
+        await Deadline.Until(() => first.Count + second.Count == 2, "both workers are full");
+        var before = _counts.GetValueOrDefault(Returned);
+
+        await EnqueueAsync(first: 2, count: 1, cell: 1, Lane.Bulk);
+
+        await Deadline.Until(() => _counts.GetValueOrDefault(Returned) >= before + 3, "the job has moved three times");
+        // The original and the copy both exist during a move.
+        Assert.Contains(await CountMessagesAsync(cell: 1, Lane.Bulk), (string[])["1", "2"]);
+    }
+
+    [Fact]
+    public async Task Ticket_ThatIsBufferedLongerThanSilenceMax_StaysAFirstDelivery()
+    {
+        _store.Options = _store.Options with { SilenceMax = TimeSpan.FromMilliseconds(500) };
+        var (_, held) = await StartWorkerAsync(credit: 1, peak: 20);
+        await EnqueueAsync(first: 0, count: 2, cell: 0);
+        await Deadline.Until(() => held.Count == 1, "the worker is full");
+        var before = _counts[Subscriptions];
+
+        await Deadline.Until(() => _counts[Subscriptions] >= before + 15, "the idle queues have resubscribed");
+
+        Assert.Equal(1, await GetNextDeliveriesAsync(held));
+    }
+
+    [Fact]
+    public async Task Ticket_ThatIsBufferedLongerThanBufferMax_IsRequeued()
+    {
+        _store.Options = _store.Options with { BufferMax = TimeSpan.FromMilliseconds(300) };
+        var (_, held) = await StartWorkerAsync(credit: 1, peak: 20);
+
+        await EnqueueAsync(first: 0, count: 2, cell: 0);
+
+        await Deadline.Until(() => _counts.GetValueOrDefault(Returned) > 0, "the buffered ticket is requeued");
+        Assert.True(await GetNextDeliveriesAsync(held) > 1);
+    }
+
+    private static async Task<int> GetNextDeliveriesAsync(ConcurrentQueue<ILease> held)
+    {
+        Assert.True(held.TryDequeue(out var lease) && await lease.CompleteAsync());
+        await Deadline.Until(() => held.Count == 1, "the next ticket is leased");
+        return held.First().Deliveries;
+    }
+
     private long GetDepth(int cell) => _edge.Health[cell].Lanes[(int)Lane.Interactive].Depth;
 
     // Counts both ready and unacknowledged messages, which AMQP does not report.
-    private async Task<string> CountMessagesAsync(int cell) => (await _store.Cluster.Nodes[0].EvaluateAsync(
-        $"element(2, element(2, ra:leader_query({{'%2F_{_store.Options.QueuePrefix}.{cell}.interactive', node()}}, "
+    private async Task<string> CountMessagesAsync(int cell, Lane lane = Lane.Interactive) =>
+        (await _store.Cluster.Nodes[0].EvaluateAsync(
+        $"element(2, element(2, ra:leader_query({{'%2F_{_store.Options.QueuePrefix}.{cell}.{lane.Name()}', node()}}, "
         + "fun rabbit_fifo:query_messages_total/1)))")).Trim();
 
     private async Task<(Consumer Worker, ConcurrentQueue<ILease> Held)> StartWorkerAsync(int credit, int peak = 1)

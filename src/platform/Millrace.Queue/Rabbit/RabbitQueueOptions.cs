@@ -142,6 +142,13 @@ public sealed record RabbitQueueOptions : IValidatableObject
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>
+    /// Maximum time that a busy worker keeps a prefetched ticket before it requeues the ticket. Keep this well below
+    /// the broker's <c>consumer_timeout</c>. Range: 100 ms to 1 h. Default: 10 min.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:00.100", "01:00:00")]
+    public TimeSpan BufferMax { get; init; } = TimeSpan.FromMinutes(10);
+
+    /// <summary>
     /// Retention time of the poison ledger stream. Range: 1 hour to 30 days. Default: 25 hours, which is longer than
     /// the 24 hours for which a crash counts against an image.
     /// </summary>

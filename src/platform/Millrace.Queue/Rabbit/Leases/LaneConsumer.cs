@@ -64,8 +64,10 @@ internal sealed partial class LaneConsumer(
         await open.CloseAsync(subscription);
     }
 
+    // A subscription with buffered tickets is waiting for the worker. Leaving it would use up one of their deliveries.
     private bool IsIdleOrStalled(LaneSubscription subscription) =>
-        subscription.IdleTime > options.SilenceMax || IsStalled(subscription);
+        (subscription.IdleTime > options.SilenceMax && !dispatcher.HasBuffered(subscription))
+        || IsStalled(subscription);
 
     // A healthy broker always delivers ready messages to a consumer that has prefetch capacity.
     private bool IsStalled(LaneSubscription subscription) =>

@@ -145,6 +145,16 @@ internal sealed class LeaseDispatcher(int cells, bool keepsPlace, LeaseCredit cr
         return removed;
     }
 
+    /// <summary>Returns whether any delivery of the subscription is waiting to be leased.</summary>
+    public bool HasBuffered(LaneSubscription subscription)
+    {
+        lock (_lock)
+        {
+            return _buffers.SelectMany(buffers => buffers)
+                .Any(buffer => buffer.Waiting.Any(lease => lease.Subscription == subscription));
+        }
+    }
+
     /// <summary>
     /// Returns whether the oldest buffered ticket of a queue has exceeded the timeout and still cannot be leased.
     /// </summary>

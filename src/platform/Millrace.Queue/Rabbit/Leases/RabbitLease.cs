@@ -25,6 +25,9 @@ internal sealed class RabbitLease(
     /// <summary>The <see cref="TimeProvider"/> timestamp of the delivery.</summary>
     internal long ArrivedAt { get; } = time.GetTimestamp();
 
+    /// <summary>Whether a copy of the ticket was published but not confirmed, so that it may be stored.</summary>
+    internal bool HasUnconfirmedCopy { get; set; }
+
     public async ValueTask<bool> CompleteAsync()
     {
         if (!TrySettle()) return false;
@@ -48,8 +51,12 @@ internal sealed class RabbitLease(
     /// <summary>Requeues a prefetched delivery that was never leased to the worker.</summary>
     internal ValueTask<bool> RequeueUnleasedAsync() => Subscription.RequeueAsync(_deliveryTag);
 
-    /// <summary>Acknowledges a prefetched delivery whose ticket has been published again.</summary>
-    internal ValueTask<bool> AckUnleasedAsync() => Subscription.AckLaterAsync(_deliveryTag);
+    /// <summary>
+    /// Acknowledges a prefetched delivery whose ticket has been published again. The acknowledgement of a job is never
+    /// deferred, because a crash would then duplicate a job that has no outcome yet.
+    /// </summary>
+    internal ValueTask<bool> AckUnleasedAsync() =>
+        Ticket.Lane.IsDurable() ? Subscription.AckAsync(_deliveryTag) : Subscription.AckLaterAsync(_deliveryTag);
 
     private bool TrySettle() => Interlocked.Exchange(ref _isSettled, 1) == 0;
 

@@ -16,6 +16,9 @@ internal sealed class TicketReturner(
     /// <summary>How long a ticket waits in the buffer before it is returned.</summary>
     public static readonly TimeSpan BufferTimeout = TimeSpan.FromMilliseconds(200);
 
+    // Returning a job does not narrow the worker's window, so a job can circulate while all workers are full.
+    private static readonly TimeSpan JobBufferTimeout = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Returns the overdue tickets of one cell until cancelled.</summary>
@@ -40,12 +43,18 @@ internal sealed class TicketReturner(
     private async Task ReturnOverdueAsync(
         CellMonitor cell, Lane lane, LeaseDispatcher dispatcher, CancellationToken cancellationToken)
     {
-        var queue = cell.GetLaneMonitor(lane);
-        if (!dispatcher.IsOverdue(cell.Number, lane, BufferTimeout) || !MayHaveIdleConsumer(queue)) return;
+        // A requeue keeps the ticket's position, and restarts the broker's timeout for the acknowledgement.
+        foreach (var lease in dispatcher.RemoveOverdue(cell.Number, lane, options.BufferMax))
+        {
+            await lease.RequeueUnleasedAsync();
+            broker.Metrics.RecordReturn();
+        }
+        var (queue, timeout) = (cell.GetLaneMonitor(lane), lane.IsDurable() ? JobBufferTimeout : BufferTimeout);
+        if (!dispatcher.IsOverdue(cell.Number, lane, timeout) || !MayHaveIdleConsumer(queue)) return;
         // The periodic poll may predate the burst that filled the buffer.
         if (!await cell.TryPollAsync([lane], cancellationToken) || !MayHaveIdleConsumer(queue)) return;
 
-        var overdue = dispatcher.RemoveOverdue(cell.Number, lane, BufferTimeout);
+        var overdue = dispatcher.RemoveOverdue(cell.Number, lane, timeout);
         var isReturned = await Task.WhenAll(overdue.Select(lease => TryReturnAsync(lease, queue)));
         dispatcher.Restore([.. overdue.Where((_, index) => !isReturned[index])]);
     }
@@ -54,6 +63,7 @@ internal sealed class TicketReturner(
 
     private async Task<bool> TryReturnAsync(RabbitLease lease, LaneMonitor queue)
     {
+        if (lease.HasUnconfirmedCopy) return false;
         var (cell, lane) = (lease.Ticket.Cell, lease.Ticket.Lane);
         var copy = new Publication(
             broker.Topology.GetQueueName(cell, lane), RabbitTopology.GetPreferredNode(cell, lane),
@@ -69,6 +79,7 @@ internal sealed class TicketReturner(
         catch (OperationCanceledException)
         {
             // The worker keeps the ticket. If the copy is stored too, it is handled like any other duplicate.
+            lease.HasUnconfirmedCopy = true;
             return false;
         }
         broker.Metrics.RecordReturn();
