@@ -1,15 +1,18 @@
+using System.Net.Sockets;
 using Millrace.Ledger.Dynamo;
 
 namespace Millrace.Ledger.Tests.Dynamo;
 
 public sealed class DynamoFailureTests
 {
-    [Fact]
-    public void ConnectTimeout_IsATransientRequestFailure()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void ConnectTimeoutOrReset_IsATransientRequestFailure(bool isReset)
     {
-        var timeout = new TimeoutException();
+        Exception failure = isReset ? new SocketException((int)SocketError.NotConnected) : new TimeoutException();
 
-        Assert.True(DynamoFailure.IsRequestFailure(timeout));
-        Assert.True(DynamoFailure.IsTransient(timeout));
+        Assert.True(DynamoFailure.IsRequestFailure(failure));
+        Assert.True(DynamoFailure.IsTransient(failure));
     }
 }

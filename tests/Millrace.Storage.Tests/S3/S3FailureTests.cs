@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Millrace.Core.Objects;
 using Millrace.Storage.S3;
 
@@ -5,12 +6,14 @@ namespace Millrace.Storage.Tests.S3;
 
 public sealed class S3FailureTests
 {
-    [Fact]
-    public void ConnectTimeout_IsAnUnavailableStore()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void ConnectTimeoutOrReset_IsAnUnavailableStore(bool isReset)
     {
-        var timeout = new TimeoutException();
+        Exception failure = isReset ? new SocketException((int)SocketError.NotConnected) : new TimeoutException();
 
-        Assert.True(S3Failure.IsRequestFailure(timeout));
-        Assert.Equal(ObjectStoreFault.Unavailable, S3Failure.From(timeout, "get a").Fault);
+        Assert.True(S3Failure.IsRequestFailure(failure));
+        Assert.Equal(ObjectStoreFault.Unavailable, S3Failure.From(failure, "get a").Fault);
     }
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
@@ -182,7 +183,8 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IDisposable
         {
             return await call();
         }
-        catch (Exception exception) when (exception is HttpRequestException or IOException or InvalidDataException)
+        catch (Exception exception) when (exception is HttpRequestException or IOException or InvalidDataException
+            or SocketException)
         {
             throw FailOver(
                 $"The request to the management service at {address} failed: {exception.Message}", exception);

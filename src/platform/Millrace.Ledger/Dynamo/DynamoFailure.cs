@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Amazon.Runtime;
 using Millrace.Core.Retries;
 using Millrace.Core.Usage;
@@ -17,7 +18,7 @@ internal static class DynamoFailure
     /// <summary>Returns whether an exception represents a failed request rather than a programming error.</summary>
     public static bool IsRequestFailure(Exception exception) =>
         exception is AmazonServiceException or AmazonClientException or HttpRequestException or IOException
-            or TimeoutException;
+            or TimeoutException or SocketException;
 
     /// <summary>
     /// Returns whether a retry may succeed because the store is unreachable, slow or throttling requests.
@@ -25,6 +26,9 @@ internal static class DynamoFailure
     public static bool IsTransient(Exception? exception) => exception switch
     {
         OperationCanceledException or HttpRequestException or IOException or TimeoutException => true,
+
+        // HttpClient does not wrap this exception if the peer resets a connection that was just established.
+        SocketException => true,
 
         // The response was truncated. The request may have been executed.
         AmazonUnmarshallingException => true,

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Amazon.Runtime;
 using Amazon.S3;
 using Millrace.Core.Objects;
@@ -21,7 +22,7 @@ internal static class S3Failure
     /// <summary>Checks whether an exception indicates a failed request rather than a bug.</summary>
     public static bool IsRequestFailure(Exception exception) =>
         exception is AmazonServiceException or AmazonClientException or HttpRequestException or IOException
-            or TimeoutException;
+            or TimeoutException or SocketException;
 
     /// <summary>Checks whether the store reported that the object does not exist.</summary>
     public static bool IsNotFound(AmazonS3Exception exception) =>
@@ -53,7 +54,8 @@ internal static class S3Failure
     private static ObjectStoreFault GetFault(Exception exception) => exception switch
     {
         AmazonServiceException answer when answer.StatusCode != 0 => GetFault(answer.StatusCode, answer.ErrorCode),
-        AmazonServiceException or HttpRequestException or IOException => ObjectStoreFault.Unavailable,
+        AmazonServiceException or HttpRequestException or IOException or SocketException =>
+            ObjectStoreFault.Unavailable,
         // The SDK throws this exception if no connection is established within the connect timeout.
         TimeoutException => ObjectStoreFault.Unavailable,
         AmazonClientException { InnerException: HttpRequestException or IOException } => ObjectStoreFault.Unavailable,

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Millrace.Core.Poison;
 using Millrace.Core.WorkerProtocol;
@@ -30,7 +31,8 @@ internal sealed partial class HttpStrikeReporter(
             // Edges of releases 0.1 and 0.2 do not have this route.
             if (response.StatusCode != HttpStatusCode.NotFound) response.EnsureSuccessStatusCode();
         }
-        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
+        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException
+            or SocketException)
         {
             LogNotReported(edge, exception.Message);
         }

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Millrace.Core.Objects;
 
 namespace Millrace.Storage.ImageSources.Buckets;
@@ -62,7 +63,8 @@ public abstract class BucketOriginalStore(IReadOnlyList<string> buckets, bool ha
     private static bool IsNetworkFailure(Exception? exception) => exception switch
     {
         null or FileNotFoundException or DirectoryNotFoundException => false,
-        HttpRequestException or IOException or OperationCanceledException or TimeoutException => true,
+        HttpRequestException or IOException or OperationCanceledException or TimeoutException
+            or SocketException => true,
         _ => IsNetworkFailure(exception.InnerException),
     };
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.Extensions.Logging;
@@ -55,7 +56,7 @@ internal sealed partial class RegionUsageClient(
             _unresponsive.TryRemove(region.Name, out _);
             return usage;
         }
-        catch (Exception e) when (e is HttpRequestException or JsonException or InvalidDataException
+        catch (Exception e) when (e is HttpRequestException or SocketException or JsonException or InvalidDataException
             || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
             LogUnavailable(region.Name, e is OperationCanceledException ? "The request timed out." : e.Message);
