@@ -11,7 +11,7 @@ internal static class NodePackage
     /// <exception cref="FileNotFoundException">The package or Node.js is not installed.</exception>
     public static ProcessStartInfo CreateStartInfo(string package, string script, IEnumerable<string> arguments)
     {
-        var path = Path.Combine(FindRepository(), package, "node_modules", script);
+        var path = GetPath(package, Path.Combine("node_modules", script));
         if (!File.Exists(path))
             throw new FileNotFoundException($"{script} is not installed. Run: npm ci --prefix {package}", path);
         var start = new ProcessStartInfo(FindNode(), [path, .. arguments]);
@@ -19,6 +19,9 @@ internal static class NodePackage
         start.Environment["PATH"] = "/usr/bin:/bin";
         return start;
     }
+
+    /// <summary>Returns the absolute path of a file in a package directory.</summary>
+    public static string GetPath(string package, string file) => Path.Combine(FindRepository(), package, file);
 
     private static string FindNode()
     {

@@ -104,6 +104,7 @@ public sealed class DynaliteServer : IAsyncDisposable
             Package, "dynalite/cli.js",
             ["--host", Host.Address, "--port", _port.ToString(CultureInfo.InvariantCulture),
                 "--path", Path.Combine(_folder, "data"), "--createTableMs", "100"]);
+        start.ArgumentList.Insert(0, "--require=" + NodePackage.GetPath(Package, "ignore-resets.cjs"));
         start.WorkingDirectory = _folder;
         return Host.Enter(start);
     }

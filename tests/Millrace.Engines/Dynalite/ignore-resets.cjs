@@ -1,0 +1,4 @@
+// dynalite exits if a client disconnects while sending a request, which happens whenever a test request times out.
+process.on('uncaughtException', error => {
+  if (error.code !== 'ECONNRESET') throw error;
+});
