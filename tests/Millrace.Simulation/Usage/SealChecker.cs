@@ -21,6 +21,7 @@ internal sealed class SealChecker(InvariantChecker checker, SimBucket bucket)
     private readonly SortedDictionary<DateTimeOffset, int> _hours = [];
     private int _entries;
     private string? _lostPrefix;
+    private DateTimeOffset? _start;
 
     /// <summary>The number of records so far.</summary>
     public int Records => _recorded.Count;
@@ -86,15 +87,26 @@ internal sealed class SealChecker(InvariantChecker checker, SimBucket bucket)
             checker.ReportViolation("ledger", $"the ledger contains\n{found}but expected\n{expected}");
     }
 
-    private void Check(Seal seal)
+    // Returns whether the seal is the regular seal of its hour, which must be complete.
+    private bool CheckLateFlag(Seal seal)
     {
         var isFirst = _hours.TryAdd(seal.Hour, seal.IsLate ? 1 : 0);
-        if (isFirst == seal.IsLate)
+
+        // Another region's usage from before the start of the log is late, although its hour has no earlier seal.
+        var isBacklog = seal.IsLate && seal.Hour < _start;
+        if (!seal.IsLate && (_start is null || seal.Hour < _start)) _start = seal.Hour;
+        if (isFirst == seal.IsLate && !isBacklog)
             checker.ReportViolation("seal", $"entry {seal.Number} has a wrong late flag: {seal.IsLate}");
+        return isFirst && !isBacklog;
+    }
+
+    private void Check(Seal seal)
+    {
+        var isRegular = CheckLateFlag(seal);
         if (seal.IsLate) LateEntries++;
         var names = seal.Sums is { } hash ? SimSums.Read(bucket.Read(BillingKeys.Sums(hash))!) : [];
         foreach (var name in names) Check(seal, name);
-        if (isFirst) CheckForMissing(seal.Hour);
+        if (isRegular) CheckForMissing(seal.Hour);
     }
 
     private bool IsMissing(string name) =>
