@@ -12,6 +12,11 @@ internal sealed record Mode(string Format, string Name, Func<Raster, byte[]> Enc
     /// <summary>Maximum mean difference per channel. The default of 1 allows only rounding errors.</summary>
     public double ErrorMax { get; init; } = 1;
 
+    /// <summary>The limits for the mean, the worst region and the borders, from <see cref="ErrorMax"/>.</summary>
+    public Tolerance Tolerance => ErrorMax <= 1
+        ? new(ErrorMax, 2 * ErrorMax, 2 * ErrorMax)
+        : Tolerance.Lossy with { Mean = ErrorMax };
+
     /// <summary>The transform to apply. The default converts to PNG.</summary>
     public string Transform { get; init; } = "format=png";
 
