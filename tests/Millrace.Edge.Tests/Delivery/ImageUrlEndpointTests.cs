@@ -21,7 +21,8 @@ public sealed class ImageUrlEndpointTests
 
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
         Assert.Equal("image/png", answer.Content.Headers.ContentType!.MediaType);
-        Assert.Equal("width=20&height=10&fit=cover&format=png&metadata=copyright", await answer.TextAsync());
+        Assert.Equal(
+            "width=20&height=10&fit=cover&centering=imgproxy&format=png&metadata=copyright", await answer.TextAsync());
         Assert.Equal("public, max-age=31536000", answer.Headers.CacheControl!.ToString());
         Assert.Matches("^\"[0-9a-f]{32}\"$", answer.Headers.ETag!.ToString());
         Assert.Equal(MemoryOriginals.ModifiedAt, answer.Content.Headers.LastModified);

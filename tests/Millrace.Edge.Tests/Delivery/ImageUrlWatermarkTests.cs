@@ -36,15 +36,14 @@ public sealed class ImageUrlWatermarkTests
     }
 
     [Fact]
-    public async Task Get_WhenNoWatermarkIsConfigured_IsRejected()
+    public async Task Get_WhenNoWatermarkIsConfigured_ServesImageWithoutOne()
     {
         await using var server = await ImageUrlServer.StartAsync();
 
         using var answer = await server.GetAsync("/unsafe/wm:1" + Photo);
         using var text = await server.GetAsync($"/unsafe/wm:1/wmt:{Base64("Anna")}{Photo}");
 
-        var problem = await answer.ProblemAsync(404, "not-found");
-        Assert.Contains("watermark", problem.ToString(), StringComparison.Ordinal);
+        Assert.Equal("format=png&metadata=copyright", await answer.TextAsync());
         Assert.Contains("watermark=text:Anna", await text.TextAsync(), StringComparison.Ordinal);
     }
 

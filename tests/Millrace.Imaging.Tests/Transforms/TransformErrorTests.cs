@@ -20,7 +20,7 @@ public sealed class TransformErrorTests
     [InlineData("auto-orient", "none")]
     [InlineData("rotate", "45", "360", "-90", "090")]
     [InlineData("flip", "h", "true")]
-    [InlineData("trim", "0", "256", "True", "")]
+    [InlineData("trim", "-1", "256", "True", "")]
     [InlineData("padding", "", "1,2,3", "1,2,3,4,5", "-1", "10001", "1,,2,3", "5%")]
     [InlineData("background", "", "red", "12", "12345", "1234567", "##fff", "ggg", "Transparent")]
     [InlineData("blur", "0.29", "100.01", "1.234", "-1")]

@@ -29,6 +29,7 @@ public sealed class ParameterEffectTests(Kernels kernels)
         ("width=500", ["enlarge"]),
         ("width=1200&enlarge=true&format=jpeg", ["side-limit"]),
         ("crop=100,100", ["crop-ratio", "crop-gravity", "gravity"]),
+        ("width=100&height=73&fit=cover&format=jpeg", ["centering"]),
         ("trim=10", ["trim-color", "trim-equal", "trim-animations"]),
         ("padding=10&format=png", ["background"]),
         ("quality=100&format=jpeg", ["max-bytes", "auto-quality"]),

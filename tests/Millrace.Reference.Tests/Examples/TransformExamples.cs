@@ -130,6 +130,7 @@ internal static class TransformExamples
     public static Dictionary<string, string> WithoutImage { get; } = new()
     {
         ["thumbnail"] = "thumbnail=true",
+        ["centering"] = "crop=200,140&centering=imgproxy",
         ["trim-animations"] = "trim=10&trim-animations=false",
         ["dpi"] = "dpi=300",
         ["progressive"] = "format=jpeg&progressive=true",

@@ -98,7 +98,8 @@ public sealed class UrlCommandTests
         Assert.Contains("preset: sharp (sharpen:0.7)", said, StringComparison.Ordinal);
         Assert.Contains("https://cdn.example.com/photos/a/b.jpg", said, StringComparison.Ordinal);
         Assert.Contains("webp if the browser accepts it", said, StringComparison.Ordinal);
-        Assert.Contains("width=30&height=20&fit=cover&enlarge=true&sharpen=0.7&format=auto&metadata=keep", said,
+        Assert.Contains(
+            "width=30&height=20&fit=cover&enlarge=true&centering=imgproxy&sharpen=0.7&format=auto&metadata=keep", said,
             StringComparison.Ordinal);
     }
 

@@ -49,7 +49,7 @@ public sealed class ImageUrlFuzzTests
         var reading = ImageUrlReader.Read("/s/pr:a/plain/https://a/b", rules);
 
         var metadata = transform.Metadata == MetadataPolicy.Strip ? MetadataPolicy.Copyright : transform.Metadata;
-        Assert.Equal(transform with { Metadata = metadata }, reading.Url?.Transform);
+        Assert.Equal(transform.WithUrlCentering() with { Metadata = metadata }, reading.Url?.Transform);
     }, iter: 5_000, seed: Seed, threads: 1);
 
     private static void Check(string target)

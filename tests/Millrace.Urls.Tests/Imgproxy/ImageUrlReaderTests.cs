@@ -52,11 +52,14 @@ public sealed class ImageUrlReaderTests
     [InlineData("/s/bg:f0a/plain/https://example.com/a.jpg", "background=ff00aa")]
     [InlineData("/s/bg:f0a/bg:/plain/https://example.com/a.jpg", "")]
     [InlineData("/s/bl:1.25/sh:0.5/pix:9/plain/https://example.com/a.jpg", "blur=1.25&sharpen=0.5&pixelate=9")]
+    [InlineData("/s/bl:0.2/sh:0.2/pbl:0.1/plain/https://example.com/a.jpg", "")]
+    [InlineData("/s/t:0/plain/https://example.com/a.jpg", "trim=0&trim-animations=false")]
+    [InlineData("/s/t:10.5/plain/https://example.com/a.jpg", "trim=10&trim-animations=false")]
     public void Read_WithGeometryOptions_MatchesApiTransform(string target, string query)
     {
         var all = query.Contains("metadata", StringComparison.Ordinal) ? query : $"{query}&{DefaultMetadata}";
 
-        Assert.Equal(TransformParser.Parse(all).Transform, Read(target).Transform);
+        Assert.Equal(TransformParser.Parse(all).Transform!.WithUrlCentering(), Read(target).Transform);
     }
 
     [Theory]
@@ -192,7 +195,7 @@ public sealed class ImageUrlReaderTests
     [InlineData("/s/wmt:AAA/plain/https://a/b", "wmt", "AAA")]
     [InlineData("/s/wms:x/plain/https://a/b", "wms", "x")]
     [InlineData("/s/wmr:45.5/plain/https://a/b", "wmr", "45.5")]
-    [InlineData("/s/wmsh:0.1/plain/https://a/b", "wmsh", "0.1")]
+    [InlineData("/s/wmsh:-1/plain/https://a/b", "wmsh", "-1")]
     [InlineData("/s/hs:sha256:ab/plain/https://a/b", "hs", "sha256:ab")]
     public void Read_WithInvalidPart_ReportsOptionAndValue(string target, string option, string value)
     {

@@ -26,7 +26,7 @@ public sealed class ImageUrlRulesTests
         var transform = Read("/s/q:70/w:50/pr:thumb/h:40" + Photo, rules);
 
         Assert.Equal(TransformParser.Parse("width=30&height=40&fit=cover&grayscale=true&quality=70&metadata=copyright")
-            .Transform, transform);
+            .Transform!.WithUrlCentering(), transform);
     }
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class PresetCompletenessTests
                 ? example.Transform with { Metadata = MetadataPolicy.Copyright }
                 : example.Transform;
 
-            Assert.Equal(expected, Read(options, example.Query));
+            Assert.Equal(expected.WithUrlCentering(), Read(options, example.Query));
         });
 
     [Theory]

@@ -17,7 +17,7 @@ public static class CanonicalTransform
     public static Transform Normalize(Transform t)
     {
         t = NormalizeOrientation(NormalizeCrop(NormalizeTrim(t)));
-        t = Placement.Normalize(NormalizeSize(t));
+        t = Placement.NormalizeCentering(Placement.Normalize(NormalizeSize(t)));
         return NormalizeEncoding(NormalizeWatermark(NormalizeColors(t)));
     }
 

@@ -2,8 +2,8 @@ namespace Millrace.Imaging.Transforms;
 
 /// <summary>
 /// Calculates the pixel sizes and positions for a <see cref="Transform"/>. Sizes are rounded half away from zero, are
-/// at least 1, and saturate at <see cref="int.MaxValue"/>. Positions are rounded down. All input dimensions must be at
-/// least 1.
+/// at least 1, and saturate at <see cref="int.MaxValue"/>. Positions are rounded as <see cref="Centering"/> describes.
+/// All input dimensions must be at least 1.
 /// </summary>
 public static class Geometry
 {
@@ -31,7 +31,7 @@ public static class Geometry
         (cropWidth, cropHeight) = (Math.Min(cropWidth, width), Math.Min(cropHeight, height));
         if (t.CropRatio is { } ratio)
             (cropWidth, cropHeight) = AdjustToRatio(ratio, cropWidth, cropHeight, width, height);
-        var place = GetPosition(t.CropGravity ?? t.Gravity, width, height, cropWidth, cropHeight);
+        var place = GetPosition(t.CropGravity ?? t.Gravity, width, height, cropWidth, cropHeight, 1, t.Centering);
         return new PixelRectangle(place.X, place.Y, cropWidth, cropHeight);
     }
 
@@ -65,11 +65,20 @@ public static class Geometry
     /// <param name="density">The multiplier for gravity offsets that are given in pixels.</param>
     /// <returns>Coordinates from 0 to the difference in size, or 0 if the inner rectangle is larger.</returns>
     public static (int X, int Y) GetPosition(
-        Gravity gravity, int outerWidth, int outerHeight, int innerWidth, int innerHeight, double density = 1) =>
-        (GetPosition(gravity.X, gravity.Focus, ResolveGravityOffset(gravity.OffsetX, outerWidth, density), outerWidth,
-            innerWidth),
-            GetPosition(gravity.Y, gravity.Focus, ResolveGravityOffset(gravity.OffsetY, outerHeight, density),
-                outerHeight, innerHeight));
+        Gravity gravity, int outerWidth, int outerHeight, int innerWidth, int innerHeight, double density = 1,
+        Centering centering = Centering.Exact)
+    {
+        return (GetCoordinate(gravity.X, gravity.OffsetX, outerWidth, innerWidth),
+            GetCoordinate(gravity.Y, gravity.OffsetY, outerHeight, innerHeight));
+
+        // A positive offset moves away from the anchored edge.
+        int GetCoordinate(int point, Extent offset, int outer, int inner)
+        {
+            var place = GetAnchoredStart(point, gravity.Focus, outer, inner, centering);
+            var shift = ResolveGravityOffset(offset, outer, density);
+            return (int)Math.Clamp(point == FullScale ? place - shift : place + shift, 0, Math.Max(0, outer - inner));
+        }
+    }
 
     /// <summary>
     /// Returns the pixel count and dimensions of one output frame, including padding, for an oriented image of the
@@ -160,15 +169,14 @@ public static class Geometry
     private static int ResolveGravityOffset(Extent offset, int outer, double density) => (int)Math.Round(
         offset.IsShare ? (double)outer * offset.Value / FullScale : offset.Value * density);
 
-    // A positive offset moves away from the anchored edge.
-    private static int GetPosition(int point, bool focus, int shift, int outer, int inner)
-    {
-        var room = Math.Max(0L, (long)outer - inner);
-        var place = focus
-            ? ((2L * outer * point) - ((long)inner * FullScale)) / (2L * FullScale)
-            : room * point / FullScale;
-        return (int)Math.Clamp(point == FullScale ? place - shift : place + shift, 0, room);
-    }
+    private static long GetAnchoredStart(int point, bool focus, int outer, int inner, Centering centering) =>
+        (centering, focus, point) switch
+        {
+            (Centering.Imgproxy, true, _) => ImgproxyCentering.Focus(point, outer, inner),
+            (Centering.Imgproxy, false, FullScale / 2) => ImgproxyCentering.Center(outer, inner),
+            (_, true, _) => ((2L * outer * point) - ((long)inner * FullScale)) / (2L * FullScale),
+            _ => Math.Max(0L, (long)outer - inner) * point / FullScale,
+        };
 
     // The margin applies only to an edge that the watermark is aligned with. It does not apply to a centered watermark
     // or to a focus point.

@@ -26,6 +26,9 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
         {
             var excess = Math.Max(1, Math.Max(x, y));
             (x, y) = (x / excess, y / excess);
+            // An image that is already too small for the target size does not shrink further for a density below 1.
+            // An extended canvas is exempt, so that the image covers the same part of it at every density.
+            if (!t.Extend && t.Fit != Fit.Contain) density *= excess;
             density = Math.Min(density, 1 / Math.Max(x, y));
         }
         // The minimum width and height apply even without enlarge, and they scale the image proportionally.

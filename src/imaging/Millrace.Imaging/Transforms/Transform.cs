@@ -77,6 +77,9 @@ public sealed record Transform
     /// <summary>The position of the image on an extended canvas, or null to use <see cref="Gravity"/>.</summary>
     public Gravity? ExtendGravity { get; init; }
 
+    /// <summary>How centered crops, canvases and sized watermarks are rounded to whole pixels.</summary>
+    public Centering Centering { get; init; }
+
     /// <summary>The resampling algorithm for scaling. Default: lanczos3.</summary>
     public Interpolation Interpolation { get; init; }
 
@@ -120,7 +123,7 @@ public sealed record Transform
     public Flip Flip { get; init; }
 
     /// <summary>
-    /// The trim threshold from 1 to 255, or null to disable trimming. A border is removed if, in every frame, all its
+    /// The trim threshold from 0 to 255, or null to disable trimming. A border is removed if, in every frame, all its
     /// pixels differ from the first frame's top-left pixel by at most this value. All transparent pixels count as
     /// equal.
     /// </summary>

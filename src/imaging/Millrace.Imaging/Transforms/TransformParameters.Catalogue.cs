@@ -83,6 +83,12 @@ public static partial class TransformParameters
             + "extended canvas. The value 'smart' detects the most interesting region.",
             "center", "north", Set<Gravity>((t, v) => t with { Gravity = v }),
             t => TransformSerializer.Gravity(t.Gravity)),
+        Create("centering", Centerings.Value,
+            "How a centered position is rounded. With 'exact', opposite margins differ by at most one pixel. With "
+            + "'imgproxy', which image URLs use, the position is the same as in imgproxy and can be one pixel further "
+            + "right or down.",
+            "exact", "imgproxy", Set<Centering>((t, v) => t with { Centering = v }),
+            t => TransformSerializer.Name(Centerings, t.Centering, Centering.Exact)),
         Create("auto-orient", Values.Flag, "Rotates the image according to its EXIF orientation.",
             "true", "false", Set<bool>((t, v) => t with { AutoOrient = v }), t => t.AutoOrient ? null : "false"),
         Create("rotate", Rotations.Value,

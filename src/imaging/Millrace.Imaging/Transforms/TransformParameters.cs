@@ -20,6 +20,9 @@ public static partial class TransformParameters
     private static readonly ParameterChoice<Flip> Flips = new(
         ("none", Flip.None), ("horizontal", Flip.Horizontal), ("vertical", Flip.Vertical), ("both", Flip.Both));
 
+    private static readonly ParameterChoice<Centering> Centerings = new(
+        ("exact", Centering.Exact), ("imgproxy", Centering.Imgproxy));
+
     private static readonly ParameterChoice<Interpolation> Resamplings = new(
         ("lanczos3", Interpolation.Lanczos3), ("lanczos2", Interpolation.Lanczos2), ("cubic", Interpolation.Cubic),
         ("linear", Interpolation.Linear), ("nearest", Interpolation.Nearest));

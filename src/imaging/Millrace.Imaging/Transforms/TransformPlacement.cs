@@ -31,6 +31,13 @@ internal static class TransformPlacement
             : t with { Gravity = shared, CropGravity = ownCrop, ExtendGravity = ownExtension };
     }
 
+    /// <summary>Resets the centering rule if the transform positions nothing.</summary>
+    public static Transform NormalizeCentering(Transform t) =>
+        t.Centering == Centering.Exact || CropsToBox(t) || HasGravityCrop(t) || Extends(t)
+        || t.Watermark?.Size is not null
+            ? t
+            : t with { Centering = Centering.Exact };
+
     /// <summary>
     /// Converts a focus point to the equivalent compass point if both coordinates are at an edge or the center.
     /// </summary>

@@ -55,7 +55,7 @@ internal static class TransformValues
             ReadCropRatio);
 
     public static ParameterValue<int?> Trim { get; } =
-        new("an integer from 1 to 255, true (threshold 10) or false (disabled)", ReadTrim);
+        new("an integer from 0 to 255, true (threshold 10) or false (disabled)", ReadTrim);
 
     public static ParameterValue<int> Pixelate { get; } = new("0 (disabled) or an integer from 2 to 1000",
         (string text, out int value) => TryParseInteger(text, 0, 1000, out value) && value != 1);
@@ -209,7 +209,7 @@ internal static class TransformValues
     {
         value = text == "true" ? 10 : null;
         if (text is "true" or "false") return true;
-        var read = TryParseInteger(text, 1, 255, out var threshold);
+        var read = TryParseInteger(text, 0, 255, out var threshold);
         value = read ? threshold : null;
         return read;
     }

@@ -31,12 +31,13 @@ public static class WatermarkLayout
     /// <param name="mark">The scaled watermark size.</param>
     /// <param name="density">The multiplier for gravity offsets that are given in pixels.</param>
     public static (int X, int Y) GetPosition(
-        Gravity gravity, (int Width, int Height) result, (int Width, int Height) mark, double density)
+        Gravity gravity, (int Width, int Height) result, (int Width, int Height) mark, double density,
+        Centering centering = Centering.Exact)
     {
         var shiftX = ToPixels(gravity.OffsetX, result.Width, density);
         var shiftY = ToPixels(gravity.OffsetY, result.Height, density);
-        return (GetCoordinate(gravity.X, gravity.Focus, shiftX, result.Width, mark.Width),
-            GetCoordinate(gravity.Y, gravity.Focus, shiftY, result.Height, mark.Height));
+        return (GetCoordinate(gravity.X, gravity.Focus, shiftX, result.Width, mark.Width, centering),
+            GetCoordinate(gravity.Y, gravity.Focus, shiftY, result.Height, mark.Height, centering));
     }
 
     /// <summary>Converts an extent to output pixels.</summary>
@@ -46,13 +47,15 @@ public static class WatermarkLayout
     private static int? ToTargetDimension(Extent extent, int side) =>
         extent.Value == 0 ? null : Math.Max(1, ToPixels(extent, side, 1));
 
-    private static int GetCoordinate(int point, bool focus, int shift, int outer, int inner)
+    private static int GetCoordinate(int point, bool focus, int shift, int outer, int inner, Centering centering)
     {
         var place = (focus, point) switch
         {
+            (true, _) when centering == Centering.Imgproxy => ImgproxyCentering.Focus(point, outer, inner),
             (true, _) => ((long)outer * point / Geometry.FullScale) - (inner / 2),
             (_, 0) => shift,
             (_, Geometry.FullScale) => (long)outer - inner - shift,
+            _ when centering == Centering.Imgproxy => ImgproxyCentering.Center(outer, inner) + shift,
             _ => (((long)outer - inner + 1) / 2) + shift,
         };
         return (int)Math.Clamp(place, 1L - inner, outer - 1L);

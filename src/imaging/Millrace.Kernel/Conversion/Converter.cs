@@ -146,7 +146,8 @@ internal sealed class Converter
         }
         try
         {
-            using var overlay = WatermarkLayer.Load(picture, watermark, GetArray(request.Watermark), header);
+            using var overlay = WatermarkLayer.Load(
+                picture, watermark, GetArray(request.Watermark), header, request.Transform.Centering);
             if (!TiffWarnings.DamageDetected)
             {
                 WatermarkLayer.Apply(picture, overlay);

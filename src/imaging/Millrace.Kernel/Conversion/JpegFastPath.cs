@@ -35,6 +35,7 @@ internal sealed class JpegFastPath(ImageLimits limits)
             Height = null,
             Fit = Fit.Inside,
             Gravity = Gravity.Center,
+            Centering = Centering.Exact,
             Density = 1,
             Background = null,
             Format = OutputFormat.Source,
@@ -64,7 +65,8 @@ internal sealed class JpegFastPath(ImageLimits limits)
         var format = transform.GetOutputFormat(header.Format);
         if (!IsDownscaleWithinLimits(plan, picture, format)) return null;
         var place = Geometry.GetPosition(
-            transform.Gravity, plan.ScaledWidth, plan.ScaledHeight, plan.CropWidth, plan.CropHeight, plan.Density);
+            transform.Gravity, plan.ScaledWidth, plan.ScaledHeight, plan.CropWidth, plan.CropHeight, plan.Density,
+            transform.Centering);
         return ResizeAndEncode(picture, plan, place, transform, format) is { } made
             ? new ConvertedImage(made, format, plan.CropWidth, plan.CropHeight, frames: 1, header, release: null)
             : null;

@@ -51,7 +51,8 @@ internal static class Backdrop
     {
         var (width, height) = (plan.CanvasWidth, plan.CanvasHeight);
         var gravity = transform.ExtendGravity ?? transform.Gravity;
-        var (x, y) = Geometry.GetPosition(gravity, width, height, picture.Width, picture.Height, plan.Density);
+        var (x, y) = Geometry.GetPosition(
+            gravity, width, height, picture.Width, picture.Height, plan.Density, transform.Centering);
         Embed(picture, fill, x, y, width, height);
     }
 

@@ -181,7 +181,8 @@ internal static class Scaler
             return;
         }
         var (x, y) = Geometry.GetPosition(
-            transform.Gravity, picture.Width, picture.Height, plan.CropWidth, plan.CropHeight, plan.Density);
+            transform.Gravity, picture.Width, picture.Height, plan.CropWidth, plan.CropHeight, plan.Density,
+            transform.Centering);
         Extract(picture, new PixelRectangle(x, y, plan.CropWidth, plan.CropHeight));
     }
 

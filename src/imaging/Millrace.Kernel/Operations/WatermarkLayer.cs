@@ -17,14 +17,15 @@ internal static class WatermarkLayer
     /// <param name="bytes">The encoded watermark image. Empty for a text watermark.</param>
     /// <param name="header">The header of the watermark image. Null for a text watermark.</param>
     /// <exception cref="VipsException">The image cannot be decoded or the text cannot be rendered.</exception>
-    public static WatermarkOverlay Load(WorkingImage picture, Watermark watermark, byte[] bytes, ImageHeader? header)
+    public static WatermarkOverlay Load(
+        WorkingImage picture, Watermark watermark, byte[] bytes, ImageHeader? header, Centering centering)
     {
         using var source = header is null ? null : SourceImage.Open(bytes, header, Transform.None, framesUsed: 1);
         var overlay = source is null ? RenderText(picture, watermark) : DecodeImage(picture, watermark, source);
         overlay.Apply(Colors.ToRgb);
         overlay.Apply(Colors.WithAlpha);
         if (watermark.Rotate != 0) overlay.Apply(image => Rotate(image, watermark.Rotate));
-        var (x, y) = GetPosition(picture, watermark, overlay);
+        var (x, y) = GetPosition(picture, watermark, overlay, centering);
         var border = (int)Math.Ceiling((double)watermark.Shadow * ShadowReach);
         if (border > 0) overlay.Apply(image => AddShadow(image, (double)watermark.Shadow, border));
         if (watermark.OpacityPercent < 100)
@@ -68,13 +69,14 @@ internal static class WatermarkLayer
         return (region.Width, region.Height);
     }
 
-    private static (int X, int Y) GetPosition(WorkingImage picture, Watermark watermark, WorkingImage overlay)
+    private static (int X, int Y) GetPosition(
+        WorkingImage picture, Watermark watermark, WorkingImage overlay, Centering centering)
     {
         if (watermark.Size is not null)
         {
             return WatermarkLayout.GetPosition(
                 watermark.Gravity, (picture.Width, picture.Height), (overlay.Width, overlay.Height),
-                picture.Plan?.Density ?? 1);
+                picture.Plan?.Density ?? 1, centering);
         }
         var region = Geometry.GetWatermarkRegion(
             watermark with { ScalePercent = 0 }, picture.Width, picture.Height, overlay.Width, overlay.Height);

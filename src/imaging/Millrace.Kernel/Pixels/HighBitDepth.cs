@@ -49,6 +49,7 @@ internal static class HighBitDepth
         Thumbnail = false,
         Crop = null,
         CropRatio = null,
+        Centering = Centering.Exact,
         CropGravity = null,
         Gravity = Gravity.Center,
         AutoOrient = true,

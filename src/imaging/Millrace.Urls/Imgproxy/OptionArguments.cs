@@ -10,6 +10,9 @@ namespace Millrace.Urls.Imgproxy;
 /// </summary>
 internal ref struct OptionArguments(ReadOnlySpan<char> text)
 {
+    // Below this sigma, the Gaussian mask is one pixel wide, so the filter changes nothing.
+    private const decimal SigmaMin = 0.3m;
+
     private ReadOnlySpan<char> _rest = text;
 
     /// <summary>Whether all arguments have been read.</summary>
@@ -58,14 +61,15 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
     }
 
     /// <summary>
-    /// Reads a sigma value, rounded to two decimal places. The value must be 0 (disabled) or within the range.
+    /// Reads a sigma value, rounded to two decimal places. A value below <see cref="SigmaMin"/> is read as 0.
     /// </summary>
-    public bool ReadSigma(ref decimal value, double min, double max)
+    public bool ReadSigma(ref decimal value, double max)
     {
         var number = (double)value;
         if (!ReadNumber(ref number, 0, max)) return false;
         value = decimal.Round((decimal)number, 2);
-        return value == 0 || value >= (decimal)min;
+        if (value < SigmaMin) value = 0;
+        return true;
     }
 
     /// <summary>Reads the name of a supported output format.</summary>

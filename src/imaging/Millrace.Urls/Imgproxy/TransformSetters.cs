@@ -27,12 +27,12 @@ internal static class TransformSetters
     public static ReadOption SetOptionalInteger(int max, Func<Transform, int?, Transform> set) =>
         SetInteger(0, max, (transform, value) => set(transform, UrlTransformBuilder.NullIfZero(value)));
 
-    /// <summary>Creates a parser for a sigma that is either 0 (disabled) or within the range.</summary>
-    public static ReadOption SetSigma(double min, double max, Func<Transform, decimal, Transform> set) =>
+    /// <summary>Creates a parser for a sigma from 0 (disabled) to <paramref name="max"/>.</summary>
+    public static ReadOption SetSigma(double max, Func<Transform, decimal, Transform> set) =>
         (ref draft, ref arguments) =>
         {
             var value = 0m;
-            if (!arguments.ReadSigma(ref value, min, max)) return false;
+            if (!arguments.ReadSigma(ref value, max)) return false;
             draft.Transform = set(draft.Transform, value);
             return true;
         };

@@ -72,12 +72,12 @@ public static partial class UrlOptionCatalogue
 
     private static UrlOption[] CreateEffectOptions() =>
     [
-        Create("blur", ["bl"], "0 or a number from 0.3 to 100",
+        Create("blur", ["bl"], "a number from 0 to 100",
             "Applies a Gaussian blur with this sigma, in output pixels. Default: 0 (disabled).",
-            SetSigma(0.3, 100, (t, v) => t with { Blur = v })),
-        Create("sharpen", ["sh"], "0 or a number from 0.3 to 10",
+            SetSigma(100, (t, v) => t with { Blur = v })),
+        Create("sharpen", ["sh"], "a number from 0 to 10",
             "Sharpens the image with this sigma, in output pixels. Default: 0 (disabled).",
-            SetSigma(0.3, 10, (t, v) => t with { Sharpen = v })),
+            SetSigma(10, (t, v) => t with { Sharpen = v })),
         Create("pixelate", ["pix"], "an integer from 0 to 1000",
             "Pixelates the image with blocks of this size, in output pixels. Default: 0 (disabled).",
             SetInteger(0, 1_000, (t, v) => t with { Pixelate = v == 1 ? 0 : v })),

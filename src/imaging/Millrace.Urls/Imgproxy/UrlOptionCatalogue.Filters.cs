@@ -18,13 +18,13 @@ public static partial class UrlOptionCatalogue
             + "not set. A higher WEIGHT (default 1) or a lower DIVIDER (default 24) sharpens more.", ReadUnsharp,
             "The unsharp mask is applied only if the URL requests it."),
         Create("blur_areas", ["ba"],
-            $"SIGMA followed by up to {BlurAreas.AreasMax} groups of :LEFT:TOP:WIDTH:HEIGHT, where SIGMA is 0 or a "
-            + "number from 0.3 to 100, and the other values are fractions from 0 to 1",
+            $"SIGMA followed by up to {BlurAreas.AreasMax} groups of :LEFT:TOP:WIDTH:HEIGHT, where SIGMA is a "
+            + "number from 0 to 100, and the other values are fractions from 0 to 1",
             "Blurs rectangular areas. The coordinates are relative to the size of the source image after EXIF "
             + "orientation is applied.", ReadBlurAreas,
             $"At most {BlurAreas.AreasMax} areas are allowed."),
         Create("progressive_blur", ["pbl"],
-            $"SIGMA:DIRECTION:START:STOP, where SIGMA is 0 or a number from 0.3 to 100; {FadeSyntax}",
+            $"SIGMA:DIRECTION:START:STOP, where SIGMA is a number from 0 to 100; {FadeSyntax}",
             "Applies a blur that increases from zero at START to SIGMA at STOP. By default, the blur increases from "
             + "the top edge to the bottom edge.", ReadProgressiveBlur),
     ];
@@ -44,7 +44,7 @@ public static partial class UrlOptionCatalogue
     private static bool ReadBlurAreas(ref UrlDraft draft, ref OptionArguments arguments)
     {
         var sigma = 0m;
-        if (!arguments.ReadSigma(ref sigma, 0.3, 100)) return false;
+        if (!arguments.ReadSigma(ref sigma, 100)) return false;
         var areas = new List<SourceArea>();
         while (!arguments.IsAtEnd)
         {
@@ -69,7 +69,7 @@ public static partial class UrlOptionCatalogue
     private static bool ReadProgressiveBlur(ref UrlDraft draft, ref OptionArguments arguments)
     {
         var sigma = 0m;
-        if (!arguments.ReadSigma(ref sigma, 0.3, 100) || !ReadFade(ref arguments, out var fade)) return false;
+        if (!arguments.ReadSigma(ref sigma, 100) || !ReadFade(ref arguments, out var fade)) return false;
         var blur = sigma == 0 ? null : new ProgressiveBlur(sigma, fade);
         draft.Transform = draft.Transform with { ProgressiveBlur = blur };
         return true;

@@ -36,7 +36,7 @@ public static partial class UrlOptionCatalogue
             + "ENLARGE is 1, the area grows as far as the source image allows.",
             ReadCropRatio),
         Create("trim", ["t"],
-            "THRESHOLD:COLOR:EQUAL_HOR:EQUAL_VER, where THRESHOLD is an integer from 1 to 255, COLOR is 3 or 6 hex "
+            "THRESHOLD:COLOR:EQUAL_HOR:EQUAL_VER, where THRESHOLD is a number from 0 to 255, COLOR is 3 or 6 hex "
             + "digits, and EQUAL_HOR and EQUAL_VER are 1 or 0",
             "Removes borders whose color differs from COLOR by at most THRESHOLD. COLOR defaults to the color of the "
             + "top-left pixel. EQUAL_HOR and EQUAL_VER remove the same amount from opposite edges. Animations are not "
@@ -96,13 +96,14 @@ public static partial class UrlOptionCatalogue
 
     private static bool ReadTrim(ref UrlDraft draft, ref OptionArguments arguments)
     {
-        var (threshold, color) = (draft.Transform.Trim ?? 0, draft.Transform.TrimColor);
-        if (!arguments.ReadInteger(ref threshold, 1, byte.MaxValue)) return false;
+        var (threshold, color) = ((double)(draft.Transform.Trim ?? -1), draft.Transform.TrimColor);
+        if (!arguments.ReadNumber(ref threshold, 0, byte.MaxValue)) return false;
         var digits = arguments.ReadNext();
         if (!digits.IsEmpty && !OptionArguments.TryParseHexColor(digits, ref color)) return false;
         draft.Transform = draft.Transform with
         {
-            Trim = UrlTransformBuilder.NullIfZero(threshold),
+            // Color differences are integers, so the fraction of a threshold has no effect.
+            Trim = threshold < 0 ? null : (int)threshold,
             TrimColor = color == Magenta ? default(Color) : color,
             TrimEqual = ReadTrimAxes(draft.Transform.TrimEqual, ref arguments),
             TrimAnimations = false,

@@ -12,8 +12,9 @@ public static partial class UrlOptionCatalogue
             + "nowe, soea, sowe or re; X and Y are offsets (in pixels, or a fraction of the image size if less than "
             + "1); and SCALE is from 0 to 10",
             "Adds a watermark. POSITION defaults to ce (center); re tiles the watermark with gaps of X and Y. SCALE is "
-            + "the watermark size relative to the output; 0 (the default) keeps the original size.",
-            ReadWatermark, "The request is rejected if no watermark is configured."),
+            + "the watermark size relative to the output; 0 (the default) keeps the original size. The option has "
+            + "no effect if no watermark is configured or named in the URL.",
+            ReadWatermark),
         Create(
             "watermark_url", ["wmu"], $"a URL in {Base64}", "URL of an image to use instead of the server's watermark.",
             (ref d, ref a) => ReadBase64Text(ref d.Watermark.Url, ref a), mayBeEmpty: true),
@@ -31,9 +32,9 @@ public static partial class UrlOptionCatalogue
         Create("watermark_rotate", ["wmr", "wm_rot"], "an integer angle in degrees",
             "Rotates the watermark clockwise. Default: 0.",
             (ref d, ref a) => a.ReadInteger(ref d.Watermark.Rotate, -36_000, 36_000)),
-        Create("watermark_shadow", ["wmsh"], "0 or a number from 0.3 to 100",
+        Create("watermark_shadow", ["wmsh"], "a number from 0 to 100",
             "Adds a black shadow behind the watermark, blurred with this sigma in pixels. Default: 0 (no shadow).",
-            (ref d, ref a) => a.ReadSigma(ref d.Watermark.Shadow, 0.3, 100)),
+            (ref d, ref a) => a.ReadSigma(ref d.Watermark.Shadow, 100)),
     ];
 
     private static bool ReadWatermark(ref UrlDraft draft, ref OptionArguments arguments)

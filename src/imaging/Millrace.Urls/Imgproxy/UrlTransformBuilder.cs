@@ -17,6 +17,7 @@ internal static class UrlTransformBuilder
             Enlarge = draft.Enlarge,
             Extend = draft.Extend,
             Gravity = draft.Gravity,
+            Centering = Centering.Imgproxy,
             Quality = NullIfZero(draft.Quality),
             Zoom = ToZoom(draft.ZoomX, draft.ZoomY),
             ExtendGravity = GetExtendGravity(in draft),

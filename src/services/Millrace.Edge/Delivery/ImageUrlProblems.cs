@@ -18,10 +18,6 @@ internal static class ImageUrlProblems
         "The source image does not match the expected checksum",
         "Update the hashsum option to the current checksum of the source image, or remove the option.");
 
-    public static Problem ForMissingWatermark() => Problem.Create(
-        InvalidUrl with { Advice = "Configure Pictures:Watermark, or use the watermark_url option." },
-        "No watermark is configured on this server.");
-
     public static Problem ForDisabledInfo() => Problem.Create(
         InvalidUrl with { Advice = "Use POST /v1/images:info, or set Pictures:Info:Enabled to true." },
         "Info URLs are disabled on this server.");

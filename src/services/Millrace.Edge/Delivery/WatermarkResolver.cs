@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Sources;
@@ -12,9 +13,9 @@ namespace Millrace.Edge.Delivery;
 /// Loads the watermark image of a request. The watermark's hash is part of the cache key, so even a cache hit needs it.
 /// Concurrent requests for one watermark share a fetch. Thread-safe.
 /// </summary>
-internal sealed class WatermarkResolver(
+internal sealed partial class WatermarkResolver(
     ImageSources sources, ImageCache cache, IOptions<WatermarkOptions> options, IOptions<ImageCacheOptions> caching,
-    ImageLimits limits, TimeProvider time)
+    ImageLimits limits, TimeProvider time, ILogger<WatermarkResolver> logger)
 {
     /// <summary>The time for which a watermark is used without revalidating its source.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(1);
@@ -25,6 +26,8 @@ internal sealed class WatermarkResolver(
     private readonly Lazy<CachedWatermark?> _configured = new(
         () => LoadConfigured(options.Value), LazyThreadSafetyMode.PublicationOnly);
 
+    private bool _hasLoggedMissing;
+
     /// <summary>Returns the request with its watermark image and with that image's hash in its transform.</summary>
     public async ValueTask<(ImageRequest Request, Problem? Problem)> ResolveAsync(
         ImageRequest request, CancellationToken cancellationToken)
@@ -34,7 +37,8 @@ internal sealed class WatermarkResolver(
         var (watermark, problem) = GetSource(request) is { } source
             ? await FindAsync(source, url.CacheBuster ?? "", cancellationToken)
             : new Outcome(_configured.Value, null);
-        if (watermark is null) return (request, problem ?? ImageUrlProblems.ForMissingWatermark());
+        if (problem is not null) return (request, problem);
+        if (watermark is null) return (RemoveWatermark(request), null);
         var resolved = placement with { Source = Watermark.Sha256 + Convert.ToHexStringLower(watermark.Hash) };
         return (request with
         {
@@ -42,6 +46,19 @@ internal sealed class WatermarkResolver(
             Watermark = watermark
         }, null);
     }
+
+    // As in imgproxy, the watermark option has no effect on a server without a watermark.
+    private ImageRequest RemoveWatermark(ImageRequest request)
+    {
+        if (!Interlocked.Exchange(ref _hasLoggedMissing, true)) LogMissing(logger);
+        var transform = CanonicalTransform.Normalize(request.Url.Transform with { Watermark = null });
+        return request with { Url = request.Url with { Transform = transform, DependsOnSettings = true } };
+    }
+
+    [LoggerMessage(3119, LogLevel.Warning,
+        "An image URL asks for a watermark, but none is configured, so such images are served without one. Set "
+        + "Pictures:Watermark, or use the watermark_url option. This message is logged once.")]
+    private static partial void LogMissing(ILogger logger);
 
     private static CachedWatermark? LoadConfigured(WatermarkOptions options)
     {
