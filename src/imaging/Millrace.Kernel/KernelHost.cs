@@ -1,5 +1,6 @@
 using System.Reflection;
 using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Kernel.Conversion;
 using Millrace.Kernel.Decode;
@@ -55,10 +56,10 @@ public static class KernelHost
         var channel = new FrameChannel();
         ParentWatch.Start();
         var converter = new Converter(settings.Limits, new JpegFastPath(settings.Limits).Convert);
-        WarmUp.Run(converter);
-        FontAccess.Redirect();
+        WarmUp.Run(channel.Announce);
+        FontAccess.Redirect(hasPdfium: ExternalCodecs.CanRead(ImageFormat.Pdf));
         missing.AddRange(KernelSandbox.Enable());
-        channel.SendHello(new KernelHello(DescribeBuild(), missing));
+        channel.SendHello(new KernelHello(DescribeBuild(), missing) { CodecProblems = OptionalCodecs.Problems });
         return Serve(channel, converter, settings, onImage);
     }
 

@@ -23,9 +23,11 @@ internal static class KernelDiagnostics
         try
         {
             await pool.StartAsync(cancellationToken);
-            return Finding.Ok(
-                "kernel", $"{pool.Build} converts images and is fully sandboxed{DescribeFormats([pool.Build])}"
-                    + DescribeFonts(pool.Build));
+            var text = $"{pool.Build} converts images and is fully sandboxed{DescribeFormats([pool.Build])}"
+                + DescribeFonts(pool.Build);
+            return pool.CodecProblems.Count == 0
+                ? Finding.Ok("kernel", text)
+                : Finding.Warning("kernel", $"{string.Join(' ', pool.CodecProblems)} Otherwise, {text}");
         }
         catch (KernelStartException exception)
         {

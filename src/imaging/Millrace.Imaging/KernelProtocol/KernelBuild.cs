@@ -18,6 +18,9 @@ public static class KernelBuild
         (ImageFormat.Jxl, "libjxl", InstallJxl, InstallJxl),
     ];
 
+    /// <summary>The token in a build string that indicates that the bundled PDF library does not work.</summary>
+    public const string NoPdfToken = "no pdf";
+
     private const string InstallJxl = "apt-get install libjxl0.7 (on Debian 13: libjxl0.11)";
 
     /// <summary>Returns the formats that all of the given builds can decode.</summary>
@@ -35,7 +38,7 @@ public static class KernelBuild
     /// <summary>Returns the command that installs the decoder for a format.</summary>
     /// <exception cref="InvalidOperationException">The format needs no optional library.</exception>
     public static string GetDecoderInstallCommand(ImageFormat format) =>
-        Parts.Single(part => part.Format == format).Install;
+        format == ImageFormat.Pdf ? "reinstall Millrace" : Parts.Single(part => part.Format == format).Install;
 
     /// <summary>Returns the command that installs the encoder for a format.</summary>
     /// <exception cref="InvalidOperationException">The format needs no optional library.</exception>
@@ -69,8 +72,9 @@ public static class KernelBuild
         writer.WriteEndObject();
     }
 
-    private static bool HasDecoder(string build, ImageFormat format) =>
-        Parts.All(part => part.Format != format || build.Contains(part.Part, StringComparison.Ordinal));
+    private static bool HasDecoder(string build, ImageFormat format) => format == ImageFormat.Pdf
+        ? !build.Contains(NoPdfToken, StringComparison.Ordinal)
+        : Parts.All(part => part.Format != format || build.Contains(part.Part, StringComparison.Ordinal));
 
     // An older kernel can have a library that it uses only for decoding, so check for the encoder token instead of the
     // library name.

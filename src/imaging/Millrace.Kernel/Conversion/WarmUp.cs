@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
 using Millrace.Kernel.Decode;
@@ -35,21 +36,23 @@ internal static class WarmUp
         "pixelate=4&watermark=upload&watermark-opacity=50&metadata=copyright", "color=keep&metadata=keep",
     ];
 
-    public static void Run(Converter converter)
+    /// <summary>Runs the warm-up under the default limits, because the configured ones may reject its images.</summary>
+    /// <param name="announce">Tells the worker which optional codec is being loaded.</param>
+    public static void Run(Action<OptionalCodec?> announce)
     {
+        var limits = new ImageLimits();
+        var converter = new Converter(limits, new JpegFastPath(limits).Convert);
         Fonts.Load();
         ExternalCodecs.Load();
-        var samples = ImageFormats.OutputFormats.Where(ExternalCodecs.CanWrite).ToDictionary(
+        var samples = ImageFormats.OutputFormats.Except([ImageFormat.Heic, ImageFormat.Jxl]).ToDictionary(
             format => format, CreateSample);
         var mark = samples[ImageFormat.Png];
         foreach (var (format, sample) in samples)
         {
-            if (ExternalCodecs.CanRead(format)) Convert(converter, sample, mark, "width=20&format=jpeg");
-            // Encoders other than libvips need no further warm-up, because they already ran to create the sample image.
-            if (format <= ImageFormat.Tiff)
-                Convert(converter, samples[ImageFormat.Jpeg], mark, "width=20&format=" + format.Name());
-            ConvertInvalid(converter, sample[..(sample.Length / 2)]);
+            Decode(converter, format, sample);
+            Convert(converter, samples[ImageFormat.Jpeg], mark, "width=20&format=" + format.Name());
         }
+        LoadOptionalCodecs(converter, announce);
         foreach (var text in Transforms)
         {
             Convert(converter, samples[ImageFormat.Jpeg], mark, text);
@@ -61,6 +64,32 @@ internal static class WarmUp
         ConvertInvalid(converter, []);
         ConvertInvalid(converter, "plain text"u8.ToArray());
         ConverterMemory.Release();
+    }
+
+    private static void LoadOptionalCodecs(Converter converter, Action<OptionalCodec?> announce)
+    {
+        OptionalCodecs.Load(OptionalCodec.PdfInput, announce, ExternalCodecs.LoadPdf);
+        LoadDecoder(OptionalCodec.HeicInput, HeifLibrary.Load, CodecSamples.Heic);
+        LoadDecoder(OptionalCodec.JxlInput, JxlLibrary.Load, CodecSamples.Jxl);
+        LoadEncoder(OptionalCodec.HeicOutput);
+        LoadEncoder(OptionalCodec.JxlOutput);
+
+        void LoadDecoder(OptionalCodec codec, Action load, byte[] sample) => OptionalCodecs.Load(codec, announce, () =>
+        {
+            load();
+            Decode(converter, codec.Format, sample);
+        });
+
+        void LoadEncoder(OptionalCodec codec) => OptionalCodecs.Load(codec, announce, () =>
+        {
+            if (ExternalCodecs.CanWrite(codec.Format)) _ = CreateSample(codec.Format);
+        });
+    }
+
+    private static void Decode(Converter converter, ImageFormat format, byte[] sample)
+    {
+        if (ExternalCodecs.CanRead(format)) Convert(converter, sample, [], "width=20&format=jpeg");
+        ConvertInvalid(converter, sample[..(sample.Length / 2)]);
     }
 
     private static void Convert(Converter converter, byte[] sample, byte[] mark, string text) =>

@@ -34,13 +34,16 @@ internal static class ExternalCodecs
         trailer <</Root 1 0 R>>
         """u8;
 
-    /// <summary>Loads the installed libraries. Must be called before the sandbox is enabled.</summary>
-    public static void Load()
+    /// <summary>Loads and tests PDFium. Must be called before the sandbox is enabled.</summary>
+    public static void LoadPdf()
     {
-        HeifLibrary.Load();
-        JxlLibrary.Load();
         PdfLibrary.Load(InstalledFonts.Directories);
         _ = VectorRenderer.RenderPdf(SamplePdf.ToArray(), 0, Transform.None, RenderedPixelsMax);
+    }
+
+    /// <summary>Loads the libraries that are not optional. Must be called before the sandbox is enabled.</summary>
+    public static void Load()
+    {
         using var drawing = Image.SvgloadBuffer(SampleSvg.ToArray());
         _ = drawing.Avg();
 
@@ -56,8 +59,9 @@ internal static class ExternalCodecs
 
     /// <summary>Describes the installed optional codecs for <see cref="KernelHello.Build"/>.</summary>
     public static string DescribeBuild() =>
-        (HeifLibrary.CanDecode ? $"; libheif {HeifLibrary.Version}" : "")
-        + (JxlLibrary.IsInstalled ? $"; libjxl {JxlLibrary.Version}" : "")
+        (CanRead(ImageFormat.Heic) ? $"; libheif {HeifLibrary.Version}" : "")
+        + (CanRead(ImageFormat.Jxl) ? $"; libjxl {JxlLibrary.Version}" : "")
+        + (CanRead(ImageFormat.Pdf) ? "" : "; " + KernelBuild.NoPdfToken)
         + string.Concat(
             from format in (ImageFormat[])[ImageFormat.Heic, ImageFormat.Jxl]
             where CanWrite(format)
@@ -66,6 +70,7 @@ internal static class ExternalCodecs
     /// <summary>Returns whether a decoder for the format is available.</summary>
     public static bool CanRead(ImageFormat format) => format switch
     {
+        _ when OptionalCodecs.IsDisabled(format, isEncoder: false) => false,
         ImageFormat.Heic => HeifLibrary.CanDecode,
         ImageFormat.Jxl => JxlLibrary.IsInstalled,
         _ => true,
@@ -74,6 +79,7 @@ internal static class ExternalCodecs
     /// <summary>Returns whether an encoder for the format is available.</summary>
     public static bool CanWrite(ImageFormat format) => format switch
     {
+        _ when OptionalCodecs.IsDisabled(format, isEncoder: true) => false,
         ImageFormat.Heic => HeifLibrary.CanEncode,
         ImageFormat.Jxl => JxlLibrary.CanEncode,
         _ => true,
@@ -100,6 +106,11 @@ internal static class ExternalCodecs
             // Managed decoders throw these exceptions on malformed input.
             throw ImageDecodeException.Damaged(header.Format.Title());
         }
+        catch (EntryPointNotFoundException)
+        {
+            // The library lacks a function that only some files need.
+            throw CreateUnavailableError(header.Format);
+        }
         catch (OutOfMemoryException)
         {
             throw new ImageDecodeException(
@@ -107,8 +118,13 @@ internal static class ExternalCodecs
         }
     }
 
+    private static ImageDecodeException CreateUnavailableError(ImageFormat format) => ImageDecodeException.Unsupported(
+        $"{format.Title()} input is not available on this server. The operator must install a working decoder: "
+        + KernelBuild.GetDecoderInstallCommand(format) + ".");
+
     private static byte[] Decode(byte[] bytes, ImageHeader header, Transform transform) => header.Format switch
     {
+        _ when !CanRead(header.Format) => throw CreateUnavailableError(header.Format),
         ImageFormat.Heic => HeicDecoder.Decode(bytes, header.PixelsPerFrame),
         ImageFormat.Jxl => JxlDecoder.Decode(bytes, header.PixelsPerFrame),
         ImageFormat.Bmp => IconDecoder.DecodeBmp(bytes),

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.KernelProtocol;
 using static Millrace.Kernel.Decode.HeifLibrary;
 
 namespace Millrace.Kernel.Decode;
@@ -22,12 +21,6 @@ internal static unsafe class HeicDecoder
     /// <param name="pixelsMax">The maximum number of pixels to decode, regardless of what the header declares.</param>
     public static byte[] Decode(byte[] bytes, long pixelsMax)
     {
-        if (!CanDecode)
-        {
-            throw ImageDecodeException.Unsupported(
-                "HEIC input is not available on this server. The operator must install libheif 1.15 or later with "
-                + "an HEVC decoder: " + KernelBuild.GetDecoderInstallCommand(ImageFormat.Heic) + ".");
-        }
         var context = heif_context_alloc();
         nint handle = 0;
         fixed (byte* start = bytes)

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Millrace.Kernel.Decode;
 
-/// <summary>Bindings for the system's libheif, version 1.15 or later (heif.h).</summary>
+/// <summary>Bindings for the system's libheif, version 1.13 or later (heif.h).</summary>
 internal static unsafe partial class HeifLibrary
 {
     public const int ColorspaceRgb = 1;
@@ -32,15 +32,23 @@ internal static unsafe partial class HeifLibrary
     /// <summary>Whether an HEVC encoder is available. Set by <see cref="Load"/>.</summary>
     public static bool CanEncode { get; private set; }
 
-    /// <summary>The library version, such as "1.15.1".</summary>
-    public static string? Version => Marshal.PtrToStringUTF8(heif_get_version());
+    /// <summary>The library version, such as 1.15.1.</summary>
+    public static Version Version
+    {
+        get
+        {
+            var number = heif_get_version_number();
+            return new((number >> 24) & 0xFF, (number >> 16) & 0xFF, (number >> 8) & 0xFF);
+        }
+    }
 
     /// <summary>
     /// Loads libheif, its plugins and their dependencies. Must be called before the sandbox is enabled.
     /// </summary>
     public static void Load()
     {
-        if (!NativeLibrary.TryLoad(Library, out _)) return;
+        if (SystemLibrary.Load(Library) == 0) return;
+        SystemLibrary.CheckVersion(Version, oldest: new(1, 13), tooNew: new(2, 0));
         heif_init(0);
         CanDecode = heif_have_decoder_for_format(Hevc) != 0;
         CanEncode = heif_have_encoder_for_format(Hevc) != 0;
@@ -56,7 +64,7 @@ internal static unsafe partial class HeifLibrary
     }
 
     [LibraryImport(Library)]
-    private static partial nint heif_get_version();
+    private static partial int heif_get_version_number();
 
     [LibraryImport(Library)]
     private static partial HeifError heif_init(nint parameters);

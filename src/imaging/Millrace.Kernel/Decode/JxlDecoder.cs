@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.KernelProtocol;
 using static Millrace.Kernel.Decode.JxlLibrary;
 
 namespace Millrace.Kernel.Decode;
@@ -16,12 +15,6 @@ internal static unsafe class JxlDecoder
     /// <param name="pixelsMax">The maximum number of pixels to decode, regardless of what the header declares.</param>
     public static byte[] Decode(byte[] bytes, long pixelsMax)
     {
-        if (!IsInstalled)
-        {
-            throw ImageDecodeException.Unsupported(
-                "JPEG XL input is not available on this server. The operator must install libjxl 0.7 or later: "
-                + KernelBuild.GetDecoderInstallCommand(ImageFormat.Jxl) + ".");
-        }
         var decoder = JxlDecoderCreate(0);
         fixed (byte* start = bytes)
         {

@@ -44,26 +44,27 @@ internal static unsafe partial class JxlLibrary
     /// <summary>Whether the installed version supports encoding.</summary>
     public static bool CanEncode => IsInstalled && NativeLibrary.TryGetExport(Loaded, EncoderCall, out _);
 
-    /// <summary>The library version, such as "0.7.0".</summary>
-    public static string Version
+    /// <summary>The library version, such as 0.7.0.</summary>
+    public static Version Version
     {
         get
         {
-            var version = JxlDecoderVersion();
-            return $"{version / 1_000_000}.{version / 1_000 % 1_000}.{version % 1_000}";
+            var version = (int)JxlDecoderVersion();
+            return new(version / 1_000_000, version / 1_000 % 1_000, version % 1_000);
         }
     }
 
     /// <summary>Loads the newest installed version. Must be called before the sandbox is enabled.</summary>
     public static void Load()
     {
-        if (IsInstalled) return;
-        for (var version = NewestMinorVersion; version >= OldestMinorVersion && !IsInstalled; version--)
-        {
-            NativeLibrary.TryLoad($"libjxl.so.0.{version}", out Loaded);
-        }
+        var supported = Enumerable.Range(OldestMinorVersion, NewestMinorVersion - OldestMinorVersion + 1).Reverse();
+        // The unsupported versions are loaded only so that the operator learns why they are not used.
+        Loaded = SystemLibrary.Load(
+            [.. supported.Select(minor => $"libjxl.so.0.{minor}"), "libjxl.so.1", "libjxl.so.0.6"]);
+        if (!IsInstalled) return;
         NativeLibrary.SetDllImportResolver(
             Assembly.GetExecutingAssembly(), (name, _, _) => name == Library ? Loaded : 0);
+        SystemLibrary.CheckVersion(Version, oldest: new(0, OldestMinorVersion), tooNew: new(1, 0));
     }
 
     /// <summary>

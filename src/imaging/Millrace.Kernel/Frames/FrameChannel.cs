@@ -20,8 +20,10 @@ internal sealed class FrameChannel
     private readonly byte[] _replyHeader = new byte[KernelFrames.ReplyHeaderBytes];
     private readonly byte[] _text = new byte[KernelFrames.TextBytesMax];
 
-    public void SendHello(KernelHello hello) =>
-        SendText(new KernelReplyHeader(0, 0, 0, 0, ImageFormat.Jpeg, 0, 0, 0, null), hello.ToText());
+    /// <summary>Reports the codec that the kernel loads next, or null when it has finished loading one.</summary>
+    public void Announce(OptionalCodec? codec) => SendStatus(OptionalCodec.FormatAnnouncement(codec));
+
+    public void SendHello(KernelHello hello) => SendStatus(hello.ToText());
 
     public void SendFailure(ulong sequence, ConversionFailure failure, string reason) =>
         SendText(new KernelReplyHeader(sequence, (int)failure, 0, 0, ImageFormat.Jpeg, 0, 0, 0, null), reason);
@@ -52,6 +54,9 @@ internal sealed class FrameChannel
         var request = KernelArguments.Read(header.Operation, Encoding.UTF8.GetString(text), source, watermark);
         return new ReceivedRequest(request, header.Sequence, Closed: false);
     }
+
+    private void SendStatus(string text) =>
+        SendText(new KernelReplyHeader(0, 0, 0, 0, ImageFormat.Jpeg, 0, 0, 0, null), text);
 
     private void SendText(KernelReplyHeader header, string text)
     {

@@ -20,7 +20,8 @@ internal static unsafe partial class FontAccess
     private static readonly ConcurrentDictionary<SafeFileHandle, (nint Start, nuint Length)> Mappings = new();
 
     /// <summary>Redirects the file functions of libvips and PDFium. Call this after both have been warmed up.</summary>
-    public static void Redirect()
+    /// <param name="hasPdfium">Whether PDFium works. A broken library must not be loaded again.</param>
+    public static void Redirect(bool hasPdfium)
     {
         var open = (nint)(delegate* unmanaged<nint, int, int>)&Open;
         var openStream = (nint)(delegate* unmanaged<nint, byte*, nint>)&OpenStream;
@@ -32,7 +33,7 @@ internal static unsafe partial class FontAccess
             ["fopen64"] = openStream,
         };
         Redirect("libvips.so.42", typeof(NetVips.Image).Assembly, functions);
-        Redirect("pdfium", typeof(FontAccess).Assembly, functions);
+        if (hasPdfium) Redirect("pdfium", typeof(FontAccess).Assembly, functions);
     }
 
     private static void Redirect(string library, Assembly user, Dictionary<string, nint> functions)

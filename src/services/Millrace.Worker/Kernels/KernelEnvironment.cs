@@ -1,3 +1,5 @@
+using Millrace.Imaging.KernelProtocol;
+
 namespace Millrace.Worker.Kernels;
 
 /// <summary>
@@ -28,13 +30,16 @@ internal static class KernelEnvironment
 
     /// <summary>Returns the variables in the form <c>NAME=value</c>.</summary>
     /// <param name="faults">The fault injection setting for test builds of the kernel, or null to omit it.</param>
-    public static IReadOnlyList<string> GetVariables(string? faults)
+    /// <param name="skippedCodecs">The names of the optional codecs that the kernel must not load.</param>
+    public static IReadOnlyList<string> GetVariables(string? faults, IReadOnlyCollection<string>? skippedCodecs = null)
     {
         string[] always =
         [
             "DOTNET_EnableDiagnostics=0", "DOTNET_TieredPGO=0", .. MallocTuning, "LC_ALL=C", "VIPS_WARNING=0",
             DisableTempFiles,
         ];
+        if (skippedCodecs is { Count: > 0 })
+            always = [.. always, $"{OptionalCodec.SkipVariable}={string.Join(',', skippedCodecs)}"];
         return faults is null ? always : [.. always, $"{FaultSwitch}={faults}"];
     }
 }

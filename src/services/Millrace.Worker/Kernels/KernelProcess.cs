@@ -187,28 +187,35 @@ internal sealed class KernelProcess : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await EndAsync();
 
+    // The timeout applies to each step of the startup, so a timeout during a codec's step means that the codec hangs.
     private async Task<KernelHello> ReceiveHelloAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
+        OptionalCodec? loading = null;
         try
         {
-            if (await _nextHeader.WaitAsync(timeout, _time, cancellationToken)
+            while (await _nextHeader.WaitAsync(timeout, _time, cancellationToken)
                 && KernelReplyHeader.Read(_received, _imageBytesMax) is { Sequence: 0 } header)
             {
-                var text = new byte[header.TextBytes];
-                if (await FillAsync(text))
-                {
-                    _nextHeader = FillAsync(_received);
-                    return KernelHello.Parse(Encoding.UTF8.GetString(text));
-                }
+                var bytes = new byte[header.TextBytes];
+                if (!await FillAsync(bytes)) break;
+                _nextHeader = FillAsync(_received);
+                var text = Encoding.UTF8.GetString(bytes);
+                if (!OptionalCodec.TryParseAnnouncement(text, out loading)) return KernelHello.Parse(text);
             }
         }
         catch (TimeoutException exception)
         {
-            throw new KernelStartException($"The kernel was not ready within {timeout.TotalSeconds:0} s.", exception);
+            throw new KernelStartException($"The kernel was not ready within {timeout.TotalSeconds:0} s.", exception)
+            {
+                Codec = loading,
+            };
         }
         var death = await EndAsync();
         throw new KernelStartException(
-            $"The kernel exited during startup ({death.Exit}). Its stderr output was: '{death.Stderr}'.");
+            $"The kernel exited during startup ({death.Exit}). Its stderr output was: '{death.Stderr}'.")
+        {
+            Codec = death.IsExternalKill || death.IsCausedByService ? null : loading,
+        };
     }
 
     private async Task SendAsync(ConversionRequest request)

@@ -50,6 +50,9 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     /// <summary>The build identifier reported by the kernels, which includes the libvips version.</summary>
     public string Build => _supervisor.Build;
 
+    /// <summary>One sentence about each optional codec that is installed but disabled.</summary>
+    public IReadOnlyList<string> CodecProblems => _supervisor.CodecProblems;
+
     /// <summary>How long shutdown waits for running conversions.</summary>
     internal TimeSpan DrainTimeout => _options.DrainTimeout;
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
@@ -19,7 +20,9 @@ internal sealed partial class KernelStarter(
         CpuSecondsMax = (int)Math.Ceiling(options.GetKernelLimits(isLarge: true).Processor.TotalSeconds) + 10,
     };
 
+    private ImmutableHashSet<string> _skippedCodecs = [];
     private int _hasLoggedIncomplete;
+    private int _hasStarted;
 
     /// <summary>Starts a kernel and waits until it is warmed up and sandboxed.</summary>
     /// <exception cref="KernelStartException">
@@ -28,14 +31,41 @@ internal sealed partial class KernelStarter(
     public async Task<KernelProcess> StartAsync(CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        var kernel = await KernelProcess.StartAsync(
-            program, _settings, KernelEnvironment.GetVariables(options.FaultSwitch), options.ResultBytesMax,
-            options.StartTimeout, options.Group, time, cancellationToken);
+        var kernel = await StartWithWorkingCodecsAsync(cancellationToken);
+        if (Interlocked.Exchange(ref _hasStarted, 1) == 0)
+        {
+            foreach (var problem in kernel.Hello.CodecProblems) LogCodecDisabled(problem);
+        }
         if (kernel.MissingSandboxFeatures is { Count: > 0 } missing)
             await HandleIncompleteSandboxAsync(kernel, missing);
         metrics.RecordKernelStart(time.GetElapsedTime(start));
         return kernel;
     }
+
+    // Every retry skips one more codec, which limits the number of attempts.
+    private async Task<KernelProcess> StartWithWorkingCodecsAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var skipped = _skippedCodecs;
+            try
+            {
+                return await KernelProcess.StartAsync(
+                    program, _settings, KernelEnvironment.GetVariables(options.FaultSwitch, skipped),
+                    options.ResultBytesMax, options.StartTimeout, options.Group, time, cancellationToken);
+            }
+            catch (KernelStartException exception) when (FindBrokenCodec(exception) is { } name
+                && !skipped.Contains(name))
+            {
+                if (ImmutableInterlocked.Update(ref _skippedCodecs, names => names.Add(name)))
+                    LogCodecCrashed(name, exception.Message);
+            }
+        }
+    }
+
+    // Once a kernel has started with a codec, a timeout indicates an overloaded machine, not a broken library.
+    private string? FindBrokenCodec(KernelStartException exception) =>
+        exception.InnerException is TimeoutException && _hasStarted == 1 ? null : exception.Codec?.Name;
 
     private async Task HandleIncompleteSandboxAsync(KernelProcess kernel, IReadOnlyList<string> missing)
     {
@@ -53,4 +83,10 @@ internal sealed partial class KernelStarter(
 
     [LoggerMessage(2003, LogLevel.Warning, "Kernels are running with an incomplete sandbox (best-effort): {Missing}")]
     private partial void LogSandboxIncomplete(string missing);
+
+    [LoggerMessage(2090, LogLevel.Warning, "{Problem} Other formats are not affected.")]
+    private partial void LogCodecDisabled(string problem);
+
+    [LoggerMessage(2091, LogLevel.Warning, "Restarting the kernel without {Codec}, which failed to load: {Reason}")]
+    private partial void LogCodecCrashed(string codec, string reason);
 }

@@ -45,6 +45,8 @@ internal sealed partial class KernelSupervisor(
 
     public string Build { get; private set; } = "unknown";
 
+    public IReadOnlyList<string> CodecProblems { get; private set; } = [];
+
     private IEnumerable<KernelProcess> Alive =>
         _kernels.Where(entry => entry.Value).Select(entry => entry.Key).Concat(_quarantineKernels.Keys);
 
@@ -225,7 +227,7 @@ internal sealed partial class KernelSupervisor(
 
     private void Add(KernelProcess kernel)
     {
-        Build = kernel.Hello.Build;
+        (Build, CodecProblems) = (kernel.Hello.Build, kernel.Hello.CodecProblems);
         _kernels[kernel] = true;
         _idle.Writer.TryWrite(kernel);
     }
