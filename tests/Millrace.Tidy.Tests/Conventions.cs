@@ -33,7 +33,8 @@ internal static class Conventions
             ["Millrace.Edge"] = new(
             ["Millrace.Outbound", "Millrace.Identity", "Millrace.Web", "Millrace.Urls", "Millrace.Configuration",
                 "Millrace.Core"], []),
-            ["Millrace.Management"] = new(["Millrace.Web", "Millrace.Configuration", "Millrace.Core"], []),
+            ["Millrace.Management"] = new(
+                ["Millrace.Web", "Millrace.Urls", "Millrace.Configuration", "Millrace.Core"], []),
             ["Millrace.Worker"] = new(["Millrace.Configuration", "Millrace.Core"], []),
             ["Millrace.Webhooks"] = new(["Millrace.Outbound", "Millrace.Configuration", "Millrace.Core"], []),
             ["Millrace.Billing"] = new(["Millrace.Configuration", "Millrace.Core"], []),

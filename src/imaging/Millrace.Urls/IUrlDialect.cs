@@ -1,3 +1,4 @@
+using Millrace.Imaging.Formats;
 using Millrace.Urls.Signing;
 
 namespace Millrace.Urls;
@@ -7,19 +8,71 @@ namespace Millrace.Urls;
 /// </summary>
 public interface IUrlDialect
 {
+    /// <summary>The lowercase name in settings, commands and stored data.</summary>
+    string Name { get; }
+
+    /// <summary>Whether URLs can be signed. If not, allowed sources and sizes are required.</summary>
+    bool HasSignatures { get; }
+
+    /// <summary>
+    /// The start of every URL, such as <c>/_next/image</c>, or an empty string. A dialect with a fixed path can share
+    /// its host name and path prefix with other dialects.
+    /// </summary>
+    string FixedPath => "";
+
+    /// <summary>The allowed sizes if the settings list none. An empty list allows all sizes.</summary>
+    IReadOnlyList<string> DefaultSizes => [];
+
+    /// <summary>The allowed qualities if the settings list none. An empty list allows all qualities.</summary>
+    IReadOnlyList<int> DefaultQualities => [];
+
     /// <summary>
     /// Verifies and parses a URL. Invalid input never throws. The caller checks the expiration time and whether the
     /// source is allowed.
     /// </summary>
-    /// <param name="target">The raw request target, without the server's path prefix and the tenant prefix.</param>
+    /// <param name="target">The raw request target with its query, without path prefixes and the tenant prefix.</param>
+    /// <param name="rules">The owner's rules. Relative sources start at <see cref="ImageUrlRules.BaseUrl"/>.</param>
     UrlParseResult Parse(string target, SigningPolicy signing, ImageUrlRules rules);
+
+    /// <summary>Returns an unsigned example target that resizes an image in the <c>--images</c> directory.</summary>
+    /// <param name="path">The percent-encoded path of the image, without a leading slash.</param>
+    string GetExample(string path);
+
+    /// <summary>
+    /// Returns the target with a signature, which replaces any signature or placeholder in it. A dialect with
+    /// signatures must implement this method.
+    /// </summary>
+    /// <param name="signing">A policy with at least one pair. The first pair signs the URL.</param>
+    string Sign(string target, SigningPolicy signing) => target;
+
+    /// <summary>Returns an error in the dialect's own format, or null to respond with problem details.</summary>
+    ErrorResponse? FormatError(UrlFailure failure) => null;
+
+    /// <summary>Returns how long a public image may be cached, or null to use the configured TTL.</summary>
+    /// <param name="ttl">The TTL in the dialect's settings, or null if there is none.</param>
+    /// <param name="sourceMaxAge">The lifetime in the source's Cache-Control header, or null if there is none.</param>
+    CachePolicy? GetCachePolicy(ImageUrl url, TimeSpan? ttl, TimeSpan? sourceMaxAge) => null;
+
+    /// <summary>Returns the dialect's own headers for a successful response.</summary>
+    /// <param name="format">The format of the image in the body, or null if there is none.</param>
+    IReadOnlyList<(string Name, string Value)> GetHeaders(CacheOutcome cache, ImageFormat? format) => [];
 }
 
 /// <summary>The result of <see cref="IUrlDialect.Parse"/>.</summary>
 public abstract record UrlParseResult;
 
 /// <summary>The URL requests an image.</summary>
-public sealed record ParsedImageUrl(ImageUrl Url) : UrlParseResult;
+public sealed record ParsedImageUrl(ImageUrl Url) : UrlParseResult
+{
+    /// <summary>The size to compare with the allowed sizes, or null to use the size in the transform.</summary>
+    public RequestedSize? Size { get; init; }
+
+    /// <summary>The quality to compare with the allowed qualities, or null to use those in <see cref="Url"/>.</summary>
+    public int? Quality { get; init; }
+}
+
+/// <summary>The size that a URL requests, in device pixels. A dimension is 0 if the URL does not set it.</summary>
+public readonly record struct RequestedSize(int Width, int Height);
 
 /// <summary>The URL requests the metadata of an image.</summary>
 public sealed record ParsedInfoUrl(InfoUrl Url) : UrlParseResult;

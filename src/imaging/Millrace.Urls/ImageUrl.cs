@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 using Millrace.Urls.Signing;
@@ -60,6 +61,9 @@ public sealed record ImageUrl
     /// <summary>The source formats that are returned unprocessed if the output format is the same.</summary>
     public IReadOnlyList<ImageFormat> SkipFormats { get; init; } = [];
 
+    /// <summary>The dialect's rules for certain source formats, or null if it has none.</summary>
+    public SourceFormatRules? SourceFormats { get; init; }
+
     /// <summary>The source URL of the fallback image, or null if the URL does not specify one.</summary>
     public string? FallbackSource { get; init; }
 
@@ -87,6 +91,9 @@ public sealed record ImageUrl
     /// Whether presets or default options were applied, so that a change of settings can change the result.
     /// </summary>
     public bool DependsOnSettings { get; init; }
+
+    /// <summary>The options that have no effect and are accepted only for compatibility, as written.</summary>
+    [JsonIgnore] public IReadOnlyList<string> IgnoredOptions { get; init; } = [];
 
     /// <summary>
     /// Returns the final transform for a source image. The transform has either the format from
@@ -118,6 +125,7 @@ public sealed record ImageUrl
         {
             if ((!isAnimated || format.SupportsAnimation()) && AcceptNegotiation.Accepts(accept, format)) return format;
         }
+        if (Format is null && SourceFormats?.ConvertedToJpeg.Contains(source) == true) return ImageFormat.Jpeg;
         return Format ?? source.ToOutputFormat();
     }
 

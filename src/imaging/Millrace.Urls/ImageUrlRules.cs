@@ -44,6 +44,9 @@ public sealed record ImageUrlRules
     /// </summary>
     public bool AllowsLimits { get; init; }
 
+    /// <summary>Whether a dialect that rejects SVG sources by default returns them. Default: false.</summary>
+    public bool AllowsSvg { get; init; }
+
     /// <summary>The multiplier for the opacity of every watermark, from 0 to 1. Default: 1.</summary>
     public double WatermarkOpacity { get; init; } = 1;
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
@@ -44,16 +45,17 @@ public sealed class ProblemWriter(Func<int, ProblemKind?> kindOf) : IProblemDeta
     /// <summary>Writes a problem as the response.</summary>
     public static Task WriteAsync(HttpContext context, Problem problem)
     {
-        var json = new ArrayBufferWriter<byte>(512);
-        using (var writer = new Utf8JsonWriter(json, WriterOptions)) Write(writer, problem, context.TraceIdentifier);
+        var text = context.Features.Get<IProblemFormatter>()?.Format(problem);
+        var body = text is null ? ToJson(problem, context.TraceIdentifier) : Encoding.UTF8.GetBytes(text.Text);
         // Store the error for the response classifier, because the status code alone does not distinguish overload from
         // failure.
         context.Features.Set(problem);
-        SetHeaders(context, problem, json.WrittenCount);
+        SetHeaders(context, problem, body.Length);
+        if (text is not null) SetHeaders(context.Response, text);
         if (problem.ClosesConnection) LimitDrain(context);
         // The write is not canceled when the client disconnects. It completes anyway, which ensures that the error is
         // counted only once.
-        return context.Response.Body.WriteAsync(json.WrittenMemory, CancellationToken.None).AsTask();
+        return context.Response.Body.WriteAsync(body, CancellationToken.None).AsTask();
     }
 
     /// <summary>Writes a problem as a JSON object.</summary>
@@ -83,6 +85,20 @@ public sealed class ProblemWriter(Func<int, ProblemKind?> kindOf) : IProblemDeta
             writer.WriteEndObject();
         }
         writer.WriteEndArray();
+    }
+
+    private static ReadOnlyMemory<byte> ToJson(Problem problem, string job)
+    {
+        var json = new ArrayBufferWriter<byte>(512);
+        using (var writer = new Utf8JsonWriter(json, WriterOptions)) Write(writer, problem, job);
+        return json.WrittenMemory;
+    }
+
+    private static void SetHeaders(HttpResponse response, TextProblem text)
+    {
+        response.StatusCode = text.Status;
+        response.ContentType = "text/plain; charset=utf-8";
+        foreach (var (name, value) in text.Headers) response.Headers[name] = value;
     }
 
     private static void SetHeaders(HttpContext context, Problem problem, int length)

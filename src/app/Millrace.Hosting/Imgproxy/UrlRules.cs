@@ -8,6 +8,9 @@ namespace Millrace.Hosting.Imgproxy;
 /// <summary>Loads the rules for parsing image URLs from the configuration.</summary>
 internal static class UrlRules
 {
+    /// <summary>The setting for the dialect that is served at the root.</summary>
+    public const string DialectSetting = "Pictures:Dialect";
+
     /// <summary>
     /// Registers the URL rules. Settings from <see cref="ImgproxyVariables"/> have the lowest precedence. Prints a
     /// warning to stderr for each unsupported variable.

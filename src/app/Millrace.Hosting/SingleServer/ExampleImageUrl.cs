@@ -16,9 +16,6 @@ internal static class ExampleImageUrl
     /// <summary>Number of bytes to read from each file, which is enough for almost any image header.</summary>
     private const int HeadBytes = 256 * 1024;
 
-    private const string Options = "/rs:fill:300:200/plain/local:///";
-    private const string Unsigned = "/unsafe";
-
     /// <summary>
     /// The file name used if the directory has no images. Its URL can be signed before the file exists.
     /// </summary>
@@ -36,22 +33,27 @@ internal static class ExampleImageUrl
     {
         var options = services.GetRequiredService<IOptions<ImageServingOptions>>().Value;
         var prefix = services.GetRequiredService<ImageUrlRules>().PathPrefix;
+        var mounts = services.GetRequiredService<ServerDialects>().All.Select(each => each.Mount);
+        if (mounts.LastOrDefault(each => string.IsNullOrEmpty(each.Settings.Host)) is not { } mount)
+            return "image URLs are served only on the host names in Pictures:Dialects";
         var found = Find(folder);
-        var path = Options + string.Join('/', (found ?? PlaceholderName).Split('/').Select(Uri.EscapeDataString));
-        var signature = isOpen || options.AllowUnsigned ? Unsigned
-            : options.SigningPairs is [var pair, ..] ? "/" + Sign(path, pair, options.SignatureSize)
-            : null;
-        if (signature is null)
+        var target = mount.Dialect.GetExample(
+            string.Join('/', (found ?? PlaceholderName).Split('/').Select(Uri.EscapeDataString)));
+        if (!isOpen && !options.AllowUnsigned && !mount.IsUnsigned)
         {
-            return "image URLs must be signed: set Pictures:SigningPairs:0:Key and Pictures:SigningPairs:0:Salt, or "
-                + "start with --open";
+            var signing = mount.Apply(new SigningPolicy(
+                [.. options.SigningPairs.Select(pair => new UrlSigningPair("settings", pair.Key, pair.Salt))],
+                options.SignatureSize));
+            if (signing.Pairs.Count == 0)
+            {
+                return "image URLs must be signed: set Pictures:SigningPairs:0:Key and Pictures:SigningPairs:0:Salt, "
+                    + "or start with --open";
+            }
+            target = mount.Dialect.Sign(target, signing);
         }
         return (found is null ? $"no images found in '{folder.FullName}'. Add {PlaceholderName} to try this " : "")
-            + $"example image URL: {address}{prefix}{signature}{path}";
+            + $"example image URL: {address}{prefix}{mount.PathPrefix}{target}";
     }
-
-    private static string Sign(string path, SigningPairOptions pair, int size) =>
-        UrlSignature.Sign(path, new UrlSigningPair("settings", pair.Key, pair.Salt), size);
 
     // Top-level files are examined first. Symbolic links are skipped because they can point outside the directory.
     private static string? Find(DirectoryInfo folder) => folder

@@ -19,6 +19,8 @@ internal sealed record ServeArguments
 
     public DirectoryInfo? Images { get; init; }
 
+    public string? Dialect { get; init; }
+
     public int? Kernels { get; init; }
 
     public SandboxRequirement Sandbox { get; init; }

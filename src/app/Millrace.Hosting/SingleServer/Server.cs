@@ -112,6 +112,7 @@ internal static class Server
         };
         if (arguments.MetricsUrls is { } metrics) settings[Settings.MetricsSetting] = metrics;
         if (arguments.Images is { } images) settings[Originals.FolderSetting] = images.FullName;
+        if (arguments.Dialect is { } dialect) settings[UrlRules.DialectSetting] = dialect;
         if (arguments.Sandbox != SandboxRequirement.Required)
             settings["Worker:Pool:Sandbox"] = arguments.Sandbox.ToString();
         if (arguments.Kernels is { } kernels)

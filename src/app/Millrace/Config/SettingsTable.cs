@@ -46,7 +46,7 @@ internal static partial class SettingsTable
     // Settings with these suffixes contain the secret itself. Settings that end in File or Path contain only a path.
     [GeneratedRegex(
         "(secret|secrets|password|token|headers|apikey|sourcekey|signingpairs:[0-9]+:(key|salt))(:[0-9]+)?$"
-            + "|:origins:[0-9]+:(username|headers:)",
+            + "|:origins:[0-9]+:(username|headers:)|:dialects:[0-9]+:key$",
         RegexOptions.IgnoreCase)]
     private static partial Regex SecretKey();
 

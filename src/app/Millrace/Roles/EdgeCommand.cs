@@ -29,6 +29,7 @@ internal static class EdgeCommand
     private static readonly Option<string?> MetricsUrls = RoleOptions.MetricsUrls();
     private static readonly FollowerOptions Follower = new();
     private static readonly Option<bool> Open = RoleOptions.Open();
+    private static readonly Option<string?> Dialect = RoleOptions.Dialect();
     private static readonly Option<string> Brokers = RoleOptions.Brokers();
     private static readonly Option<FileInfo> SecretFile = RoleOptions.SecretFile();
     private static readonly Option<FileInfo?> SettingsFile = RoleOptions.SettingsFile();
@@ -39,7 +40,7 @@ internal static class EdgeCommand
     {
         var command = new Command("edge", "Runs an edge, the API server of a region. Requires RabbitMQ and workers.")
         {
-            Urls, InternalUrls, Advertised, MetricsUrls, Brokers, SecretFile, Open, Name, SettingsFile, Log,
+            Urls, InternalUrls, Advertised, MetricsUrls, Brokers, SecretFile, Open, Dialect, Name, SettingsFile, Log,
         };
         Follower.AddTo(command);
         command.SetAction(RunAsync);
@@ -68,6 +69,7 @@ internal static class EdgeCommand
         if (parsed.GetValue(MetricsUrls) is { } metrics) settings[Settings.MetricsSetting] = metrics;
         if (parsed.GetValue(Advertised) is { } advertised) settings["Edge:Internal:Advertised"] = advertised;
         if (parsed.GetValue(Name) is { } name) settings["Edge:Dispatch:Name"] = name;
+        if (parsed.GetValue(Dialect) is { } dialect) settings[UrlRules.DialectSetting] = dialect;
         Follower.Write(settings, parsed, parsed.GetRequiredValue(SecretFile));
         BrokerList.AddTo(settings, parsed.GetRequiredValue(Brokers));
         return settings;

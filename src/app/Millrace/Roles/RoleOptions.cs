@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using Millrace.Urls.Mounting;
 using Millrace.Worker.Pool;
 
 namespace Millrace.Roles;
@@ -72,6 +73,14 @@ internal static class RoleOptions
     {
         Description = "Accept requests without API keys or URL signatures. Allowed only on loopback addresses.",
     };
+
+    public static Option<string?> Dialect(
+        string description = "URL dialect to serve at the root. Default: imgproxy, or those in Pictures:Dialects.")
+    {
+        var option = new Option<string?>("--dialect") { Description = description, Recursive = true };
+        option.AcceptOnlyFromAmong([.. UrlDialects.Names]);
+        return option;
+    }
 
     public static Option<int?> Kernels() => new("--kernels")
     {

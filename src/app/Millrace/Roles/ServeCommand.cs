@@ -34,6 +34,8 @@ internal static class ServeCommand
             + "is printed at startup.",
     };
 
+    private static readonly Option<string?> Dialect = RoleOptions.Dialect();
+
     private static readonly Option<int?> Kernels = RoleOptions.Kernels();
 
     private static readonly Option<string> Sandbox = RoleOptions.Sandbox();
@@ -44,7 +46,7 @@ internal static class ServeCommand
     {
         var command = new Command("serve", "Runs the complete service in one process, with no external dependencies.")
         {
-            Urls, MetricsUrls, Data, SettingsFile, Open, Images, Kernels, Sandbox, Log,
+            Urls, MetricsUrls, Data, SettingsFile, Open, Images, Dialect, Kernels, Sandbox, Log,
         };
         command.SetAction((parsed, cancellationToken) => Server.RunAsync(
             new ServeArguments
@@ -55,6 +57,7 @@ internal static class ServeCommand
                 SettingsFile = parsed.GetValue(SettingsFile),
                 Open = parsed.GetValue(Open),
                 Images = parsed.GetValue(Images),
+                Dialect = parsed.GetValue(Dialect),
                 Kernels = parsed.GetValue(Kernels),
                 Sandbox = RoleOptions.ToDemand(parsed.GetRequiredValue(Sandbox)),
                 JsonLog = parsed.GetRequiredValue(Log) == "json",

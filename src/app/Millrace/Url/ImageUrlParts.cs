@@ -4,39 +4,29 @@ using Millrace.Urls.Signing;
 
 namespace Millrace.Url;
 
-/// <summary>The parts of an image URL entered on the command line.</summary>
-/// <param name="Origin">The scheme, host and port. Empty if only a path was entered.</param>
+/// <summary>The parts of an imgproxy URL entered on the command line.</summary>
 /// <param name="Info"><c>/info</c> if the URL requests image metadata; otherwise, empty.</param>
 /// <param name="Signature">The signature, or null if the URL has none.</param>
 /// <param name="Path">The part of the path that is signed.</param>
-internal sealed record ImageUrlParts(string Origin, string Info, string? Signature, string Path)
+internal sealed record ImageUrlParts(string Info, string? Signature, string Path)
 {
     /// <summary>
     /// Splits a URL into its parts. The first path segment is treated as the signature, unless the URL can be parsed
     /// only as an unsigned URL.
     /// </summary>
-    public static ImageUrlParts Split(string text, ImageUrlRules rules)
+    public static ImageUrlParts Split(string target, ImageUrlRules rules)
     {
-        var (origin, target) = SplitOrigin(text);
-        if (target.StartsWith(rules.PathPrefix, StringComparison.Ordinal)) target = target[rules.PathPrefix.Length..];
         var isInfo = target.StartsWith(InfoUrlReader.Prefix + "/", StringComparison.Ordinal);
         if (isInfo) target = target[InfoUrlReader.Prefix.Length..];
         var unsigned = new ImageUrlParts(
-            origin, isInfo ? InfoUrlReader.Prefix : "", null, SignedPath.Read("/-" + target)?.Path ?? target);
+            isInfo ? InfoUrlReader.Prefix : "", null, SignedPath.Read("/-" + target)?.Path ?? target);
         if (IsUnsigned(target) || SignedPath.Read(target) is not { } signed) return unsigned;
         var whole = unsigned with { Signature = signed.Signature.ToString(), Path = signed.Path };
         return whole.Validate(rules) is not null && unsigned.Validate(rules) is null ? unsigned : whole;
     }
 
-    // Splits the text into the origin (scheme, host and port) and the path.
-    private static (string Origin, string Target) SplitOrigin(string text)
-    {
-        if (text.StartsWith('/')) return ("", text);
-        var scheme = text.IndexOf("://", StringComparison.Ordinal);
-        if (scheme < 0) return ("", "/" + text);
-        var slash = text.IndexOf('/', scheme + 3);
-        return slash < 0 ? (text, "/") : (text[..slash], text[slash..]);
-    }
+    /// <summary>The target with a placeholder for the signature.</summary>
+    public string Unsigned => $"{Info}/-{Path}";
 
     /// <summary>
     /// Returns the error that the server would report for the URL, ignoring the signature, or null if the URL is valid.

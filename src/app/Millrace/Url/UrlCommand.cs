@@ -5,8 +5,9 @@ using Millrace.Hosting.Imgproxy;
 using Millrace.Hosting.Roles;
 using Millrace.Hosting.SingleServer;
 using Millrace.Imaging.Signing;
+using Millrace.Roles;
 using Millrace.Urls;
-using Millrace.Urls.Signing;
+using Millrace.Urls.Mounting;
 
 namespace Millrace.Url;
 
@@ -35,7 +36,8 @@ internal static class UrlCommand
 
     private static readonly Option<string?> Key = new("--key")
     {
-        Description = "Signing key in hexadecimal. Default: the key in the settings, or IMGPROXY_KEY.",
+        Description = "Signing key in hexadecimal. For thumbor, the key is text unless --salt is given. Default: the "
+            + "key in the settings, or IMGPROXY_KEY.",
         Recursive = true,
     };
 
@@ -45,37 +47,40 @@ internal static class UrlCommand
         Recursive = true,
     };
 
+    private static readonly Option<string?> Dialect = RoleOptions.Dialect(
+        "Dialect of the URL. Default: the dialect that the settings mount at the URL's host name and path.");
+
     public static Command Create()
     {
         var sign = new Command("sign", "Signs an image URL and prints the signed URL.") { Url };
         sign.SetAction(parsed => RunAsync(parsed, Sign));
         var check = new Command("check", "Explains each part of an image URL and reports errors.") { Url };
         check.SetAction(parsed => RunAsync(parsed, Check));
-        return new Command("url", "Signs and checks imgproxy-compatible image URLs.")
+        return new Command("url", "Signs and checks image URLs.")
         {
-            Data, SettingsFile, Key, Salt, sign, check,
+            Data, SettingsFile, Dialect, Key, Salt, sign, check,
         };
     }
 
-    private static Task<int> RunAsync(ParseResult parsed, Func<ImageUrlParts, UrlCommandContext, int> run) =>
-        RoleHost.GuardAsync(() =>
-        {
-            var terms = LoadContext(parsed);
-            return Task.FromResult(run(ImageUrlParts.Split(parsed.GetRequiredValue(Url), terms.Rules), terms));
-        });
+    private static Task<int> RunAsync(ParseResult parsed, Func<UrlCommandContext, int> run) =>
+        RoleHost.GuardAsync(() => Task.FromResult(run(LoadContext(parsed))));
 
-    private static int Sign(ImageUrlParts address, UrlCommandContext terms)
+    private static int Sign(UrlCommandContext context)
     {
-        if (terms.Pairs.Count == 0) return RoleHost.Fail(NoKeyMessage);
-        if (address.Validate(terms.Rules) is { } refusal) return RoleHost.Fail(refusal.ToString());
-        var signature = UrlSignature.Sign(address.Path, terms.Pairs[0], terms.SignatureSize);
-        Console.Out.WriteLine($"{address.Origin}{terms.Rules.PathPrefix}{address.Info}/{signature}{address.Path}");
+        var (dialect, target) = (context.Mounted.Dialect, context.Location.Target);
+        if (!dialect.HasSignatures)
+            return RoleHost.Fail($"The dialect {dialect.Name} has no signatures. Use the URL as it is.");
+        if (context.Signing.Pairs.Count == 0) return RoleHost.Fail(NoKeyMessage);
+        if (context.IsImgproxy) target = ImageUrlParts.Split(target, context.Rules).Unsigned;
+        if (context.ParseAsSigned(target) is InvalidUrl invalid) return RoleHost.Fail(invalid.Error.ToString());
+        Console.Out.WriteLine(
+            context.Location.Join(context.PathPrefix, context.Mounted, dialect.Sign(target, context.Signing)));
         return ExitCode.Done;
     }
 
-    private static int Check(ImageUrlParts address, UrlCommandContext terms)
+    private static int Check(UrlCommandContext context)
     {
-        var lines = UrlExplanation.Explain(address, terms, TimeProvider.System).ToList();
+        var lines = DialectExplanation.Explain(context, TimeProvider.System).ToList();
         var width = Math.Min(lines.Max(line => line.Part.Length), 32);
         foreach (var line in lines) Console.Out.WriteLine($"{line.Part.PadRight(width)}  {line.Meaning}");
         return lines.Exists(line => line.IsRefused) ? ExitCode.Failed : ExitCode.Done;
@@ -87,11 +92,8 @@ internal static class UrlCommand
         configuration.AddEnvironmentVariables();
         if (GetSettingsPath(parsed) is { } file) Settings.AddFile(configuration, file);
         ImgproxyVariables.AddTo(configuration);
-        return new UrlCommandContext(UrlRules.Read(configuration), GetSigningPairs(parsed, configuration))
-        {
-            SignatureSize = configuration.GetValue("Pictures:SignatureSize", UrlSignature.BytesMax),
-            Trusted = configuration.GetSection("Pictures:TrustedSignatures").Get<string[]>() ?? [],
-        };
+        var context = UrlCommandContext.Create(parsed.GetRequiredValue(Url), parsed.GetValue(Dialect), configuration);
+        return context with { Signing = context.Signing with { Pairs = GetSigningPairs(parsed, context) } };
     }
 
     private static string? GetSettingsPath(ParseResult parsed)
@@ -102,25 +104,19 @@ internal static class UrlCommand
         return File.Exists(file) ? file : null;
     }
 
-    private static IReadOnlyList<UrlSigningPair> GetSigningPairs(ParseResult parsed, IConfiguration configuration)
+    private static IReadOnlyList<UrlSigningPair> GetSigningPairs(ParseResult parsed, UrlCommandContext context)
     {
-        var (key, salt) = (parsed.GetValue(Key), parsed.GetValue(Salt));
-        var pairs = key is null && salt is null
-            ? UrlRules.ReadSigningPairs(configuration)
-            : [new UrlSigningPair("--key", key ?? "", salt ?? "")];
-        return pairs.All(pair => IsHexadecimal(pair.Key) && IsHexadecimal(pair.Salt))
+        var pairs = (parsed.GetValue(Key), parsed.GetValue(Salt)) switch
+        {
+            (null, null) => context.Signing.Pairs,
+            ({ } text, null) when !context.IsImgproxy => [DialectMount.CreatePair(text)],
+            var (key, salt) => [new UrlSigningPair("--key", key ?? "", salt ?? "")],
+        };
+        return pairs.All(pair => IsHexadecimal(pair.Key) && (!context.IsImgproxy || IsHexadecimal(pair.Salt)))
             ? pairs
             : throw new InvalidDataException("The key and salt must each be an even number of hexadecimal digits.");
     }
 
     private static bool IsHexadecimal(string text) =>
         text.Length > 0 && text.Length % 2 == 0 && text.All(char.IsAsciiHexDigit);
-}
-
-/// <summary>The rules and signing keys used to parse and sign URLs.</summary>
-internal sealed record UrlCommandContext(ImageUrlRules Rules, IReadOnlyList<UrlSigningPair> Pairs)
-{
-    public int SignatureSize { get; init; } = UrlSignature.BytesMax;
-
-    public IReadOnlyList<string> Trusted { get; init; } = [];
 }

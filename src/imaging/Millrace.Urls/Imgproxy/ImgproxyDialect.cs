@@ -5,6 +5,20 @@ namespace Millrace.Urls.Imgproxy;
 /// <summary>The URLs of imgproxy: <c>/SIGNATURE/OPTIONS/SOURCE</c> and <c>/info/SIGNATURE/OPTIONS/SOURCE</c>.</summary>
 public sealed class ImgproxyDialect : IUrlDialect
 {
+    public string Name => "imgproxy";
+
+    public bool HasSignatures => true;
+
+    public string GetExample(string path) => "/unsafe/rs:fill:300:200/plain/local:///" + path;
+
+    public string Sign(string target, SigningPolicy signing)
+    {
+        var info = target.StartsWith(InfoUrlReader.Prefix + "/", StringComparison.Ordinal) ? InfoUrlReader.Prefix : "";
+        return SignedPath.Read(target[info.Length..]) is { Path: var path }
+            ? $"{info}/{UrlSignature.Sign(path, signing.Pairs[0], signing.SignatureSize)}{path}"
+            : target;
+    }
+
     public UrlParseResult Parse(string target, SigningPolicy signing, ImageUrlRules rules)
     {
         var isInfo = target.StartsWith(InfoUrlReader.Prefix + "/", StringComparison.Ordinal);

@@ -1,3 +1,5 @@
+using Millrace.Imaging.Dialects;
+
 namespace Millrace.Core.Identity;
 
 /// <summary>Splits pages so that each fits the size limit of <see cref="IdentitySerializer"/>.</summary>
@@ -59,6 +61,10 @@ public static class IdentityPages
         ? BaseCharactersPerEntry + CountCharacters(extras)
         : BaseCharactersPerEntry;
 
+    private static int CountCharacters(DialectSettings dialect) =>
+        $"{dialect}{dialect.BaseUrl}{string.Join(',', dialect.Qualities)}".Length
+        + dialect.Sizes.Concat(dialect.AutoFormats).Sum(text => text.Length);
+
     private static int CountCharacters(TenantExtras extras) =>
         extras.SigningPairs.Sum(pair => pair.Id.Length + pair.Key.Length + pair.Salt.Length)
         + extras.Sources.Sum(source => source.Scheme.Length + source.HostSuffix.Length)
@@ -66,6 +72,7 @@ public static class IdentityPages
         + extras.Hosts.Sum(host => host.Length)
         + extras.Regions.Sum(region => region.Length)
         + (extras.Pictures?.Fallback?.Length ?? 0)
+        + (extras.Dialects ?? []).Sum(CountCharacters)
         + extras.Endpoints.Sum(endpoint => endpoint.Name.Length + endpoint.Url.Length
             + endpoint.Types.Sum(type => type.Length) + endpoint.Secrets.Sum(secret => secret.Length));
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Millrace.Imaging.Dialects;
 using Millrace.Imaging.Signing;
 
 namespace Millrace.Core.Identity;
@@ -28,6 +29,9 @@ public sealed record TenantExtras
 
     /// <summary>The settings for image URLs. If null, URLs must be signed and there is no fallback image.</summary>
     public ImageUrlSettings? Pictures { get; init; }
+
+    /// <summary>The dialects of the tenant's image URLs. At most 8. If null, imgproxy URLs are served.</summary>
+    public IReadOnlyList<DialectSettings>? Dialects { get; init; }
 
     /// <summary>The webhook endpoints that are notified when a job finishes. At most 20.</summary>
     public IReadOnlyList<TenantEndpoint> Endpoints { get; init; } = [];

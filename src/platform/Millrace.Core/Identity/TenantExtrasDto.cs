@@ -1,3 +1,4 @@
+using Millrace.Imaging.Dialects;
 using Millrace.Imaging.Signing;
 
 namespace Millrace.Core.Identity;
@@ -16,6 +17,8 @@ internal sealed class TenantExtrasDto
     public List<string?>? Hosts { get; set; }
 
     public ImageUrlSettingsDto? Pictures { get; set; }
+
+    public List<DialectSettings?>? Dialects { get; set; }
 
     public List<TenantEndpointDto?>? Endpoints { get; set; }
 
@@ -39,6 +42,7 @@ internal sealed class TenantExtrasDto
         Pictures = extras.Pictures is { } terms
             ? new ImageUrlSettingsDto { Unsigned = terms.AllowsUnsigned, Fallback = terms.Fallback }
             : null,
+        Dialects = ToListOrNull(extras.Dialects ?? [], dialect => dialect),
         Endpoints = ToListOrNull(extras.Endpoints, TenantEndpointDto.From),
         Regions = ToListOrNull<string, string>(extras.Regions, region => region),
     };
@@ -46,7 +50,8 @@ internal sealed class TenantExtrasDto
     /// <summary>Returns null if any field is invalid.</summary>
     public TenantExtras? ToExtras() =>
         ConvertAll<string, string>(Regions, name => RegionNames.IsValid(name) ? name : null) is { } regions
-            ? ToExtras(regions)
+        && ConvertAll(Dialects, dialect => dialect) is { } dialects && ToExtras(regions) is { } extras
+            ? extras with { Dialects = dialects.Count == 0 ? null : dialects }
             : null;
 
     private TenantExtras? ToExtras(List<string> regions)

@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Sources;
+using Millrace.Urls;
 
 namespace Millrace.Edge.Delivery;
 
@@ -44,20 +45,28 @@ internal static class CachingHeaders
         }
         else
         {
-            headers.CacheControl = GetOwnHeader(
-                source, status, remaining < options.Ttl ? remaining.Value : options.Ttl);
+            var origin = CacheDirectives.Parse(source.CacheControl);
+            var (ttl, directive) = GetPolicy(request, origin, options);
+            headers.CacheControl = GetOwnHeader(origin, status, remaining < ttl ? remaining.Value : ttl, directive);
         }
     }
 
-    private static string GetOwnHeader(SourceVersion source, CacheStatus status, TimeSpan ttl) =>
-        CacheDirectives.Parse(source.CacheControl) switch
+    private static CachePolicy GetPolicy(ImageRequest request, CacheDirectives origin, ImageServingOptions options)
+    {
+        var mount = request.Owner.Mount;
+        return mount.Dialect.GetCachePolicy(request.Url, mount.Settings.Ttl, origin.SharedMaxAge ?? origin.MaxAge)
+            ?? new(mount.Settings.Ttl ?? options.Ttl);
+    }
+
+    private static string GetOwnHeader(CacheDirectives origin, CacheStatus status, TimeSpan ttl, string directive) =>
+        origin switch
         {
             { NoStore: true } => "private, no-store",
             { Private: true, NoCache: true } => "private, no-cache",
-            { Private: true } origin =>
+            { Private: true } =>
                 Format("private, max-age", ToSeconds(origin.MaxAge < ttl ? origin.MaxAge.Value : ttl)),
             _ when status == CacheStatus.Stale => "public, no-cache",
-            _ => Format("public, max-age", ToSeconds(ttl)),
+            _ => Format("public, max-age", ToSeconds(ttl)) + (directive.Length > 0 ? ", " + directive : ""),
         };
 
     // Expires is converted to max-age, because the origin's clock may differ from the edge's.

@@ -28,7 +28,7 @@ internal sealed class ImageProcessor(
         var check = SourceCheck.Check(source, frames, limits);
         return check.Failure is { } failure
             ? (header, Problem.Create(ProblemKinds.FromFailure(failure), check.Reason))
-            : (check.Header, CheckWatermark(request, limits));
+            : (check.Header, CheckFormat(request, check.Header!.Format) ?? CheckWatermark(request, limits));
     }
 
     /// <summary>Waits for admission and converts the image. The caller must dispose the image.</summary>
@@ -46,6 +46,12 @@ internal sealed class ImageProcessor(
         var (image, problem) = await conversion.RunAsync(call, upload, permit, abandoned, deadline.Token);
         return (image, problem, call.Timing);
     }
+
+    private static Problem? CheckFormat(ImageRequest request, ImageFormat format) =>
+        request.Url.SourceFormats?.Rejected.Contains(format) == true
+            ? new(ProblemKinds.UnsupportedFormat,
+                $"This URL dialect does not accept {format.Title()} sources. Link to the file directly.")
+            : null;
 
     private static Problem? CheckWatermark(ImageRequest request, ImageLimits limits) =>
         request.Watermark is { } watermark

@@ -43,10 +43,14 @@ internal sealed record ImageRequest(OwnerPolicy Owner, ImageUrl Url, string Acce
     }
 
     /// <summary>Returns the request for the fallback image, or null if there is none.</summary>
-    public ImageRequest? GetFallback() =>
-        Info is null && (Url.FallbackSource ?? Owner.Fallback) is { } source && source != Url.Source
-            ? this with { Url = Url with { Source = source }, IsFallback = true }
-            : null;
+    public ImageRequest? GetFallback()
+    {
+        if (Info is not null || (Url.FallbackSource ?? Owner.Fallback) is not { } source || source == Url.Source)
+            return null;
+        // The dialect's list restricts what clients can name, but not the fallback image that the owner configured.
+        var owner = Url.FallbackSource is null ? Owner with { Sources = Owner.Sources.Restrict(null) } : Owner;
+        return this with { Owner = owner, Url = Url with { Source = source }, IsFallback = true };
+    }
 
     public CacheLabels GetLabels() => CacheLabels.Create(Owner.Caller.Tenant, Url.Source, Url.CacheTags);
 

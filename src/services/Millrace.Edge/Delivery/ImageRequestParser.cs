@@ -1,11 +1,10 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Identity;
-using Millrace.Edge.Http.Regions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 using Millrace.Urls;
+using Millrace.Urls.Mounting;
 
 namespace Millrace.Edge.Delivery;
 
@@ -13,11 +12,9 @@ namespace Millrace.Edge.Delivery;
 /// Turns an HTTP request into an <see cref="ImageRequest"/>, after verifying its signature and expiration.
 /// </summary>
 internal sealed class ImageRequestParser(
-    OwnerPolicies owners, IUrlDialect dialect, IOptions<ImageServingOptions> options, IOptions<ImageInfoOptions> info,
-    IRegionDirectory regions, TimeProvider time)
+    OwnerPolicies owners, IOptions<ImageServingOptions> options, IOptions<ImageInfoOptions> info, TimeProvider time)
 {
-    // Paths with these prefixes are never image URLs, even if no route matches them.
-    private static readonly string[] ReservedPrefixes = ["/v1/", "/health/", "/docs/", "/openapi/", "/metrics/"];
+    private static readonly string[] ReservedPrefixes = [.. DialectSettingsCheck.ReservedPrefixes];
 
     private readonly RecentRequests _recent = new();
 
@@ -41,10 +38,7 @@ internal sealed class ImageRequestParser(
     public ParsedRequest? Parse(HttpRequest http, string target, out Problem? problem)
     {
         if (owners.Find(http.Host.Host.ToLowerInvariant(), ref target, out problem) is not { } owner) return null;
-
-        // This precedes the signature check, because a region does not receive the signing keys of such a tenant.
-        problem = regions.CheckResidency(owner.Caller);
-        if (problem is not null) return null;
+        http.HttpContext.Features.Set<IProblemFormatter>(owner);
         var accept = http.Headers.Accept.ToString();
         var parsed = _recent.Find(owner, target, accept);
         if (parsed is null)
@@ -61,7 +55,7 @@ internal sealed class ImageRequestParser(
     private ImageRequest? Parse(IHeaderDictionary headers, string target, OwnerPolicy owner, out Problem? problem)
     {
         var rules = options.Value.ClientHints ? ClientHints.From(headers).Apply(owner.Rules) : owner.Rules;
-        var result = dialect.Parse(target, owner.Signing, rules);
+        var result = owner.Mount.Parse(target, owner.Signing, rules);
         var request = result switch
         {
             ParsedImageUrl image => Negotiate(headers, target, owner, image.Url),
@@ -99,7 +93,7 @@ internal sealed class ImageRequestParser(
         return GetTransform(ClientHints.Sample.Apply(owner.Rules)) != GetTransform(owner.Rules);
 
         Transform? GetTransform(ImageUrlRules rules) =>
-            (dialect.Parse(target, owner.Signing, rules) as ParsedImageUrl)?.Url.Transform;
+            (owner.Mount.Dialect.Parse(target, owner.Signing, rules) as ParsedImageUrl)?.Url.Transform;
     }
 
     // Accept headers that select the same format share a cache entry.

@@ -44,7 +44,7 @@ internal sealed class ImageResponder(
         if (metering.RecordWithoutImage(response.Usage, StatusCodes.Status304NotModified) is { } problem)
             return problem;
         response.Context.Response.StatusCode = StatusCodes.Status304NotModified;
-        SetHeaders(response, representation, status);
+        SetHeaders(response, representation, status, format: null);
         metrics.Unchanged();
         return null;
     }
@@ -64,7 +64,7 @@ internal sealed class ImageResponder(
         context.Response.StatusCode = status;
         context.Response.ContentLength = bytes.Length;
         ImageResponseHeaders.SetContentHeaders(context.Response.Headers, request, body, range.Bytes);
-        SetHeaders(response, ready.Representation, ready.Status);
+        SetHeaders(response, ready.Representation, ready.Status, request.Info is null ? body.Format : null);
         if (!isHead) await writer.WriteAsync(context, request.Owner.Caller.Tenant, bytes, response.Shared);
         return null;
     }
@@ -94,12 +94,13 @@ internal sealed class ImageResponder(
         return null;
     }
 
-    private void SetHeaders(Response response, Representation representation, CacheStatus status)
+    private void SetHeaders(Response response, Representation representation, CacheStatus status, ImageFormat? format)
     {
         var headers = response.Context.Response.Headers;
         ImageResponseHeaders.SetCommonHeaders(headers, response.Request, representation, options.Value);
         CachingHeaders.Set(headers, response.Request, representation.Version, status, options.Value, time.GetUtcNow());
         headers[CachingHeaders.StatusHeader] = CachingHeaders.FormatStatus(status, response.Shared.IsCollapsed);
+        ImageResponseHeaders.SetDialectHeaders(headers, response.Request, status, format);
     }
 
     private readonly record struct Response(

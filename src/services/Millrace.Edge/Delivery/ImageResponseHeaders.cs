@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Millrace.Core.Objects;
 using Millrace.Edge.Conversion;
 using Millrace.Imaging.Formats;
+using Millrace.Urls;
 
 namespace Millrace.Edge.Delivery;
 
@@ -46,6 +47,19 @@ internal static class ImageResponseHeaders
             headers.ContentRange =
                 FormattableString.Invariant($"bytes {part.Offset}-{part.Offset + part.Length - 1}/{body.Bytes.Length}");
         }
+    }
+
+    /// <summary>Sets the dialect's own headers, which replace any others of the same name.</summary>
+    public static void SetDialectHeaders(
+        IHeaderDictionary headers, ImageRequest request, CacheStatus status, ImageFormat? format)
+    {
+        var outcome = status switch
+        {
+            CacheStatus.Hit or CacheStatus.Revalidated => CacheOutcome.Hit,
+            CacheStatus.Stale => CacheOutcome.Stale,
+            _ => CacheOutcome.Miss,
+        };
+        foreach (var (name, value) in request.Owner.Mount.Dialect.GetHeaders(outcome, format)) headers[name] = value;
     }
 
     private static string GetContentDisposition(ImageRequest request, ImageFormat? format)

@@ -1,6 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
+using Millrace.Imaging.Dialects;
 using Millrace.Urls.Signing;
 
 namespace Millrace.Edge.Delivery;
@@ -15,6 +16,16 @@ public sealed record ImageServingOptions
     /// Default: <c>open</c>.
     /// </summary>
     [Required, StringLength(IdentityNames.LengthMax)] public string Tenant { get; init; } = "open";
+
+    /// <summary>
+    /// URL dialect to serve at the root, in addition to those in <c>Dialects</c>: <c>imgproxy</c>, <c>thumbor</c>,
+    /// <c>cloudflare</c> or <c>nextjs</c>. Can also be set with <c>--dialect</c>. Default: <c>imgproxy</c> if
+    /// <c>Dialects</c> is empty, otherwise none.
+    /// </summary>
+    public string Dialect { get; init; } = "";
+
+    /// <summary>URL dialects for the server's own URLs, by host name and path prefix. Default: none.</summary>
+    public IReadOnlyList<DialectSettings> Dialects { get; init; } = [];
 
     /// <summary>
     /// Key and salt pairs for signing the server's own URLs. A signature from any pair is accepted. Tenants' pairs are
@@ -91,13 +102,14 @@ public sealed record SigningPairOptions
         text.Length > 0 && text.Length % 2 == 0 && text.All(char.IsAsciiHexDigit);
 }
 
-/// <summary>Validates the signing pairs and allowed origins in <see cref="ImageServingOptions"/>.</summary>
+/// <summary>Validates the signing pairs, dialects and allowed origins in <see cref="ImageServingOptions"/>.</summary>
 internal sealed class ImageServingListsValidator : IValidateOptions<ImageServingOptions>
 {
     public ValidateOptionsResult Validate(string? name, ImageServingOptions options)
     {
         if (!options.SigningPairs.All(pair => pair.IsValid))
             return ValidateOptionsResult.Fail("SigningPairs: each pair must have a Key and a Salt in hexadecimal.");
+        if (ServerDialects.Check(options) is { } error) return ValidateOptionsResult.Fail(error);
         var wrong = options.AllowOrigins.FirstOrDefault(origin => !IsOrigin(origin));
         return wrong is null
             ? ValidateOptionsResult.Success

@@ -8,8 +8,8 @@ using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Regions;
+using Millrace.Identity.Following;
 using Millrace.Urls;
-using Millrace.Urls.Imgproxy;
 
 namespace Millrace.Edge.Delivery;
 
@@ -29,7 +29,7 @@ internal static class ImageUrlComposition
         services.TryAddSingleton(ImageUrlRules.Default);
         services.AddImageSources();
         AddCache(services);
-        services.AddSingleton<IUrlDialect, ImgproxyDialect>();
+        services.AddSingleton(CreateDialects);
         services.AddSingleton<OwnerPolicies>();
         services.AddSingleton<ImageRequestParser>();
         services.AddSingleton<WatermarkResolver>();
@@ -60,6 +60,16 @@ internal static class ImageUrlComposition
         }
         var handler = app.Services.GetRequiredService<ImageUrlHandler>();
         app.Use(next => context => handler.HandleAsync(context, next));
+    }
+
+    private static ServerDialects CreateDialects(IServiceProvider services)
+    {
+        var dialects = new ServerDialects(
+            services.GetRequiredService<IOptions<ImageServingOptions>>().Value,
+            services.GetRequiredService<IOptions<SourceOptions>>().Value, services.GetRequiredService<ImageUrlRules>());
+        return dialects.FindUnrestricted(isOpen: services.GetService<IdentityCache>() is null) is { } error
+            ? throw new InvalidDataException(error)
+            : dialects;
     }
 
     private static void AddCache(IServiceCollection services)

@@ -44,8 +44,14 @@ internal sealed class ImageUrlHandler(
         var identity = new RequestIdentity(context.TraceIdentifier, context.Request.Headers.TraceParent.ToString());
         return errors.HandleAsync(
             context, parsed.Request.CreateContext(identity, time),
-            (http, usage) => ServeOrFallBackAsync(http, usage, parsed));
+            async (http, usage) => WithDialectStatus(await ServeOrFallBackAsync(http, usage, parsed), parsed.Request));
     }
+
+    // Usage and metrics record the status code that the client receives.
+    private static Problem? WithDialectStatus(Problem? problem, ImageRequest request) =>
+        problem is not null && request.Owner.Format(problem) is { } text
+            ? problem with { Kind = problem.Kind with { Status = text.Status } }
+            : problem;
 
     private static Task RespondToOptions(HttpResponse response)
     {

@@ -10,9 +10,30 @@ internal static class ImageUrlProblems
     public static ProblemKind SignatureInvalid { get; } = new(StatusCodes.Status403Forbidden, "signature-invalid",
         "The URL signature is invalid", "Sign the path that follows the signature with a valid key and salt.");
 
-    private static readonly ProblemKind Expired = ProblemKinds.NotFound with { Advice = "Request a new URL." };
+    private static readonly ProblemKind Expired =
+        ProblemKinds.NotFound with { Title = "The image URL has expired", Advice = "Request a new URL." };
 
-    private static readonly ProblemKind InvalidUrl = ProblemKinds.NotFound with { Advice = "Correct the URL." };
+    private static readonly ProblemKind InvalidUrl =
+        ProblemKinds.NotFound with { Title = "The image URL is invalid", Advice = "Correct the URL." };
+
+    private static readonly Dictionary<string, UrlFailureKind> FailureKinds = new(StringComparer.Ordinal)
+    {
+        [InvalidUrl.Code] = UrlFailureKind.InvalidUrl,
+        [ProblemKinds.TransformImpossible.Code] = UrlFailureKind.InvalidUrl,
+        [SignatureInvalid.Code] = UrlFailureKind.InvalidSignature,
+        [ProblemKinds.SourceRefused.Code] = UrlFailureKind.SourceNotAllowed,
+        [ProblemKinds.SourceNotFound.Code] = UrlFailureKind.SourceNotFound,
+        [ProblemKinds.SourceFailed.Code] = UrlFailureKind.SourceFailed,
+        [ProblemKinds.SourceTimedOut.Code] = UrlFailureKind.SourceTimedOut,
+        [ProblemKinds.EmptyBody.Code] = UrlFailureKind.NotAnImage,
+        [ProblemKinds.UnsupportedFormat.Code] = UrlFailureKind.NotAnImage,
+        [ProblemKinds.Damaged.Code] = UrlFailureKind.NotAnImage,
+        [ProblemKinds.TooManyBytes.Code] = UrlFailureKind.TooManyBytes,
+        [ProblemKinds.TooManyPixels.Code] = UrlFailureKind.TooManyPixels,
+        [ProblemKinds.TooManyFrames.Code] = UrlFailureKind.TooManyPixels,
+        [ProblemKinds.TooManyScans.Code] = UrlFailureKind.TooManyPixels,
+        [ProblemKinds.OutputTooLarge.Code] = UrlFailureKind.TooManyPixels,
+    };
 
     public static ProblemKind HashMismatch { get; } = new(StatusCodes.Status422UnprocessableEntity, "hash-mismatch",
         "The source image does not match the expected checksum",
@@ -21,6 +42,17 @@ internal static class ImageUrlProblems
     public static Problem ForDisabledInfo() => Problem.Create(
         InvalidUrl with { Advice = "Use POST /v1/images:info, or set Pictures:Info:Enabled to true." },
         "Info URLs are disabled on this server.");
+
+    public static Problem ForUnknownTenant() => Problem.Create(
+        InvalidUrl with { Advice = "Check the tenant name after /t/ in the URL." }, "The tenant does not exist.");
+
+    public static Problem ForUnknownDialect() => Problem.Create(
+        InvalidUrl with { Advice = "Correct the URL, or add its dialect to the server's or the tenant's dialects." },
+        "No URL dialect is served at this host name and path.");
+
+    /// <summary>Describes an error to a dialect.</summary>
+    public static UrlFailure ToFailure(Problem problem) =>
+        new(FailureKinds.GetValueOrDefault(problem.Kind.Code), problem.Kind.Status, problem.Detail);
 
     public static Problem ForExpiredUrl(DateTimeOffset at) =>
         Problem.Create(Expired, $"The URL expired at {at.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss'Z'}.");

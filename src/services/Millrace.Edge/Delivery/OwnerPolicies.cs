@@ -4,30 +4,31 @@ using Millrace.Core.Identity;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Regions;
 using Millrace.Identity.Following;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Signing;
 using Millrace.Urls;
+using Millrace.Urls.Mounting;
 using Millrace.Urls.Signing;
 
 namespace Millrace.Edge.Delivery;
 
 /// <summary>
 /// Finds the owner of an image URL: the tenant with the host name, otherwise the tenant in a <c>/t/TENANT/</c> prefix,
-/// otherwise the server.
+/// otherwise the server. Then finds the owner's dialect for the rest of the URL.
 /// </summary>
 /// <param name="rules">The rules for the server's own URLs.</param>
 /// <param name="identities">The known tenants, or null in open mode, where any tenant name is accepted.</param>
 internal sealed class OwnerPolicies(
-    IOptions<ImageServingOptions> options, ImageUrlRules rules, ImageLimits limits, IdentityCache? identities = null)
+    IOptions<ImageServingOptions> options, ImageUrlRules rules, ImageLimits limits, ServerDialects server,
+    IRegionDirectory regions, IdentityCache? identities = null)
 {
     private const string TenantPrefix = "/t/";
     private static readonly TenantExtras NoExtras = new();
 
     // A tenant's settings are replaced as a whole when they change, so they can serve as the key.
-    private readonly ConditionalWeakTable<TenantExtras, ImageUrlRules> _rulesWithPresets = [];
-
-    private readonly ImageUrlRules _serverRules = rules with { PathPrefix = "" };
+    private readonly ConditionalWeakTable<TenantExtras, MountedDialect[]> _tenantDialects = [];
 
     // These are the only server rules that tenants inherit.
     private readonly ImageUrlRules _tenantRules = ImageUrlRules.Default with
@@ -48,12 +49,25 @@ internal sealed class OwnerPolicies(
 
     /// <summary>Returns the owner's policy, or null and an error.</summary>
     /// <param name="host">The lowercase host name, without a port.</param>
-    /// <param name="target">The raw request target. The path prefix and the tenant prefix are removed from it.</param>
+    /// <param name="target">The raw request target. Path prefixes and the tenant prefix are removed from it.</param>
     public OwnerPolicy? Find(string host, ref string target, out Problem? problem)
     {
-        problem = null;
         if (target.StartsWith(rules.PathPrefix, StringComparison.Ordinal)) target = target[rules.PathPrefix.Length..];
-        if (identities is null) return ForServer(CreateUnlimitedCaller(RemoveTenantPrefix(ref target)));
+        if (FindOwner(host, ref target, out problem) is not var (caller, isServer)) return null;
+
+        // This precedes all other checks, because a region receives neither the dialects nor the keys of such a tenant.
+        problem = regions.CheckResidency(caller);
+        if (problem is not null) return null;
+        if (MountedDialect.Find(isServer ? server.All : GetDialects(caller), host, ref target) is { } dialect)
+            return isServer ? ForServer(caller, dialect) : ForTenant(caller, dialect);
+        problem = ImageUrlProblems.ForUnknownDialect();
+        return null;
+    }
+
+    private (Caller Caller, bool IsServer)? FindOwner(string host, ref string target, out Problem? problem)
+    {
+        problem = null;
+        if (identities is null) return (CreateUnlimitedCaller(RemoveTenantPrefix(ref target)), true);
         if (identities.UsableTable is not { } table)
         {
             problem = Problem.Create(ProblemKinds.IdentityUnavailable) with { RetryAfter = TimeSpan.FromSeconds(1) };
@@ -63,19 +77,18 @@ internal sealed class OwnerPolicies(
         if (tenant.Standing == KeyStatus.Absent)
         {
             if (RemoveTenantPrefix(ref target) is not { } name)
-                return ForServer(table.FindTenant(options.Value.Tenant), out problem);
+                return FindServer(table.FindTenant(options.Value.Tenant), out problem);
             tenant = table.FindTenant(name);
         }
         problem = ToProblem(tenant.Standing);
-        return problem is null ? ForTenant(tenant.Caller) : null;
+        return problem is null ? (tenant.Caller, false) : null;
     }
 
     private static Problem? ToProblem(KeyStatus status) => status switch
     {
         KeyStatus.Live => null,
         KeyStatus.Suspended => Problem.Create(ProblemKinds.TenantSuspended),
-        _ => new Problem(ProblemKinds.NotFound,
-            "The tenant does not exist. Check the tenant name after /t/ in the URL."),
+        _ => ImageUrlProblems.ForUnknownTenant(),
     };
 
     // Returns the tenant name, or null if the target has no tenant prefix.
@@ -93,22 +106,26 @@ internal sealed class OwnerPolicies(
         new(tenant ?? options.Value.Tenant, null, KeyScopes.Convert, null, null);
 
     // If the management service knows the server's tenant, that tenant's state, plan and signing pairs also apply.
-    private OwnerPolicy? ForServer(KeyLookupResult tenant, out Problem? problem)
+    private (Caller Caller, bool IsServer)? FindServer(KeyLookupResult tenant, out Problem? problem)
     {
         problem = tenant.Standing == KeyStatus.Absent ? null : ToProblem(tenant.Standing);
         if (problem is not null) return null;
-        return ForServer(tenant.Standing == KeyStatus.Live ? tenant.Caller : CreateUnlimitedCaller(null));
+        return (tenant.Standing == KeyStatus.Live ? tenant.Caller : CreateUnlimitedCaller(null), true);
     }
 
-    private OwnerPolicy ForServer(Caller caller) => new(
-        caller,
-        caller.Extras is { SigningPairs: { Count: > 0 } pairs }
+    private OwnerPolicy ForServer(Caller caller, MountedDialect dialect)
+    {
+        var signing = caller.Extras is { SigningPairs: { Count: > 0 } pairs }
             ? _serverSigning with { Pairs = [.. _serverSigning.Pairs, .. pairs] }
-            : _serverSigning,
-        _serverRules, SourcePolicy.Server, PlanErrors.GetEffectiveLimits(limits, caller.Limits),
-        options.Value.Fallback.Length > 0 ? options.Value.Fallback : null);
+            : _serverSigning;
+        return new(
+            caller, dialect.Mount.Apply(signing), dialect.Rules, SourcePolicy.Server.Restrict(dialect.Sources),
+            PlanErrors.GetEffectiveLimits(limits, caller.Limits),
+            options.Value.Fallback.Length > 0 ? options.Value.Fallback : null)
+        { Mount = dialect.Mount };
+    }
 
-    private OwnerPolicy ForTenant(Caller caller)
+    private OwnerPolicy ForTenant(Caller caller, MountedDialect dialect)
     {
         var extras = caller.Extras ?? NoExtras;
         var signing = new SigningPolicy(extras.SigningPairs, options.Value.SignatureSize)
@@ -116,11 +133,19 @@ internal sealed class OwnerPolicies(
             AllowsUnsigned = extras.Pictures?.AllowsUnsigned ?? false,
         };
         return new(
-            caller, signing, GetRules(extras), SourcePolicy.ForTenant(extras.Sources, extras.Originals),
-            PlanErrors.GetEffectiveLimits(limits, caller.Limits), extras.Pictures?.Fallback);
+            caller, dialect.Mount.Apply(signing), dialect.Rules,
+            SourcePolicy.ForTenant(extras.Sources, extras.Originals),
+            PlanErrors.GetEffectiveLimits(limits, caller.Limits), extras.Pictures?.Fallback)
+        { Mount = dialect.Mount };
     }
 
-    private ImageUrlRules GetRules(TenantExtras extras) => extras.Presets.Count == 0
-        ? _tenantRules
-        : _rulesWithPresets.GetValue(extras, key => _tenantRules with { Presets = key.Presets });
+    // Tenants without presets and dialects share one entry.
+    private MountedDialect[] GetDialects(Caller tenant) => _tenantDialects.GetOrAdd(
+        tenant.Extras is { Presets.Count: > 0 } or { Dialects: not null } ? tenant.Extras : NoExtras,
+        static (extras, inherited) =>
+        [
+            .. DialectMount.CreateAll(extras.Dialects ?? [])
+                .Select(mount => new MountedDialect(mount, mount.Apply(inherited with { Presets = extras.Presets }))),
+        ],
+        _tenantRules);
 }

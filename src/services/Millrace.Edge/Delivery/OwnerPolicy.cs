@@ -2,6 +2,7 @@ using Millrace.Core.Identity;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Formats;
 using Millrace.Urls;
+using Millrace.Urls.Mounting;
 using Millrace.Urls.Signing;
 
 namespace Millrace.Edge.Delivery;
@@ -16,7 +17,16 @@ namespace Millrace.Edge.Delivery;
 /// <param name="Fallback">The source of the fallback image, or null if there is none.</param>
 internal sealed record OwnerPolicy(
     Caller Caller, SigningPolicy Signing, ImageUrlRules Rules, SourcePolicy Sources, ImageLimits Limits,
-    string? Fallback)
+    string? Fallback) : IProblemFormatter
 {
+    /// <summary>The dialect of the request's URL.</summary>
+    public DialectMount Mount { get; init; } = DialectMount.Default;
+
     public SourceRequest CreateSourceRequest(string source) => new(Caller.Tenant, source, Sources);
+
+    /// <summary>Returns an error in the format of the dialect, or null if the dialect uses problem details.</summary>
+    public TextProblem? Format(Problem problem) =>
+        Mount.Dialect.FormatError(ImageUrlProblems.ToFailure(problem)) is { } error
+            ? new(error.Status, error.Text, error.Headers)
+            : null;
 }

@@ -15,9 +15,10 @@ internal sealed class ResultFactory(IOptions<ConvertOptions> convert, IOptions<I
     public string Build { get; } = convert.Value.Build;
 
     /// <summary>
-    /// Returns whether the source file is sent without processing, because of <c>raw</c> or <c>skp</c>.
+    /// Returns whether the source file is sent without processing, because of the URL or its dialect.
     /// </summary>
     public static bool IsPassthrough(ImageRequest request, ImageHeader? source) => request.Url.IsRaw
+        || request.Url.SourceFormats?.IsUnprocessed(source!) == true
         || (request.Url.SkipFormats.Contains(source!.Format)
             && CanonicalTransform.GetExplicitFormat(request.ResolveTransform(source).Format) == source.Format);
 

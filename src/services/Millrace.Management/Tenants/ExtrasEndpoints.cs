@@ -1,13 +1,14 @@
 using System.Text.Json.Serialization.Metadata;
 using Millrace.Core.Identity;
+using Millrace.Imaging.Dialects;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 
 namespace Millrace.Management.Tenants;
 
 /// <summary>
-/// The endpoints for a tenant's allowed sources, presets, host names and image URL settings. Each setting is read and
-/// replaced as a whole.
+/// The endpoints for a tenant's allowed sources, presets, host names, dialects and image URL settings. Each setting is
+/// read and replaced as a whole.
 /// </summary>
 internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository tenants)
 {
@@ -22,6 +23,9 @@ internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository 
         map.Get("/pictures", at.Read, DefineGet(at, "Pictures", "Get image URL settings"), GetImageSettingsAsync);
         map.Put<PicturesForm>(
             "/pictures", at.Write, DefinePut(at, "Pictures", "Replace image URL settings"), PutImageSettingsAsync);
+        map.Get("/dialects", at.Read, DefineGet(at, "Dialects", "List URL dialects"), GetDialectsAsync);
+        map.Put<DialectsForm>(
+            "/dialects", at.Write, DefinePut(at, "Dialects", "Replace URL dialects"), PutDialectsAsync);
     }
 
     /// <summary>
@@ -62,6 +66,7 @@ internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository 
         "Sources" => TenantJson.Default.SourcesForm,
         "Presets" => TenantJson.Default.PresetsForm,
         "Pictures" => TenantJson.Default.PicturesForm,
+        "Dialects" => TenantJson.Default.DialectsForm,
         "Originals" => TenantJson.Default.OriginalsForm,
         _ => TenantJson.Default.HostsForm,
     };
@@ -94,6 +99,19 @@ internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository 
     {
         var terms = new ImageUrlSettings(body.Unsigned, body.Fallback);
         return PutAsync(call, before => before with { Pictures = terms }, tag => ToResponse(terms, tag));
+    }
+
+    private Task<ApiResponse> GetDialectsAsync(ApiRequest call) =>
+        GetAsync(call, (found, tag) => ToResponse(found.Dialects ?? [], tag));
+
+    private async Task<ApiResponse> PutDialectsAsync(ApiRequest call, DialectsForm body)
+    {
+        if (body.Dialects.Contains(null!))
+            return FieldProblem.Invalid("dialects", "a dialect is null", "an object with a name");
+        List<DialectSettings> dialects = [.. body.Dialects.Select(form => form.ToSettings())];
+        return await PutAsync(
+            call, before => before with { Dialects = dialects.Count == 0 ? null : dialects },
+            tag => ToResponse(dialects, tag));
     }
 
     private Task<ApiResponse> PutHostsAsync(ApiRequest call, HostsForm body) =>
@@ -150,6 +168,9 @@ internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository 
 
     private static ApiResponse ToResponse(IReadOnlyList<string> hosts, string tag) =>
         ApiResponse.Json(new HostsForm { Hosts = hosts }, TenantJson.Default.HostsForm, tag);
+
+    private static ApiResponse ToResponse(IReadOnlyList<DialectSettings> dialects, string tag) => ApiResponse.Json(
+        new DialectsForm { Dialects = [.. dialects.Select(DialectForm.From)] }, TenantJson.Default.DialectsForm, tag);
 
     private static ApiResponse ToOriginalsResponse(IReadOnlyList<string> originals, string tag) =>
         ApiResponse.Json(new OriginalsForm { Originals = originals }, TenantJson.Default.OriginalsForm, tag);

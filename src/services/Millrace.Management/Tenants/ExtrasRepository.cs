@@ -74,7 +74,7 @@ public sealed class ExtrasRepository
         var before = Decrypt(row);
         var outcome = edit(before);
         if (outcome.Error is { } refused) return refused;
-        if (Check(outcome.Value!) is { } sentence) return ManagementError.Invalid(sentence);
+        if (Check(before, outcome.Value!) is { } sentence) return ManagementError.Invalid(sentence);
         var after = Canonicalize(outcome.Value!);
         if (await UpdateHostsAsync(change, row.Id, after.Hosts) is { } taken) return taken;
         var text = JsonSerializer.SerializeToUtf8Bytes(after, StoreJson.Default.TenantExtras);
@@ -114,7 +114,15 @@ public sealed class ExtrasRepository
         $"presets {string.Join(' ', extras.Presets.Select(preset => $"{preset.Key}={preset.Value}"))}",
         $"hosts {string.Join(' ', extras.Hosts)}",
         $"pictures {(extras.Pictures?.AllowsUnsigned == true ? "unsigned" : "signed")} {extras.Pictures?.Fallback}",
+        $"dialects {string.Join(", ", (extras.Dialects ?? []).Select(DialectForm.From).Select(FormatForAudit))}",
         $"endpoints {string.Join(' ', extras.Endpoints.Select(endpoint => $"{endpoint.Name}={endpoint.Url}"))}");
+
+    private static string FormatForAudit(DialectForm dialect) =>
+        JsonSerializer.Serialize(dialect, TenantJson.Default.DialectForm);
+
+    private static string? Check(TenantExtras before, TenantExtras after) =>
+        Check(after) ?? TenantDialectCheck.Check(after)
+        ?? (ReferenceEquals(before.Dialects, after.Dialects) ? null : TenantDialectCheck.CheckSources(after));
 
     private static string? Check(TenantExtras extras) =>
         CheckPairs(extras.SigningPairs) ?? CheckSources(extras.Sources) ?? CheckOriginals(extras.Originals ?? [])

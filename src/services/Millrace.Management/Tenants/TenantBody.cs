@@ -124,4 +124,5 @@ internal sealed record TenantPlanForm
 [JsonSerializable(typeof(HostsForm))]
 [JsonSerializable(typeof(OriginalsForm))]
 [JsonSerializable(typeof(PicturesForm))]
+[JsonSerializable(typeof(DialectsForm))]
 internal sealed partial class TenantJson : JsonSerializerContext;

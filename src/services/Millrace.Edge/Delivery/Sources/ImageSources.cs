@@ -69,14 +69,14 @@ internal sealed partial class ImageSources(
         }
     }
 
-    private bool IsAllowed(SourceRequest request, Uri url) =>
-        request.Policy.IsServer ? _allowed.Allows(url) : request.Policy.Sources.Any(source => source.Matches(url));
+    private bool IsAllowed(SourceRequest request, Uri url) => request.Policy.Restriction?.Allows(url) != false && (
+        request.Policy.IsServer ? _allowed.Allows(url) : request.Policy.Sources.Any(source => source.Matches(url)));
 
     // Also returns the directory to which the read is confined, which is empty for the whole store.
     private (IOriginalStore Store, string Folder)? FindStore(SourceRequest request)
     {
         var store = Array.Find(_stores, each => request.Source.StartsWith(each.Scheme, StringComparison.Ordinal));
-        if (store is null) return null;
+        if (store is null || request.Policy.Restriction?.Allows(request.Source) == false) return null;
         if (request.Policy.IsServer) return _allowed.Allows(request.Source) ? (store, "") : null;
         return OriginalDirectories.Find(request.Policy.Directories, request.Source) is { } folder
             ? (store, folder[store.Scheme.Length..])

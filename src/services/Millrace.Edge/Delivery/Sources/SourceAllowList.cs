@@ -7,7 +7,7 @@ namespace Millrace.Edge.Delivery.Sources;
 /// The sources that the server's own URLs may use. URLs are normalized before matching, so that dot segments or a host
 /// name in the query cannot satisfy a pattern.
 /// </summary>
-internal sealed class SourceAllowList(IReadOnlyList<string> allowed)
+public sealed class SourceAllowList(IReadOnlyList<string> allowed)
 {
     private readonly SourcePattern[] _patterns =
     [
@@ -21,6 +21,11 @@ internal sealed class SourceAllowList(IReadOnlyList<string> allowed)
     /// <summary>Whether an image in the server's own stores may be read.</summary>
     public bool Allows(string source) =>
         !source.Split('/').Any(segment => segment is "." or "..") && IsListed(source);
+
+    /// <summary>Whether a source of any kind may be used.</summary>
+    public bool AllowsSource(string source) => IsWeb(source)
+        ? Uri.TryCreate(OutboundUrl.Escape(source), UriKind.Absolute, out var url) && Allows(url)
+        : Allows(source);
 
     /// <summary>Whether a source is fetched over HTTP.</summary>
     public static bool IsWeb(string source) =>

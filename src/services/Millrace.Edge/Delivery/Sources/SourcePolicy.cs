@@ -11,7 +11,7 @@ internal sealed class SourcePolicy
     /// <summary>The policy for the server's own URLs, which <see cref="SourceOptions.Allowed"/> restricts.</summary>
     public static SourcePolicy Server { get; } = new(isServer: true, [], []);
 
-    /// <summary>Whether this is <see cref="Server"/>.</summary>
+    /// <summary>Whether the policy is for the server's own URLs.</summary>
     public bool IsServer { get; }
 
     /// <summary>The HTTP sources that a tenant may use.</summary>
@@ -19,6 +19,13 @@ internal sealed class SourcePolicy
 
     /// <summary>The directories in the operator's stores that a tenant may use.</summary>
     public IReadOnlyList<string> Directories { get; }
+
+    /// <summary>The dialect's list, which a source must also match, or null if there is none.</summary>
+    public SourceAllowList? Restriction { get; private init; }
+
+    /// <summary>Returns this policy with another <see cref="Restriction"/>.</summary>
+    public SourcePolicy Restrict(SourceAllowList? list) =>
+        list == Restriction ? this : new(IsServer, Sources, Directories) { Restriction = list };
 
     /// <summary>Creates the policy for a tenant's URLs. Sources that are not listed are rejected.</summary>
     public static SourcePolicy ForTenant(IReadOnlyList<AllowedSource> sources, IReadOnlyList<string>? directories) =>

@@ -1,0 +1,73 @@
+namespace Millrace.Imaging.Dialects;
+
+/// <summary>
+/// Mounts a URL dialect for the server or for a tenant. The property names are setting names, and are also stored in
+/// the management database and sent to edges. <see cref="ToString"/> omits the key.
+/// </summary>
+public sealed record DialectSettings
+{
+    /// <summary>
+    /// Name of the dialect: <c>imgproxy</c>, <c>thumbor</c>, <c>cloudflare</c> or <c>nextjs</c>. Required.
+    /// </summary>
+    public string Name { get => field ?? ""; init; }
+
+    /// <summary>Path that precedes the dialect's URLs, for example <c>/thumbs</c>. Default: none (the root).</summary>
+    public string? PathPrefix { get; init; }
+
+    /// <summary>Lowercase host name, without a port, on which the dialect is served. Default: all host names.</summary>
+    public string? Host { get; init; }
+
+    /// <summary>
+    /// Base for relative sources, for example <c>https://www.example.com/</c> or <c>s3://photos/</c>. Default:
+    /// <c>Pictures:Url:BaseUrl</c>. If that is empty, dialects other than imgproxy use the <c>--images</c> directory.
+    /// </summary>
+    public string? BaseUrl { get; init; }
+
+    /// <summary>
+    /// Allowed source URL prefixes, in the syntax of <c>Pictures:Sources:Allowed</c>, which also applies. Sources under
+    /// the base URL are allowed too, unless an entry names a part of it. Default: none, which restricts a dialect that
+    /// needs no signatures to its base URL.
+    /// </summary>
+    public IReadOnlyList<string> Sources { get => field ?? []; init; }
+
+    /// <summary>
+    /// Allowed sizes in device pixels: <c>640</c> (width only), <c>x480</c> (height only), <c>640x480</c>, or
+    /// <c>original</c> (neither). A <c>*</c> matches any value, as in <c>640x*</c>. Required for <c>cloudflare</c>.
+    /// Default: the default widths of Next.js for <c>nextjs</c>, and all sizes for other dialects.
+    /// </summary>
+    public IReadOnlyList<string> Sizes { get => field ?? []; init; }
+
+    /// <summary>
+    /// Allowed qualities, from 1 to 100. Default: 75 for <c>nextjs</c>, and all qualities for other dialects.
+    /// </summary>
+    public IReadOnlyList<int> Qualities { get => field ?? []; init; }
+
+    /// <summary>
+    /// Formats to select from the Accept header, in order of preference, for example <c>avif</c>, <c>webp</c>. Default:
+    /// <c>Pictures:Url:AutoFormats</c>, or the dialect's own default if that is empty.
+    /// </summary>
+    public IReadOnlyList<string> AutoFormats { get => field ?? []; init; }
+
+    /// <summary>
+    /// Time for which browsers and CDNs can cache an image. Range: 0 to 10 years. Default: the dialect's own default,
+    /// or <c>Pictures:Ttl</c> if it has none.
+    /// </summary>
+    public TimeSpan? Ttl { get; init; }
+
+    /// <summary>
+    /// Whether a dialect with signatures also accepts unsigned URLs. Requires allowed sources or a base URL. Default:
+    /// false.
+    /// </summary>
+    public bool AllowUnsigned { get; init; }
+
+    /// <summary>Whether <c>nextjs</c> returns SVG sources unprocessed instead of an error. Default: false.</summary>
+    public bool AllowSvg { get; init; }
+
+    /// <summary>
+    /// Signing key as text, such as thumbor's <c>SECURITY_KEY</c>. Replaces <c>Pictures:SigningPairs</c> for this
+    /// dialect. Not valid for <c>imgproxy</c>, which also needs a salt. Default: none.
+    /// </summary>
+    public string? Key { get; init; }
+
+    public override string ToString() => $"{Name} at {Host}{PathPrefix}/";
+}

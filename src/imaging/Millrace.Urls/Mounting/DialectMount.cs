@@ -1,0 +1,126 @@
+using System.Globalization;
+using System.Text;
+using Millrace.Imaging.Dialects;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Signing;
+using Millrace.Imaging.Transforms;
+using Millrace.Urls.Signing;
+
+namespace Millrace.Urls.Mounting;
+
+/// <summary>A dialect at a host name and a path prefix, with the sizes and qualities it allows. Immutable.</summary>
+public sealed class DialectMount
+{
+    private readonly IReadOnlyList<string> _sizeNames;
+    private readonly SizePattern[] _sizes;
+    private readonly IReadOnlyList<int> _qualities;
+    private readonly UrlSigningPair[]? _ownPairs;
+
+    private DialectMount(DialectSettings settings, IUrlDialect dialect)
+    {
+        (Settings, Dialect) = (settings, dialect);
+        _sizeNames = settings.Sizes.Count > 0 ? settings.Sizes : dialect.DefaultSizes;
+        _sizes = [.. _sizeNames.Select(text => SizePattern.Parse(text)!.Value)];
+        _qualities = settings.Qualities.Count > 0 ? settings.Qualities : dialect.DefaultQualities;
+        _ownPairs = settings.Key is { Length: > 0 } key ? [CreatePair(key)] : null;
+    }
+
+    /// <summary>The default dialect at the root, without restrictions.</summary>
+    public static DialectMount Default { get; } = new(new() { Name = UrlDialects.Default.Name }, UrlDialects.Default);
+
+    public DialectSettings Settings { get; }
+
+    public IUrlDialect Dialect { get; }
+
+    public string PathPrefix => Settings.PathPrefix ?? "";
+
+    /// <summary>Whether the dialect or the mount accepts URLs without a signature.</summary>
+    public bool IsUnsigned => !Dialect.HasSignatures || Settings.AllowUnsigned;
+
+    public bool RestrictsSizes => _sizes.Length > 0;
+
+    /// <summary>
+    /// Creates the mounts in the order in which requests are matched: by host name, by the longest prefix, and by the
+    /// dialect's own path. Invalid settings, such as a dialect from a newer release, are left out.
+    /// </summary>
+    /// <returns>Only <see cref="Default"/> if there are no settings.</returns>
+    public static IReadOnlyList<DialectMount> CreateAll(IReadOnlyList<DialectSettings> settings) =>
+        settings.Count == 0 ? [Default] :
+        [
+            .. settings.Where(each => DialectSettingsCheck.Check(each) is null)
+                .Select(each => new DialectMount(each, UrlDialects.Find(each.Name)!))
+                .OrderBy(mount => string.IsNullOrEmpty(mount.Settings.Host))
+                .ThenByDescending(mount => mount.PathPrefix.Length)
+                .ThenByDescending(mount => mount.Dialect.FixedPath.Length),
+        ];
+
+    /// <summary>Creates a pair without a salt, whose key is the UTF-8 encoding of the text.</summary>
+    public static UrlSigningPair CreatePair(string key) =>
+        new("key", Convert.ToHexStringLower(Encoding.UTF8.GetBytes(key)), Salt: "");
+
+    /// <summary>Returns whether a request belongs to this mount.</summary>
+    /// <param name="host">The lowercase host name, without a port.</param>
+    /// <param name="target">The raw request target, without the server's path prefix and the tenant prefix.</param>
+    public bool Matches(string host, string target) =>
+        (string.IsNullOrEmpty(Settings.Host) || Settings.Host == host)
+        && target.StartsWith(PathPrefix, StringComparison.Ordinal)
+        && target.AsSpan(PathPrefix.Length) is ['/', ..] rest && rest.StartsWith(Dialect.FixedPath);
+
+    /// <summary>Returns the owner's rules with this mount's base URL and formats.</summary>
+    public ImageUrlRules Apply(ImageUrlRules rules) => rules with
+    {
+        BaseUrl = Settings.BaseUrl is { Length: > 0 } url ? (url.EndsWith('/') ? url : url + "/") : rules.BaseUrl,
+        AllowsSvg = Settings.AllowSvg,
+        AutoFormats = Settings.AutoFormats.Count == 0
+            ? rules.AutoFormats
+            : [.. Settings.AutoFormats.Select(name => ImageFormats.Parse(name)!.Value)],
+    };
+
+    /// <summary>Returns the owner's signing policy with this mount's key and its rule for unsigned URLs.</summary>
+    public SigningPolicy Apply(SigningPolicy signing) => _ownPairs is null && !Settings.AllowUnsigned
+        ? signing
+        : signing with
+        {
+            Pairs = _ownPairs ?? signing.Pairs,
+            AllowsUnsigned = signing.AllowsUnsigned || Settings.AllowUnsigned,
+        };
+
+    /// <summary>Parses a URL like <see cref="IUrlDialect.Parse"/>, and checks its size and quality.</summary>
+    /// <param name="target">The request target without <see cref="PathPrefix"/>.</param>
+    public UrlParseResult Parse(string target, SigningPolicy signing, ImageUrlRules rules)
+    {
+        var result = Dialect.Parse(target, signing, rules);
+        return result is ParsedImageUrl parsed && (CheckSize(parsed) ?? CheckQuality(parsed)) is { } error
+            ? new InvalidUrl(error)
+            : result;
+    }
+
+    private ImageUrlError? CheckSize(ParsedImageUrl parsed)
+    {
+        if (!RestrictsSizes) return null;
+        var transform = parsed.Url.IsRaw ? Transform.None : parsed.Url.Transform;
+        var size = parsed.Size ?? new(transform.Width ?? 0, transform.Height ?? 0);
+        if (!Array.Exists(_sizes, pattern => pattern.Matches(size)))
+            return new("size", SizePattern.Format(size), "one of these sizes: " + string.Join(", ", _sizeNames));
+        return transform.Padding != default || (parsed.Size is null && IsScaledFurther(transform))
+            ? new("size", SizePattern.Format(size), "this size without zoom, padding or minimum dimensions")
+            : null;
+    }
+
+    // These options would turn an allowed size into any other.
+    private static bool IsScaledFurther(Transform transform) => transform
+        is { Zoom: not null } or { MinWidth: not null } or { MinHeight: not null }
+        or { Width: null, Height: null, Density: not 1 };
+
+    private ImageUrlError? CheckQuality(ParsedImageUrl parsed)
+    {
+        if (_qualities.Count == 0) return null;
+        IEnumerable<int> requested = (parsed.Quality ?? parsed.Url.Transform.Quality) is { } only
+            ? [only]
+            : parsed.Url.Qualities.Values;
+        return requested.Except(_qualities).ToList() is [var rejected, ..]
+            ? new("quality", rejected.ToString(CultureInfo.InvariantCulture),
+                "one of these qualities: " + string.Join(", ", _qualities))
+            : null;
+    }
+}

@@ -1,0 +1,22 @@
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Urls;
+
+/// <summary>How a dialect treats source images of certain formats, regardless of the options in the URL.</summary>
+public sealed record SourceFormatRules
+{
+    /// <summary>The source formats that are rejected as unsupported.</summary>
+    public IReadOnlyList<ImageFormat> Rejected { get; init; } = [];
+
+    /// <summary>The source formats that are returned unprocessed.</summary>
+    public IReadOnlyList<ImageFormat> Unprocessed { get; init; } = [];
+
+    /// <summary>The source formats that are returned unprocessed if the image has more than one frame.</summary>
+    public IReadOnlyList<ImageFormat> UnprocessedIfAnimated { get; init; } = [];
+
+    /// <summary>The source formats that become JPEG if neither the URL nor the client selects a format.</summary>
+    public IReadOnlyList<ImageFormat> ConvertedToJpeg { get; init; } = [];
+
+    public bool IsUnprocessed(ImageHeader source) => Unprocessed.Contains(source.Format)
+        || (source.Frames > 1 && UnprocessedIfAnimated.Contains(source.Format));
+}

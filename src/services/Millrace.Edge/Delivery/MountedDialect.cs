@@ -1,0 +1,26 @@
+using Millrace.Edge.Delivery.Sources;
+using Millrace.Urls;
+using Millrace.Urls.Mounting;
+
+namespace Millrace.Edge.Delivery;
+
+/// <summary>A dialect as it is mounted for one owner, which is either a tenant or the server.</summary>
+/// <param name="Rules">The owner's rules with the mount's settings applied.</param>
+/// <param name="Sources">The mount's allowed sources, or null if only the owner's list applies.</param>
+public sealed record MountedDialect(DialectMount Mount, ImageUrlRules Rules, SourceAllowList? Sources = null)
+{
+    public IUrlDialect Dialect => Mount.Dialect;
+
+    /// <summary>Returns the first dialect that matches a request, or null if there is none.</summary>
+    /// <param name="target">The raw request target. The mount's path prefix is removed from it.</param>
+    public static MountedDialect? Find(IReadOnlyList<MountedDialect> all, string host, ref string target)
+    {
+        for (var i = 0; i < all.Count; i++)
+        {
+            if (!all[i].Mount.Matches(host, target)) continue;
+            target = target[all[i].Mount.PathPrefix.Length..];
+            return all[i];
+        }
+        return null;
+    }
+}

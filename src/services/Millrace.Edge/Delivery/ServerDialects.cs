@@ -1,0 +1,84 @@
+using Millrace.Edge.Delivery.Sources;
+using Millrace.Imaging.Dialects;
+using Millrace.Urls;
+using Millrace.Urls.Mounting;
+
+namespace Millrace.Edge.Delivery;
+
+/// <summary>The dialects of the server's own URLs, as configured in the settings.</summary>
+public sealed class ServerDialects
+{
+    private const string DirectoryUrl = "local:///";
+
+    private readonly SourceOptions _sources;
+
+    public ServerDialects(ImageServingOptions options, SourceOptions sources, ImageUrlRules rules)
+    {
+        _sources = sources;
+        var settings = GetSettings(options, hasDirectory: sources.Folder.Length > 0);
+        All = [.. DialectMount.CreateAll(settings).Select(mount => Mount(mount, rules))];
+    }
+
+    /// <summary>The dialects in the order in which requests are matched.</summary>
+    public IReadOnlyList<MountedDialect> All { get; }
+
+    /// <summary>Returns the first error in the dialect settings, or null.</summary>
+    public static string? Check(ImageServingOptions options) =>
+        DialectSettingsCheck.Check(GetSettings(options, hasDirectory: false)) is { } error
+            ? $"Dialects: {error}"
+            : null;
+
+    // Returns the entries of Pictures:Dialects, and the one for Pictures:Dialect.
+    private static IReadOnlyList<DialectSettings> GetSettings(ImageServingOptions options, bool hasDirectory)
+    {
+        var name = options.Dialect;
+        if (name.Length == 0 || options.Dialects.Any(each => each.Name == name && IsAtRoot(each)))
+            return options.Dialects;
+        // Like the servers that these dialects replace, a directory is served unsigned until a key is configured.
+        var isUnsigned = name != UrlDialects.Default.Name && hasDirectory && options.SigningPairs.Count == 0;
+        return [.. options.Dialects, new DialectSettings { Name = name, AllowUnsigned = isUnsigned }];
+    }
+
+    /// <summary>Returns an error if a dialect accepts unsigned URLs without the required lists, or null.</summary>
+    /// <param name="isOpen">Whether the server runs with <c>--open</c>, which needs no list of sizes.</param>
+    internal string? FindUnrestricted(bool isOpen)
+    {
+        foreach (var (mount, _, sources) in All)
+        {
+            var name = mount.Dialect.Name;
+            if (mount.IsUnsigned && sources is null && _sources.Allowed.Count == 0)
+            {
+                return $"The dialect {name} accepts unsigned URLs, so it requires allowed sources. Use serve --images, "
+                    + "or set BaseUrl or Sources in its entry in Pictures:Dialects.";
+            }
+            if (!mount.Dialect.HasSignatures && !mount.RestrictsSizes && !isOpen)
+            {
+                return $"The dialect {name} has no signatures, so it requires allowed sizes. Set Pictures:Dialects to "
+                    + $$"""[{"Name": "{{name}}", "Sizes": ["640", "300x200"]}] with your sizes, or use --open for a """
+                    + "local trial.";
+            }
+        }
+        return null;
+    }
+
+    private static bool IsAtRoot(DialectSettings settings) =>
+        string.IsNullOrEmpty(settings.Host) && string.IsNullOrEmpty(settings.PathPrefix);
+
+    private MountedDialect Mount(DialectMount mount, ImageUrlRules server)
+    {
+        var rules = mount.Apply(server with { PathPrefix = "" });
+        // imgproxy prepends its base URL to absolute sources too, and its URLs name the directory as local:///.
+        if (rules.BaseUrl.Length == 0 && _sources.Folder.Length > 0 && mount.Dialect != UrlDialects.Default)
+            rules = rules with { BaseUrl = DirectoryUrl };
+        return new(mount, rules, GetAllowedSources(mount, rules.BaseUrl));
+    }
+
+    private static SourceAllowList? GetAllowedSources(DialectMount mount, string baseUrl)
+    {
+        var listed = mount.Settings.Sources;
+        if (listed.Count == 0 && !mount.IsUnsigned) return null;
+        if (baseUrl.Length > 0 && !listed.Any(source => source.StartsWith(baseUrl, StringComparison.Ordinal)))
+            listed = [.. listed, baseUrl];
+        return listed.Count == 0 ? null : new(listed);
+    }
+}

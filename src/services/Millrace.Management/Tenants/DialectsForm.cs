@@ -1,0 +1,75 @@
+using System.ComponentModel;
+using Millrace.Imaging.Dialects;
+
+namespace Millrace.Management.Tenants;
+
+/// <summary>The URL dialects in which a tenant's images are served.</summary>
+internal sealed record DialectsForm
+{
+    [Description("The dialects to serve (at most 8). If the list is empty, imgproxy URLs are served. Otherwise, only "
+        + "the listed dialects are served.")]
+    public required IReadOnlyList<DialectForm> Dialects { get; init; }
+}
+
+/// <summary>One of a tenant's URL dialects.</summary>
+internal sealed record DialectForm
+{
+    [Description("The dialect: imgproxy, thumbor, cloudflare or nextjs.")]
+    public required string Name { get; init; }
+
+    [Description("Path between the tenant's host name or /t/TENANT and the dialect's URLs, such as /thumbs.")]
+    public string? PathPrefix { get; init; }
+
+    [Description("The only host name on which the dialect is served. Omit to serve it on all of the tenant's URLs.")]
+    public string? Host { get; init; }
+
+    [Description("Base for relative sources, such as https://www.example.com/. The tenant's allowed sources apply.")]
+    public string? BaseUrl { get; init; }
+
+    [Description("Allowed sizes (at most 200): 640, x480, 640x480 or original, where * matches any value. Required if "
+        + "URLs can be unsigned, except that nextjs defaults to the widths of Next.js.")]
+    public IReadOnlyList<string>? Sizes { get; init; }
+
+    [Description("Allowed qualities, from 1 to 100. Default: 75 for nextjs, and all qualities for other dialects.")]
+    public IReadOnlyList<int>? Qualities { get; init; }
+
+    [Description("Formats to select from the Accept header, in order of preference, such as avif and webp.")]
+    public IReadOnlyList<string>? AutoFormats { get; init; }
+
+    [Description("Time for which browsers and CDNs can cache an image, in seconds. Omit for the dialect's default.")]
+    public int? TtlSeconds { get; init; }
+
+    [Description("Whether this dialect accepts unsigned URLs even if the tenant's other URLs must be signed.")]
+    public bool? AllowUnsigned { get; init; }
+
+    [Description("Whether nextjs returns SVG sources unprocessed instead of rejecting them.")]
+    public bool? AllowSvg { get; init; }
+
+    public static DialectForm From(DialectSettings settings) => new()
+    {
+        Name = settings.Name,
+        PathPrefix = settings.PathPrefix,
+        Host = settings.Host,
+        BaseUrl = settings.BaseUrl,
+        Sizes = settings.Sizes,
+        Qualities = settings.Qualities,
+        AutoFormats = settings.AutoFormats,
+        TtlSeconds = (int?)settings.Ttl?.TotalSeconds,
+        AllowUnsigned = settings.AllowUnsigned,
+        AllowSvg = settings.AllowSvg,
+    };
+
+    public DialectSettings ToSettings() => new()
+    {
+        Name = Name,
+        PathPrefix = PathPrefix,
+        Host = Host,
+        BaseUrl = BaseUrl,
+        Sizes = Sizes ?? [],
+        Qualities = Qualities ?? [],
+        AutoFormats = AutoFormats ?? [],
+        Ttl = TtlSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
+        AllowUnsigned = AllowUnsigned ?? false,
+        AllowSvg = AllowSvg ?? false,
+    };
+}

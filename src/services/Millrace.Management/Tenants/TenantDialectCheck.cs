@@ -1,0 +1,37 @@
+using Millrace.Core.Identity;
+using Millrace.Urls.Mounting;
+
+namespace Millrace.Management.Tenants;
+
+/// <summary>Validates a tenant's URL dialects. Each method returns the first error, or null.</summary>
+internal static class TenantDialectCheck
+{
+    private const int DialectsMax = 8;
+    private const int SizesMax = 200;
+
+    /// <summary>Checks the rules that must hold after every change to the tenant's settings.</summary>
+    public static string? Check(TenantExtras extras)
+    {
+        var dialects = extras.Dialects ?? [];
+        if (dialects.Count > DialectsMax) return $"At most {DialectsMax} dialects are allowed.";
+        if (dialects.Any(each => each.Sizes.Count > SizesMax)) return $"A dialect can have at most {SizesMax} sizes.";
+        return DialectSettingsCheck.Check(dialects) ?? GetUnsigned(extras).Where(mount => !mount.RestrictsSizes)
+            .Select(mount => $"The dialect {mount.Dialect.Name} would accept unsigned URLs of any size at the tenant's "
+                + "expense. List the allowed sizes for this dialect.")
+            .FirstOrDefault();
+    }
+
+    /// <summary>
+    /// Checks that unsigned dialects have sources. This applies only when dialects are set, so that access to a source
+    /// can always be revoked.
+    /// </summary>
+    public static string? CheckSources(TenantExtras extras) =>
+        extras is { Sources.Count: 0, Originals: null or [] } && GetUnsigned(extras).FirstOrDefault() is { } mount
+            ? $"The dialect {mount.Dialect.Name} accepts unsigned URLs, so it requires allowed sources. Set the "
+                + "tenant's sources first."
+            : null;
+
+    private static IEnumerable<DialectMount> GetUnsigned(TenantExtras extras) => extras.Dialects is [_, ..] dialects
+        ? DialectMount.CreateAll(dialects).Where(mount => mount.IsUnsigned || extras.Pictures?.AllowsUnsigned == true)
+        : [];
+}
