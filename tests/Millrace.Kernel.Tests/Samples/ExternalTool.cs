@@ -1,0 +1,71 @@
+using System.Collections.Concurrent;
+using System.ComponentModel;
+using System.Diagnostics;
+
+namespace Millrace.Kernel.Tests.Samples;
+
+/// <summary>A command-line program that converts one file to another, such as a reference encoder or decoder.</summary>
+/// <param name="Program">The name of the executable.</param>
+/// <param name="Package">The Debian package that provides the program. <c>./dev</c> must install it.</param>
+internal sealed record ExternalTool(string Program, string Package)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
+
+    /// <summary>Runs the program in a temporary directory, and returns the file that it writes.</summary>
+    /// <example><c>tool.Run(avif, "in.avif", "out.png", "in.avif", "out.png")</c></example>
+    /// <param name="input">The content of the input file.</param>
+    /// <param name="inputName">The name of the input file in the working directory.</param>
+    /// <param name="outputName">The name of the file that the program writes to the working directory.</param>
+    /// <param name="arguments">The complete command line, including the file names.</param>
+    public byte[] Run(byte[] input, string inputName, string outputName, params string[] arguments)
+    {
+        var directory = Directory.CreateTempSubdirectory("millrace-tool-");
+        try
+        {
+            File.WriteAllBytes(Path.Combine(directory.FullName, inputName), input);
+            Execute(directory.FullName, arguments);
+            return File.ReadAllBytes(Path.Combine(directory.FullName, outputName));
+        }
+        finally
+        {
+            directory.Delete(recursive: true);
+        }
+    }
+
+    private void Execute(string directory, string[] arguments)
+    {
+        using var process = Start(new ProcessStartInfo(Program, arguments)
+        {
+            WorkingDirectory = directory,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        });
+        var messages = new ConcurrentQueue<string?>();
+        process.OutputDataReceived += (_, line) => messages.Enqueue(line.Data);
+        process.ErrorDataReceived += (_, line) => messages.Enqueue(line.Data);
+        process.BeginOutputReadLine();
+        process.BeginErrorReadLine();
+        if (!process.WaitForExit(Timeout))
+        {
+            process.Kill(entireProcessTree: true);
+            Assert.Fail(Program + " timed out.");
+        }
+        if (process.ExitCode == 0) return;
+        // Only the overload without a timeout waits for the last lines of output.
+        process.WaitForExit();
+        Assert.Fail($"{Program}: {string.Join('\n', messages)}");
+    }
+
+    private Process Start(ProcessStartInfo start)
+    {
+        try
+        {
+            return Process.Start(start)!;
+        }
+        catch (Win32Exception exception)
+        {
+            throw new InvalidOperationException(
+                $"{Program} is not installed. Run 'apt-get install {Package}' or './dev engines'.", exception);
+        }
+    }
+}
