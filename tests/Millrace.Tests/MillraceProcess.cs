@@ -53,9 +53,14 @@ internal sealed class MillraceProcess : IAsyncDisposable
         return kernels;
     }
 
-    public static MillraceProcess Start(IEnumerable<string> arguments, params (string Name, string Value)[] environment)
+    public static MillraceProcess Start(
+        IEnumerable<string> arguments, params (string Name, string Value)[] environment) =>
+        Start(TestFiles.Executable, arguments, environment);
+
+    public static MillraceProcess Start(
+        string executable, IEnumerable<string> arguments, IEnumerable<(string Name, string Value)> environment)
     {
-        var start = new ProcessStartInfo(TestFiles.Executable, arguments)
+        var start = new ProcessStartInfo(executable, arguments)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

@@ -6,6 +6,7 @@ using Millrace.Config;
 using Millrace.Convert;
 using Millrace.Doctor;
 using Millrace.Health;
+using Millrace.Imgproxy;
 using Millrace.Init;
 using Millrace.Jobs;
 using Millrace.Pictures;
@@ -27,6 +28,7 @@ internal static class MillraceCommand
         new("Millrace resizes and converts images, as a service or on the command line.")
         {
             ServeCommand.Create(),
+            ImgproxyCommand.Create(),
             EdgeCommand.Create(),
             WorkerCommand.Create(),
             WebhooksCommand.Create(),

@@ -29,6 +29,15 @@ public readonly record struct FormatChoices(
     bool ProgressiveJpeg, bool InterlacedPng, Subsampling JpegSubsampling, Subsampling AvifSubsampling,
     WebpCompression Webp)
 {
+    /// <summary>The effort for WebP output, from 0 to 9, or null for the encoder's default.</summary>
+    public int? WebpEffort { get; init; }
+
+    /// <summary>The effort for AVIF output, from 0 to 9, or null for the encoder's default.</summary>
+    public int? AvifEffort { get; init; }
+
+    /// <summary>The effort for JPEG XL output, from 0 to 9, or null for the encoder's default.</summary>
+    public int? JxlEffort { get; init; }
+
     /// <summary>Returns the transform with the options for the given output format applied.</summary>
     internal Transform Apply(Transform transform, ImageFormat format) => format switch
     {
@@ -46,6 +55,15 @@ public readonly record struct FormatChoices(
             NearLossless = transform.NearLossless || Webp == WebpCompression.NearLossless,
         },
         _ => transform,
+    };
+
+    /// <summary>Returns the effort for an output format, or null for the encoder's default.</summary>
+    internal int? GetEffort(ImageFormat format) => format switch
+    {
+        ImageFormat.Webp => WebpEffort,
+        ImageFormat.Avif => AvifEffort,
+        ImageFormat.Jxl => JxlEffort,
+        _ => null,
     };
 
     private static Subsampling Override(Subsampling preset, Subsampling own) => own == Subsampling.Auto ? preset : own;

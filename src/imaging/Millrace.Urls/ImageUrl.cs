@@ -37,6 +37,9 @@ public sealed record ImageUrl
     /// </summary>
     public IReadOnlyList<ImageFormat> Negotiable { get; init; } = [];
 
+    /// <summary>The formats to use if none is specified or negotiated, or null for the source format.</summary>
+    public IReadOnlyList<ImageFormat>? PreferredFormats { get; init; }
+
     /// <summary>The per-format qualities set by the URL or its presets.</summary>
     public IReadOnlyDictionary<ImageFormat, int> Qualities { get; init; } = NoQualities;
 
@@ -104,7 +107,8 @@ public sealed record ImageUrl
     public Transform ResolveTransform(string? accept, ImageHeader source)
     {
         var isAnimated = source.Frames > 1 && source.Format.SupportsAnimation() && Transform.FramesMax is null or > 1;
-        if (!IsBest || isAnimated) return GetTransformFor(ChooseFormat(accept, source.Format, isAnimated));
+        if (!IsBest || isAnimated)
+            return GetTransformFor(ChooseFormat(accept, source.Format, isAnimated, source.IsOpaque));
         var others = FormatSet.Png;
         if (Names(ImageFormat.Webp)) others |= FormatSet.Webp;
         if (Names(ImageFormat.Avif)) others |= FormatSet.Avif;
@@ -115,18 +119,19 @@ public sealed record ImageUrl
 
     /// <summary>
     /// Selects the output format: the first negotiable format that the client accepts, otherwise the format in the URL,
-    /// otherwise the source format.
+    /// otherwise a preferred format, otherwise the source format.
     /// </summary>
     /// <param name="accept">The Accept header, or null. Malformed entries are ignored.</param>
     /// <param name="isAnimated">If true, formats that do not support animation are not negotiated.</param>
-    public ImageFormat ChooseFormat(string? accept, ImageFormat source, bool isAnimated)
+    /// <param name="isOpaque">Whether the source is known to have no transparency.</param>
+    public ImageFormat ChooseFormat(string? accept, ImageFormat source, bool isAnimated, bool isOpaque = false)
     {
         foreach (var format in Negotiable)
         {
             if ((!isAnimated || format.SupportsAnimation()) && AcceptNegotiation.Accepts(accept, format)) return format;
         }
         if (Format is null && SourceFormats?.ConvertedToJpeg.Contains(source) == true) return ImageFormat.Jpeg;
-        return Format ?? source.ToOutputFormat();
+        return Format ?? FormatPreference.Choose(PreferredFormats, Transform, source, isAnimated, isOpaque);
     }
 
     /// <summary>
@@ -135,6 +140,7 @@ public sealed record ImageUrl
     public Transform GetTransformFor(ImageFormat format)
     {
         var quality = Transform.Quality ?? (Qualities.TryGetValue(format, out var named) ? named : null);
-        return CanonicalTransform.WithFormat(Choices.Apply(Transform with { Quality = quality }, format), format);
+        var encoded = Transform with { Quality = quality, Effort = Transform.Effort ?? Choices.GetEffort(format) };
+        return CanonicalTransform.WithFormat(Choices.Apply(encoded, format), format);
     }
 }

@@ -39,6 +39,21 @@ public sealed record ImageUrlRules
     /// </summary>
     public IReadOnlyList<ImageFormat> EnforcedFormats { get; init; } = [];
 
+    /// <summary>The output formats for URLs that specify none, or null (the default) for the source format.</summary>
+    public IReadOnlyList<ImageFormat>? PreferredFormats { get; init; }
+
+    /// <summary>The encoder options that apply before the options of a URL. Default: none.</summary>
+    public FormatChoices Choices { get; init; }
+
+    /// <summary>The separator between the arguments of an option in a URL. Default: a colon.</summary>
+    public string ArgumentSeparator { get; init; } = ":";
+
+    /// <summary>Whether a Base64 or encrypted source is followed by a file name. Default: false.</summary>
+    public bool Base64IncludesFileName { get; init; }
+
+    /// <summary>Whether the presets and defaults are assumed never to change. Default: false.</summary>
+    public bool AreStable { get; init; }
+
     /// <summary>
     /// Whether URLs can set limits for the source image. Presets can always set limits. Default: false.
     /// </summary>

@@ -28,6 +28,7 @@ public sealed partial class GuardedClient : IDisposable
         _http = new HttpMessageInvoker(CreateHandler(options.Value, Rules, resolve, time));
         if (Rules.Networks.Count > 0) LogNetworks(logger, string.Join(", ", Rules.Networks));
         if (Rules.AllowsHttp) LogHttp(logger);
+        if (options.Value.AllowInvalidCertificates) LogCertificates(logger);
         if (options.Value.Proxy is { } proxy) LogProxy(logger, proxy);
     }
 
@@ -144,6 +145,8 @@ public sealed partial class GuardedClient : IDisposable
             SslOptions = new SslClientAuthenticationOptions
             {
                 EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
+                RemoteCertificateValidationCallback =
+                    (_, _, _, errors) => errors == SslPolicyErrors.None || options.AllowInvalidCertificates,
             },
         };
     }
@@ -170,4 +173,8 @@ public sealed partial class GuardedClient : IDisposable
     [LoggerMessage(6002, LogLevel.Warning,
         "Outbound:Proxy is set to {Proxy}. The proxy resolves host names, so the proxy must block private addresses")]
     private static partial void LogProxy(ILogger logger, string proxy);
+
+    [LoggerMessage(6003, LogLevel.Warning,
+        "Outbound:AllowInvalidCertificates is enabled. Outbound HTTPS requests can be intercepted")]
+    private static partial void LogCertificates(ILogger logger);
 }

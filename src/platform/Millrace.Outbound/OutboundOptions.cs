@@ -28,6 +28,18 @@ public sealed record OutboundOptions
     public bool AllowHttp { get; init; }
 
     /// <summary>
+    /// Whether URLs can use any port. Default: false, which allows the default port of the scheme and the ports from
+    /// 1024 up.
+    /// </summary>
+    public bool AllowAllPorts { get; init; }
+
+    /// <summary>
+    /// Whether invalid TLS certificates are accepted, for sources and for webhooks. Intended for development. A warning
+    /// is logged at startup. Default: false.
+    /// </summary>
+    public bool AllowInvalidCertificates { get; init; }
+
+    /// <summary>
     /// Proxy for all outbound requests, for example <c>http://proxy.internal:3128</c>. The URL must not contain
     /// credentials. The proxy resolves host names, so the proxy must block private addresses, as Smokescreen does. A
     /// warning is logged at startup. Default: none.
@@ -76,6 +88,7 @@ public sealed record OutboundOptions
     public OutboundRules ToRules() => new()
     {
         AllowsHttp = AllowHttp,
+        AllowsAllPorts = AllowAllPorts,
         Networks = [.. AllowedNetworks.Select(network => IPNetwork.Parse(network))],
         Nat64Prefixes =
             [OutboundRules.Nat64WellKnownPrefix, .. Nat64Prefixes.Select(prefix => IPNetwork.Parse(prefix))],

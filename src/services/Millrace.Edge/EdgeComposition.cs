@@ -27,6 +27,7 @@ using Millrace.Identity;
 using Millrace.Identity.Following;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Urls;
 using Millrace.Web.Health;
 using Millrace.Web.OpenApi;
 
@@ -73,20 +74,39 @@ public static class EdgeComposition
         return services;
     }
 
+    /// <summary>
+    /// Registers an edge that serves only the server's own image URLs and the health checks. Such an edge needs no
+    /// caller source. Call <see cref="MapEdgeWithoutApi"/> after building the host.
+    /// </summary>
+    public static IServiceCollection AddEdgeWithoutApi(this IServiceCollection services) =>
+        services.AddEdge().AddSingleton<WithoutApi>();
+
+    /// <summary>Adds the middleware for image URLs, and the health checks.</summary>
+    public static void MapEdgeWithoutApi(this WebApplication app)
+    {
+        UseImageUrls(app);
+        MapHealth(app.MapGroup("").AllowAnonymous(), app.Services, includesRoot: true);
+    }
+
     /// <summary>Adds the edge's middleware, error handling and endpoints.</summary>
     public static WebApplication MapEdge(this WebApplication app)
     {
-        var requests = app.Services.GetRequiredService<RequestLog>();
-        app.Use(next => context => requests.HandleAsync(context, next));
-        RegionHeader.Use(app);
-        app.UseWebDefaults(new EdgeResponseClassifier(), ApiReferencePage.Path);
-        ImageUrlComposition.Use(app);
+        UseImageUrls(app);
         IdentityComposition.Use(app);
         var rates = app.Services.GetRequiredService<RateGate>();
         app.Use(next => context => rates.HandleAsync(context, next));
         app.Use(next => context => KnownQuery.HandleAsync(context, next));
         Map(app.MapGroup("").AcceptsQuery(), app.Services);
         return app;
+    }
+
+    private static void UseImageUrls(WebApplication app)
+    {
+        var requests = app.Services.GetRequiredService<RequestLog>();
+        app.Use(next => context => requests.HandleAsync(context, next));
+        RegionHeader.Use(app);
+        app.UseWebDefaults(new EdgeResponseClassifier(), ApiReferencePage.Path);
+        ImageUrlComposition.Use(app);
     }
 
     // An endpoint accepts no query parameters unless it declares them.
@@ -101,10 +121,17 @@ public static class EdgeComposition
         UsageComposition.Map(routes, services);
         var anonymous = routes.MapGroup("").AllowAnonymous();
         anonymous.MapService(ServiceDefinition.Edge, services.GetRequiredService<EdgeStatus>().Write);
-        // /health is the imgproxy health path, so existing health checks keep working after a migration. Some load
-        // balancers append a query string and would treat a 400 response as a failed check.
-        anonymous.MapApiHealth(services.GetRequiredService<EdgeReadiness>().HandleAsync, "/health").ValidatesOwnQuery();
+        MapHealth(anonymous, services, includesRoot: false);
         DescriptionRoutes.Map(anonymous);
+    }
+
+    // Some load balancers append a query string and would treat a 400 response as a failed check.
+    private static void MapHealth(RouteGroupBuilder routes, IServiceProvider services, bool includesRoot)
+    {
+        var aliases = LivenessPaths.GetPatterns(
+            services.GetRequiredService<ImageUrlRules>().PathPrefix,
+            services.GetRequiredService<IOptions<HealthOptions>>().Value.Path, includesRoot);
+        routes.MapApiHealth(services.GetRequiredService<EdgeReadiness>().HandleAsync, aliases).ValidatesOwnQuery();
     }
 
     // Without API keys, the edge is not told about other edges, and tenants have no limits to divide among edges.

@@ -15,35 +15,31 @@ internal static class ImgproxyVariablesPage
         ## Supported variables
         """;
 
+    private const string DefaultsIntroduction = """
+        ## Defaults of the imgproxy command
+
+        The defaults above are those of `millrace serve` and `millrace edge`. The `imgproxy` command uses these values
+        for variables that are not set. If `PORT` is set, it replaces 8080.
+        """;
+
     private const string UnsupportedIntroduction = """
         ## Unsupported variables
 
-        Every other `IMGPROXY_*` variable is ignored with a warning at startup. The following variables affect access
-        or have a replacement:
+        Every other `IMGPROXY_*` variable is ignored with a warning at startup, unless its value is `false` or `0`. The
+        server does not start if such a variable could restrict access: its name contains `ALLOWED`, `DENIED`, `SECRET`
+        or `ONLY_`, or starts with `IMGPROXY_ENV_`, `IMGPROXY_KEY` or `IMGPROXY_SALT`. These variables have a
+        replacement:
         """;
-
-    // Variables that the migration guide discusses, but for which the startup warning has no advice.
-    private static readonly Dictionary<string, string> OtherAdvice = new()
-    {
-        ["S3_DENIED_BUCKETS"] = "List the permitted buckets in IMGPROXY_S3_ALLOWED_BUCKETS.",
-        ["PREFERRED_FORMATS"] = "Specify the format in the URL or in a preset.",
-        ["HEALTH_CHECK_PATH"] = "Use /health.",
-        ["ARGUMENTS_SEPARATOR"] = "Separate arguments with colons.",
-        ["USE_GCS"] = "List the buckets in Pictures:Sources:Google:Buckets.",
-        ["USE_ABS"] = "Configure the storage account and its containers in Pictures:Sources:Azure.",
-    };
 
     public static string Generate() => Blocks(
         Introduction,
         Table(
             ["Variable", "Description"],
             ImgproxyVariable.All.Select(variable => CreateRow(variable.Name, variable.Description))),
+        DefaultsIntroduction,
+        Table(["Variable", "Value"], ImgproxyDefaults.ForVariables.Select(each => CreateRow(each.Name, each.Value))),
         UnsupportedIntroduction,
-        Table(
-            ["Variable", "What to do"],
-            ImgproxyVariable.NamesWithHint.Select(name => CreateRow(name, ImgproxyVariable.GetHint(name).Trim()))
-                .Concat(OtherAdvice.Where(advice => !ImgproxyVariable.IsKnown(advice.Key))
-                    .Select(advice => CreateRow(advice.Key, advice.Value)))));
+        Table(["Variable", "What to do"], UnsupportedVariables.Hints.Select(hint => CreateRow(hint.Key, hint.Value))));
 
     private static string[] CreateRow(string name, string text) => [$"`IMGPROXY_{name}`", Escape(text)];
 }

@@ -147,13 +147,12 @@ public sealed class UrlCommandTests
 
         // The limit is out of range, so the startup error proves that the variable was mapped to a setting.
         var (code, _, errors) = await MillraceProcess.RunAsync(
-            list, null, ("IMGPROXY_MAX_SRC_FILE_SIZE", "9999999999999"), ("IMGPROXY_LOG_FORMAT", "json"),
+            list, null, ("IMGPROXY_SIGNATURE_SIZE", "99"), ("IMGPROXY_USE_SWIFT", "true"),
             ("IMGPROXY_SERVICE_HOST", "10.0.0.1"));
 
         Assert.Equal(2, code);
-        Assert.Contains("IMGPROXY_LOG_FORMAT is not supported and is ignored. Use --log json.", errors,
-            StringComparison.Ordinal);
-        Assert.Contains("'9999999999999' (an IMGPROXY_* environment variable)", errors, StringComparison.Ordinal);
+        Assert.Contains("IMGPROXY_USE_SWIFT", errors, StringComparison.Ordinal);
+        Assert.Contains("'99' (an IMGPROXY_* environment variable)", errors, StringComparison.Ordinal);
         Assert.DoesNotContain("SERVICE_HOST", errors, StringComparison.Ordinal);
     }
 

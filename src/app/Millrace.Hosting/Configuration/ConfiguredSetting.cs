@@ -16,6 +16,9 @@ internal sealed record ConfiguredSetting(string Key, string? Value, string Origi
     /// <summary>Whether the setting comes from an environment variable.</summary>
     public bool IsVariable => Origin == DescribeVariable(Key);
 
+    /// <summary>Whether the setting comes from imgproxy's variables or defaults.</summary>
+    public bool IsFromImgproxy => Origin is ImgproxyVariables.Origin or ImgproxyDefaults.Origin;
+
     /// <summary>
     /// Returns all configured settings in ascending order of precedence, so the last entry for a key is the effective
     /// one.
@@ -30,7 +33,7 @@ internal sealed record ConfiguredSetting(string Key, string? Value, string Origi
             JsonConfigurationProvider { Source: SettingsFile file } => (true, _ => file.FullPath),
             JsonConfigurationProvider json => (false, _ => json.Source.Path ?? "a file"),
             EnvironmentVariablesConfigurationProvider => (false, DescribeVariable),
-            ImgproxySettings => (false, _ => "an IMGPROXY_* environment variable"),
+            ImgproxySettings translated => (false, _ => translated.Origin),
             _ => (false, (Func<string, string>)(_ => "the command line")),
         };
         return GetKeys(provider, null).Select(key => new ConfiguredSetting(

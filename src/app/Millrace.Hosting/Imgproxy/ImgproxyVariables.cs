@@ -1,4 +1,3 @@
-using System.Collections;
 using Microsoft.Extensions.Configuration.Memory;
 
 namespace Millrace.Hosting.Imgproxy;
@@ -9,10 +8,11 @@ namespace Millrace.Hosting.Imgproxy;
 /// </summary>
 internal static class ImgproxyVariables
 {
-    private const string Prefix = "IMGPROXY_";
+    /// <summary>The origin of the translated settings, for messages.</summary>
+    public const string Origin = "an IMGPROXY_* environment variable";
 
-    // Kubernetes defines variables with these prefixes in every container when a service named imgproxy exists.
-    private static readonly string[] KubernetesPrefixes = ["SERVICE_", "PORT"];
+    /// <summary>Whether IMGPROXY_LOG_FORMAT selects JSON.</summary>
+    public static bool IsJsonLog => ServerVariables.IsJson(Variables.Read().Find("LOG_FORMAT"));
 
     /// <summary>
     /// Adds the translated settings with the lowest precedence and returns warnings, such as for unsupported variables.
@@ -20,40 +20,47 @@ internal static class ImgproxyVariables
     /// <exception cref="InvalidDataException">A variable is invalid. The message names the variable.</exception>
     public static IReadOnlyList<string> AddTo(IConfigurationBuilder configuration)
     {
-        var variables = ReadVariables();
-        var settings = Translate(variables);
-        configuration.Sources.Insert(0, new ImgproxySource(settings));
-        return [.. GetWarnings(variables)];
+        var variables = Variables.Read();
+        var warnings = UnsupportedVariables.Check(variables);
+        configuration.Sources.Insert(0, new ImgproxySource(Translate(variables), Origin));
+        if (variables.Find("KEY") is not null || !variables.Names.Any(ImgproxyVariable.IsKnown)) return warnings;
+        return
+        [
+            .. warnings,
+            "IMGPROXY_KEY is not set. Unlike imgproxy, Millrace still requires signed image URLs. To allow unsigned "
+                + "URLs, set Pictures__AllowUnsigned=true or use --open.",
+        ];
     }
 
     /// <summary>Returns the listen URL from IMGPROXY_BIND, or null if the variable is not set.</summary>
     public static string? GetListenUrl()
     {
-        var variables = ReadVariables();
-        if (!variables.TryGetValue("BIND", out var bind)) return null;
-        if (variables.GetValueOrDefault("NETWORK", "tcp").StartsWith("unix", StringComparison.Ordinal))
-            return "http://unix:" + bind;
-        return "http://" + (bind.StartsWith(':') ? "*" + bind : bind);
+        var variables = Variables.Read();
+        return variables.Find("BIND") is { } bind ? ListenAddress.ToUrl(bind, variables.Find("NETWORK")) : null;
     }
 
-    // Returns the variables keyed by name without the prefix. Empty variables are treated as unset.
-    private static Dictionary<string, string> ReadVariables() => Environment.GetEnvironmentVariables()
-        .Cast<DictionaryEntry>()
-        .Select(variable => (Name: (string)variable.Key, Value: variable.Value as string ?? ""))
-        .Where(variable => variable.Name.StartsWith(Prefix, StringComparison.Ordinal) && variable.Value.Length > 0)
-        .ToDictionary(variable => variable.Name[Prefix.Length..], variable => variable.Value, StringComparer.Ordinal);
-
-    private static Dictionary<string, string?> Translate(Dictionary<string, string> variables)
+    /// <summary>Returns the settings for the supported variables.</summary>
+    /// <exception cref="InvalidDataException">A variable is invalid. The message names the variable.</exception>
+    public static Dictionary<string, string?> Translate(Variables variables)
     {
         CheckPairs(variables);
         var settings = new Dictionary<string, string?>(StringComparer.Ordinal);
         var places = new Dictionary<string, int>(StringComparer.Ordinal);
-        foreach (var variable in ImgproxyVariable.All)
-        {
-            if (!variables.TryGetValue(variable.Name, out var value)) continue;
-            foreach (var (key, text) in variable.Settings(value, variables)) Set(settings, places, key, text);
-        }
+        foreach (var (key, text) in ImgproxyVariable.All.SelectMany(variable => Map(variable, variables)))
+            Set(settings, places, key, text);
         return settings;
+    }
+
+    private static List<(string Key, string Value)> Map(ImgproxyVariable variable, Variables variables)
+    {
+        try
+        {
+            return variables.Find(variable.Name) is { } value ? [.. variable.Map(value, variables)] : [];
+        }
+        catch (FormatException exception)
+        {
+            throw new InvalidDataException($"{Variables.Prefix}{variable.Name}: {exception.Message}", exception);
+        }
     }
 
     // A '#' in the key is replaced with the next list index. Default processing options are joined into one value.
@@ -70,35 +77,29 @@ internal static class ImgproxyVariables
         settings[key.Replace("#", $"{place}", StringComparison.Ordinal)] = text;
     }
 
-    private static void CheckPairs(Dictionary<string, string> variables)
+    // A key that is set but has no entries must not be mistaken for no key, which can allow unsigned URLs.
+    private static void CheckPairs(Variables variables)
     {
-        var keys = variables.GetValueOrDefault("KEY", "").Split(',').Length;
-        var salts = variables.GetValueOrDefault("SALT", "").Split(',').Length;
-        if (keys != salts || variables.ContainsKey("KEY") != variables.ContainsKey("SALT"))
+        var (keys, salts) = (Count("KEY"), Count("SALT"));
+        if (keys != salts || keys == 0)
             throw new InvalidDataException("IMGPROXY_KEY and IMGPROXY_SALT must have the same number of values.");
-    }
 
-    private static IEnumerable<string> GetWarnings(Dictionary<string, string> variables)
-    {
-        var ignored = variables.Keys
-            .Where(name => !ImgproxyVariable.IsKnown(name) && !KubernetesPrefixes.Any(name.StartsWith))
-            .Order(StringComparer.Ordinal);
-        foreach (var name in ignored)
-            yield return $"{Prefix}{name} is not supported and is ignored.{ImgproxyVariable.GetHint(name)}";
-        if (variables.Count > 0 && !variables.ContainsKey("KEY") && variables.Keys.Any(ImgproxyVariable.IsKnown))
-        {
-            yield return "IMGPROXY_KEY is not set. Unlike imgproxy, Millrace still requires signed image URLs. To "
-                + "allow unsigned URLs, set Pictures__AllowUnsigned=true or use --open.";
-        }
+        int? Count(string name) => variables.Find(name) is { } value ? VariableMaps.Split(value).Length : null;
     }
 }
 
 /// <summary>A configuration source for the settings translated from imgproxy variables.</summary>
-internal sealed class ImgproxySource(Dictionary<string, string?> settings) : IConfigurationSource
+internal sealed class ImgproxySource(IEnumerable<KeyValuePair<string, string?>> settings, string origin)
+    : IConfigurationSource
 {
     public IConfigurationProvider Build(IConfigurationBuilder builder) =>
-        new ImgproxySettings(new MemoryConfigurationSource { InitialData = settings });
+        new ImgproxySettings(new MemoryConfigurationSource { InitialData = settings }, origin);
 }
 
 /// <summary>A distinct provider type, so that these settings can be distinguished from command-line settings.</summary>
-internal sealed class ImgproxySettings(MemoryConfigurationSource source) : MemoryConfigurationProvider(source);
+internal sealed class ImgproxySettings(MemoryConfigurationSource source, string origin)
+    : MemoryConfigurationProvider(source)
+{
+    /// <summary>Where the settings come from, for messages.</summary>
+    public string Origin => origin;
+}

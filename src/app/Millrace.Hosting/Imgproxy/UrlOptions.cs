@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using System.Globalization;
 using Microsoft.Extensions.Options;
 using Millrace.Imaging.Formats;
@@ -49,6 +50,41 @@ public sealed record UrlOptions
     public IReadOnlyList<string> EnforcedFormats { get; init; } = [];
 
     /// <summary>
+    /// Output formats for URLs that neither specify nor negotiate one, for example <c>jpeg</c>, <c>png</c>, <c>gif</c>.
+    /// A source in another format is converted to the first of these that preserves its animation and transparency.
+    /// Default: none, which keeps the source format where possible.
+    /// </summary>
+    public IReadOnlyList<string> PreferredFormats { get; init; } = [];
+
+    /// <summary>Encoder effort for WebP output. Range: 0 (fastest) to 9. Default: 3.</summary>
+    [Range(0, 9)] public int? WebpEffort { get; init; }
+
+    /// <summary>Encoder effort for AVIF output. Range: 0 (fastest) to 9. Default: 0.</summary>
+    [Range(0, 9)] public int? AvifEffort { get; init; }
+
+    /// <summary>Encoder effort for JPEG XL output. Range: 0 (fastest) to 9. Default: 3.</summary>
+    [Range(0, 9)] public int? JxlEffort { get; init; }
+
+    /// <summary>
+    /// Separator between the arguments of options in URLs. <c>Defaults</c> and <c>Presets</c> always use colons.
+    /// Default: a colon.
+    /// </summary>
+    [Required, RegularExpression("[^/]+", ErrorMessage = "{0} must not contain a slash")]
+    public string ArgumentSeparator { get; init; } = ":";
+
+    /// <summary>
+    /// Whether a Base64 or encrypted source is followed by a file name for search engines, as in
+    /// <c>/SOURCE.webp/cat.webp</c>. The name is ignored. Default: false.
+    /// </summary>
+    public bool Base64IncludesFileName { get; init; }
+
+    /// <summary>
+    /// Whether <c>Last-Modified</c> is also sent if presets or default options apply. A cache that revalidates only by
+    /// date then keeps its copy after those settings change. Default: false.
+    /// </summary>
+    public bool AlwaysLastModified { get; init; }
+
+    /// <summary>
     /// Whether URLs can set source limits with options such as <c>max_src_resolution</c>. The server's limits still
     /// apply. Default: false.
     /// </summary>
@@ -84,8 +120,13 @@ public sealed record UrlOptions
         Presets = Presets.Select(SplitPair).ToDictionary(pair => pair.Name, pair => pair.Value, StringComparer.Ordinal),
         OnlyPresets = OnlyPresets,
         AllowedOptions = AllowedOptions.ToHashSet(StringComparer.Ordinal),
-        AutoFormats = [.. AutoFormats.Select(name => ImageFormats.Parse(name)).OfType<ImageFormat>()],
-        EnforcedFormats = [.. EnforcedFormats.Select(name => ImageFormats.Parse(name)).OfType<ImageFormat>()],
+        AutoFormats = ParseFormats(AutoFormats),
+        EnforcedFormats = ParseFormats(EnforcedFormats),
+        PreferredFormats = PreferredFormats.Count == 0 ? null : ParseFormats(PreferredFormats),
+        Choices = new() { WebpEffort = WebpEffort, AvifEffort = AvifEffort, JxlEffort = JxlEffort },
+        ArgumentSeparator = ArgumentSeparator,
+        Base64IncludesFileName = Base64IncludesFileName,
+        AreStable = AlwaysLastModified,
         AllowsLimits = AllowLimits,
         WatermarkOpacity = WatermarkOpacity,
         SourceKey = Urls.SourceKey.Parse(SourceKey),
@@ -100,6 +141,9 @@ public sealed record UrlOptions
         var equals = text.IndexOf('=', StringComparison.Ordinal);
         return equals <= 0 ? ("", text) : (text[..equals].Trim(), text[(equals + 1)..].Trim());
     }
+
+    private static ImageFormat[] ParseFormats(IEnumerable<string> names) =>
+        [.. names.Select(name => ImageFormats.Parse(name)).OfType<ImageFormat>().Distinct()];
 }
 
 /// <summary>Validates <see cref="UrlOptions"/> at startup.</summary>
@@ -129,6 +173,8 @@ internal sealed class UrlOptionsValidator : IValidateOptions<UrlOptions>
             text => $"AutoFormats: '{text}' is not a supported format. Use avif or webp."),
         .. GetErrors(options.EnforcedFormats, IsInvalidFormat,
             text => $"EnforcedFormats: '{text}' is not a supported format. Use avif or webp."),
+        .. GetErrors(options.PreferredFormats, IsInvalidFormat,
+            text => $"PreferredFormats: '{text}' is not a supported output format."),
         .. GetErrors([options.WatermarkOpacity.ToString("R", CultureInfo.InvariantCulture)],
             _ => !(options.WatermarkOpacity is >= 0 and <= 1),
             text => $"WatermarkOpacity: {text} is out of range. Use a value from 0 to 1."),
@@ -157,7 +203,7 @@ internal sealed class UrlOptionsValidator : IValidateOptions<UrlOptions>
     // clients.
     private static string? ValidatePresets(ImageUrlRules rules)
     {
-        var all = rules with { OnlyPresets = false, AllowedOptions = new HashSet<string>() };
+        var all = rules with { OnlyPresets = false, AllowedOptions = new HashSet<string>(), ArgumentSeparator = ":" };
         if (ImageUrlReader.Read(
             SamplePath, all with { Presets = new Dictionary<string, string>() }).Refusal is { } refusal)
         {

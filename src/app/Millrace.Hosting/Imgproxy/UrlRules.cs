@@ -15,13 +15,22 @@ internal static class UrlRules
     /// Registers the URL rules. Settings from <see cref="ImgproxyVariables"/> have the lowest precedence. Prints a
     /// warning to stderr for each unsupported variable.
     /// </summary>
-    public static void Add(WebApplicationBuilder builder)
+    /// <param name="urls">The listen URLs from the command line.</param>
+    public static void Add(WebApplicationBuilder builder, string urls)
     {
         foreach (var note in ImgproxyVariables.AddTo(builder.Configuration))
             Console.Error.WriteLine("millrace: " + note);
-        builder.Services.AddSettings<UrlOptions>();
-        builder.Services.AddSingleton<IValidateOptions<UrlOptions>, UrlOptionsValidator>();
-        builder.Services.AddSingleton(provider => provider.GetRequiredService<IOptions<UrlOptions>>().Value.ToRules());
+        if (ImgproxyVariables.GetListenUrl() is { } bind && bind != urls)
+            Console.Error.WriteLine($"millrace: --urls {urls} overrides IMGPROXY_BIND. Remove one of the two values.");
+        AddServices(builder.Services);
+    }
+
+    /// <summary>Registers the URL rules without reading imgproxy's variables.</summary>
+    public static void AddServices(IServiceCollection services)
+    {
+        services.AddSettings<UrlOptions>();
+        services.AddSingleton<IValidateOptions<UrlOptions>, UrlOptionsValidator>();
+        services.AddSingleton(provider => provider.GetRequiredService<IOptions<UrlOptions>>().Value.ToRules());
     }
 
     /// <summary>Reads the URL rules without a host, for use by commands.</summary>

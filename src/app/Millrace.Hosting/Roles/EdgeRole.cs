@@ -23,7 +23,7 @@ internal static class EdgeRole
     private static WebApplicationBuilder Compose(RoleArguments arguments, bool open, string? name)
     {
         var builder = arguments.CreateBuilder();
-        UrlRules.Add(builder);
+        UrlRules.Add(builder, arguments.Urls);
         Settings.AddLimits(builder.Services);
         builder.Services.AddRabbitQueue(RandomNumberGenerator.GetInt32(int.MaxValue));
         Ledgers.AddToEdge(builder);

@@ -61,7 +61,7 @@ internal static class Server
         builder.Configuration.AddInMemoryCollection(FromCommandLine(arguments, folder));
         // Apply the default only if unset, so that the operator can move the cache to another disk or disable it.
         if (builder.Configuration[CacheSetting] is null) builder.Configuration[CacheSetting] = folder.ImageCachePath;
-        UrlRules.Add(builder);
+        UrlRules.Add(builder, arguments.Urls);
         builder.WebHost.UseUrls(arguments.Urls);
         ConsoleLog.Use(builder.Logging, arguments.JsonLog, LogLevel.Information);
         Settings.AddLimits(builder.Services);

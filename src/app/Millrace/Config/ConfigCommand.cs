@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Millrace.Hosting;
 using Millrace.Hosting.Configuration;
+using Millrace.Hosting.Imgproxy;
 using Millrace.Hosting.Roles;
 using Millrace.Hosting.SingleServer;
 using Millrace.Roles;
@@ -25,6 +26,11 @@ internal static class ConfigCommand
         Description = "Show only explicitly configured settings, without defaults.",
     };
 
+    private static readonly Option<bool> Imgproxy = new("--imgproxy")
+    {
+        Description = "Include the defaults of the imgproxy command.",
+    };
+
     public static Command Create()
     {
         var show = CreateSubcommand("show", "Shows each setting with its value and origin. Secrets are masked.", Show);
@@ -38,14 +44,16 @@ internal static class ConfigCommand
     private static Command CreateSubcommand(
         string name, string description, Action<ParseResult, IReadOnlyList<ConfiguredSetting>> tell)
     {
-        var command = new Command(name, description) { SettingsFile, Data };
+        var command = new Command(name, description) { SettingsFile, Data, Imgproxy };
         command.SetAction((parsed, _) => RoleHost.GuardAsync(() => Task.FromResult(Run(parsed, tell))));
         return command;
     }
 
     private static int Run(ParseResult parsed, Action<ParseResult, IReadOnlyList<ConfiguredSetting>> tell)
     {
-        var given = ConfiguredSetting.Read(Read(parsed));
+        var settings = Read(parsed);
+        AddImgproxyVariables(settings, parsed.GetValue(Imgproxy));
+        var given = ConfiguredSetting.Read(settings);
         tell(parsed, given);
         return Settings.Validate(given) is { Count: > 0 } failures ? RoleHost.Fail([.. failures]) : ExitCode.Done;
     }
@@ -58,6 +66,14 @@ internal static class ConfigCommand
         if (!data.Exists) throw new InvalidDataException($"--data: The directory '{data.FullName}' does not exist.");
         Settings.AddFile(settings, DataDirectory.GetSettingsPath(data.FullName), isOptional: true);
         return settings;
+    }
+
+    private static void AddImgproxyVariables(ConfigurationManager settings, bool withDefaults)
+    {
+        var variables = Variables.Read();
+        foreach (var warning in UnsupportedVariables.Check(variables)) Console.Error.WriteLine("millrace: " + warning);
+        if (withDefaults) ImgproxyDefaults.AddTo(settings, variables);
+        else ImgproxyVariables.AddTo(settings);
     }
 
     private static void Show(ParseResult parsed, IReadOnlyList<ConfiguredSetting> given)

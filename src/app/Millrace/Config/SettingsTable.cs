@@ -23,7 +23,8 @@ internal static partial class SettingsTable
     }
 
     private static bool IsShown(ConfiguredSetting setting) =>
-        setting.IsForUs || KnownSettings.Find(setting.Key) is not null || KnownSettings.IsInKnownSection(setting.Key);
+        setting.IsForUs || setting.IsFromImgproxy || KnownSettings.Find(setting.Key) is not null
+        || KnownSettings.IsInKnownSection(setting.Key);
 
     private static bool IsList(KnownSetting known) =>
         known.Key.Contains(KnownSettings.IndexPlaceholder, StringComparison.Ordinal);
@@ -46,7 +47,8 @@ internal static partial class SettingsTable
     // Settings with these suffixes contain the secret itself. Settings that end in File or Path contain only a path.
     [GeneratedRegex(
         "(secret|secrets|password|token|headers|apikey|sourcekey|signingpairs:[0-9]+:(key|salt))(:[0-9]+)?$"
-            + "|:origins:[0-9]+:(username|headers:)|:dialects:[0-9]+:key$",
+            + "|:origins:[0-9]+:(username|headers:)|:dialects:[0-9]+:key$"
+            + "|:google:key$|:azure:connectionstring$|:trustedsignatures:",
         RegexOptions.IgnoreCase)]
     private static partial Regex SecretKey();
 

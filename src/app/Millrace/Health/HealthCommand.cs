@@ -20,17 +20,23 @@ internal static class HealthCommand
         {
             Server, Timeout,
         };
-        command.SetAction((parsed, cancellationToken) => CheckAsync(
-            parsed.GetRequiredValue(Server), TimeSpan.FromSeconds(parsed.GetValue(Timeout)), cancellationToken));
+        command.SetAction(async (parsed, cancellationToken) =>
+        {
+            using var handler = new SocketsHttpHandler { UseProxy = false };
+            var (server, timeout) = (parsed.GetRequiredValue(Server), TimeSpan.FromSeconds(parsed.GetValue(Timeout)));
+            return await CheckAsync(handler, server, "/health/ready", timeout, cancellationToken);
+        });
         return command;
     }
 
-    private static async Task<int> CheckAsync(Uri server, TimeSpan timeout, CancellationToken cancellationToken)
+    /// <summary>Requests a health endpoint, prints the outcome and returns an <see cref="ExitCode"/>.</summary>
+    public static async Task<int> CheckAsync(
+        HttpMessageHandler handler, Uri server, string path, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = timeout };
+        using var client = new HttpClient(handler, disposeHandler: false) { Timeout = timeout };
         try
         {
-            using var answer = await client.GetAsync(new Uri(server, "/health/ready"), cancellationToken);
+            using var answer = await client.GetAsync(new Uri(server, path), cancellationToken);
             var text = (await answer.Content.ReadAsStringAsync(cancellationToken)).Trim();
             if (answer.IsSuccessStatusCode)
             {

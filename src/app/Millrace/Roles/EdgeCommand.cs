@@ -34,7 +34,7 @@ internal static class EdgeCommand
     private static readonly Option<FileInfo> SecretFile = RoleOptions.SecretFile();
     private static readonly Option<FileInfo?> SettingsFile = RoleOptions.SettingsFile();
     private static readonly Option<string?> Name = RoleOptions.Name();
-    private static readonly Option<string> Log = RoleOptions.Log();
+    private static readonly Option<string> Log = RoleOptions.Log(ImgproxyVariables.IsJsonLog);
 
     public static Command Create()
     {

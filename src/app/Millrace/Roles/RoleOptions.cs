@@ -125,12 +125,12 @@ internal static class RoleOptions
         return option;
     }
 
-    public static Option<string> Log()
+    public static Option<string> Log(bool defaultsToJson = false)
     {
         var option = new Option<string>("--log")
         {
             Description = "Format of the log on stderr: text or json.",
-            DefaultValueFactory = _ => "text",
+            DefaultValueFactory = _ => defaultsToJson ? "json" : "text",
         };
         option.AcceptOnlyFromAmong("text", "json");
         return option;

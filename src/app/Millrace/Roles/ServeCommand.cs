@@ -40,7 +40,7 @@ internal static class ServeCommand
 
     private static readonly Option<string> Sandbox = RoleOptions.Sandbox();
 
-    private static readonly Option<string> Log = RoleOptions.Log();
+    private static readonly Option<string> Log = RoleOptions.Log(ImgproxyVariables.IsJsonLog);
 
     public static Command Create()
     {

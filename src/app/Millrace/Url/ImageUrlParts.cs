@@ -20,7 +20,7 @@ internal sealed record ImageUrlParts(string Info, string? Signature, string Path
         if (isInfo) target = target[InfoUrlReader.Prefix.Length..];
         var unsigned = new ImageUrlParts(
             isInfo ? InfoUrlReader.Prefix : "", null, SignedPath.Read("/-" + target)?.Path ?? target);
-        if (IsUnsigned(target) || SignedPath.Read(target) is not { } signed) return unsigned;
+        if (IsUnsigned(target, rules) || SignedPath.Read(target) is not { } signed) return unsigned;
         var whole = unsigned with { Signature = signed.Signature.ToString(), Path = signed.Path };
         return whole.Validate(rules) is not null && unsigned.Validate(rules) is null ? unsigned : whole;
     }
@@ -39,10 +39,10 @@ internal sealed record ImageUrlParts(string Info, string? Signature, string Path
             : ImageUrlReader.Read(path, rules).Refusal;
     }
 
-    // A signature never contains a colon and is never "plain" or "enc".
-    private static bool IsUnsigned(string target)
+    // A signature contains no argument separator and is never "plain" or "enc".
+    private static bool IsUnsigned(string target, ImageUrlRules rules)
     {
         var first = target[1..].Split('/')[0];
-        return first.Contains(':', StringComparison.Ordinal) || first is "plain" or "enc";
+        return first.Contains(rules.ArgumentSeparator, StringComparison.Ordinal) || first is "plain" or "enc";
     }
 }

@@ -19,7 +19,8 @@ internal static class UrlExplanation
     public static IEnumerable<UrlPart> Explain(ImageUrlParts address, UrlCommandContext terms, TimeProvider time)
     {
         yield return ExplainSignature(address, terms);
-        var options = address.Path[1..].Split('/').TakeWhile((segment, at) =>
+        var path = ImageUrlReader.ReplaceSeparator(address.Path, terms.Rules.ArgumentSeparator);
+        var options = path[1..].Split('/').TakeWhile((segment, at) =>
             segment.Contains(':', StringComparison.Ordinal) || (at == 0 && terms.Rules.OnlyPresets)).ToList();
         var parts = options.ConvertAll(option => ExplainOption(option, address, terms.Rules));
         foreach (var part in parts) yield return part;

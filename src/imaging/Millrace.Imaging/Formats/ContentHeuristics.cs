@@ -35,11 +35,13 @@ public static class ContentHeuristics
 
     private static ReadOnlySpan<byte> Head(ReadOnlySpan<byte> bytes) => bytes[..Math.Min(bytes.Length, HeadBytes)];
 
-    private static bool MayBeTransparent(ReadOnlySpan<byte> bytes, ImageFormat format)
+    /// <summary>Returns false only if the header shows that the image has no transparency.</summary>
+    public static bool MayBeTransparent(ReadOnlySpan<byte> bytes, ImageFormat format)
     {
         var reader = new ByteReader(bytes);
         return format switch
         {
+            ImageFormat.Jpeg => false,
             ImageFormat.Png => !reader.TryByte(25, out var kind) || kind is 3 or 4 or 6 || bytes.IndexOf("tRNS"u8) >= 0,
             ImageFormat.Webp when reader.MatchesAt(12, "VP8X"u8) =>
                 !reader.TryByte(20, out var flags) || (flags & WebpAlpha) != 0,

@@ -21,6 +21,12 @@ public sealed record ImageHeader(
     /// <summary>Whether the image is a lossless JPEG, which cannot be scaled during decoding.</summary>
     public bool Lossless { get; init; }
 
+    /// <summary>
+    /// Whether the image is known to have no transparency. The probe does not set this property; see
+    /// <see cref="ContentHeuristics.MayBeTransparent"/>.
+    /// </summary>
+    public bool IsOpaque { get; init; }
+
     /// <summary>The number of pixels in one frame.</summary>
     public long PixelsPerFrame => (long)Width * Height;
 

@@ -40,14 +40,25 @@ public static class ImageUrlReader
         if (path.Path.Length > LengthMax) return Reject("path", path.Path, $"at most {LengthMax} characters");
         var draft = new UrlDraft();
         draft.Watermark.OpacityMax = rules.WatermarkOpacity;
-        var rest = path.Path.AsSpan(1);
+        draft.Choices = rules.Choices;
+        var rest = ReplaceSeparator(path.Path, rules.ArgumentSeparator).AsSpan(1);
         if (new OptionReader(rules, UrlOptionCatalogue.Catalogue).Read(ref rest, ref draft) is { } wrongOption)
             return new(null, wrongOption);
         if (SourceReader.Read(rest, rules, out var source, out var format) is { } wrongSource)
             return new(null, wrongSource);
         if (!TryApplyFormat(format, ref draft))
             return Reject("format", format, UrlOptionCatalogue.Find("format")!.Arguments + NameHint);
-        return new(Build(source, in draft, GetNegotiableFormats(in draft, rules)), null);
+        return new(Build(source, in draft, GetNegotiableFormats(in draft, rules), rules), null);
+    }
+
+    /// <summary>Rewrites the options at the start of a path to use colons between their arguments.</summary>
+    public static string ReplaceSeparator(string path, string separator)
+    {
+        if (separator == ":") return path;
+        var segments = path.Split('/');
+        for (var i = 1; i < segments.Length - 1 && segments[i].Contains(separator, StringComparison.Ordinal); i++)
+            segments[i] = segments[i].Replace(separator, ":", StringComparison.Ordinal);
+        return string.Join('/', segments);
     }
 
     // A raw source is returned unprocessed, so the format suffix is ignored.
@@ -64,12 +75,13 @@ public static class ImageUrlReader
     }
 
     private static ImageUrl Build(
-        string source, in UrlDraft draft, IReadOnlyList<ImageFormat> negotiable) => new()
+        string source, in UrlDraft draft, IReadOnlyList<ImageFormat> negotiable, ImageUrlRules rules) => new()
         {
             Source = source,
             Transform = UrlTransformBuilder.Build(in draft, isNegotiable: negotiable.Count > 0),
             Format = draft.Format,
             Negotiable = negotiable,
+            PreferredFormats = rules.PreferredFormats,
             Qualities = draft.Qualities ?? ImageUrl.NoQualities,
             FileName = draft.FileName,
             IsAttachment = draft.IsAttachment,
@@ -77,7 +89,7 @@ public static class ImageUrlReader
             IsRaw = draft.IsRaw,
             BypassesCache = draft.BypassesCache,
             CacheBuster = draft.CacheBuster,
-            DependsOnSettings = draft.DependsOnSettings,
+            DependsOnSettings = draft.DependsOnSettings && !rules.AreStable,
             CacheTags = draft.CacheTags ?? ImageUrl.NoTags,
             SkipFormats = draft.SkipFormats ?? ImageUrl.NoFormats,
             FallbackSource = draft.FallbackSource,

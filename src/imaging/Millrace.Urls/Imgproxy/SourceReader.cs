@@ -43,12 +43,16 @@ internal static class SourceReader
         }
         if (text.StartsWith(Encrypted))
         {
-            var isEncrypted = Split(text[Encrypted.Length..], '.', out format, out var encrypted);
+            var ciphertext = RemoveFileName(text[Encrypted.Length..], rules);
+            var isEncrypted = Split(ciphertext, '.', out format, out var encrypted);
             return (isEncrypted ? Decrypt(encrypted, rules) : null, EncryptedAllowed);
         }
-        var isEncoded = Split(text, '.', out format, out var encoded);
+        var isEncoded = Split(RemoveFileName(text, rules), '.', out format, out var encoded);
         return (isEncoded ? SourceDecoder.FromBase64(encoded) : null, EncodedAllowed);
     }
+
+    private static ReadOnlySpan<char> RemoveFileName(ReadOnlySpan<char> text, ImageUrlRules rules) =>
+        rules.Base64IncludesFileName && text.LastIndexOf('/') is >= 0 and var slash ? text[..slash] : text;
 
     private static string? Decrypt(ReadOnlySpan<char> text, ImageUrlRules rules) =>
         SourceDecoder.BytesFromBase64(text) is { } bytes ? rules.SourceKey?.Decrypt(bytes) : null;

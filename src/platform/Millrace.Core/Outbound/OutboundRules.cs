@@ -21,6 +21,9 @@ public sealed record OutboundRules
     /// <summary>Whether <c>http</c> is allowed in addition to <c>https</c>. Default: false.</summary>
     public bool AllowsHttp { get; init; }
 
+    /// <summary>Whether every port is allowed if <see cref="Ports"/> is empty. Default: false.</summary>
+    public bool AllowsAllPorts { get; init; }
+
     /// <summary>The maximum URL length, in characters. Default: <see cref="OutboundUrl.LengthMax"/>.</summary>
     public int UrlLengthMax { get; init; } = OutboundUrl.LengthMax;
 
@@ -85,6 +88,7 @@ public sealed record OutboundRules
     }
 
     /// <summary>Returns whether a port is allowed for the given scheme.</summary>
-    public bool AllowsPort(bool isHttps, int port) =>
-        Ports.Count > 0 ? Ports.Contains(port) : port == (isHttps ? 443 : 80) || port >= UnprivilegedPortMin;
+    public bool AllowsPort(bool isHttps, int port) => Ports.Count > 0
+        ? Ports.Contains(port)
+        : AllowsAllPorts || port == (isHttps ? 443 : 80) || port >= UnprivilegedPortMin;
 }

@@ -34,8 +34,7 @@ internal static class CachingHeaders
         var remaining = request.Url.ExpiresAt - now;
         if (request.IsFallback)
         {
-            // The requested image may be available again soon.
-            headers.CacheControl = "no-store";
+            SetForFallback(headers, remaining < options.FallbackTtl ? remaining.Value : options.FallbackTtl);
         }
         else if (options.PassCacheControl && GetOriginHeader(source) is { } forwarded)
         {
@@ -49,6 +48,13 @@ internal static class CachingHeaders
             var (ttl, directive) = GetPolicy(request, origin, options);
             headers.CacheControl = GetOwnHeader(origin, status, remaining < ttl ? remaining.Value : ttl, directive);
         }
+    }
+
+    // By default a fallback is not cached, because the requested image may be available again soon.
+    private static void SetForFallback(IHeaderDictionary headers, TimeSpan ttl)
+    {
+        headers.CacheControl = ttl > TimeSpan.Zero ? Format("public, max-age", ToSeconds(ttl)) : "no-store";
+        if (ttl > TimeSpan.Zero) headers["Fallback-Image"] = "1";
     }
 
     private static CachePolicy GetPolicy(ImageRequest request, CacheDirectives origin, ImageServingOptions options)

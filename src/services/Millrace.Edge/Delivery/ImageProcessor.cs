@@ -17,7 +17,7 @@ internal sealed class ImageProcessor(
     public static (ImageHeader? Header, Problem? Problem) Probe(ImageRequest request, Upload upload)
     {
         var source = upload.Source.Span;
-        var header = HeaderProbe.Read(source).Header;
+        var header = ReadHeader(source);
         if (request.Url.Hash is { } hash && !hash.Matches(source))
             return (header, Problem.Create(ImageUrlProblems.HashMismatch));
         if (request.Url.IsRaw) return (header, null);
@@ -28,7 +28,7 @@ internal sealed class ImageProcessor(
         var check = SourceCheck.Check(source, frames, limits);
         return check.Failure is { } failure
             ? (header, Problem.Create(ProblemKinds.FromFailure(failure), check.Reason))
-            : (check.Header, CheckFormat(request, check.Header!.Format) ?? CheckWatermark(request, limits));
+            : (header, CheckFormat(request, check.Header!.Format) ?? CheckWatermark(request, limits));
     }
 
     /// <summary>Waits for admission and converts the image. The caller must dispose the image.</summary>
@@ -46,6 +46,10 @@ internal sealed class ImageProcessor(
         var (image, problem) = await conversion.RunAsync(call, upload, permit, abandoned, deadline.Token);
         return (image, problem, call.Timing);
     }
+
+    private static ImageHeader? ReadHeader(ReadOnlySpan<byte> source) => HeaderProbe.Read(source).Header is { } header
+        ? header with { IsOpaque = !ContentHeuristics.MayBeTransparent(source, header.Format) }
+        : null;
 
     private static Problem? CheckFormat(ImageRequest request, ImageFormat format) =>
         request.Url.SourceFormats?.Rejected.Contains(format) == true

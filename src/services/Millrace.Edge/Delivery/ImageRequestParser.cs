@@ -1,7 +1,9 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Options;
+using Millrace.Edge.Http.Health;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Transforms;
 using Millrace.Urls;
 using Millrace.Urls.Mounting;
@@ -12,7 +14,8 @@ namespace Millrace.Edge.Delivery;
 /// Turns an HTTP request into an <see cref="ImageRequest"/>, after verifying its signature and expiration.
 /// </summary>
 internal sealed class ImageRequestParser(
-    OwnerPolicies owners, IOptions<ImageServingOptions> options, IOptions<ImageInfoOptions> info, TimeProvider time)
+    OwnerPolicies owners, IOptions<ImageServingOptions> options, IOptions<ImageInfoOptions> info, TimeProvider time,
+    IWorkerBuilds? workers = null)
 {
     private static readonly string[] ReservedPrefixes = [.. DialectSettingsCheck.ReservedPrefixes];
 
@@ -97,8 +100,13 @@ internal sealed class ImageRequestParser(
     }
 
     // Accept headers that select the same format share a cache entry.
-    private static string NormalizeAccept(string accept, IReadOnlyList<ImageFormat> formats) => string.Join(
-        ", ", formats.Where(format => AcceptNegotiation.Accepts(accept, format)).Select(format => format.MediaType()));
+    private string NormalizeAccept(string accept, IReadOnlyList<ImageFormat> formats) => string.Join(
+        ", ",
+        formats.Where(format => AcceptNegotiation.Accepts(accept, format) && CanWrite(format))
+            .Select(format => format.MediaType()));
+
+    // The JPEG XL encoder is optional. Without it, the client gets the next format that it accepts.
+    private bool CanWrite(ImageFormat format) => workers is null || KernelBuild.CanWrite(workers.Builds, format);
 
     private static Problem ToProblem(UrlParseResult result) => result switch
     {

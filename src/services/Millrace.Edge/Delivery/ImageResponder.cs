@@ -58,12 +58,13 @@ internal sealed class ImageResponder(
         if (range.IsUnsatisfiable) return RejectRange(context.Response, body);
         var bytes = range.Bytes is { } part ? body.Bytes.Slice((int)part.Offset, (int)part.Length!.Value) : body.Bytes;
         var isHead = HttpMethods.IsHead(context.Request.Method);
-        var status = range.Bytes is null ? StatusCodes.Status200OK : StatusCodes.Status206PartialContent;
+        var status = range.Bytes is null ? request.Status : StatusCodes.Status206PartialContent;
         if (Meter(response, ready, status, isHead ? 0 : bytes.Length) is { } problem) return problem;
 
         context.Response.StatusCode = status;
         context.Response.ContentLength = bytes.Length;
         ImageResponseHeaders.SetContentHeaders(context.Response.Headers, request, body, range.Bytes);
+        ImageResponseHeaders.SetDebugHeaders(context.Response.Headers, ready, options.Value);
         SetHeaders(response, ready.Representation, ready.Status, request.Info is null ? body.Format : null);
         if (!isHead) await writer.WriteAsync(context, request.Owner.Caller.Tenant, bytes, response.Shared);
         return null;

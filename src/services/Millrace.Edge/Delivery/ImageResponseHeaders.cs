@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Objects;
 using Millrace.Edge.Conversion;
@@ -60,6 +61,22 @@ internal static class ImageResponseHeaders
             _ => CacheOutcome.Miss,
         };
         foreach (var (name, value) in request.Owner.Mount.Dialect.GetHeaders(outcome, format)) headers[name] = value;
+    }
+
+    /// <summary>Sets the headers of <see cref="ImageServingOptions.DebugHeaders"/>, if they are enabled.</summary>
+    public static void SetDebugHeaders(IHeaderDictionary headers, ImageResult.Ready result, ImageServingOptions options)
+    {
+        if (!options.DebugHeaders) return;
+        headers["X-Origin-Content-Length"] = result.Representation.SourceBytes.ToString(CultureInfo.InvariantCulture);
+        SetDimensions("X-Origin-", result.Representation.Source);
+        SetDimensions("X-Result-", HeaderProbe.Read(result.Body.Bytes.Span).Header);
+
+        void SetDimensions(string prefix, ImageHeader? image)
+        {
+            if (image is null) return;
+            headers[prefix + "Width"] = image.Width.ToString(CultureInfo.InvariantCulture);
+            headers[prefix + "Height"] = image.Height.ToString(CultureInfo.InvariantCulture);
+        }
     }
 
     private static string GetContentDisposition(ImageRequest request, ImageFormat? format)

@@ -1,6 +1,8 @@
+using System.Buffers.Text;
 using System.ComponentModel.DataAnnotations;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
+using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Dialects;
 using Millrace.Urls.Signing;
 
@@ -47,6 +49,18 @@ public sealed record ImageServingOptions
     public bool AllowUnsigned { get; init; }
 
     /// <summary>
+    /// Token that every request for an image URL must send as <c>Authorization: Bearer TOKEN</c>, including requests
+    /// for tenants' URLs. Intended for a server behind a proxy that adds the header. Default: none.
+    /// </summary>
+    public string Secret { get; init; } = "";
+
+    /// <summary>
+    /// Whether responses report the size of the source in <c>X-Origin-Content-Length</c>, <c>X-Origin-Width</c> and
+    /// <c>X-Origin-Height</c>, and of the result in <c>X-Result-Width</c> and <c>X-Result-Height</c>. Default: false.
+    /// </summary>
+    public bool DebugHeaders { get; init; }
+
+    /// <summary>
     /// Time for which browsers and CDNs can cache an image (<c>Cache-Control: max-age</c>). Range: 0 to 10 years.
     /// Default: 1 year.
     /// </summary>
@@ -83,6 +97,39 @@ public sealed record ImageServingOptions
     /// image cannot be fetched or processed. Default: empty (no fallback).
     /// </summary>
     public string Fallback { get; init; } = "";
+
+    /// <summary>
+    /// Path of a fallback image file, which is read at startup. Takes precedence over <c>Fallback</c>. Default: none.
+    /// </summary>
+    public string FallbackPath { get; init; } = "";
+
+    /// <summary>A fallback image in Base64. Takes precedence over <c>FallbackPath</c>. Default: none.</summary>
+    public string FallbackData { get; init; } = "";
+
+    /// <summary>
+    /// Status of responses with a fallback image, or 0 for the status of the error that caused the fallback. Applies to
+    /// the server's own URLs. Range: 0, or 200 to 599 if the status allows a body. Default: 200.
+    /// </summary>
+    [RegularExpression(
+        "0|(?!204|205|304)[2-5][0-9][0-9]", ErrorMessage = "{0} must be 0 or an HTTP status that allows a body")]
+    public int FallbackStatus { get; init; } = 200;
+
+    /// <summary>
+    /// Time for which browsers and CDNs can cache a fallback image. Range: 0 to 10 years. Default: 0 (not cached).
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:00", "3650.00:00:00")]
+    public TimeSpan FallbackTtl { get; init; }
+
+    internal string? FallbackSource => FallbackData.Length + FallbackPath.Length > 0 ? FallbackImageStore.Source
+        : Fallback.Length > 0 ? Fallback
+        : null;
+
+    /// <summary>Returns only the section name, so that the secret is not revealed.</summary>
+    public override string ToString() => Section;
+
+    internal byte[] ReadFallbackImage() => FallbackData.Length == 0 && FallbackPath.Length > 0
+        ? File.ReadAllBytes(FallbackPath)
+        : Convert.FromBase64String(FallbackData);
 }
 
 /// <summary>A key and salt for signing URLs. <see cref="ToString"/> reveals neither value.</summary>
@@ -102,7 +149,7 @@ public sealed record SigningPairOptions
         text.Length > 0 && text.Length % 2 == 0 && text.All(char.IsAsciiHexDigit);
 }
 
-/// <summary>Validates the signing pairs, dialects and allowed origins in <see cref="ImageServingOptions"/>.</summary>
+/// <summary>Validates the signing pairs, dialects, fallback and origins in the settings.</summary>
 internal sealed class ImageServingListsValidator : IValidateOptions<ImageServingOptions>
 {
     public ValidateOptionsResult Validate(string? name, ImageServingOptions options)
@@ -110,6 +157,9 @@ internal sealed class ImageServingListsValidator : IValidateOptions<ImageServing
         if (!options.SigningPairs.All(pair => pair.IsValid))
             return ValidateOptionsResult.Fail("SigningPairs: each pair must have a Key and a Salt in hexadecimal.");
         if (ServerDialects.Check(options) is { } error) return ValidateOptionsResult.Fail(error);
+        if (!Base64.IsValid(options.FallbackData)) return ValidateOptionsResult.Fail("FallbackData: not valid Base64.");
+        if (options is { FallbackData: "", FallbackPath: not "" } && !File.Exists(options.FallbackPath))
+            return ValidateOptionsResult.Fail($"FallbackPath: the file '{options.FallbackPath}' does not exist.");
         var wrong = options.AllowOrigins.FirstOrDefault(origin => !IsOrigin(origin));
         return wrong is null
             ? ValidateOptionsResult.Success

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
+using Millrace.Core.Objects;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Purges;
@@ -28,6 +29,8 @@ internal static class ImageUrlComposition
         services.AddSingleton<IValidateOptions<WatermarkOptions>, WatermarkOptionsValidator>();
         services.TryAddSingleton(ImageUrlRules.Default);
         services.AddImageSources();
+        services.AddSingleton<IOriginalStore>(provider => new FallbackImageStore(
+            provider.GetRequiredService<IOptions<ImageServingOptions>>().Value.ReadFallbackImage()));
         AddCache(services);
         services.AddSingleton(CreateDialects);
         services.AddSingleton<OwnerPolicies>();
@@ -40,6 +43,7 @@ internal static class ImageUrlComposition
         services.AddSingleton<ResultFactory>();
         services.AddSingleton<ResponseBodyWriter>();
         services.AddSingleton<ImageResponder>();
+        services.AddSingleton<ImageUrlSecret>();
         services.AddSingleton<ImageUrlHandler>();
         services.AddCors();
         return services;

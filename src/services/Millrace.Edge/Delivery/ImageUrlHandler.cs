@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Routing.Patterns;
+using Microsoft.Extensions.Options;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Sources;
@@ -16,7 +17,8 @@ namespace Millrace.Edge.Delivery;
 internal sealed class ImageUrlHandler(
     ImageRequestParser parser, RateGate rates, ConvertErrorHandler errors, ImageSources sources,
     WatermarkResolver watermarks, ImagePipeline pipeline, SingleFlight flights,
-    CacheRefresher refresher, ImageResponder responder, TimeProvider time)
+    CacheRefresher refresher, ImageResponder responder, ImageUrlSecret secret, IOptions<ImageServingOptions> options,
+    TimeProvider time)
 {
     private const string AllowedMethods = "GET, HEAD, OPTIONS";
 
@@ -32,6 +34,7 @@ internal sealed class ImageUrlHandler(
             return next(context);
         context.SetEndpoint(Route);
         if (HttpMethods.IsOptions(context.Request.Method)) return RespondToOptions(context.Response);
+        if (secret.Check(context.Request) is { } denied) return ProblemWriter.WriteAsync(context, denied);
 
         // Nothing is fetched, rate-limited or metered until the signature has been verified.
         if (parser.Parse(context.Request, target, out var problem) is not { } parsed)
@@ -67,6 +70,8 @@ internal sealed class ImageUrlHandler(
         problem = ImageUrlProblems.AdaptForImageUrl(problem);
         if (!ImageUrlProblems.AllowsFallback(problem) || parsed.Request.GetFallback() is not { } fallback)
             return problem;
+        var status = options.Value.FallbackStatus == 0 ? problem.Kind.Status : options.Value.FallbackStatus;
+        if (fallback.Owner.Sources.IsServer) fallback = fallback with { Status = status };
         return await ServeAsync(context, usage, new(fallback, CacheKey.Compute(fallback))) is null ? null : problem;
     }
 
@@ -78,7 +83,9 @@ internal sealed class ImageUrlHandler(
         if (watermarkProblem is not null) return watermarkProblem;
 
         var key = request.Watermark is null ? parsed.Key : CacheKey.Compute(request);
-        var conditions = Preconditions.From(context.Request.Headers, request);
+        var conditions = request.Status == StatusCodes.Status200OK
+            ? Preconditions.From(context.Request.Headers, request)
+            : default;
         using var shared = pipeline.FindInMemory(request, key) is { } hit
             ? SharedResult.Own(hit)
             : await flights.RunAsync(

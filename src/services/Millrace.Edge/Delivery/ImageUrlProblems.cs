@@ -10,6 +10,9 @@ internal static class ImageUrlProblems
     public static ProblemKind SignatureInvalid { get; } = new(StatusCodes.Status403Forbidden, "signature-invalid",
         "The URL signature is invalid", "Sign the path that follows the signature with a valid key and salt.");
 
+    public static ProblemKind SecretInvalid { get; } = new(StatusCodes.Status403Forbidden, "secret-invalid",
+        "The server's secret is missing or wrong", "Send the server's secret as 'Authorization: Bearer SECRET'.");
+
     private static readonly ProblemKind Expired =
         ProblemKinds.NotFound with { Title = "The image URL has expired", Advice = "Request a new URL." };
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Delivery.Sources;
+using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Regions;
 using Millrace.Identity.Following;
@@ -22,7 +23,7 @@ namespace Millrace.Edge.Delivery;
 /// <param name="identities">The known tenants, or null in open mode, where any tenant name is accepted.</param>
 internal sealed class OwnerPolicies(
     IOptions<ImageServingOptions> options, ImageUrlRules rules, ImageLimits limits, ServerDialects server,
-    IRegionDirectory regions, IdentityCache? identities = null)
+    IRegionDirectory regions, IdentityCache? identities = null, WithoutApi? withoutApi = null)
 {
     private const string TenantPrefix = "/t/";
     private static readonly TenantExtras NoExtras = new();
@@ -44,7 +45,7 @@ internal sealed class OwnerPolicies(
         options.Value.SignatureSize)
     {
         Trusted = options.Value.TrustedSignatures,
-        AllowsUnsigned = options.Value.AllowUnsigned || identities is null,
+        AllowsUnsigned = options.Value.AllowUnsigned || (identities is null && withoutApi is null),
     };
 
     /// <summary>Returns the owner's policy, or null and an error.</summary>
@@ -67,6 +68,7 @@ internal sealed class OwnerPolicies(
     private (Caller Caller, bool IsServer)? FindOwner(string host, ref string target, out Problem? problem)
     {
         problem = null;
+        if (withoutApi is not null) return (CreateUnlimitedCaller(null), true);
         if (identities is null) return (CreateUnlimitedCaller(RemoveTenantPrefix(ref target)), true);
         if (identities.UsableTable is not { } table)
         {
@@ -120,8 +122,7 @@ internal sealed class OwnerPolicies(
             : _serverSigning;
         return new(
             caller, dialect.Mount.Apply(signing), dialect.Rules, SourcePolicy.Server.Restrict(dialect.Sources),
-            PlanErrors.GetEffectiveLimits(limits, caller.Limits),
-            options.Value.Fallback.Length > 0 ? options.Value.Fallback : null)
+            PlanErrors.GetEffectiveLimits(limits, caller.Limits), options.Value.FallbackSource)
         { Mount = dialect.Mount };
     }
 

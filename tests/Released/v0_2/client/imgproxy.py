@@ -40,7 +40,7 @@ def check_variables(site: Site) -> None:
         "AUTO_ROTATE": "false", "RETURN_ATTACHMENT": "true", "SKIP_PROCESSING_FORMATS": "gif", "AUTO_AVIF": "true",
         "AUTO_WEBP": "true", "TTL": "60", "CACHE_CONTROL_PASSTHROUGH": "true", "SET_CANONICAL_HEADER": "true",
         "ENABLE_CLIENT_HINTS": "true", "ALLOW_ORIGIN": "https://example.com", "MAX_SRC_RESOLUTION": "0.07",
-        "MAX_SRC_FILE_SIZE": "500000", "WATERMARK_DATA": base64.b64encode(MARK).decode(), "USE_GCS": "true",
+        "MAX_SRC_FILE_SIZE": "500000", "WATERMARK_DATA": base64.b64encode(MARK).decode(), "USE_SWIFT": "true",
         "ALLOW_SECURITY_OPTIONS": "true", **RECOGNIZED,
     }
     env = {**BASE_SETTINGS, **{"IMGPROXY_" + name: value for name, value in variables.items()}}
@@ -53,7 +53,8 @@ def check_variables(site: Site) -> None:
         return get(path).headers.get("cache-control") == "no-store" and get(path).size == (20, 10)
 
     reported = [name for name in variables if f"IMGPROXY_{name} " in server.output()]
-    check_equal("only the unsupported variable is reported", reported, ["USE_GCS"])
+    # The example was USE_GCS until that variable was implemented. No release supports USE_SWIFT.
+    check_equal("only the unsupported variable is reported", reported, ["USE_SWIFT"])
     response = get("/w:80" + PHOTO_SOURCE)
     check_equal("BIND, KEY, SALT, SIGNATURE_SIZE, PATH_PREFIX, LOCAL_FILESYSTEM_ROOT", response.size, (80, 50))
     check_equal("a second KEY", server.get("/images" + sign(second, PHOTO_SOURCE, 8)).outcome, PNG)

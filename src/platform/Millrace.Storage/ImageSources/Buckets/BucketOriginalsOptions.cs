@@ -32,4 +32,10 @@ public sealed record BucketOriginalsOptions
     /// (<c>https://bucket.host</c>). Default: true.
     /// </summary>
     public bool PathStyle { get; init; } = true;
+
+    /// <summary>IAM role to assume with the credentials from the default chain. Default: none.</summary>
+    public string? RoleArn { get; init; }
+
+    /// <summary>External ID for assuming <see cref="RoleArn"/>. Default: none.</summary>
+    public string? RoleExternalId { get; init; }
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using Amazon.Runtime;
+using Amazon.Runtime.Credentials;
 using Amazon.Runtime.Internal;
 using Amazon.S3;
 using Amazon.S3.Model;
@@ -22,6 +23,7 @@ internal sealed partial class S3RegionalClients(BucketOriginalsOptions options, 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, AmazonS3Client> _clientsByRegion = [];
     private readonly Dictionary<string, string> _regionsByBucket = [];
+    private AssumeRoleAWSCredentials? _role;
 
     /// <summary>Sends the request, and follows at most one redirect to another region.</summary>
     public async Task<GetObjectResponse> GetObjectAsync(GetObjectRequest request, CancellationToken cancellationToken)
@@ -42,6 +44,7 @@ internal sealed partial class S3RegionalClients(BucketOriginalsOptions options, 
         lock (_lock)
         {
             foreach (var client in _clientsByRegion.Values) client.Dispose();
+            _role?.Dispose();
         }
     }
 
@@ -75,8 +78,18 @@ internal sealed partial class S3RegionalClients(BucketOriginalsOptions options, 
             var region = _regionsByBucket.GetValueOrDefault(bucket, _defaultRegion);
             if (_clientsByRegion.TryGetValue(region, out var client)) return client;
             return _clientsByRegion[region] = S3ClientFactory.Create(
-                new() { Endpoint = options.Endpoint, Region = region, PathStyle = options.PathStyle }, credentials);
+                new() { Endpoint = options.Endpoint, Region = region, PathStyle = options.PathStyle },
+                GetCredentials());
         }
+    }
+
+    // Resolving the default chain can fail, so it is deferred until the first request. The caller holds the lock.
+    private AWSCredentials? GetCredentials()
+    {
+        if (string.IsNullOrEmpty(options.RoleArn)) return credentials;
+        return _role ??= new(
+            credentials ?? DefaultAWSCredentialsIdentityResolver.GetCredentials(), options.RoleArn, "millrace",
+            new AssumeRoleAWSCredentialsOptions { ExternalId = options.RoleExternalId });
     }
 
     [GeneratedRegex("expecting '([^']+)'")]

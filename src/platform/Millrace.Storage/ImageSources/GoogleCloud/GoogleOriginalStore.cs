@@ -12,7 +12,7 @@ namespace Millrace.Storage.ImageSources.GoogleCloud;
 /// Reads source images from Google Cloud Storage, addressed as <c>gs://bucket/key</c> or
 /// <c>gs://bucket/key?GENERATION</c>. An image's version is its generation.
 /// </summary>
-/// <param name="credential">The credential, or null to use Application Default Credentials.</param>
+/// <param name="credential">The credential, or null to use the configured or the default credentials.</param>
 public sealed class GoogleOriginalStore(GoogleOriginalsOptions options, GoogleCredential? credential = null)
     : BucketOriginalStore(options.Buckets, hasRevisions: true), IDisposable
 {
@@ -21,7 +21,8 @@ public sealed class GoogleOriginalStore(GoogleOriginalsOptions options, GoogleCr
     public override string Scheme => "gs://";
 
     protected override string CredentialsAdvice =>
-        "Check the key file that GOOGLE_APPLICATION_CREDENTIALS names, or the service account of this machine or pod.";
+        $"Check {GoogleOriginalsOptions.Section}:Key, the key file that GOOGLE_APPLICATION_CREDENTIALS names, or the "
+        + "service account of this machine or pod.";
 
     public void Dispose() => _client?.Dispose();
 
@@ -76,13 +77,17 @@ public sealed class GoogleOriginalStore(GoogleOriginalsOptions options, GoogleCr
             headers.LastModified);
     }
 
+    private GoogleCredential? ReadKey() => string.IsNullOrEmpty(options.Key)
+        ? null
+        : CredentialFactory.FromJson<ServiceAccountCredential>(options.Key).ToGoogleCredential();
+
     // Creating the client loads the credentials, which can fail. Doing so on first use keeps the other sources working.
     private async Task<StorageClient> GetClientAsync(CancellationToken cancellationToken)
     {
         if (Volatile.Read(ref _client) is { } existing) return existing;
         var builder = new StorageClientBuilder
         {
-            GoogleCredential = credential,
+            GoogleCredential = credential ?? ReadKey(),
             BaseUri = options.Endpoint is { } endpoint ? endpoint.AbsoluteUri.TrimEnd('/') + "/storage/v1/" : null,
         };
         var created = await builder.BuildAsync(cancellationToken);

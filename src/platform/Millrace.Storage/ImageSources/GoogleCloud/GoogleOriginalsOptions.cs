@@ -12,9 +12,12 @@ public sealed record GoogleOriginalsOptions : IValidatableObject
 
     /// <summary>
     /// Buckets that <c>gs://BUCKET/KEY</c> source URLs may use, or <c>*</c> for all buckets that the credentials can
-    /// access. At least one is required. Credentials come from Google's Application Default Credentials.
+    /// access. At least one is required.
     /// </summary>
     [MinLength(1)] public IReadOnlyList<string> Buckets { get; init; } = [];
+
+    /// <summary>Key of a service account, in JSON. Default: Google's Application Default Credentials.</summary>
+    public string? Key { get; init; }
 
     /// <summary>
     /// URL of the service, as <c>https://host:port</c>. Default: <c>https://storage.googleapis.com</c>.

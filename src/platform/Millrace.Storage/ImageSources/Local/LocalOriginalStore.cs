@@ -34,7 +34,7 @@ public sealed class LocalOriginalStore : IOriginalStore
         cancellationToken.ThrowIfCancellationRequested();
         if (path.Length == 0 || path.Contains('\0') || ResolveDirectory(within) is not { } folder)
             return Task.FromResult<Original?>(null);
-        var file = ConfinedFile.OpenRead(folder, _directory + path.TrimStart('/'));
+        var file = ConfinedFile.OpenRead(folder, GetFullPath(path));
         return Task.FromResult(file is null ? null : CreateOriginal(file, knownVersion));
     }
 
@@ -44,9 +44,17 @@ public sealed class LocalOriginalStore : IOriginalStore
     /// </remarks>
     public bool IsUnchanged(string path, string version)
     {
-        var file = new FileInfo(_directory + path.TrimStart('/'));
+        var file = new FileInfo(GetFullPath(path));
         return file.Exists && FormatVersion(file.LastWriteTimeUtc, file.Length) == version
             && ConfinedFile.CanRead(file.FullName);
+    }
+
+    // Applications append a query such as ?v=2 to bypass caches. It is ignored unless it is part of the file's name.
+    private string GetFullPath(string path)
+    {
+        var query = path.IndexOf('?');
+        var full = _directory + path.TrimStart('/');
+        return query < 0 || File.Exists(full) ? full : _directory + path[..query].TrimStart('/');
     }
 
     // The subdirectory may be a symbolic link, as long as its target is inside the root directory.

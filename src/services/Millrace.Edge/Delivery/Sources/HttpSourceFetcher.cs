@@ -49,7 +49,7 @@ internal sealed class HttpSourceFetcher(GuardedClient client, IOptions<SourceOpt
             CreateRequest = url => CreateRequest(url, fetch.Known, origin),
             Timeout = fetch.Timeout,
             BodyBytesMax = bytesMax + (bytesMax / 16) + EncodingOverheadBytes,
-            RedirectsMax = OutboundCall.RedirectsLimit,
+            RedirectsMax = options.Value.RedirectsMax,
             Rules = Rules,
             Allows = fetch.Allows,
             Partition = fetch.Tenant,
@@ -57,11 +57,11 @@ internal sealed class HttpSourceFetcher(GuardedClient client, IOptions<SourceOpt
     }
 
     // Accept-Encoding is omitted because images are already compressed. Some origins send an encoded body regardless.
-    private static HttpRequestMessage CreateRequest(Uri url, SourceVersion known, OriginHeaders? origin)
+    private HttpRequestMessage CreateRequest(Uri url, SourceVersion known, OriginHeaders? origin)
     {
         var request = new HttpRequestMessage(HttpMethod.Get, url);
         request.Headers.Accept.ParseAdd("image/*, */*;q=0.1");
-        request.Headers.UserAgent.ParseAdd("Millrace");
+        request.Headers.TryAddWithoutValidation("User-Agent", options.Value.UserAgent);
         if (known.Tag is not null) request.Headers.TryAddWithoutValidation("If-None-Match", known.Tag);
         request.Headers.IfModifiedSince = known.ModifiedAt;
         if (origin?.Covers(url) == true) origin.AddTo(request.Headers);

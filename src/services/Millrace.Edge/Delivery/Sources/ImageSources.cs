@@ -20,7 +20,8 @@ internal sealed partial class ImageSources(
     private static readonly FileExtensionContentTypeProvider Types = new();
 
     private readonly IOriginalStore[] _stores = [.. stores];
-    private readonly SourceAllowList _allowed = new(options.Value.Allowed);
+    private readonly SourceAllowList _allowed = new(options.Value.Allowed, options.Value.AlsoAllowed);
+    private readonly string[] _denied = [.. options.Value.DeniedBuckets.Select(bucket => bucket + "/")];
     private readonly FairLimiter _limiter = new(options.Value.BytesMax);
 
     public ByteReservation CreateReservation(string tenant, ImageLimits limits) => new(_limiter, tenant, limits);
@@ -76,12 +77,17 @@ internal sealed partial class ImageSources(
     private (IOriginalStore Store, string Folder)? FindStore(SourceRequest request)
     {
         var store = Array.Find(_stores, each => request.Source.StartsWith(each.Scheme, StringComparison.Ordinal));
-        if (store is null || request.Policy.Restriction?.Allows(request.Source) == false) return null;
+        if (store is null || IsDenied(request.Source)) return null;
+        if (request.Policy.Restriction?.Allows(request.Source) == false) return null;
         if (request.Policy.IsServer) return _allowed.Allows(request.Source) ? (store, "") : null;
         return OriginalDirectories.Find(request.Policy.Directories, request.Source) is { } folder
             ? (store, folder[store.Scheme.Length..])
             : null;
     }
+
+    // Case is ignored, because a bucket name can become part of a host name.
+    private bool IsDenied(string source) =>
+        _denied.Length > 0 && _denied.Any(bucket => source.StartsWith(bucket, StringComparison.OrdinalIgnoreCase));
 
     private async Task<SourceFetchResult> ReadAsync(
         IOriginalStore store, string path, string folder, SourceVersion known, ByteReservation held,

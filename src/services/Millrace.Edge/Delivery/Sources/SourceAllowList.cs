@@ -7,8 +7,12 @@ namespace Millrace.Edge.Delivery.Sources;
 /// The sources that the server's own URLs may use. URLs are normalized before matching, so that dot segments or a host
 /// name in the query cannot satisfy a pattern.
 /// </summary>
-public sealed class SourceAllowList(IReadOnlyList<string> allowed)
+/// <param name="allowed">The allowed prefixes. An empty list allows every source.</param>
+/// <param name="exact">Complete URLs that are allowed in addition.</param>
+public sealed class SourceAllowList(IReadOnlyList<string> allowed, IReadOnlyList<string>? exact = null)
 {
+    private readonly HashSet<string> _exact = [FallbackImageStore.Source, .. (exact ?? []).Select(Normalize)];
+
     private readonly SourcePattern[] _patterns =
     [
         .. allowed.SelectMany(ExpandHostPattern)
@@ -20,7 +24,7 @@ public sealed class SourceAllowList(IReadOnlyList<string> allowed)
 
     /// <summary>Whether an image in the server's own stores may be read.</summary>
     public bool Allows(string source) =>
-        !source.Split('/').Any(segment => segment is "." or "..") && IsListed(source);
+        !source.Split('/').Any(segment => segment is "." or "..") && IsListed(source) && IsListedWithoutQuery(source);
 
     /// <summary>Whether a source of any kind may be used.</summary>
     public bool AllowsSource(string source) => IsWeb(source)
@@ -33,7 +37,16 @@ public sealed class SourceAllowList(IReadOnlyList<string> allowed)
         || source.StartsWith("http://", StringComparison.OrdinalIgnoreCase);
 
     private bool IsListed(string source) =>
-        _patterns.Length == 0 || Array.Exists(_patterns, pattern => pattern.Matches(source));
+        _patterns.Length == 0 || _exact.Contains(source) || Array.Exists(_patterns, pattern => pattern.Matches(source));
+
+    // A store can ignore the text after a question mark, so that text must not be what satisfies a pattern.
+    private bool IsListedWithoutQuery(string source) =>
+        source.IndexOf('?') is var query && (query < 0 || _exact.Contains(source) || IsListed(source[..query]));
+
+    private static string Normalize(string source) =>
+        IsWeb(source) && Uri.TryCreate(OutboundUrl.Escape(source), UriKind.Absolute, out var url)
+            ? url.AbsoluteUri
+            : source;
 
     // https://example.com matches that host on any port, but not https://example.com.other.org.
     private static string[] ExpandHostPattern(string text)

@@ -1,11 +1,12 @@
 using System.ComponentModel.DataAnnotations;
+using Millrace.Outbound;
 
 namespace Millrace.Edge.Delivery.Sources;
 
 /// <summary>
 /// Settings for fetching the source images of image URLs. Configuration section: <c>Pictures:Sources</c>.
 /// </summary>
-public sealed record SourceOptions
+public sealed record SourceOptions : IValidatableObject
 {
     public const string Section = "Pictures:Sources";
 
@@ -26,16 +27,35 @@ public sealed record SourceOptions
     public IReadOnlyList<string> Allowed { get; init; } = [];
 
     /// <summary>
+    /// Complete source URLs that are allowed in addition to <c>Allowed</c>, such as the URL of the fallback image.
+    /// Default: none.
+    /// </summary>
+    public IReadOnlyList<string> AlsoAllowed { get; init; } = [];
+
+    /// <summary>
+    /// Buckets and containers that no image URL can read, not even a tenant's, for example <c>s3://backups</c>,
+    /// <c>gs://backups</c> or <c>abs://backups</c>. Default: none.
+    /// </summary>
+    public IReadOnlyList<string> DeniedBuckets { get; init; } = [];
+
+    /// <summary>The <c>User-Agent</c> header of requests for HTTP sources. Default: <c>Millrace</c>.</summary>
+    [Required, RegularExpression("[ -~]+", ErrorMessage = "{0} must contain only printable ASCII characters")]
+    public string UserAgent { get; init; } = "Millrace";
+
+    /// <summary>Maximum number of redirects to follow for an HTTP source. Range: 0 to 10. Default: 10.</summary>
+    [Range(0, OutboundCall.RedirectsLimit)] public int RedirectsMax { get; init; } = OutboundCall.RedirectsLimit;
+
+    /// <summary>
     /// Headers and credentials for HTTP sources, by URL prefix. The entry with the longest matching prefix applies.
     /// Its headers are not sent to redirect targets outside that prefix. Default: none.
     /// </summary>
     public IReadOnlyList<OriginOptions> Origins { get; init; } = [];
 
     /// <summary>
-    /// Maximum total time to fetch a source image, including queueing and redirects. Range: 100 ms to 2 min. Default:
+    /// Maximum total time to fetch a source image, including queueing and redirects. Range: 100 ms to 10 min. Default:
     /// 15 s.
     /// </summary>
-    [Range(typeof(TimeSpan), "00:00:00.100", "00:02:00")]
+    [Range(typeof(TimeSpan), "00:00:00.100", "00:10:00")]
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>
@@ -60,4 +80,9 @@ public sealed record SourceOptions
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:10:00")]
     public TimeSpan Rest { get; init; } = TimeSpan.FromSeconds(10);
+
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext) =>
+        from bucket in DeniedBuckets
+        where bucket.Split('/') is not ["s3:" or "gs:" or "abs:", "", not ""] || bucket.Contains('*')
+        select new ValidationResult($"DeniedBuckets: '{bucket}' must name one bucket, for example s3://backups.");
 }

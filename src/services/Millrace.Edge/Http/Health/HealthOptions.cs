@@ -2,10 +2,17 @@ using System.ComponentModel.DataAnnotations;
 
 namespace Millrace.Edge.Http.Health;
 
-/// <summary>Settings for the readiness check. Configuration section: <c>Edge:Health</c>.</summary>
+/// <summary>Settings for the health checks. Configuration section: <c>Edge:Health</c>.</summary>
 public sealed record HealthOptions
 {
     public const string Section = "Edge:Health";
+
+    /// <summary>
+    /// Additional path of the liveness check, for example <c>/healthz</c>. Like <c>/health</c>, the path is served with
+    /// and without <c>Pictures:Url:PathPrefix</c>. Default: none.
+    /// </summary>
+    [RegularExpression("(/[^/?#]+)+", ErrorMessage = "{0} must be a path without a trailing slash, such as /healthz")]
+    public string Path { get; init; } = "";
 
     /// <summary>
     /// Maximum time that conversions can be in flight without any finishing before the edge reports that it is not

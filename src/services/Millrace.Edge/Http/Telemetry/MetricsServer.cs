@@ -9,7 +9,7 @@ using OpenTelemetry.Metrics;
 
 namespace Millrace.Edge.Http.Telemetry;
 
-/// <summary>Serves only <c>/metrics</c> on a dedicated listener, if one is configured.</summary>
+/// <summary>Serves only the metrics on a dedicated listener, if one is configured.</summary>
 internal sealed partial class MetricsServer(
     MeterProvider meters, IOptions<TelemetryOptions> options, ILoggerFactory logs, ILogger<MetricsServer> log)
     : IHostedService, IAsyncDisposable
@@ -40,9 +40,10 @@ internal sealed partial class MetricsServer(
         builder.Services.AddSingleton(logs);
         builder.Services.AddSingleton<IHostLifetime, OuterHostLifetime>();
         var app = builder.Build();
+        // Scrape configurations that were written for imgproxy often request the root.
         app.UseOpenTelemetryPrometheusScrapingEndpoint(
-            meters, predicate: null, path: TelemetryComposition.MetricsPath, configureBranchedPipeline: null,
-            optionsName: null);
+            meters, context => context.Request.Path == TelemetryComposition.MetricsPath || context.Request.Path == "/",
+            path: null, configureBranchedPipeline: null, optionsName: null);
         return app;
     }
 
