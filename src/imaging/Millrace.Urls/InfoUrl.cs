@@ -31,11 +31,14 @@ public sealed record InfoUrl
     /// </summary>
     public (int X, int Y) Blurhash { get; init; }
 
+    /// <summary>The zero-based page or frame to describe.</summary>
+    public int Page { get; init; }
+
     /// <summary>The checksums to compute for the source file: md5, sha1, sha256 or sha512.</summary>
     public IReadOnlyList<string> Hashes { get; init; } = [];
 
     /// <summary>Returns the metadata request to send to a kernel.</summary>
-    public InfoRequest ToRequest() => new(Parts, PaletteMax, Blurhash.X, Blurhash.Y);
+    public InfoRequest ToRequest() => new(Parts, PaletteMax, Blurhash.X, Blurhash.Y, Page);
 }
 
 /// <summary>The result of parsing an info URL: either the parsed URL or the first error.</summary>

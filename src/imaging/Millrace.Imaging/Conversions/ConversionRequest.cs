@@ -26,7 +26,8 @@ public sealed record ConversionRequest(
     public InfoRequest Info { get; private init; }
 
     /// <summary>The transform from which the cost of this request is estimated, for either operation.</summary>
-    public Transform Workload => Operation == KernelOperation.Inspect ? InspectionWorkload : Transform;
+    public Transform Workload =>
+        Operation == KernelOperation.Inspect ? InspectionWorkload with { Page = Info.Page } : Transform;
 
     /// <summary>
     /// Additional transforms of the same source image, without watermarks. The kernel applies them after the main

@@ -71,8 +71,8 @@ public static class HeaderProbe
         _ when BmpHeader.Matches(bytes) => ImageFormat.Bmp,
         _ when IcoHeader.Matches(bytes) => ImageFormat.Ico,
         _ when PsdHeader.Matches(bytes) => ImageFormat.Psd,
-        _ when PdfHeader.Matches(bytes) => ImageFormat.Pdf,
         _ when SvgHeader.Matches(bytes) => ImageFormat.Svg,
+        _ when PdfHeader.Matches(bytes) => ImageFormat.Pdf,
         _ => null,
     };
 }

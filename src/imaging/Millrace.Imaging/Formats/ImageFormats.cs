@@ -72,6 +72,9 @@ public static class ImageFormats
     public static bool IsSlow(this ImageFormat format) =>
         format is ImageFormat.Avif or ImageFormat.Heic or ImageFormat.Jxl;
 
+    /// <summary>Returns whether images in this format can be rendered at any resolution.</summary>
+    public static bool IsVector(this ImageFormat format) => format is ImageFormat.Svg or ImageFormat.Pdf;
+
     /// <summary>Returns whether the format supports transparency.</summary>
     public static bool SupportsAlpha(this ImageFormat format) => format != ImageFormat.Jpeg;
 

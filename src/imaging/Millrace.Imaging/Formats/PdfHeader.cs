@@ -14,13 +14,32 @@ internal static class PdfHeader
     private const int LetterWidth = 612;
     private const int LetterHeight = 792;
 
-    public static bool Matches(ReadOnlySpan<byte> bytes) => bytes.StartsWith("%PDF-"u8);
+    // PDF viewers accept this many bytes before the signature.
+    private const int PrefixBytesMax = 1024;
+
+    private static ReadOnlySpan<byte> Signature => "%PDF-"u8;
+
+    /// <summary>
+    /// Returns whether the file is a PDF. The signature may follow other bytes, such as a byte order mark or a warning
+    /// that a web application printed. Check for all other formats first, because their content can include it.
+    /// </summary>
+    public static bool Matches(ReadOnlySpan<byte> bytes)
+    {
+        var start = bytes[..Math.Min(bytes.Length, PrefixBytesMax + Signature.Length)].IndexOf(Signature);
+        return start == 0
+            || (start > 0 && !UnsupportedFormats.HasSignature(bytes) && StartsDocument(bytes[start..]));
+    }
 
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
         var (width, height) = FindMediaBox(bytes) ?? (LetterWidth, LetterHeight);
         return ProbeOutcome.Create(ImageFormat.Pdf, width, height);
     }
+
+    // Distinguishes a PDF from a text that mentions the signature: a version number and an object must follow.
+    private static bool StartsDocument(ReadOnlySpan<byte> bytes) =>
+        bytes[Signature.Length..] is [>= (byte)'1' and <= (byte)'9', (byte)'.', ..]
+        && bytes[..Math.Min(bytes.Length, PrefixBytesMax)].IndexOf(" obj"u8) >= 0;
 
     private static (long Width, long Height)? FindMediaBox(ReadOnlySpan<byte> bytes)
     {

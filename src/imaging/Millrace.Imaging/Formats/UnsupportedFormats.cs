@@ -7,6 +7,7 @@ namespace Millrace.Imaging.Formats;
 internal static class UnsupportedFormats
 {
     private const int TextWindow = 1024;
+    private const int TarMagicOffset = 257;
 
     /// <summary>File signatures. If two share a prefix, the longer one comes first.</summary>
     private static readonly (byte[] Magic, string Name)[] Known =
@@ -40,14 +41,21 @@ internal static class UnsupportedFormats
     private static readonly SearchValues<byte> Whitespace = SearchValues.Create(" \t\r\n"u8);
 
     /// <summary>Returns a description of the file type, for use as the subject of "… is not supported".</summary>
-    public static string Describe(ReadOnlySpan<byte> bytes)
+    public static string Describe(ReadOnlySpan<byte> bytes) =>
+        DescribeSignature(bytes) ?? DescribeText(bytes) ?? "A file of unknown type";
+
+    /// <summary>Returns whether the file has the signature of a known, unsupported type.</summary>
+    public static bool HasSignature(ReadOnlySpan<byte> bytes) => DescribeSignature(bytes) is not null;
+
+    private static string? DescribeSignature(ReadOnlySpan<byte> bytes)
     {
         foreach (var (magic, name) in Known)
         {
             if (bytes.StartsWith(magic)) return name;
         }
         if (new ByteReader(bytes).MatchesAt(4, "ftyp"u8)) return "MP4 or QuickTime video";
-        return IsNetpbm(bytes) ? "Netpbm (PBM, PGM, PPM, PAM)" : DescribeText(bytes) ?? "A file of unknown type";
+        if (new ByteReader(bytes).MatchesAt(TarMagicOffset, "ustar"u8)) return "TAR";
+        return IsNetpbm(bytes) ? "Netpbm (PBM, PGM, PPM, PAM)" : null;
     }
 
     private static bool IsNetpbm(ReadOnlySpan<byte> bytes) =>

@@ -11,6 +11,18 @@ public sealed record ImageMetadata
     /// <summary>The Exif orientation, 1 to 8.</summary>
     public int Orientation { get; init; }
 
+    /// <summary>The width of the selected page, or null if the header probe's value applies.</summary>
+    public int? Width { get; init; }
+
+    /// <summary>The height of the selected page, or null if the header probe's value applies.</summary>
+    public int? Height { get; init; }
+
+    /// <summary>The number of pages of a PDF.</summary>
+    public int? Pages { get; init; }
+
+    /// <summary>The clockwise rotation of a PDF page in degrees, which the width and height already reflect.</summary>
+    public int? PageRotation { get; init; }
+
     /// <summary>The libvips color space name, such as <c>srgb</c>, <c>b-w</c> or <c>cmyk</c>.</summary>
     public string? ColorSpace { get; init; }
 

@@ -7,8 +7,12 @@ namespace Millrace.Imaging.Info;
 /// <param name="PaletteMax">The maximum number of palette colors, 2 to 256, or 0 for no palette.</param>
 /// <param name="BlurhashX">The number of horizontal BlurHash components, 1 to 9, or 0 for no BlurHash.</param>
 /// <param name="BlurhashY">The number of vertical BlurHash components, 1 to 9, or 0 for no BlurHash.</param>
-public readonly record struct InfoRequest(InfoParts Parts, int PaletteMax, int BlurhashX, int BlurhashY)
+/// <param name="Page">The zero-based page or frame to describe, up to <see cref="PageMax"/>.</param>
+public readonly record struct InfoRequest(InfoParts Parts, int PaletteMax, int BlurhashX, int BlurhashY, int Page = 0)
 {
+    /// <summary>The highest page number that can be requested.</summary>
+    public const int PageMax = 99_999;
+
     private const int Components = 9;
     private const int Colors = 256;
 
@@ -19,19 +23,22 @@ public readonly record struct InfoRequest(InfoParts Parts, int PaletteMax, int B
     /// <summary>Parses the output of <see cref="ToString"/>. Returns null if the text is invalid.</summary>
     public static InfoRequest? Read(string text)
     {
-        var numbers = new int[4];
+        var numbers = new int[5];
         var parts = text.Split('-');
-        if (parts.Length != numbers.Length) return null;
-        for (var i = 0; i < numbers.Length; i++)
+        if (parts.Length is not (4 or 5)) return null;
+        for (var i = 0; i < parts.Length; i++)
         {
             if (!int.TryParse(parts[i], NumberStyles.None, CultureInfo.InvariantCulture, out numbers[i])) return null;
         }
-        var requested = new InfoRequest((InfoParts)numbers[0], numbers[1], numbers[2], numbers[3]);
-        var isSound = requested is { PaletteMax: 0 or (>= 2 and <= Colors), BlurhashX: <= Components }
-            && requested.BlurhashY <= Components && requested.BlurhashX == 0 == (requested.BlurhashY == 0);
+        var requested = new InfoRequest((InfoParts)numbers[0], numbers[1], numbers[2], numbers[3], numbers[4]);
+        var isSound = requested is { PaletteMax: 0 or (>= 2 and <= Colors), Page: <= PageMax }
+            and { BlurhashX: <= Components, BlurhashY: <= Components }
+            && requested.BlurhashX == 0 == (requested.BlurhashY == 0);
         return isSound ? requested : null;
     }
 
+    // Page 0 is omitted, so that the text and the ETags computed from it are the same as in earlier releases.
     public override string ToString() =>
-        string.Create(CultureInfo.InvariantCulture, $"{(int)Parts}-{PaletteMax}-{BlurhashX}-{BlurhashY}");
+        string.Create(CultureInfo.InvariantCulture, $"{(int)Parts}-{PaletteMax}-{BlurhashX}-{BlurhashY}")
+        + (Page == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $"-{Page}"));
 }

@@ -46,9 +46,10 @@ public static class InfoSerializer
         }
         if (parts.HasFlag(InfoParts.Dimensions))
         {
-            json.WriteNumber("width", header.Width);
-            json.WriteNumber("height", header.Height);
+            json.WriteNumber("width", found.Width ?? header.Width);
+            json.WriteNumber("height", found.Height ?? header.Height);
             json.WriteNumber("orientation", found.Orientation);
+            if (found.PageRotation is { } rotation) json.WriteNumber("page_rotation", rotation);
         }
         if (parts.HasFlag(InfoParts.Size)) json.WriteNumber("size", bytes);
     }
@@ -58,7 +59,7 @@ public static class InfoSerializer
         if (found.ColorSpace is { } space) json.WriteString("colorspace", space);
         if (found.Bands is { } bands) json.WriteNumber("bands", bands);
         if (found.SampleFormat is { } format) json.WriteString("sample_format", format);
-        if (parts.HasFlag(InfoParts.Pages)) json.WriteNumber("pages_number", header.Frames);
+        if (parts.HasFlag(InfoParts.Pages)) json.WriteNumber("pages_number", found.Pages ?? header.Frames);
         if (found.HasAlpha is { } alpha) json.WriteBoolean("has_alpha", alpha);
         if (found.HasTransparency is { } transparency) json.WriteBoolean("has_transparency", transparency);
     }

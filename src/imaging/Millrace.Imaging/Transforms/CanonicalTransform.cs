@@ -138,16 +138,12 @@ public static class CanonicalTransform
     private static bool IsValidDimension(decimal? side) =>
         side is not { } length || (length <= Transform.SideMax && decimal.IsInteger(length));
 
-    // Without a target size, a density above 1 has no effect unless enlarge or zoom is set.
+    // The density is kept even without enlarge, because it enlarges vector images.
     private static Transform NormalizeWithoutSize(Transform t)
     {
-        var density = t is { Enlarge: false, Zoom: null, Density: > 1 } ? 1 : t.Density;
-        var enlarge = t.Enlarge && (t.Zoom is not null || density != 1);
-        var isNormalized = t is { Fit: Fit.Inside, Extend: false, ExtendRatio: false }
-            && (t.Density, t.Enlarge) == (density, enlarge);
-        return isNormalized
-            ? t
-            : t with { Fit = Fit.Inside, Density = density, Enlarge = enlarge, Extend = false, ExtendRatio = false };
+        var enlarge = t.Enlarge && (t.Zoom is not null || t.Density != 1);
+        var isNormalized = t is { Fit: Fit.Inside, Extend: false, ExtendRatio: false } && t.Enlarge == enlarge;
+        return isNormalized ? t : t with { Fit = Fit.Inside, Enlarge = enlarge, Extend = false, ExtendRatio = false };
     }
 
     // An enlarged image reaches the target size, so the extend option is removed. The exception is Fit.Auto, whose

@@ -43,7 +43,7 @@ public static class Geometry
     /// </remarks>
     public static ScalePlan PlanScale(Transform t, int width, int height)
     {
-        if (ScaleFactors.AreRequired(t)) return ScaleFactors.CreatePlan(t, width, height);
+        if (ScaleFactors.AreRequired(t)) return ScaleFactors.CreatePlan(t, width, height).Plan;
         var (scaledWidth, scaledHeight) = GetScaledSize(t, width, height);
         var cover = t is { Fit: Fit.Cover, Width: not null, Height: not null };
         var cropWidth = cover ? Math.Min(scaledWidth, t.Width!.Value) : scaledWidth;

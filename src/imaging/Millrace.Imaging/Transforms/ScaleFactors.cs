@@ -17,7 +17,7 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
         || t.SideLimit is not null || t.Zoom is not null || t.MinWidth is not null || t.MinHeight is not null;
 
     // The dimensions are those of the image after cropping and rotation.
-    private static ScaleFactors Compute(Transform t, int width, int height)
+    private static ScaleFactors Compute(Transform t, double width, double height)
     {
         var (x, y) = GetFitFactors(t, width, height);
         if (t.Zoom is { } zoom) (x, y) = (x * (double)zoom.X, y * (double)zoom.Y);
@@ -38,24 +38,24 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
     }
 
     /// <summary>Calculates the image sizes for the steps from scaling through padding.</summary>
-    public static ScalePlan CreatePlan(Transform t, int width, int height)
+    public static (ScalePlan Plan, ScaleFactors Factors) CreatePlan(Transform t, double width, double height)
     {
         var factors = Compute(t, width, height);
         var plan = factors.ComputeSizes(t, width, height);
         var longest = Math.Max(
             (long)plan.CanvasWidth + plan.Padding.Left + plan.Padding.Right,
             (long)plan.CanvasHeight + plan.Padding.Top + plan.Padding.Bottom);
-        if (t.SideLimit is not { } limit || longest <= limit) return plan;
+        if (t.SideLimit is not { } limit || longest <= limit) return (plan, factors);
         var down = (double)limit / longest;
-        return new ScaleFactors(factors.X * down, factors.Y * down, factors.Density * down).ComputeSizes(
-            t, width, height);
+        var limited = new ScaleFactors(factors.X * down, factors.Y * down, factors.Density * down);
+        return (limited.ComputeSizes(t, width, height), limited);
     }
 
     // Round to four decimal places first, so that a value such as 2.5 that was computed as 2.4999999 is rounded up.
-    private static int RoundDimension(double length) =>
+    public static int RoundDimension(double length) =>
         (int)Math.Clamp(Math.Round(Math.Round(length, 4), MidpointRounding.AwayFromZero), 1, int.MaxValue);
 
-    private ScalePlan ComputeSizes(Transform t, int width, int height)
+    private ScalePlan ComputeSizes(Transform t, double width, double height)
     {
         var (scaledWidth, scaledHeight) = (RoundDimension(width * X), RoundDimension(height * Y));
         var boxWidth = ScaleTarget(t.Width, t.Zoom?.X);
@@ -78,10 +78,10 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
         return t.ExtendRatio ? GetEnclosingSize(width, height, boxWidth!.Value, boxHeight!.Value) : (width, height);
     }
 
-    private static (double X, double Y) GetFitFactors(Transform t, int width, int height)
+    private static (double X, double Y) GetFitFactors(Transform t, double width, double height)
     {
-        var x = (double)(t.Width ?? width) / width;
-        var y = (double)(t.Height ?? height) / height;
+        var x = (t.Width ?? width) / width;
+        var y = (t.Height ?? height) / height;
         return t switch
         {
             { Fit: Fit.Stretch } => (x, y),
@@ -94,7 +94,7 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
         };
     }
 
-    private static bool UsesCover(Transform t, int width, int height) => t.Fit is Fit.Cover or Fit.CoverDown
+    private static bool UsesCover(Transform t, double width, double height) => t.Fit is Fit.Cover or Fit.CoverDown
         || (t.Fit == Fit.Auto && width >= height == t.Width >= t.Height);
 
     // Returns the largest area with the target aspect ratio that fits within both the image and the target size.

@@ -36,11 +36,12 @@ public static partial class TransformParameters
             + "padding or offsets.",
             "1", "1.5,2", Set<Zoom?>((t, v) => t with { Zoom = v }), t => TransformSerializer.Zoom(t.Zoom)),
         Create("density", Values.TenThousandths(0.01m, 8),
-            "Device pixel ratio. Works like the dpr parameter, but does not scale the image beyond its source "
+            "Device pixel ratio. Works like the dpr parameter, but does not scale a raster image beyond its source "
             + "resolution unless enlarge is true.",
             "1", "2", Set<decimal>((t, v) => t with { Density = v }),
             t => t.Density == 1 ? null : TransformSerializer.Factor(t.Density)),
-        Create("enlarge", Values.Flag, "Enlarges an image that is smaller than the target size.",
+        Create("enlarge", Values.Flag,
+            "Enlarges an image that is smaller than the target size. SVG and PDF are always enlarged.",
             "false", "true", Set<bool>((t, v) => t with { Enlarge = v }), t => TransformSerializer.Switch(t.Enlarge)),
         Create("dpr", Values.Hundredths(0.1m, 8),
             "Device pixel ratio. Multiplies width, height, padding, watermark-margin and other output lengths in "

@@ -40,9 +40,39 @@ public static class WatermarkLayout
             GetCoordinate(gravity.Y, gravity.Focus, shiftY, result.Height, mark.Height, centering));
     }
 
+    /// <summary>
+    /// Returns the bounding box of the part of a watermark that lies on the output, in the coordinates of the scaled
+    /// watermark before its rotation. For a rotated watermark, the result is accurate to a few pixels.
+    /// </summary>
+    /// <param name="result">The output size.</param>
+    /// <param name="mark">The scaled watermark size.</param>
+    public static PixelRectangle GetVisibleRegion(
+        Watermark watermark, (int Width, int Height) result, (int Width, int Height) mark, double density)
+    {
+        var (sin, cos) = double.SinCosPi(watermark.Rotate / 180.0);
+        (double Width, double Height) Turn((int Width, int Height) size) => (
+            (size.Width * Math.Abs(cos)) + (size.Height * Math.Abs(sin)),
+            (size.Width * Math.Abs(sin)) + (size.Height * Math.Abs(cos)));
+        var (turned, seen) = (Turn(mark), Turn(result));
+        var (x, y) = GetPosition(watermark.Gravity, result, ((int)turned.Width, (int)turned.Height), density);
+        // The offset from the center of the watermark to the center of the output.
+        var (dx, dy) = (((result.Width - turned.Width) / 2) - x, ((result.Height - turned.Height) / 2) - y);
+        var (left, width) = Clip((dx * cos) + (dy * sin), seen.Width, mark.Width);
+        var (top, height) = Clip((dy * cos) - (dx * sin), seen.Height, mark.Height);
+        return new PixelRectangle(left, top, width, height);
+    }
+
     /// <summary>Converts an extent to output pixels.</summary>
     public static int ToPixels(Extent extent, int side, double density) => (int)Math.Round(
         extent.IsShare ? (double)side * extent.Value / Geometry.FullScale : extent.Value * density);
+
+    // Clips a range, whose center is offset from the center of a side, to that side.
+    private static (int Start, int Length) Clip(double offset, double length, int side)
+    {
+        var start = ((side - length) / 2) + offset;
+        var first = (int)Math.Clamp(Math.Floor(start), 0, side - 1);
+        return (first, (int)Math.Clamp(Math.Ceiling(start + length), first + 1, side) - first);
+    }
 
     private static int? ToTargetDimension(Extent extent, int side) =>
         extent.Value == 0 ? null : Math.Max(1, ToPixels(extent, side, 1));

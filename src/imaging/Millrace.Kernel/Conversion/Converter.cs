@@ -69,7 +69,8 @@ internal sealed class Converter
         {
             TiffWarnings.DamageDetected = false;
             var outcome = request.Operation == KernelOperation.Inspect
-                ? ImageInspector.Inspect(GetArray(request.Source), header, request.Info)
+                ? CheckPage(request.Workload, header)
+                    ?? ImageInspector.Inspect(GetArray(request.Source), header, request.Info)
                 : RunPipeline(request, header, pixels, keepsDamaged);
             return TiffWarnings.DamageDetected && !keepsDamaged ? Damaged : outcome;
         }
@@ -88,6 +89,7 @@ internal sealed class Converter
     {
         var transform = request.Transform;
         if (CheckTransform(transform, header) is { } impossible) return impossible;
+        if (header.Format.IsVector()) return RenderVector(request, header, keepsDamaged);
         var bytes = GetArray(request.Source);
         if (!keepsDamaged && _convertPlanes(bytes, header, transform, pixels) is { } resized)
             return ConversionOutcome.From(resized, default);
@@ -100,11 +102,30 @@ internal sealed class Converter
         var refused = CheckSourceSize(source) ?? CheckMemory(held, ConversionFailure.TooManyPixels);
         if (refused is not null) return refused;
 
+        long Estimate(long result) => ConverterMemory.Estimate(source, transform, likely, result);
         using var picture = Scaler.Scale(
-            source, transform, plan => CheckOutputSize(source, transform, likely, plan), out var refusal);
-        if (picture is null) return refusal!;
+            source, transform, plan => CheckOutputSize(plan, source.Frames, likely, Estimate), out var refusal);
+        return picture is null ? refusal! : Finish(picture, request, header, keepsDamaged);
+    }
+
+    private ConversionOutcome RenderVector(ConversionRequest request, ImageHeader header, bool keepsDamaged)
+    {
+        var transform = request.Transform;
+        var likely = transform.GetOutputFormat(header.Format);
+        using var source = VectorRenderer.Open(GetArray(request.Source), header.Format, transform.Page);
+        long Estimate(long result) => ConverterMemory.Estimate(source, transform, likely, result);
+        using var picture = VectorScaler.Scale(
+            source, transform, plan => CheckOutputSize(plan, frames: 1, likely, Estimate), out var refusal);
+        return picture is null ? refusal! : Finish(picture, request, header, keepsDamaged);
+    }
+
+    // Applies the steps that follow scaling.
+    private ConversionOutcome Finish(
+        WorkingImage picture, ConversionRequest request, ImageHeader header, bool keepsDamaged)
+    {
+        var transform = request.Transform;
         Effects.Apply(picture, transform);
-        var format = Encoder.ChooseBackgroundFormat(picture, transform, likely);
+        var format = Encoder.ChooseBackgroundFormat(picture, transform, transform.GetOutputFormat(header.Format));
         Backdrop.Apply(picture, transform, format);
         return ApplyWatermark(picture, request, keepsDamaged)
             ?? Encode(picture, transform, format, header, keepsDamaged);
@@ -187,23 +208,22 @@ internal sealed class Converter
     }
 
     private ConversionOutcome? CheckOutputSize(
-        SourceImage source, Transform transform, ImageFormat format, ScalePlan plan)
+        ScalePlan plan, int frames, ImageFormat format, Func<long, long> estimateMemory)
     {
         var width = (long)plan.CanvasWidth + plan.Padding.Left + plan.Padding.Right;
         var height = (long)plan.CanvasHeight + plan.Padding.Top + plan.Padding.Bottom;
-        var scaledPixels = (long)plan.ScaledWidth * plan.ScaledHeight * source.Frames;
-        var pixels = Math.Max(width * height * source.Frames, scaledPixels);
+        var scaledPixels = (long)plan.ScaledWidth * plan.ScaledHeight * frames;
+        var pixels = Math.Max(width * height * frames, scaledPixels);
         var sideMax = Math.Min(_limits.OutputSideMax, format.SideMax());
         if (Math.Max(width, height) > sideMax || pixels > _limits.OutputPixelsMax)
         {
             var found = FormattableString.Invariant(
-                $"{width} × {height} with {source.Frames} frame(s), or {pixels / 1e6:0.0} million pixels");
+                $"{width} × {height} with {frames} frame(s), or {pixels / 1e6:0.0} million pixels");
             var allowed = FormattableString.Invariant(
                 $"{sideMax} pixels per side and {_limits.OutputPixelsMax / 1e6:0.0} million pixels in total");
             return TooLarge($"The output would be {found}. The limit for {format.Title()} is {allowed}.");
         }
-        var bytes = ConverterMemory.Estimate(source, transform, format, pixels);
-        return CheckMemory(bytes, ConversionFailure.OutputTooLarge);
+        return CheckMemory(estimateMemory(pixels), ConversionFailure.OutputTooLarge);
     }
 
     private ConversionOutcome? CheckMemory(long bytes, ConversionFailure failure)

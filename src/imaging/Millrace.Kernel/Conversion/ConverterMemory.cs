@@ -34,14 +34,9 @@ internal static class ConverterMemory
     private const int TrimThresholdBytes = 4 * 1024 * 1024;
     private const int TrimThresholdPixels = 8_000_000;
 
-    /// <summary>
-    /// Estimates the bytes needed by a decoder outside libvips. Returns 0 for formats that libvips decodes, and for
-    /// vector formats, whose pixel size is not known yet.
-    /// </summary>
+    /// <summary>Estimates the bytes needed by a raster decoder outside libvips, or returns 0 for libvips.</summary>
     public static long EstimateDecoder(ImageHeader header) =>
-        header.Format is <= ImageFormat.Tiff or ImageFormat.Svg or ImageFormat.Pdf
-            ? 0
-            : header.PixelsPerFrame * Foreign;
+        header.Format <= ImageFormat.Tiff ? 0 : header.PixelsPerFrame * Foreign;
 
     /// <summary>Estimates the peak memory of a conversion in bytes.</summary>
     /// <param name="source">The source image, opened for this transform.</param>
@@ -57,19 +52,27 @@ internal static class ConverterMemory
         var held = transform.Trim is not null || isSmart || isTurned || source.IsPageSelection
             ? pixels * source.Frames * GetBufferedBytesPerPixel(source.PixelBytes)
             : (pixels * GetSourceBytesPerPixel(source.Header, source.PixelBytes)) + GetCropBytes(source, transform);
-        var encoding = transform.OrFormats.Formats().Prepend(format)
-            .Max(each => GetOutputBytesPerPixel(each, transform.Lossless, source.HasAlpha));
-        return held + (resultPixels * (encoding + GetExtraBytesPerPixel(source, transform)));
+        var depth = source.IsHighBitDepth ? 2 * Held : 0;
+        return held + (resultPixels * (GetResultBytesPerPixel(transform, format, source.HasAlpha) + depth));
     }
 
+    /// <summary>Estimates the peak memory for a vector image, which is rendered at the output size.</summary>
+    public static long Estimate(VectorRenderer source, Transform transform, ImageFormat format, long resultPixels) =>
+        resultPixels * (GetResultBytesPerPixel(transform, format, source.HasAlpha) + (2 * Held));
+
+    private static int GetResultBytesPerPixel(Transform transform, ImageFormat format, bool hasAlpha) =>
+        transform.OrFormats.Formats().Prepend(format)
+            .Max(each => GetOutputBytesPerPixel(each, transform.Lossless, hasAlpha))
+        + GetExtraBytesPerPixel(transform);
+
     // Returns the bytes per output pixel that are needed in addition to the encoder's memory.
-    private static int GetExtraBytesPerPixel(SourceImage source, Transform transform)
+    private static int GetExtraBytesPerPixel(Transform transform)
     {
         var isEncodedAgain = transform.OrFormats != FormatSet.None || transform.AutoQuality is not null
             || transform.BytesMax is not null;
         // A watermark that can cover the whole image is composited onto a copy.
         var isCovered = transform.Watermark is { Tiles: not null } or { Size: not null };
-        return (isEncodedAgain ? Held : 0) + (isCovered ? 2 * Held : 0) + (source.IsHighBitDepth ? 2 * Held : 0);
+        return (isEncodedAgain ? Held : 0) + (isCovered ? 2 * Held : 0);
     }
 
     // Returns the size in bytes of the cropped region of all frames.

@@ -35,16 +35,51 @@ internal static class ImageInspector
     /// <exception cref="VipsException">The image is damaged.</exception>
     public static ConversionOutcome Inspect(byte[] bytes, ImageHeader header, InfoRequest request)
     {
-        var (readable, inner) = ExternalCodecs.Open(bytes, header, Small, framesUsed: 1);
-        using var image = Image.NewFromBuffer(readable, access: Enums.Access.Sequential);
-        var found = Read(image, request);
-        if (request.Parts.HasFlag(InfoParts.Transparency))
-            found = found with { HasTransparency = IsTransparent(readable) };
-        if (request.NeedsPixels) found = AnalyzePixels(readable, inner, request, found);
+        var found = header.Format.IsVector()
+            ? InspectVector(bytes, header, request)
+            : InspectRaster(bytes, header, request);
         var json = found.ToBytes();
         // Every result needs a format. Edges and usage records of all versions expect JPEG for an inspection.
         return ConversionOutcome.From(
             new ConvertedImage(json, ImageFormat.Jpeg, header.Width, header.Height, 1, header, null), default);
+    }
+
+    private static ImageMetadata InspectRaster(byte[] bytes, ImageHeader header, InfoRequest request)
+    {
+        var (readable, inner) = ExternalCodecs.Open(bytes, header, framesUsed: 1);
+        var small = Small with { Page = request.Page };
+        var isSelected = small.GetPageRange(inner) is not null;
+        var options = isSelected ? FormattableString.Invariant($"page={request.Page}") : "";
+        using var image = Image.NewFromBuffer(readable, options, Enums.Access.Sequential);
+        var found = Read(image, request);
+        if (isSelected) found = found with { Width = image.Width, Height = image.Height };
+        if (request.Parts.HasFlag(InfoParts.Transparency))
+            found = found with { HasTransparency = IsTransparent(image) };
+        if (!request.NeedsPixels) return found;
+        using var source = SourceImage.Open(readable, inner, small, framesUsed: 1);
+        using var picture = Scaler.Scale(source, small, _ => null, out _)!;
+        return AnalyzePixels(picture, request, found);
+    }
+
+    private static ImageMetadata InspectVector(byte[] bytes, ImageHeader header, InfoRequest request)
+    {
+        using var source = VectorRenderer.Open(bytes, header.Format, request.Page);
+        using var picture = VectorScaler.Scale(source, Small, _ => null, out _)!;
+        var found = Read(picture.Image, request);
+        if (source is PdfRenderer pdf)
+        {
+            var (size, _, _) = VectorGeometry.PlanScale(Transform.None, pdf.Bounds);
+            found = found with
+            {
+                Width = size.ScaledWidth,
+                Height = size.ScaledHeight,
+                Pages = pdf.PageCount,
+                PageRotation = pdf.Rotation,
+            };
+        }
+        if (request.Parts.HasFlag(InfoParts.Transparency))
+            found = found with { HasTransparency = IsTransparent(picture.Image) };
+        return request.NeedsPixels ? AnalyzePixels(picture, request, found) : found;
     }
 
     private static ImageMetadata Read(Image image, InfoRequest request)
@@ -65,11 +100,8 @@ internal static class ImageInspector
         };
     }
 
-    private static ImageMetadata AnalyzePixels(
-        byte[] bytes, ImageHeader header, InfoRequest request, ImageMetadata found)
+    private static ImageMetadata AnalyzePixels(WorkingImage picture, InfoRequest request, ImageMetadata found)
     {
-        using var source = SourceImage.Open(bytes, header, Small, framesUsed: 1);
-        using var picture = Scaler.Scale(source, Small, _ => null, out _)!;
         picture.Apply(Colors.ToRgb);
         picture.Apply(Colors.WithAlpha);
         picture.Apply(Colors.ToBytes);
@@ -89,9 +121,8 @@ internal static class ImageInspector
         };
     }
 
-    private static bool IsTransparent(byte[] bytes)
+    private static bool IsTransparent(Image image)
     {
-        using var image = Image.NewFromBuffer(bytes, access: Enums.Access.Sequential);
         if (!image.HasAlpha()) return false;
         using var alpha = image.ExtractBand(image.Bands - 1);
         return alpha.Min() < (image.Format == Enums.BandFormat.Ushort ? ushort.MaxValue : byte.MaxValue);

@@ -1,10 +1,8 @@
 using System.Reflection;
-using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Typefaces;
-using NetVips;
 using Sdcb.SimdCodecs.Bmp;
 using Sdcb.SimdCodecs.Ico;
 using Sdcb.SimdCodecs.Png;
@@ -12,8 +10,8 @@ using Sdcb.SimdCodecs.Png;
 namespace Millrace.Kernel.Decode;
 
 /// <summary>
-/// Handles the formats that the libvips pipeline does not load directly. Each is decoded by a separate library into an
-/// intermediate file with the same profile and metadata, so later steps need no special cases.
+/// Handles the raster formats that the libvips pipeline does not load directly. Each is decoded by a separate library
+/// into an intermediate file with the same profile and metadata, so later steps need no special cases.
 /// </summary>
 internal static class ExternalCodecs
 {
@@ -38,14 +36,13 @@ internal static class ExternalCodecs
     public static void LoadPdf()
     {
         PdfLibrary.Load(InstalledFonts.Directories);
-        _ = VectorRenderer.RenderPdf(SamplePdf.ToArray(), 0, Transform.None, RenderedPixelsMax);
+        RenderSample(SamplePdf, ImageFormat.Pdf);
     }
 
     /// <summary>Loads the libraries that are not optional. Must be called before the sandbox is enabled.</summary>
     public static void Load()
     {
-        using var drawing = Image.SvgloadBuffer(SampleSvg.ToArray());
-        _ = drawing.Avg();
+        RenderSample(SampleSvg, ImageFormat.Svg);
 
         // Writing a PNG makes the .NET runtime load its native compression library.
         using var png = new UncompressedPngWriter(1, 1, 1, 8, EmbeddedMetadata.None);
@@ -88,14 +85,13 @@ internal static class ExternalCodecs
     /// <summary>Returns a file that libvips can load: either the original or an intermediate file.</summary>
     /// <param name="framesUsed">The maximum number of frames that the transform uses.</param>
     /// <exception cref="ImageDecodeException">The image cannot be decoded.</exception>
-    public static (byte[] Bytes, ImageHeader Header) Open(
-        byte[] bytes, ImageHeader header, Transform transform, int framesUsed)
+    public static (byte[] Bytes, ImageHeader Header) Open(byte[] bytes, ImageHeader header, int framesUsed)
     {
         var isAnimatedPng = header is { Format: ImageFormat.Png, Frames: > 1 } && framesUsed > 1;
         if (header.Format <= ImageFormat.Tiff && !isAnimatedPng) return (bytes, header);
         try
         {
-            var decoded = isAnimatedPng ? AnimatedPng.Decode(bytes, framesUsed) : Decode(bytes, header, transform);
+            var decoded = isAnimatedPng ? AnimatedPng.Decode(bytes, framesUsed) : Decode(bytes, header);
             return HeaderProbe.Read(decoded).Header is { } inner
                 ? (decoded, inner)
                 : throw ImageDecodeException.Damaged(header.Format.Title());
@@ -113,16 +109,16 @@ internal static class ExternalCodecs
         }
         catch (OutOfMemoryException)
         {
-            throw new ImageDecodeException(
-                ConversionFailure.KernelOutOfMemory, "The conversion exceeded the memory limit for one image.");
+            throw ImageDecodeException.OutOfMemory();
         }
     }
 
-    private static ImageDecodeException CreateUnavailableError(ImageFormat format) => ImageDecodeException.Unsupported(
+    /// <summary>Creates the error for a format whose optional library is missing or unusable.</summary>
+    public static ImageDecodeException CreateUnavailableError(ImageFormat format) => ImageDecodeException.Unsupported(
         $"{format.Title()} input is not available on this server. The operator must install a working decoder: "
         + KernelBuild.GetDecoderInstallCommand(format) + ".");
 
-    private static byte[] Decode(byte[] bytes, ImageHeader header, Transform transform) => header.Format switch
+    private static byte[] Decode(byte[] bytes, ImageHeader header) => header.Format switch
     {
         _ when !CanRead(header.Format) => throw CreateUnavailableError(header.Format),
         ImageFormat.Heic => HeicDecoder.Decode(bytes, header.PixelsPerFrame),
@@ -130,11 +126,13 @@ internal static class ExternalCodecs
         ImageFormat.Bmp => IconDecoder.DecodeBmp(bytes),
         ImageFormat.Ico => IconDecoder.DecodeIco(bytes),
         ImageFormat.Psd => PsdDecoder.Decode(bytes),
-        ImageFormat.Svg => VectorRenderer.RenderSvg(bytes, transform, RenderedPixelsMax),
-        ImageFormat.Pdf => VectorRenderer.RenderPdf(bytes, transform.Page, transform, RenderedPixelsMax),
         _ => throw new ArgumentOutOfRangeException(nameof(header), header.Format, null),
     };
 
-    // The maximum number of pixels to render for a vector image.
-    private const long RenderedPixelsMax = 50_000_000;
+    private static void RenderSample(ReadOnlySpan<byte> sample, ImageFormat format)
+    {
+        using var renderer = VectorRenderer.Open(sample.ToArray(), format, page: 0);
+        using var image = renderer.Render(VectorWindow.Whole(9, 9));
+        _ = image.Avg();
+    }
 }

@@ -18,6 +18,10 @@ internal sealed class ImageDecodeException(ConversionFailure failure, string rea
     public static ImageDecodeException Damaged(string format) =>
         new(ConversionFailure.Damaged, $"The {format} file is damaged: its data is truncated or cannot be decoded.");
 
+    /// <summary>Creates an exception for a failed allocation.</summary>
+    public static ImageDecodeException OutOfMemory() =>
+        new(ConversionFailure.KernelOutOfMemory, "The conversion exceeded the memory limit for one image.");
+
     /// <summary>Creates an exception for a valid file that is not supported.</summary>
     public static ImageDecodeException Unsupported(string reason) => new(ConversionFailure.UnsupportedFormat, reason);
 }

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Millrace.Kernel.Decode;
 
-/// <summary>Bindings for PDFium (fpdfview.h), built without JavaScript and form support.</summary>
+/// <summary>Bindings for PDFium (fpdfview.h and fpdf_formfill.h), built without JavaScript and XFA.</summary>
 internal static unsafe partial class PdfLibrary
 {
     public const int ErrorPassword = 4;
@@ -12,6 +12,12 @@ internal static unsafe partial class PdfLibrary
     public const int AnnotatedRgb = 0x01 | 0x10;
 
     private const string Library = "pdfium";
+
+    // FPDF_FORMFILLINFO is a version number followed by fewer than this many callbacks.
+    private const int FormCallbacksMax = 64;
+
+    // PDFium keeps this pointer. All callbacks are null, because nothing interacts with the form.
+    private static readonly int* FormCallbacks = (int*)NativeMemory.AllocZeroed(FormCallbacksMax, (nuint)sizeof(nint));
 
     /// <summary>Initializes PDFium. Must be called before the sandbox blocks file access.</summary>
     /// <param name="fontDirectories">Where to look for fonts that a PDF does not embed.</param>
@@ -23,6 +29,29 @@ internal static unsafe partial class PdfLibrary
         var settings = new Settings { Version = 2, FontFolders = list };
         FPDF_InitLibraryWithConfig(in settings);
     }
+
+    /// <summary>Creates the environment without which PDFium does not draw form fields. Returns 0 on failure.</summary>
+    public static nint OpenForm(nint document)
+    {
+        *FormCallbacks = 1;
+        return FPDFDOC_InitFormFillEnvironment(document, FormCallbacks);
+    }
+
+    [LibraryImport(Library)]
+    private static partial nint FPDFDOC_InitFormFillEnvironment(nint document, int* callbacks);
+
+    [LibraryImport(Library)]
+    public static partial void FPDFDOC_ExitFormFillEnvironment(nint form);
+
+    [LibraryImport(Library)]
+    public static partial void FORM_OnAfterLoadPage(nint page, nint form);
+
+    [LibraryImport(Library)]
+    public static partial void FORM_OnBeforeClosePage(nint page, nint form);
+
+    [LibraryImport(Library)]
+    public static partial void FPDF_FFLDraw(
+        nint form, nint bitmap, nint page, int left, int top, int width, int height, int rotate, int flags);
 
     [LibraryImport(Library)]
     private static partial void FPDF_InitLibraryWithConfig(in Settings settings);
@@ -37,7 +66,13 @@ internal static unsafe partial class PdfLibrary
     public static partial int FPDF_GetPageCount(nint document);
 
     [LibraryImport(Library)]
-    public static partial int FPDF_GetPageSizeByIndexF(nint document, int page, out Size size);
+    public static partial float FPDF_GetPageWidthF(nint page);
+
+    [LibraryImport(Library)]
+    public static partial float FPDF_GetPageHeightF(nint page);
+
+    [LibraryImport(Library)]
+    public static partial int FPDFPage_GetRotation(nint page);
 
     [LibraryImport(Library)]
     public static partial nint FPDF_LoadPage(nint document, int page);
@@ -60,14 +95,6 @@ internal static unsafe partial class PdfLibrary
     [LibraryImport(Library)]
     public static partial void FPDF_RenderPageBitmap(
         nint bitmap, nint page, int left, int top, int width, int height, int rotate, int flags);
-
-    /// <summary>FS_SIZEF, in points.</summary>
-    [StructLayout(LayoutKind.Sequential)]
-    public readonly struct Size
-    {
-        public readonly float Width;
-        public readonly float Height;
-    }
 
     /// <summary>The leading fields of FPDF_LIBRARY_CONFIG, version 2.</summary>
     [StructLayout(LayoutKind.Sequential)]

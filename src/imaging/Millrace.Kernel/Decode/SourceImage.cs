@@ -88,7 +88,7 @@ internal sealed class SourceImage : IDisposable
         byte[] bytes, ImageHeader header, Transform transform, int framesUsed, DecodeCache? pixels = null,
         bool keepsDamaged = false)
     {
-        (bytes, header) = ExternalCodecs.Open(bytes, header, transform, framesUsed);
+        (bytes, header) = ExternalCodecs.Open(bytes, header, framesUsed);
         var several = header.Format is ImageFormat.Gif or ImageFormat.Webp && framesUsed > 1;
         var frames = several ? framesUsed : 1;
         var failOn = keepsDamaged ? "fail_on=none" : GetFailOnOption(header.Format);

@@ -1,5 +1,4 @@
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Decode;
 using NetVips;
 
@@ -35,8 +34,7 @@ internal static class Similarity
     /// <param name="height">The height of the first frame.</param>
     public static double ComputeDssim(Image original, byte[] encoded, int height)
     {
-        var (readable, _) = ExternalCodecs.Open(
-            encoded, HeaderProbe.Read(encoded).Header!, Transform.None, framesUsed: 1);
+        var (readable, _) = ExternalCodecs.Open(encoded, HeaderProbe.Read(encoded).Header!, framesUsed: 1);
         using var decoded = Image.NewFromBuffer(readable, access: Enums.Access.Sequential);
         using var found = ExtractLuminance(decoded, height);
         using var squares = original * original;

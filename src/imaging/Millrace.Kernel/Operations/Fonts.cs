@@ -1,12 +1,19 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
 using Millrace.Kernel.Typefaces;
 using NetVips;
 
 namespace Millrace.Kernel.Operations;
 
 /// <summary>Renders the text of watermarks.</summary>
-internal static class Fonts
+internal static partial class Fonts
 {
     private const string Sans = "sans 16";
+    private const int Dpi = 72;
+
+    // Limits for enlarged text. Cairo cannot draw on a surface with more than 32,767 pixels per side.
+    private const double SideMax = 16_000;
+    private const double PixelsMax = 25_000_000;
 
     /// <summary>Makes fontconfig read its configuration and index the fonts, which the sandbox would prevent.</summary>
     public static void Load()
@@ -20,7 +27,19 @@ internal static class Fonts
     /// <exception cref="VipsException">
     /// The markup is invalid, the text is too large, or no fonts are installed.
     /// </exception>
-    public static Image Render(string markup) => InstalledFonts.Fingerprint is not null
-        ? Image.Text(markup, font: Sans, rgba: true)
+    public static Image Render(string markup, double scale = 1) => InstalledFonts.Fingerprint is not null
+        ? Image.Text(ScaleSpacing(markup, scale), font: Sans, dpi: (int)Math.Ceiling(Dpi * scale), rgba: true)
         : throw new VipsException("No fonts are installed.");
+
+    /// <summary>Returns the largest scale for text that has the given dimensions at a scale of 1.</summary>
+    public static double GetScaleMax(int width, int height) =>
+        Math.Min(SideMax / Math.Max(Math.Max(width, height), 16), Math.Sqrt(PixelsMax / width / height));
+
+    // Pango scales font sizes with the resolution, but not letter spacing.
+    private static string ScaleSpacing(string markup, double scale) => LetterSpacing().Replace(markup, match =>
+        ((int)(int.Parse(match.ValueSpan, CultureInfo.InvariantCulture) * scale))
+            .ToString(CultureInfo.InvariantCulture));
+
+    [GeneratedRegex("""(?<=<span[^<>]* letter_spacing=["'])-?[0-9]{1,6}""")]
+    private static partial Regex LetterSpacing();
 }

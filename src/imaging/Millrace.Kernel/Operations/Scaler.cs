@@ -39,6 +39,11 @@ internal static class Scaler
         return null;
     }
 
+    /// <summary>Returns the error for a crop that lies outside an image of the given dimensions.</summary>
+    public static ConversionOutcome RejectCrop(double width, double height) => ConversionOutcome.From(
+        ConversionFailure.TransformImpossible,
+        FormattableString.Invariant($"The crop lies outside the image, which is {width:0.##} × {height:0.##}."));
+
     private static WorkingImage? ScaleOnLoad(
         SourceImage source, Transform transform, Func<ScalePlan, ConversionOutcome?> check,
         out ConversionOutcome? refusal)
@@ -106,11 +111,7 @@ internal static class Scaler
         if (transform.Trim is not null && Trimming.Find(picture, transform) is { } left) Extract(picture, left);
         if (transform.Crop is not { } crop) return null;
         if (Geometry.GetCropRegion(transform, picture.Width, picture.Height) is not { } region)
-        {
-            return ConversionOutcome.From(
-                ConversionFailure.TransformImpossible,
-                $"The crop lies outside the image, which is {picture.Width} × {picture.Height}.");
-        }
+            return RejectCrop(picture.Width, picture.Height);
         var gravity = transform.CropGravity ?? transform.Gravity;
         if (crop.X is null && gravity.Kind == GravityKind.Smart) SmartCrop(picture, region.Width, region.Height);
         else Extract(picture, region);
@@ -137,7 +138,8 @@ internal static class Scaler
         return null;
     }
 
-    private static void RotateAndFlip(WorkingImage picture, Transform transform)
+    /// <summary>Applies the rotation and then the flip of a transform.</summary>
+    public static void RotateAndFlip(WorkingImage picture, Transform transform)
     {
         if (transform.Rotate == 0 && transform.Flip == Flip.None) return;
         picture.Materialize();
@@ -155,8 +157,8 @@ internal static class Scaler
             picture.ApplyToFrames(image => image.Flip(Enums.Direction.Vertical));
     }
 
-    // Returns the coordinate transform for rotating and then flipping an image of the given dimensions.
-    private static Matrix3x2 GetRotationMatrix(Transform transform, int width, int height)
+    /// <summary>Returns the coordinate transform of <see cref="RotateAndFlip"/> for the given dimensions.</summary>
+    public static Matrix3x2 GetRotationMatrix(Transform transform, int width, int height)
     {
         var turned = transform.Rotate switch
         {

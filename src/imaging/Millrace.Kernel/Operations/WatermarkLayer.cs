@@ -12,6 +12,10 @@ internal static class WatermarkLayer
     // The shadow radius in multiples of sigma. Beyond this distance, the blur is invisible.
     private const double ShadowReach = 3;
 
+    private const int RotationReach = 8;
+    private const int TextPassesMax = 2;
+    private const double AspectSide = 1_000_000;
+
     /// <summary>Decodes or renders the watermark in sRGB, with its final orientation, size and position.</summary>
     /// <param name="picture">The image that receives the watermark.</param>
     /// <param name="bytes">The encoded watermark image. Empty for a text watermark.</param>
@@ -20,8 +24,25 @@ internal static class WatermarkLayer
     public static WatermarkOverlay Load(
         WorkingImage picture, Watermark watermark, byte[] bytes, ImageHeader? header, Centering centering)
     {
-        using var source = header is null ? null : SourceImage.Open(bytes, header, Transform.None, framesUsed: 1);
-        var overlay = source is null ? RenderText(picture, watermark) : DecodeImage(picture, watermark, source);
+        if (header is null) return Place(picture, watermark, RenderText(picture, watermark), centering);
+        if (header.Format.IsVector())
+        {
+            using var drawing = VectorRenderer.Open(bytes, header.Format, page: 0);
+            return Place(picture, watermark, RenderVector(picture, watermark, drawing), centering);
+        }
+        using var source = SourceImage.Open(bytes, header, Transform.None, framesUsed: 1);
+        return Place(picture, watermark, DecodeImage(picture, watermark, source), centering);
+    }
+
+    public static void Apply(WorkingImage picture, WatermarkOverlay overlay)
+    {
+        picture.Apply(Colors.ToRgb);
+        picture.ApplyToFrames(image => Compose(image, overlay.Content.Image, overlay.X, overlay.Y));
+    }
+
+    private static WatermarkOverlay Place(
+        WorkingImage picture, Watermark watermark, WorkingImage overlay, Centering centering)
+    {
         overlay.Apply(Colors.ToRgb);
         overlay.Apply(Colors.WithAlpha);
         if (watermark.Rotate != 0) overlay.Apply(image => Rotate(image, watermark.Rotate));
@@ -39,12 +60,6 @@ internal static class WatermarkLayer
         return ClipToImage(picture, overlay, x - border, y - border);
     }
 
-    public static void Apply(WorkingImage picture, WatermarkOverlay overlay)
-    {
-        picture.Apply(Colors.ToRgb);
-        picture.ApplyToFrames(image => Compose(image, overlay.Content.Image, overlay.X, overlay.Y));
-    }
-
     private static WorkingImage DecodeImage(WorkingImage picture, Watermark watermark, SourceImage source)
     {
         var (width, height) = GetSize(picture, watermark, source.Width, source.Height);
@@ -54,11 +69,44 @@ internal static class WatermarkLayer
 
     private static WorkingImage RenderText(WorkingImage picture, Watermark watermark)
     {
-        var overlay = new WorkingImage(Fonts.Render(watermark.Source[Watermark.Text.Length..]), frames: 1);
+        var markup = watermark.Source[Watermark.Text.Length..];
+        var overlay = new WorkingImage(Fonts.Render(markup), frames: 1);
         var (width, height) = GetSize(picture, watermark, overlay.Width, overlay.Height);
-        if ((width, height) != (overlay.Width, overlay.Height))
-            overlay.Apply(image => Resampling.Resize(image, width, height));
+        var (scale, scaleMax) = (1.0, Fonts.GetScaleMax(overlay.Width, overlay.Height));
+        // The size of small text is rounded up to whole pixels, so the first scale is too low and needs a correction.
+        for (var pass = 0; pass < TextPassesMax && width > overlay.Width && scale < scaleMax; pass++)
+        {
+            scale = Math.Min(scaleMax, scale * width / overlay.Width);
+            overlay.Apply(_ => Fonts.Render(markup, scale));
+            (width, height) = GetSize(picture, watermark, overlay.Width, overlay.Height);
+        }
+        overlay.Apply(image => Resampling.Resize(image, width, height));
         return overlay;
+    }
+
+    private static WorkingImage RenderVector(WorkingImage picture, Watermark watermark, VectorRenderer source)
+    {
+        // If the watermark is scaled, only its aspect ratio matters. Magnify the declared size to keep its fractions.
+        var isScaled = watermark.ScalePercent > 0 || watermark.Size is { Width.Value: > 0 } or { Height.Value: > 0 };
+        var scale = isScaled ? AspectSide / Math.Max(source.Bounds.Width, source.Bounds.Height) : 1;
+        var declared = VectorGeometry.GetWindow(source.Bounds, source.Bounds, scale, scale);
+        var (width, height) = GetSize(picture, watermark, declared.FullWidth, declared.FullHeight);
+        var window = VectorWindow.Whole(width, height);
+        if (watermark is { Size: not null, Tiles: null }) window = GetVisibleWindow(picture, watermark, width, height);
+        var overlay = new WorkingImage(source.Render(window), frames: 1);
+        overlay.Apply(Colors.WithAlpha);
+        overlay.Apply(image => image.Embed(window.Region.X, window.Region.Y, width, height));
+        return overlay;
+    }
+
+    // A watermark with an explicit size can be a hundred times as large as the image.
+    private static VectorWindow GetVisibleWindow(WorkingImage picture, Watermark watermark, int width, int height)
+    {
+        var visible = WatermarkLayout.GetVisibleRegion(
+            watermark, (picture.Width, picture.Height), (width, height), picture.Plan?.Density ?? 1);
+        // The shadow and the interpolation of a rotation both read pixels beyond the visible region.
+        return new VectorWindow(width, height, visible).Inflate(
+            (2 * (int)Math.Ceiling((double)watermark.Shadow * ShadowReach)) + RotationReach);
     }
 
     private static (int Width, int Height) GetSize(WorkingImage picture, Watermark watermark, int width, int height)

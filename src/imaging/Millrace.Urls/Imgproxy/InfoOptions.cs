@@ -9,6 +9,7 @@ internal struct InfoDraft()
     public InfoParts Parts = InfoParts.Size | InfoParts.Format | InfoParts.Dimensions | InfoParts.Exif
         | InfoParts.Iptc | InfoParts.Xmp | InfoParts.OpaqueAverage;
 
+    public int Page;
     public int PaletteMax;
     public int BlurhashX;
     public int BlurhashY;
@@ -40,6 +41,9 @@ public static class InfoOptions
         CreateFlagOption(
             "sample_format", ["sf"], "Returns the numeric format of the pixel samples.", InfoParts.SampleFormat),
         CreateFlagOption("pages_number", ["pn"], "Returns the number of pages or frames.", InfoParts.Pages),
+        Create("page", ["pg"], "an integer from 0 to 99999",
+            "Selects the PDF or TIFF page, or the GIF or WebP frame, to describe. Default: 0 (the first).",
+            (ref d, ref a) => a.ReadInteger(ref d.Info.Page, 0, InfoRequest.PageMax)),
         CreateFlagOption("alpha", ["a"],
             "Returns whether the image has an alpha channel. If the second argument is true, also reports whether any "
             + "pixel is transparent.",
@@ -62,7 +66,7 @@ public static class InfoOptions
         UrlOptionCatalogue.Find("cachebuster")!,
         UrlOptionCatalogue.Find("expires")!,
         .. CreateUnsupported(
-            ("crop", ["c"], ""), ("page", ["pg"], ""), ("hashsum", ["hs"], ""), ("preset", ["pr"], ""),
+            ("crop", ["c"], ""), ("hashsum", ["hs"], ""), ("preset", ["pr"], ""),
             ("perceptual_hash", ["phash", "ph"], ""), ("classify", ["cl"], "Requires a machine learning model."),
             ("max_src_resolution", ["msr"], ""), ("max_src_file_size", ["msfs"], ""),
             ("detect_objects", ["do"], "Requires a machine learning model."),

@@ -73,6 +73,7 @@ public static class InfoUrlReader
         Parts = draft.Info.Parts,
         PaletteMax = draft.Info.PaletteMax,
         Blurhash = (draft.Info.BlurhashX, draft.Info.BlurhashY),
+        Page = draft.Info.Page,
         Hashes = draft.Info.Hashes ?? [],
     };
 }

@@ -29,8 +29,9 @@ public static class LaneSelector
         && !source.Format.IsSlow()
         && transform is { BytesMax: null, AutoQuality: null, OrFormats: FormatSet.None }
         && source.PixelsPerFrame <= BriefPixelsMax
-        && Geometry.GetResultSize(transform, source.Width, source.Height).Pixels <= BriefResultPixelsMax
-        && Geometry.GetResultSize(transform, source.Height, source.Width).Pixels <= BriefResultPixelsMax;
+        && transform.ForSource(source.Format) is var sizing
+        && Geometry.GetResultSize(sizing, source.Width, source.Height).Pixels <= BriefResultPixelsMax
+        && Geometry.GetResultSize(sizing, source.Height, source.Width).Pixels <= BriefResultPixelsMax;
 
     /// <summary>Selects the interactive or the heavy lane for a synchronous request.</summary>
     /// <param name="transform">The transform. Its output format must already be resolved (not <c>auto</c>).</param>

@@ -45,7 +45,8 @@ internal sealed class ConversionContext(TimeProvider time)
     public InfoUrl? Info { get; set; }
 
     /// <summary>The transform that determines the lane, the frame limits and the usage class.</summary>
-    public Transform Workload => Info is null ? Transform : ConversionRequest.InspectionWorkload;
+    public Transform Workload =>
+        Info is null ? Transform : ConversionRequest.InspectionWorkload with { Page = Info.Page };
 
     /// <summary>The requested checksums of the source file, by algorithm name.</summary>
     public IReadOnlyDictionary<string, string> Hashes { get; set; } = new Dictionary<string, string>();

@@ -53,7 +53,7 @@ internal static class SourceResolution
         var animated = source.Frames > 1 && call.Transform.FramesMax is null or > 1;
         var photograph = ContentHeuristics.IsOpaquePhotograph(upload.Source.Span, source);
         var format = AcceptNegotiation.Choose(accept, source.Format, animated, photograph);
-        var result = Geometry.GetResultSize(call.Transform, source.Width, source.Height);
+        var result = Geometry.GetResultSize(call.Transform.ForSource(source.Format), source.Width, source.Height);
         if (Math.Max(result.Width, result.Height) > format.SideMax())
             format = AcceptNegotiation.Choose(accept: null, source.Format, animated, photograph);
         call.Transform = CanonicalTransform.WithFormat(call.Transform, format);

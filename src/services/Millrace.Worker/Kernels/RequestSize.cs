@@ -53,6 +53,7 @@ internal static class RequestSize
     {
         var frames = Math.Min(source.Frames, transform.GetMaxOutputFrames(source.Format));
         if (transform.GetOutputFormat(source.Format) == ImageFormat.Jxl) frames *= JxlMemoryFactor;
+        transform = transform.ForSource(source.Format);
         // Pages are stacked vertically.
         var height = source.Height * (transform.GetPageRange(source)?.Count ?? 1);
         return frames * Math.Max(

@@ -1,0 +1,65 @@
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+using NetVips;
+
+namespace Millrace.Kernel.Decode;
+
+/// <summary>
+/// Renders SVG with librsvg, which does not run scripts. It cannot load external resources either, because the document
+/// has no base URL.
+/// </summary>
+internal sealed class SvgRenderer : VectorRenderer
+{
+    // librsvg draws masks and translucent groups on a surface of the window's size, which Cairo limits to 32,767.
+    private const int SideMax = 30_000;
+
+    // A blur or shadow reads pixels outside the window, so a drawing with filters is rendered with a margin. The margin
+    // is a quarter of the drawing, up to this many pixels.
+    private const int FilterMarginMax = 512;
+
+    // libvips reports the size in whole pixels. Measuring at about this size preserves the fractions.
+    private const double MeasuredSide = 1_000_000;
+
+    private readonly SvgViewport _viewport;
+
+    private SvgRenderer(byte[] bytes, VectorArea bounds) =>
+        (_viewport, Bounds) = (new SvgViewport(bytes, bounds), bounds);
+
+    public override VectorArea Bounds { get; }
+
+    public override bool HasAlpha => true;
+
+    public static SvgRenderer Open(byte[] bytes) => new(bytes, Measure(bytes));
+
+    public override void Dispose()
+    {
+        // Each rendered image owns its native resources.
+    }
+
+    protected override Image Draw(VectorWindow window)
+    {
+        var region = window.Region;
+        if (Math.Max(region.Width, region.Height) > SideMax) return DrawHalves(window);
+        var margin = Math.Min(FilterMarginMax, Math.Max(window.FullWidth, window.FullHeight) / 4);
+        var drawn = _viewport.MayUseFilters ? window.Inflate(margin) : window;
+        using var image = Image.SvgloadBuffer(_viewport.Show(drawn));
+        return image.ExtractArea(region.X - drawn.Region.X, region.Y - drawn.Region.Y, region.Width, region.Height);
+    }
+
+    private static VectorArea Measure(byte[] bytes)
+    {
+        var probed = HeaderProbe.Read(bytes).Header ?? throw ImageDecodeException.Damaged("SVG");
+        var scale = Math.Clamp(Math.Floor(MeasuredSide / Math.Max(probed.Width, probed.Height)), 1, 1000);
+        using var image = Image.SvgloadBuffer(bytes, scale: scale);
+        return new VectorArea(0, 0, image.Width / scale, image.Height / scale);
+    }
+
+    private Image DrawHalves(VectorWindow window)
+    {
+        var (x, y, width, height) = window.Region;
+        var (dx, dy) = width > height ? (width / 2, 0) : (0, height / 2);
+        using var first = Draw(window with { Region = new(x, y, dx > 0 ? dx : width, dy > 0 ? dy : height) });
+        using var second = Draw(window with { Region = new(x + dx, y + dy, width - dx, height - dy) });
+        return first.Insert(second, dx, dy, expand: true);
+    }
+}
