@@ -51,7 +51,7 @@ public sealed class PhotoMatrixTests(Kernels kernels)
         var result = await kernels.ConvertAsync(
             source, $"width={BoxWidth}&height={BoxHeight}&fit={fit}&background=ffffff&format={format.Name()}");
         Assert.Equal(format, result.Format);
-        return new MagickImage(result.Bytes);
+        return Raster.Open(result.Bytes);
     }
 
     private static void AssertUpright(List<Raster> turned, Raster found, string what)

@@ -37,15 +37,18 @@ internal static class TestKernel
     /// Starts a kernel whose <c>/proc</c> entries an ordinary user can read. A kernel is not dumpable, so those entries
     /// belong to root. This one runs in a user namespace in which the current user is root, without capabilities.
     /// </summary>
-    public static Task<KernelProcess> StartInspectableAsync(string kernelPath, CancellationToken cancellationToken)
+    public static Task<KernelProcess> StartInspectableAsync(string kernelPath, CancellationToken cancellationToken) =>
+        StartThroughAsync(
+            ["/usr/bin/unshare", "--map-root-user", "/usr/bin/setpriv", "--bounding-set=-all", "--inh-caps=-all"],
+            kernelPath, "1", cancellationToken);
+
+    /// <summary>Starts a kernel through a command that runs its arguments, such as <c>env</c>.</summary>
+    public static Task<KernelProcess> StartThroughAsync(
+        string[] command, string kernelPath, string? faults, CancellationToken cancellationToken)
     {
         var kernel = KernelProgram.Find(kernelPath);
-        string[] arguments =
-        [
-            "--map-root-user", "/usr/bin/setpriv", "--bounding-set=-all", "--inh-caps=-all", kernel.Path,
-            .. kernel.Arguments,
-        ];
-        return StartAsync(new KernelProgram("/usr/bin/unshare", arguments), null, "1", cancellationToken);
+        var program = new KernelProgram(command[0], [.. command[1..], kernel.Path, .. kernel.Arguments]);
+        return StartAsync(program, null, faults, cancellationToken);
     }
 
     private static Task<KernelProcess> StartAsync(

@@ -54,6 +54,33 @@ public sealed class ConversionUsageTests
         Assert.Equal(expected.MediaType(), answer.Content.Headers.ContentType?.MediaType);
     }
 
+    [Theory]
+    [InlineData("bmp", "image/bmp", ImageFormat.Bmp)]
+    [InlineData("ico", "image/vnd.microsoft.icon", ImageFormat.Ico)]
+    public async Task Convert_ToBitmapFormat_IsRecordedAsStandard(string name, string mediaType, ImageFormat format)
+    {
+        await using var server = await EdgeServer.StartAsync();
+
+        using var answer = await server.ConvertAsync("?format=" + name);
+
+        Assert.Equal(mediaType, answer.Content.Headers.ContentType?.MediaType);
+        var record = Assert.Single(server.Usage.Records);
+        Assert.Equal((UsageClass.Standard, format, true), (record.Class, record.Result, record.IsBillable));
+    }
+
+    [Fact]
+    public async Task Convert_MultiPageTiffWithAutoFormat_IsNotAnAnimation()
+    {
+        await using var server = await EdgeServer.StartAsync();
+        // Two directories, each with a width and a height of 9.
+        byte[] size = [2, 0, 0, 1, 3, 0, 1, 0, 0, 0, 9, 0, 0, 0, 1, 1, 3, 0, 1, 0, 0, 0, 9, 0, 0, 0];
+        byte[] pages = [.. "II*"u8, 0, 8, 0, 0, 0, .. size, 38, 0, 0, 0, .. size, 0, 0, 0, 0];
+
+        using var answer = await server.ConvertAsync("?format=auto", FakeImages.Body(pages), ("Accept", "image/avif"));
+
+        Assert.Equal("image/avif", answer.Content.Headers.ContentType?.MediaType);
+    }
+
     [Fact]
     public async Task Convert_WhenRejected_IsRecordedAsNotBillable()
     {

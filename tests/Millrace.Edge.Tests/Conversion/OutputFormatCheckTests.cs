@@ -24,7 +24,7 @@ public sealed class OutputFormatCheckTests
         var problem = await response.ProblemAsync(400, "bad-parameter");
         Assert.Contains("apt-get install libjxl", problem.Detail(), StringComparison.Ordinal);
         Assert.Equal("format", problem.GetProperty("parameter").GetString());
-        Assert.Equal("jpeg, png, webp, avif, gif, tiff", problem.GetProperty("allowed").GetString());
+        Assert.Equal("jpeg, png, webp, avif, gif, tiff, bmp, ico", problem.GetProperty("allowed").GetString());
         Assert.Equal(0, converted);
     }
 

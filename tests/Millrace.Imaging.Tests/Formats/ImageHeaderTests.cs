@@ -5,6 +5,13 @@ namespace Millrace.Imaging.Tests.Formats;
 public sealed class ImageHeaderTests
 {
     [Fact]
+    public void FromMediaType_FindsEveryFormat()
+    {
+        Assert.All(ImageFormats.All, format => Assert.Equal(format, ImageFormats.FromMediaType(format.MediaType())));
+        Assert.Null(ImageFormats.FromMediaType("image/unknown"));
+    }
+
+    [Fact]
     public void GetPixelCount_MultipliesByFrameCount()
     {
         var header = new ImageHeader(ImageFormat.Gif, 100_000, 100_000, 7);

@@ -38,6 +38,8 @@ public sealed class CanonicalTransformTests
                 "format=tiff",
                 "format=heic&lossless=true",
                 "format=jxl&lossless=true",
+                "format=bmp",
+                "format=ico",
             ],
             texts);
     }

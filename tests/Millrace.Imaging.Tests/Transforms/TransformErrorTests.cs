@@ -126,9 +126,9 @@ public sealed class TransformErrorTests
     [InlineData("progressive=1&format=tif", "progressive", "1",
         "progressive=true only when the output format is jpeg, png or gif")]
     [InlineData("lossless=1&format=jpg", "lossless", "1",
-        "lossless=true only when the output format is png, webp, avif, tiff, heic or jxl")]
+        "lossless=true only when the output format is png, webp, avif, tiff, heic, jxl, bmp or ico")]
     [InlineData("lossless=1&format=gif", "lossless", "1",
-        "lossless=true only when the output format is png, webp, avif, tiff, heic or jxl")]
+        "lossless=true only when the output format is png, webp, avif, tiff, heic, jxl, bmp or ico")]
     [InlineData("effort=5&format=tiff", "effort", "5",
         "effort only when the output format is jpeg, png, webp, avif, gif, heic or jxl")]
     [InlineData("animation=first&frames=2", "frames", "2", "more than one frame only together with animation=keep")]

@@ -90,7 +90,7 @@ internal static class TransformGen
         ["watermark-tiles"] = Gen.OneOf("0,0", "20,0%25", "12.5%25,65535"),
         ["watermark-rotate"] = Integer(0, 359),
         ["watermark-shadow"] = Gen.OneOf("0", "0.3", "2.50"),
-        ["format"] = Gen.OneOf("jpeg", "jpg", "png", "webp", "avif", "gif", "tiff", "tif", "auto"),
+        ["format"] = Gen.OneOf("jpeg", "jpg", "png", "webp", "avif", "gif", "tiff", "tif", "bmp", "ico", "auto"),
         ["or-format"] = Gen.OneOf("jpeg", "webp,png", "png,jpg,avif,webp"),
         ["quality"] = Integer(1, 100),
         ["auto-quality"] = Gen.OneOf("dssim,0.02", "dssim,0.0200,70,80,0.005", "dssim,0.5,,,0.001", "size,10000,,80"),

@@ -17,9 +17,7 @@ public sealed class ConformanceTests(Kernels kernels)
 
     private async Task<string?> FindMismatchAsync(Mode mode, int seed)
     {
-        var picture = ConformanceTable.Paint(seed);
-        var source = mode.Encode(picture);
-        var expected = mode.Expected?.Invoke(picture, source) ?? mode.Decode(source);
+        var (source, expected) = mode.CreateSource(ConformanceTable.Paint(seed));
         var outcome = await kernels.TryAsync(source, mode.Transform);
         using var image = outcome.Image;
         if (image is null) return $"{outcome.Failure}: {outcome.Reason}";

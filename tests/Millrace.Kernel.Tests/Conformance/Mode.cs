@@ -1,4 +1,3 @@
-using ImageMagick;
 using Millrace.Kernel.Tests.Samples;
 
 namespace Millrace.Kernel.Tests.Conformance;
@@ -34,9 +33,16 @@ internal sealed record Mode(string Format, string Name, Func<Raster, byte[]> Enc
     /// </summary>
     public Mode ExpectOriginal() => this with { Expected = (picture, _) => picture };
 
+    /// <summary>Encodes an image, and returns the file with the pixels that it is expected to decode to.</summary>
+    public (byte[] File, Raster Pixels) CreateSource(Raster picture)
+    {
+        var file = Encode(picture);
+        return (file, Expected?.Invoke(picture, file) ?? Decode(file));
+    }
+
     private static Raster DecodeUpright(byte[] encoded)
     {
-        using var image = new MagickImage(encoded);
+        using var image = Raster.Open(encoded);
         image.AutoOrient();
         return Raster.From(image);
     }

@@ -55,49 +55,6 @@ internal static partial class Modes
         { ErrorMax = Lossy }.ExpectOriginal();
     }
 
-    private static IEnumerable<Mode> Bmp()
-    {
-        yield return Magick("bmp", "rgb, OS/2", MagickFormat.Bmp2);
-        yield return Magick("bmp", "rgb, Windows 3", MagickFormat.Bmp3);
-        yield return Magick("bmp", "rgba", MagickFormat.Bmp, Fade);
-        foreach (var sub in (string[])["RGB555", "RGB565"])
-        {
-            yield return Magick("bmp", sub, MagickFormat.Bmp, image =>
-                image.Settings.SetDefine(MagickFormat.Bmp, "subtype", sub));
-        }
-        foreach (var colors in (uint[])[2, 16, 256])
-        {
-            yield return Magick("bmp", $"{colors} colours", MagickFormat.Bmp3, image => Reduce(image, colors));
-        }
-        yield return Magick("bmp", "256 colours, run lengths", MagickFormat.Bmp3, image =>
-        {
-            Reduce(image, 256);
-            image.Settings.Compression = CompressionMethod.RLE;
-        });
-    }
-
-    private static IEnumerable<Mode> Ico()
-    {
-        yield return Magick("ico", "one image", MagickFormat.Ico).ExpectOriginal();
-        yield return new Mode("ico", "a PNG", picture => WrapInIcon(picture.Png())).ExpectOriginal();
-        yield return new Mode("ico", "several sizes", picture =>
-        {
-            using var images = new MagickImageCollection { picture.ToMagick(), picture.ToMagick() };
-            images[0].Resize(16, 16);
-            return images.ToByteArray(MagickFormat.Ico);
-        }).ExpectOriginal();
-    }
-
-    private static IEnumerable<Mode> Psd()
-    {
-        yield return Magick("psd", "rgb", MagickFormat.Psd);
-        yield return Magick("psd", "run lengths", MagickFormat.Psd, image =>
-            image.Settings.Compression = CompressionMethod.RLE);
-        yield return Magick("psd", "16 bits", MagickFormat.Psd, image => image.Depth = 16);
-        yield return Magick("psd", "grey", MagickFormat.Psd, image => image.Grayscale());
-        yield return Magick("psd", "large", MagickFormat.Psb);
-    }
-
     private static IEnumerable<Mode> Vector()
     {
         yield return new Mode(
@@ -110,19 +67,6 @@ internal static partial class Modes
             image.Settings.Compression = CompressionMethod.Zip;
         }).ExpectOriginal();
     }
-
-    private static void Reduce(MagickImage image, uint colors)
-    {
-        image.Alpha(AlphaAction.Off);
-        image.Quantize(new QuantizeSettings { Colors = colors, DitherMethod = DitherMethod.No });
-        image.ColorType = ColorType.Palette;
-    }
-
-    // An icon directory with one entry, followed by the PNG file.
-    private static byte[] WrapInIcon(byte[] png) =>
-    [
-        0, 0, 1, 0, 1, 0, 0, 0, 0, 0, 1, 0, 32, 0, .. BitConverter.GetBytes(png.Length), 22, 0, 0, 0, .. png,
-    ];
 
     private static string Drawing(Raster picture)
     {

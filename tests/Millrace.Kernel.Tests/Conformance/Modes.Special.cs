@@ -40,6 +40,11 @@ internal static partial class Modes
             Decode = Stacked,
             Expected = (picture, _) => Stack([picture, Flopped(picture)]),
         };
+        yield return new Mode("png", "poster", picture => PngFile.Animated([picture], Flopped(picture)))
+            .ExpectOriginal();
+        yield return InAdobeRgb("png", picture => PngFile.Animated(
+            [picture, Flopped(picture)], profile: ColorProfiles.AdobeRGB1998.ToByteArray())) with
+        { Name = "animation in Adobe RGB", Transform = AnimatedOutput };
     }
 
     private static IEnumerable<Mode> Pages()

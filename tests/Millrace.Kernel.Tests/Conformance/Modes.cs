@@ -12,6 +12,7 @@ internal static partial class Modes
     [
         .. Jpeg(), .. Png(), .. Gif(), .. Webp(), .. Avif(), .. Tiff(), .. Heic(), .. Jxl(), .. Bmp(), .. Ico(),
         .. Psd(), .. Vector(), .. Animated(), .. Pages(), .. Profiled(), .. Outputs(),
+        .. WrittenBitmaps(), .. TransparentPsd(), .. LayeredPsd(),
     ];
 
     private static IEnumerable<Mode> Jpeg()

@@ -39,6 +39,42 @@ public sealed class AnimatedPngTests(Kernels kernels)
         }
     }
 
+    [Theory]
+    [InlineData("png")]
+    [InlineData("webp&lossless=true")]
+    [InlineData("gif")]
+    public async Task Convert_WithRepeatedFrames_PreservesTiming(string format)
+    {
+        var source = PngFile.Animated([Solid(0), Solid(1), Solid(1), Solid(2), Solid(2), Solid(2)]);
+
+        var result = await kernels.ConvertAsync(source, "width=4&format=" + format);
+
+        var shown = format == "png" ? (await kernels.ConvertAsync(result.Bytes, "format=gif")).Bytes : result.Bytes;
+        using var frames = new MagickImageCollection(shown);
+        Assert.Equal([10u, 20u, 30u], frames.Select(frame => frame.AnimationDelay));
+        Assert.Equal(Colors, Raster.Frames(shown).Select(frame => frame[2, 2]), (a, b) => ColorAssert.IsNear(a, b, 8));
+    }
+
+    [Fact]
+    public async Task Convert_WhenAllFramesAreEqual_ProducesThatImage()
+    {
+        var found = await kernels.RasterAsync(PngFile.Animated([Solid(1), Solid(1), Solid(1)]), "");
+
+        ImageComparison.AssertMatches(Solid(1), found, Tolerance.Exact);
+    }
+
+    [Theory]
+    [InlineData("animation=first", 1)]
+    [InlineData("format=jpeg", 1)]
+    [InlineData("format=gif", 2)]
+    public async Task Convert_WithPoster_StartsWithTheFirstFrame(string transform, int frames)
+    {
+        var result = await kernels.ConvertAsync(PngFile.Animated([Solid(1), Solid(2)], poster: Solid(0)), transform);
+
+        Assert.Equal(frames, result.Frames);
+        ColorAssert.Near(Colors[1], Raster.From(result.Bytes)[4, 4], 8);
+    }
+
     [Fact]
     public async Task Convert_FromGifToPng_ProducesStillImage()
     {
@@ -59,6 +95,8 @@ public sealed class AnimatedPngTests(Kernels kernels)
 
         Assert.Equal(ConversionFailure.Damaged, outcome.Failure);
     }
+
+    private static Raster Solid(int color) => Raster.Paint(8, 8, (_, _) => Colors[color]);
 
     // A disc on a transparent background, with a different color in each of three frames.
     private static byte[] Sticker() => PngFile.Animated(

@@ -35,6 +35,21 @@ public sealed class PageAndResamplingTests(Kernels kernels)
         ColorAssert.Near(Colors[page], Raster.From(found.Bytes)[5, 5], 4);
     }
 
+    [Theory]
+    [InlineData("width=60&height=60")]
+    [InlineData("width=60&height=10&resampling=linear")]
+    public async Task Enlarge_KeepsTheImageCentered(string transform)
+    {
+        var square = Raster.Paint(20, 20, (x, y) =>
+            x is >= 5 and < 15 && y is >= 5 and < 15 ? ColorAssert.Black : ColorAssert.White);
+
+        var found = await kernels.RasterAsync(square.Png(), transform + "&fit=fill&enlarge=true");
+
+        var turned = Raster.Paint(
+            found.Width, found.Height, (x, y) => found[found.Width - 1 - x, found.Height - 1 - y]);
+        ImageComparison.AssertMatches(turned, found, Tolerance.Rounding);
+    }
+
     [Fact]
     public async Task Page_WithAnimatedOutput_HasNoEffect() => Assert.Equal(
         (await kernels.ConvertAsync(Pages("gif"), "")).Bytes,

@@ -57,10 +57,12 @@ internal sealed class PngFile
     }
 
     /// <summary>Writes an endlessly looping animation of full frames, each shown for 0.1 seconds.</summary>
-    public static byte[] Animated(IReadOnlyList<Raster> frames)
+    /// <param name="poster">A default image that is not part of the animation, or null to use the first frame.</param>
+    public static byte[] Animated(IReadOnlyList<Raster> frames, Raster? poster = null, byte[]? profile = null)
     {
         var file = new PngFile(frames[0].Width, frames[0].Height, 8, RgbAlphaKind)
-            .Add("acTL", [0, 0, 0, (byte)frames.Count, 0, 0, 0, 0]);
+            .AddProfile(profile).Add("acTL", [0, 0, 0, (byte)frames.Count, 0, 0, 0, 0]);
+        if (poster is not null) file.AddPixels(poster, [0, 1, 2, 3], 1);
         byte sequence = 0;
         for (var i = 0; i < frames.Count; i++)
         {
@@ -70,7 +72,7 @@ internal sealed class PngFile
                 0, 1, 0, 10, 0, 0,
             ]);
             var pixels = Deflated(frames[i], [0, 1, 2, 3], 1);
-            if (i == 0) file.Add("IDAT", pixels);
+            if (i == 0 && poster is null) file.Add("IDAT", pixels);
             else file.Add("fdAT", [0, 0, 0, sequence++, .. pixels]);
         }
         return file.Finish();

@@ -24,9 +24,13 @@ internal sealed class Raster(int width, int height, byte[] rgba)
     /// <summary>Decodes the first frame of an image.</summary>
     public static Raster From(byte[] encoded)
     {
-        using var image = new MagickImage(encoded);
+        using var image = Open(encoded);
         return From(image);
     }
+
+    /// <summary>Opens a file with ImageMagick, which recognizes an icon only if it is told the format.</summary>
+    public static MagickImage Open(byte[] encoded) =>
+        encoded is [0, 0, 1, 0, ..] ? new MagickImage(encoded, MagickFormat.Ico) : new MagickImage(encoded);
 
     public static Raster From(IMagickImage<byte> image)
     {

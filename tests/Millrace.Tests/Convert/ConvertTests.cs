@@ -18,6 +18,8 @@ public sealed class ConvertTests : IDisposable
     [InlineData("deep/er/out.png", MagickFormat.Png)]
     [InlineData("out.heic", MagickFormat.Heic)]
     [InlineData("out.jxl", MagickFormat.Jxl)]
+    [InlineData("out.bmp", MagickFormat.Bmp)]
+    [InlineData("out.ico", MagickFormat.Ico)]
     public async Task File_ToFile_UsesTheFormatOfTheExtension(string output, MagickFormat format)
     {
         var (exitCode, said, errors) = await RunAsync(
@@ -25,7 +27,7 @@ public sealed class ConvertTests : IDisposable
 
         Assert.True(exitCode == 0, errors);
         Assert.Empty(said);
-        var found = new MagickImageInfo(File.ReadAllBytes(_folder[output]));
+        var found = new MagickImageInfo(_folder[output]);
         Assert.Equal((format, 100u), (found.Format, found.Width));
         Assert.True(found.Height > found.Width, "The EXIF orientation was not applied.");
         Assert.Equal([output], _folder.Files);

@@ -67,12 +67,13 @@ public abstract class KernelContract : IAsyncLifetime
     [MemberData(nameof(Formats))]
     public async Task Convert_ToAndFromEachFormat_PreservesAspectRatio(string format)
     {
-        using var there = await ConvertAsync(TestFiles.Photo("exif6-seeding.jpg"), "width=160&format=" + format);
-        using var back = await ConvertAsync(there.Bytes.ToArray(), "width=80&format=png");
+        using var there = await ConvertAsync(TestFiles.Photo("exif6-seeding.jpg"), "width=144&format=" + format);
+        using var back = await ConvertAsync(there.Bytes.ToArray(), "width=72&format=png");
 
-        using var decoded = new MagickImage(there.Bytes.Span);
-        Assert.Equal((160u, 284u), (decoded.Width, decoded.Height));
-        Assert.Equal((80, 142), (back.Width, back.Height));
+        using var decoded = new MagickImage(
+            there.Bytes.Span, format == "ico" ? MagickFormat.Ico : MagickFormat.Unknown);
+        Assert.Equal((144u, 256u), (decoded.Width, decoded.Height));
+        Assert.Equal((72, 128), (back.Width, back.Height));
     }
 
     public static TheoryData<string> Probes() => new(

@@ -9,7 +9,7 @@ internal static class ImageFileExtensions
     // a reason instead of being skipped.
     private static readonly string[] Others =
     [
-        "bmp", "dib", "ico", "cur", "svg", "svgz", "psd", "psb", "pdf", "jp2", "j2k",
+        "cur", "svg", "svgz", "psd", "psb", "pdf", "jp2", "j2k",
         "jpx", "jxr", "tga", "dds", "exr", "hdr", "qoi", "pcx", "pbm", "pgm", "ppm", "pnm", "apng",
     ];
 
@@ -23,6 +23,7 @@ internal static class ImageFileExtensions
     public static ImageFormat? GetFormat(string extension) => Normalize(extension) switch
     {
         "jfif" or "jpe" => ImageFormat.Jpeg,
+        "dib" => ImageFormat.Bmp,
         "heif" or "hif" => ImageFormat.Heic,
         var name => ImageFormats.Parse(name),
     };

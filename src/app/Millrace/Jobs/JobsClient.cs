@@ -164,7 +164,7 @@ internal sealed record DownloadableResult(string Name, string Address, ImageForm
 
     internal static DownloadableResult Read(JsonElement result) => new(
         result.GetProperty("name").GetString()!, result.GetProperty("href").GetString()!,
-        ImageFormats.Parse(result.GetProperty("type").GetString()!.Split('/')[^1]),
+        ImageFormats.FromMediaType(result.GetProperty("type").GetString()),
         result.GetProperty("sha256").GetString()!)
     {
         IsDamaged = result.TryGetProperty("damaged", out var damaged) && damaged.GetBoolean(),

@@ -18,17 +18,29 @@ internal static class AnimatedPngHeader
             : outcome;
     }
 
-    private static int ReadFrameCount(ReadOnlySpan<byte> bytes)
+    /// <summary>
+    /// Returns whether the default image is a poster, which only viewers without support for animation display.
+    /// </summary>
+    public static bool HasPoster(ReadOnlySpan<byte> bytes) =>
+        ReadFrameCount(bytes) > 0 && FindChunk(bytes, "fcTL"u8) is null;
+
+    // Returns 0 if the image is not animated.
+    private static int ReadFrameCount(ReadOnlySpan<byte> bytes) =>
+        FindChunk(bytes, "acTL"u8) is { } at && new ByteReader(bytes).TryUInt32(at, out var frames)
+            ? (int)Math.Min(frames, HeaderProbe.FramesCap)
+            : 0;
+
+    // Returns the offset of the data of a chunk that precedes the pixel data.
+    private static long? FindChunk(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> kind)
     {
         var reader = new ByteReader(bytes);
         long position = FirstChunk;
         for (var chunk = 0; chunk < ChunksCap && reader.TryUInt32(position, out var size); chunk++)
         {
             if (reader.MatchesAt(position + 4, "IDAT"u8)) break;
-            if (reader.MatchesAt(position + 4, "acTL"u8) && reader.TryUInt32(position + 8, out var frames))
-                return (int)Math.Min(frames, HeaderProbe.FramesCap);
+            if (reader.MatchesAt(position + 4, kind)) return position + 8;
             position += ChunkOverhead + (long)size;
         }
-        return 1;
+        return null;
     }
 }

@@ -55,6 +55,12 @@ public static class HeaderProbe
     /// <summary>Returns whether a JPEG has 12-bit sample precision.</summary>
     public static bool Is12BitJpeg(ReadOnlySpan<byte> bytes) => JpegHeader.Is12Bit(bytes);
 
+    /// <summary>Returns the JPEG or PNG file that a BMP contains in place of pixels, or an empty span.</summary>
+    public static ReadOnlySpan<byte> GetFileInBmp(ReadOnlySpan<byte> bytes) => BmpHeader.GetEmbeddedFile(bytes);
+
+    /// <summary>Returns whether a PNG is animated and its default image is not a frame of the animation.</summary>
+    public static bool HasPngPoster(ReadOnlySpan<byte> bytes) => AnimatedPngHeader.HasPoster(bytes);
+
     /// <summary>Detects the format from the magic bytes. Returns null if the format is not supported.</summary>
     /// <param name="bytes">The encoded image, or its first bytes.</param>
     public static ImageFormat? DetectFormat(ReadOnlySpan<byte> bytes) => bytes switch

@@ -29,16 +29,16 @@ public enum ImageFormat
     /// <summary>JPEG XL (image/jxl). Only the first frame of an animation is read.</summary>
     Jxl,
 
-    /// <summary>Windows or OS/2 bitmap (image/bmp). Input only.</summary>
+    /// <summary>Windows or OS/2 bitmap (image/bmp).</summary>
     Bmp,
 
-    /// <summary>ICO or CUR (image/vnd.microsoft.icon). The largest image is used. Input only.</summary>
+    /// <summary>ICO or CUR (image/vnd.microsoft.icon). The largest image is used.</summary>
     Ico,
 
     /// <summary>SVG (image/svg+xml), rendered at the requested size. Input only.</summary>
     Svg,
 
-    /// <summary>Photoshop PSD or PSB (image/vnd.adobe.photoshop). The flattened image is used. Input only.</summary>
+    /// <summary>Photoshop PSD or PSB (image/vnd.adobe.photoshop). Input only.</summary>
     Psd,
 
     /// <summary>PDF (application/pdf). One page is rendered at the requested size. Input only.</summary>

@@ -10,7 +10,7 @@ public static class ImageFormats
     /// All output formats, in declaration order. HEIC and JPEG XL require their encoders to be installed.
     /// </summary>
     public static IReadOnlyList<ImageFormat> OutputFormats { get; } =
-        [.. All.Where(format => format <= ImageFormat.Jxl)];
+        [.. All.Where(format => format <= ImageFormat.Ico)];
 
     /// <summary>The display names of all input formats, for use in messages: "JPEG, PNG, … and PDF".</summary>
     public static string Titles { get; } =
@@ -58,8 +58,8 @@ public static class ImageFormats
         format == ImageFormat.Jpeg ? ".jpg" : "." + format.Name();
 
     /// <summary>
-    /// Returns the default output format for a source format. The source format is kept if its encoder is always
-    /// available. Otherwise, photographic formats become JPEG and other formats become PNG.
+    /// Returns the default output format for a source format. The formats that libvips writes are kept. Otherwise,
+    /// photographic formats become JPEG and other formats become PNG.
     /// </summary>
     public static ImageFormat ToOutputFormat(this ImageFormat source) => source switch
     {
@@ -95,6 +95,10 @@ public static class ImageFormats
         if (name.Equals("tif", StringComparison.OrdinalIgnoreCase)) return ImageFormat.Tiff;
         return Parse(name, OutputFormats);
     }
+
+    /// <summary>Returns the format that has the given media type, or null if there is none.</summary>
+    public static ImageFormat? FromMediaType(string? mediaType) =>
+        All.Where(format => format.MediaType() == mediaType).Cast<ImageFormat?>().FirstOrDefault();
 
     /// <summary>Parses the name of an input format.</summary>
     public static ImageFormat? ParseSource(ReadOnlySpan<char> name) => Parse(name, All);

@@ -24,7 +24,7 @@ public static class AcceptNegotiation
     /// <summary>
     /// Selects the output format. For clients that accept neither WebP nor AVIF, the fallback format is JPEG for an
     /// opaque photograph, GIF for a GIF or an animation, and PNG otherwise. PNG replaces JPEG if the header lists PNG
-    /// with a higher weight.
+    /// with a higher weight, unless JPEG is accepted through <c>image/*</c>.
     /// </summary>
     /// <param name="accept">The Accept header, or null. Malformed entries are ignored.</param>
     /// <param name="animated">Whether the output has more than one frame, which rules out AVIF.</param>
@@ -59,6 +59,8 @@ public static class AcceptNegotiation
 
     private static ImageFormat PreferPngIfWeighted(Dictionary<string, int> weights, ImageFormat plain)
     {
+        // Old browsers send "image/png,image/*;q=0.8" for every image, which does not express a preference.
+        if (!weights.ContainsKey(plain.MediaType()) && weights.GetValueOrDefault("image/*") > 0) return plain;
         var isNamed = weights.TryGetValue(ImageFormat.Png.MediaType(), out var png);
         return isNamed && png > GetWeight(weights, plain) ? ImageFormat.Png : plain;
     }

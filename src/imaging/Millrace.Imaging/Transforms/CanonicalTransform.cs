@@ -40,6 +40,8 @@ public static class CanonicalTransform
         OutputFormat.Tiff => ImageFormat.Tiff,
         OutputFormat.Heic => ImageFormat.Heic,
         OutputFormat.Jxl => ImageFormat.Jxl,
+        OutputFormat.Bmp => ImageFormat.Bmp,
+        OutputFormat.Ico => ImageFormat.Ico,
         _ => null,
     };
 
@@ -61,6 +63,8 @@ public static class CanonicalTransform
         ImageFormat.Tiff => OutputFormat.Tiff,
         ImageFormat.Heic => OutputFormat.Heic,
         ImageFormat.Jxl => OutputFormat.Jxl,
+        ImageFormat.Bmp => OutputFormat.Bmp,
+        ImageFormat.Ico => OutputFormat.Ico,
         _ => throw new ArgumentOutOfRangeException(nameof(format), format, null),
     };
 

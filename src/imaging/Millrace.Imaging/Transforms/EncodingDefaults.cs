@@ -57,7 +57,7 @@ public static class EncodingDefaults
 
     // At 300 pixels, effort 3 takes 78 ms (60 KB) and effort 6 takes 256 ms (56 KB).
     private static readonly EncoderCapabilities Gif = new(Quality: null, Effort: 3, Progressive: true);
-    private static readonly EncoderCapabilities Tiff = new(Quality: null, Effort: null, AlwaysLossless: true);
+    private static readonly EncoderCapabilities Plain = new(Quality: null, Effort: null, AlwaysLossless: true);
 
     // At 1024 pixels, encoding takes 0.2 s, and the output is 53% of the size of a JPEG of similar quality. Effort 1
     // takes three times as long and saves 3%.
@@ -76,7 +76,7 @@ public static class EncodingDefaults
         ImageFormat.Webp => Webp,
         ImageFormat.Avif => Avif,
         ImageFormat.Gif => Gif,
-        ImageFormat.Tiff => Tiff,
+        ImageFormat.Tiff or ImageFormat.Bmp or ImageFormat.Ico => Plain,
         ImageFormat.Heic => Heic,
         ImageFormat.Jxl => Jxl,
         _ => throw new ArgumentOutOfRangeException(nameof(format), format, null),
@@ -88,6 +88,7 @@ public static class EncodingDefaults
         ImageFormat.Webp or ImageFormat.Avif => 16_383,
         ImageFormat.Jpeg => 65_500,
         ImageFormat.Heic => 16_384,
+        ImageFormat.Ico => 256,
         _ => Transform.SideMax,
     };
 

@@ -104,6 +104,11 @@ public enum OutputFormat
 
     /// <summary>JPEG XL.</summary>
     Jxl,
+
+    Bmp,
+
+    /// <summary>An icon with one image of at most 256 × 256 pixels.</summary>
+    Ico,
 }
 
 /// <summary>Specifies which source metadata is kept in the output.</summary>
@@ -112,7 +117,7 @@ public enum MetadataPolicy
     /// <summary>Removes all metadata.</summary>
     Strip,
 
-    /// <summary>Keeps only the EXIF copyright and artist fields. TIFF and GIF output has no EXIF data.</summary>
+    /// <summary>Keeps only the EXIF copyright and artist fields. TIFF, GIF, BMP and ICO have no EXIF data.</summary>
     Copyright,
 
     /// <summary>

@@ -1,3 +1,5 @@
+using Millrace.Imaging.Formats;
+
 namespace Millrace.Imaging.Transforms;
 
 /// <summary>
@@ -14,7 +16,7 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
     /// arithmetic.
     /// </summary>
     public static bool AreRequired(Transform t) => t.Fit > Fit.Fill || t.ExtendRatio || t.Density != 1
-        || t.SideLimit is not null || t.Zoom is not null || t.MinWidth is not null || t.MinHeight is not null;
+        || GetSideLimit(t) is not null || t.Zoom is not null || t.MinWidth is not null || t.MinHeight is not null;
 
     // The dimensions are those of the image after cropping and rotation.
     private static ScaleFactors Compute(Transform t, double width, double height)
@@ -45,11 +47,15 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
         var longest = Math.Max(
             (long)plan.CanvasWidth + plan.Padding.Left + plan.Padding.Right,
             (long)plan.CanvasHeight + plan.Padding.Top + plan.Padding.Bottom);
-        if (t.SideLimit is not { } limit || longest <= limit) return (plan, factors);
+        if (GetSideLimit(t) is not { } limit || longest <= limit) return (plan, factors);
         var down = (double)limit / longest;
         var limited = new ScaleFactors(factors.X * down, factors.Y * down, factors.Density * down);
         return (limited.ComputeSizes(t, width, height), limited);
     }
+
+    // An icon that would exceed the limit of its format is scaled down instead of rejected.
+    private static int? GetSideLimit(Transform t) =>
+        t.Format == OutputFormat.Ico ? Math.Min(t.SideLimit ?? int.MaxValue, ImageFormat.Ico.SideMax()) : t.SideLimit;
 
     // Round to four decimal places first, so that a value such as 2.5 that was computed as 2.4999999 is rounded up.
     public static int RoundDimension(double length) =>

@@ -82,7 +82,8 @@ internal static class TransformConflicts
         DetailRule("colors", "png", (t, format) => t.Colors is not null && format != ImageFormat.Png),
         FormatRule("progressive", "progressive=true only when the output format is jpeg, png or gif",
             (t, has) => t.Progressive && !has.Progressive),
-        FormatRule("lossless", "lossless=true only when the output format is png, webp, avif, tiff, heic or jxl",
+        FormatRule(
+            "lossless", "lossless=true only when the output format is png, webp, avif, tiff, heic, jxl, bmp or ico",
             (t, has) => t.Lossless && !has.Lossless && !has.AlwaysLossless),
         FormatRule("effort", "effort only when the output format is jpeg, png, webp, avif, gif, heic or jxl",
             (t, has) => t.Effort is not null && has.Effort is null),

@@ -144,7 +144,8 @@ public static partial class TransformParameters
     private static TransformParameter[] CreateOutputParameters() =>
     [
         Create("format", Formats.Value,
-            "Output format. The value 'auto' selects the best format that the Accept header allows.",
+            "Output format. The value 'auto' selects the best format that the Accept header allows. ICO output is "
+            + "scaled down to fit 256 × 256 pixels.",
             "the source format", "webp", Set<OutputFormat>((t, v) => t with { Format = v }),
             t => TransformSerializer.Name(Formats, t.Format, OutputFormat.Source)),
         Create("quality", Values.Integer(1, 100), "Encoder quality for JPEG, WebP, AVIF, HEIC and JPEG XL output.",
@@ -168,10 +169,10 @@ public static partial class TransformParameters
             "false", "true", Set<bool>((t, v) => t with { Progressive = v }),
             t => TransformSerializer.Switch(t.Progressive)),
         Create("lossless", Values.Flag,
-            "Uses lossless compression for WebP, AVIF, HEIC and JPEG XL. PNG and TIFF are always lossless.",
+            "Uses lossless compression for WebP, AVIF, HEIC and JPEG XL. PNG, TIFF, BMP and ICO are always lossless.",
             "false", "true", Set<bool>((t, v) => t with { Lossless = v }), t => TransformSerializer.Switch(t.Lossless)),
         Create("effort", Values.Integer(EncodingDefaults.EffortMin, EncodingDefaults.EffortMax),
-            "Encoder effort. Higher values are slower and produce smaller files. Not available for TIFF.",
+            "Encoder effort. Higher values are slower and produce smaller files. Not available for TIFF, BMP and ICO.",
             DescribeDefaultsByFormat(a => a.Effort), "4", Set<int>((t, v) => t with { Effort = v }),
             t => TransformSerializer.Number(t.Effort)),
         Create("metadata", Metadata.Value,

@@ -41,7 +41,7 @@ public static partial class TransformParameters
     private static readonly ParameterChoice<OutputFormat> Formats = new(
         ("jpeg", OutputFormat.Jpeg), ("png", OutputFormat.Png), ("webp", OutputFormat.Webp),
         ("avif", OutputFormat.Avif), ("gif", OutputFormat.Gif), ("tiff", OutputFormat.Tiff),
-        ("heic", OutputFormat.Heic), ("jxl", OutputFormat.Jxl),
+        ("heic", OutputFormat.Heic), ("jxl", OutputFormat.Jxl), ("bmp", OutputFormat.Bmp), ("ico", OutputFormat.Ico),
         ("auto", OutputFormat.Auto), ("jpg", OutputFormat.Jpeg), ("tif", OutputFormat.Tiff));
 
     private static readonly ParameterChoice<MetadataPolicy> Metadata = new(

@@ -24,6 +24,7 @@ internal static class ConverterMemory
     private const int LosslessHeic = 40;
     private const int Jxl = 68;
     private const int LosslessJxl = 110;
+    private const int Bmp = 16;
     private const int Planes = 6;
     private const int Streamed = 1;
     private const int Held = 4;
@@ -99,6 +100,7 @@ internal static class ConverterMemory
             (ImageFormat.Webp, true) => LosslessWebp,
             (ImageFormat.Heic, _) => isLossless ? LosslessHeic : Heic,
             (ImageFormat.Jxl, _) => isLossless || hasAlpha ? LosslessJxl : Jxl,
+            (ImageFormat.Bmp, _) => Bmp,
             _ => Result,
         };
 

@@ -87,7 +87,7 @@ internal static class ExternalCodecs
     /// <exception cref="ImageDecodeException">The image cannot be decoded.</exception>
     public static (byte[] Bytes, ImageHeader Header) Open(byte[] bytes, ImageHeader header, int framesUsed)
     {
-        var isAnimatedPng = header is { Format: ImageFormat.Png, Frames: > 1 } && framesUsed > 1;
+        var isAnimatedPng = AnimatedPng.IsNeeded(bytes, header, framesUsed);
         if (header.Format <= ImageFormat.Tiff && !isAnimatedPng) return (bytes, header);
         try
         {
@@ -123,8 +123,8 @@ internal static class ExternalCodecs
         _ when !CanRead(header.Format) => throw CreateUnavailableError(header.Format),
         ImageFormat.Heic => HeicDecoder.Decode(bytes, header.PixelsPerFrame),
         ImageFormat.Jxl => JxlDecoder.Decode(bytes, header.PixelsPerFrame),
-        ImageFormat.Bmp => IconDecoder.DecodeBmp(bytes),
-        ImageFormat.Ico => IconDecoder.DecodeIco(bytes),
+        ImageFormat.Bmp => BmpReader.Decode(bytes),
+        ImageFormat.Ico => IconDecoder.Decode(bytes, header),
         ImageFormat.Psd => PsdDecoder.Decode(bytes),
         _ => throw new ArgumentOutOfRangeException(nameof(header), header.Format, null),
     };

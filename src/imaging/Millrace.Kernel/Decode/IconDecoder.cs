@@ -1,46 +1,34 @@
-using Sdcb.SimdCodecs.Bmp;
+using System.Buffers.Binary;
+using Millrace.Imaging.Formats;
 using Sdcb.SimdCodecs.Ico;
 
 namespace Millrace.Kernel.Decode;
 
-/// <summary>Decodes BMP files and the largest image of an icon or cursor.</summary>
+/// <summary>Decodes the largest image of an icon or cursor. Among images of that size, the deepest is used.</summary>
 internal static class IconDecoder
 {
     private const int Rgba = 4;
-
-    /// <summary>Decodes a BMP to an uncompressed PNG.</summary>
-    public static byte[] DecodeBmp(byte[] bytes)
-    {
-        try
-        {
-            var image = BmpDecoder.Decode(bytes);
-            return Write(image.Width, image.Height, image.Channels, image.Pixels, image.IccProfile);
-        }
-        catch (InvalidDataException)
-        {
-            throw ImageDecodeException.Damaged("BMP");
-        }
-    }
+    private const int FirstDepthAt = 12;
+    private const int EntryBytes = 16;
 
     /// <summary>Decodes an icon to an uncompressed PNG.</summary>
-    public static byte[] DecodeIco(byte[] bytes)
+    /// <param name="header">The probed header, which has the dimensions of the largest image.</param>
+    public static byte[] Decode(byte[] bytes, ImageHeader header)
     {
-        try
-        {
-            var image = IcoDecoder.Decode(bytes);
-            return Write(image.Width, image.Height, Rgba, image.Rgba, null);
-        }
-        catch (InvalidDataException)
-        {
-            throw ImageDecodeException.Damaged("ICO");
-        }
+        var info = IcoDecoder.ReadInfo(bytes);
+        var largest = Enumerable.Range(0, info.Entries.Count)
+            .Where(i => (info.Entries[i].Width, info.Entries[i].Height) == (header.Width, header.Height)).ToList();
+        if (largest.Count == 0) throw ImageDecodeException.Damaged("ICO");
+        var image = IcoDecoder.Decode(bytes, largest.MaxBy(i => GetDepth(bytes, info, i)));
+        return UncompressedPngWriter.Write(image.Rgba, image.Width, image.Height, Rgba, profile: null);
     }
 
-    private static byte[] Write(int width, int height, int channels, byte[] pixels, byte[]? profile)
+    // Editors store the variants with few colors as 32-bit PNG too, so only the directory has their real depth. In a
+    // cursor, that field holds the hotspot instead.
+    private static int GetDepth(byte[] bytes, IcoInfo info, int index)
     {
-        using var png = new UncompressedPngWriter(
-            width, height, channels, 8, new EmbeddedMetadata { Profile = profile });
-        for (var y = 0; y < height; y++) png.Add(pixels.AsSpan(y * png.RowBytes, png.RowBytes));
-        return png.Finish();
+        var entry = info.Entries[index];
+        var declared = BinaryPrimitives.ReadUInt16LittleEndian(bytes.AsSpan(FirstDepthAt + (index * EntryBytes)));
+        return entry.IsPng && info.Kind == IcoKind.Icon && declared > 0 ? declared : entry.BitsPerPixel;
     }
 }

@@ -14,48 +14,33 @@ internal enum PsdColorMode
 }
 
 /// <summary>
-/// Parses the sections of a Photoshop document that are needed to read its flattened image. See the Adobe Photoshop
-/// File Formats Specification.
+/// Locates the sections of a Photoshop document. See the Adobe Photoshop File Formats Specification.
 /// </summary>
 internal sealed class PsdFile
 {
-    private const int HeaderBytes = 26;
+    private const int SignatureBytes = 12;
     private const int ProfileResource = 1039;
-    private const int PaletteBytes = 768;
+    private const int TransparentIndexResource = 1047;
+    private const int VersionResource = 1057;
 
-    private readonly byte[] _bytes;
     private readonly bool _isLarge;
-    private readonly int _pixelsAt;
-    private readonly int[]? _packedAt;
+    private ArraySegment<byte> _layers = ArraySegment<byte>.Empty;
 
-    /// <exception cref="ImageDecodeException">The file is truncated or uses an unsupported compression.</exception>
+    /// <exception cref="ImageDecodeException">The file is truncated.</exception>
     public PsdFile(byte[] bytes)
     {
-        _bytes = bytes;
         _isLarge = bytes[5] == 2;
-        Channels = ReadUInt16(12);
-        Height = ReadInt32(14);
-        Width = ReadInt32(18);
-        Bits = ReadUInt16(22);
-        Colors = (PsdColorMode)ReadUInt16(24);
-        var resources = SkipSection(HeaderBytes, isWide: false);
-        if (Colors == PsdColorMode.Indexed)
-        {
-            Palette = resources - HeaderBytes - 4 >= PaletteBytes
-                ? bytes[(HeaderBytes + 4)..resources]
-                : throw ImageDecodeException.Damaged("PSD");
-        }
-        var layers = SkipSection(resources, isWide: false);
-        Profile = FindProfileResource(resources + 4, layers);
-        // A negative layer count means that the first extra channel is the alpha channel of the flattened image.
-        var sizeBytes = _isLarge ? 8 : 4;
-        HasAlpha = ReadSectionLength(layers, _isLarge) > sizeBytes + 2
-            && (short)ReadUInt16(layers + (2 * sizeBytes)) < 0;
-        _pixelsAt = SkipSection(layers, _isLarge) + 2;
-        RowBytes = (int)(((long)Width * Bits + 7) / 8);
-        var packing = ReadUInt16(_pixelsAt - 2);
-        if (packing > 1) throw ImageDecodeException.Unsupported("ZIP-compressed PSD image data is not supported.");
-        if (packing == 1) _packedAt = ReadRowOffsets();
+        var reader = new PsdReader(bytes, _isLarge);
+        reader.ReadBytes(SignatureBytes);
+        Channels = (ushort)reader.ReadInt16();
+        Height = reader.ReadInt32();
+        Width = reader.ReadInt32();
+        Bits = reader.ReadInt16();
+        Colors = (PsdColorMode)reader.ReadInt16();
+        Palette = reader.ReadBytes(reader.ReadInt32());
+        ReadResources(reader.ReadSection(reader.ReadInt32()));
+        ReadLayerSection(reader.ReadSection(reader.ReadLength()));
+        Flattened = reader;
     }
 
     public int Width { get; }
@@ -69,99 +54,66 @@ internal sealed class PsdFile
 
     public PsdColorMode Colors { get; }
 
-    public bool HasAlpha { get; }
+    /// <summary>The palette of an indexed image: 256 red values, then green, then blue.</summary>
+    public ArraySegment<byte> Palette { get; }
 
-    public byte[]? Profile { get; }
+    /// <summary>The palette index of transparent pixels, or null if there is none.</summary>
+    public int? TransparentIndex { get; private set; }
+
+    public byte[]? Profile { get; private set; }
+
+    /// <summary>Whether the first extra channel of the flattened image is alpha, not a saved selection.</summary>
+    public bool HasAlpha { get; private set; }
 
     /// <summary>
-    /// The palette of an indexed image: 256 red values, then green, then blue. Empty for other color modes.
+    /// Whether the flattened image shows the document. If the document has layers and was saved without "Maximize
+    /// Compatibility", the flattened image is a blank placeholder.
     /// </summary>
-    public byte[] Palette { get; } = [];
+    public bool HasFlattenedImage { get; private set; } = true;
 
-    /// <summary>The length of one row of one channel in bytes.</summary>
-    public int RowBytes { get; }
+    /// <summary>The compression method of the flattened image, followed by its channels.</summary>
+    public PsdReader Flattened { get; }
 
-    /// <summary>Reads one row of one channel.</summary>
-    /// <param name="channel">The zero-based channel index.</param>
-    /// <param name="y">The zero-based row index, from the top.</param>
-    /// <param name="row">The destination, with a length of <see cref="RowBytes"/>.</param>
-    public void Read(int channel, int y, Span<byte> row)
+    /// <summary>Returns a reader for the layer count, the layer records and the channels of the layers.</summary>
+    public PsdReader OpenLayers() => new(_layers, _isLarge);
+
+    // A malformed resource is ignored, together with the resources after it.
+    private void ReadResources(PsdReader resources)
     {
-        var number = (channel * Height) + y;
-        if (_packedAt is not null) Unpack(_packedAt[number], _packedAt[number + 1], row);
-        else if (_pixelsAt + ((number + 1L) * RowBytes) is var end && end <= _bytes.Length)
-            _bytes.AsSpan((int)(end - RowBytes), RowBytes).CopyTo(row);
-        else throw ImageDecodeException.Damaged("PSD");
-    }
-
-    // Decodes PackBits, in which each count introduces either literal bytes or a repeated byte.
-    private void Unpack(int at, int end, Span<byte> row)
-    {
-        var filled = 0;
-        while (filled < row.Length && at + 1 < end)
+        while (resources.Rest.Count >= 12)
         {
-            var count = (int)(sbyte)_bytes[at++];
-            if (count == sbyte.MinValue) continue;
-            var length = Math.Min(Math.Abs(count) + 1, row.Length - filled);
-            if (count < 0) row.Slice(filled, length).Fill(_bytes[at++]);
-            else if (at + length > end) break;
-            else _bytes.AsSpan(at, length).CopyTo(row[filled..]);
-            if (count >= 0) at += length;
-            filled += length;
+            resources.ReadKey();
+            var id = resources.ReadInt16();
+            var nameBytes = resources.ReadByte() | 1;
+            if (nameBytes + 4 > resources.Rest.Count) return;
+            resources.ReadBytes(nameBytes);
+            var size = resources.ReadInt32();
+            if (size < 0 || size > resources.Rest.Count) return;
+            ReadResource(id, resources.ReadBytes(size));
+            resources.ReadBytes(Math.Min(size % 2, resources.Rest.Count));
         }
-        if (filled < row.Length) throw ImageDecodeException.Damaged("PSD");
     }
 
-    // Converts the table of compressed row lengths to start offsets, followed by the end offset of the last row.
-    private int[] ReadRowOffsets()
+    private void ReadResource(int id, ReadOnlySpan<byte> body)
     {
-        var (rows, width) = ((long)Channels * Height, _isLarge ? 4 : 2);
-        var at = _pixelsAt + (rows * width);
-        if (at > _bytes.Length) throw ImageDecodeException.Damaged("PSD");
-        var starts = new int[rows + 1];
-        for (var i = 0; i < rows; i++)
-        {
-            starts[i] = (int)at;
-            at += _isLarge ? ReadInt32(_pixelsAt + (i * 4)) : ReadUInt16(_pixelsAt + (i * 2));
-            if (at > _bytes.Length || at < starts[i]) throw ImageDecodeException.Damaged("PSD");
-        }
-        starts[rows] = (int)at;
-        return starts;
+        if (id == ProfileResource) Profile ??= body.ToArray();
+        if (id == TransparentIndexResource && body is [0, var index, ..]) TransparentIndex = index;
+        if (id == VersionResource && body is [_, _, _, _, var isReal, ..]) HasFlattenedImage = isReal != 0;
     }
 
-    private byte[]? FindProfileResource(int at, int end)
+    private void ReadLayerSection(PsdReader section)
     {
-        while (at + 12 <= end)
-        {
-            var name = (_bytes[at + 6] / 2 * 2) + 2;
-            if (at + 10 + name > end) return null;
-            var (id, size, body) = (ReadUInt16(at + 4), ReadInt32(at + 6 + name), at + 10 + name);
-            if (size < 0 || size > end - body) return null;
-            if (id == ProfileResource) return _bytes[body..(body + size)];
-            at = body + size + (size % 2);
-        }
-        return null;
+        if (section.Rest.Count >= sizeof(long))
+            _layers = section.ReadBytes(Math.Clamp(section.ReadLength(), 0, section.Rest.Count));
+        // Skip the global layer mask, which some programs omit.
+        if (section.Rest.Count >= sizeof(int) && !section.Rest.AsSpan().StartsWith("8B"u8))
+            section.ReadBytes(Math.Clamp(section.ReadInt32(), 0, section.Rest.Count));
+        var blocks = section.ReadBlocks();
+        // Photoshop stores 16-bit layers in a tagged block, and leaves the usual place empty.
+        _layers = blocks.GetValueOrDefault("Lr16", blocks.GetValueOrDefault("Layr", _layers));
+        BinaryPrimitives.TryReadInt16BigEndian(_layers, out var count);
+        // A negative layer count and these blocks both mean that the flattened image has transparency.
+        HasAlpha = count < 0 || blocks.ContainsKey("Mt16") || blocks.ContainsKey("Mtrn");
+        HasFlattenedImage |= count == 0;
     }
-
-    // Returns the position after a length-prefixed section.
-    private int SkipSection(int at, bool isWide)
-    {
-        var size = ReadSectionLength(at, isWide);
-        var end = at + (isWide ? 8 : 4) + size;
-        return size >= 0 && end + 2 <= _bytes.Length ? (int)end : throw ImageDecodeException.Damaged("PSD");
-    }
-
-    private long ReadSectionLength(int at, bool isWide) => isWide
-        ? at + 8 <= _bytes.Length
-            ? Math.Min(BinaryPrimitives.ReadInt64BigEndian(_bytes.AsSpan(at)), int.MaxValue)
-            : throw ImageDecodeException.Damaged("PSD")
-        : (uint)ReadInt32(at);
-
-    private int ReadInt32(int at) => at + 4 <= _bytes.Length
-        ? BinaryPrimitives.ReadInt32BigEndian(_bytes.AsSpan(at))
-        : throw ImageDecodeException.Damaged("PSD");
-
-    private int ReadUInt16(int at) => at + 2 <= _bytes.Length
-        ? BinaryPrimitives.ReadUInt16BigEndian(_bytes.AsSpan(at))
-        : throw ImageDecodeException.Damaged("PSD");
 }

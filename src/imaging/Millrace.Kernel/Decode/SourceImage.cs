@@ -90,7 +90,8 @@ internal sealed class SourceImage : IDisposable
     {
         (bytes, header) = ExternalCodecs.Open(bytes, header, framesUsed);
         var several = header.Format is ImageFormat.Gif or ImageFormat.Webp && framesUsed > 1;
-        var frames = several ? framesUsed : 1;
+        // The intermediate file of an animated PNG can have fewer frames, because identical frames are merged.
+        var frames = several ? Math.Min(framesUsed, header.Frames) : 1;
         var failOn = keepsDamaged ? "fail_on=none" : GetFailOnOption(header.Format);
         var scale = 1.0 / DecodeSize.GetShrinkFactor(header, transform);
         var prepared = SourceNormalizer.Create(bytes, header, pixels);

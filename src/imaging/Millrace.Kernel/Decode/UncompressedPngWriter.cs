@@ -43,6 +43,15 @@ internal sealed class UncompressedPngWriter : IDisposable
     /// <summary>The length of a row in bytes.</summary>
     public int RowBytes { get; }
 
+    /// <summary>Writes a complete image with 8-bit samples. The array may have trailing zeros.</summary>
+    public static byte[] Write(ReadOnlySpan<byte> pixels, int width, int height, int channels, byte[]? profile)
+    {
+        using var png = new UncompressedPngWriter(
+            width, height, channels, 8, new EmbeddedMetadata { Profile = profile });
+        for (var y = 0; y < height; y++) png.Add(pixels.Slice(y * png.RowBytes, png.RowBytes));
+        return png.Finish();
+    }
+
     /// <summary>Appends the next row, from top to bottom.</summary>
     public void Add(ReadOnlySpan<byte> row)
     {

@@ -21,9 +21,9 @@ internal static class Encoder
         picture.Apply(source => SourceMetadata.Filter(source, transform.Metadata));
         if (transform.Dpi is { } dpi)
             picture.Apply(image => image.Copy(xres: dpi / MillimetresPerInch, yres: dpi / MillimetresPerInch));
-        // The pixels are read twice, by the palette check and by the PNG encoder, so they must be in memory.
+        // The pixels are read several times to choose the palette and the row filters, so they must be in memory.
         var mayBePng = format == ImageFormat.Png || transform.OrFormats != FormatSet.None;
-        if (mayBePng && transform.Palette == PaletteUse.Auto) picture.Materialize();
+        if (mayBePng && transform.Palette != PaletteUse.Always) picture.Materialize();
         if (transform.OrFormats == FormatSet.None) return (EncodeOne(picture, transform, format), format);
         return transform.OrFormats.Formats().Prepend(format)
             .Distinct()
@@ -54,9 +54,13 @@ internal static class Encoder
         var (defaultQuality, defaultEffort) =
             (EncodingDefaults.GetCapabilities(format).Quality, EncodingDefaults.GetCapabilities(format).Effort);
         if (format == ImageFormat.Png && picture.Frames > 1)
-            return AnimatedPng.Encode(picture.Image, picture.Frames, transform.Effort ?? defaultEffort ?? 0);
-        // Not all HEIC decoders support grayscale images.
-        if (format == ImageFormat.Heic) picture.Apply(Colors.ToRgb);
+        {
+            return AnimatedPng.Encode(
+                picture.Image, picture.Frames, transform.Effort ?? defaultEffort ?? 0,
+                GetKeepFlags(transform, picture.Image));
+        }
+        // Not all decoders of these formats support grayscale images.
+        if (format is ImageFormat.Heic or ImageFormat.Bmp or ImageFormat.Ico) picture.Apply(Colors.ToRgb);
         var quality = transform.Quality ?? defaultQuality;
         if (quality is null || transform is { BytesMax: null, AutoQuality: null })
             return Encode(picture.Image, transform, format, quality);
@@ -95,6 +99,8 @@ internal static class Encoder
             ImageFormat.Jxl => JxlEncoder.Encode(
                 RawImage.From(image, keep), transform.Lossless ? 0 : EncodingDefaults.JxlDistance(quality ?? 0),
                 EncodingDefaults.JxlEffort(effort)),
+            ImageFormat.Bmp => BitmapEncoder.EncodeBmp(image, transform.Dpi, keep),
+            ImageFormat.Ico => BitmapEncoder.EncodeIco(image, keep),
             _ => throw new ArgumentOutOfRangeException(nameof(format), format, null),
         };
     }
@@ -126,8 +132,14 @@ internal static class Encoder
                 keep: keep);
         }
         var hasPalette = image.Format == Enums.BandFormat.Uchar && PngPalette.ShouldUse(image, transform.Palette);
-        return image.PngsaveBuffer(
-            compression: compression, interlace: transform.Progressive, palette: hasPalette, keep: keep);
+        // Filters do not help with palette indices or without compression.
+        return hasPalette || compression == 0
+            ? Save(image, Enums.ForeignPngFilter.None, keep)
+            : PngFilters.Encode(image, keep, Save);
+
+        byte[] Save(Image pixels, Enums.ForeignPngFilter filter, Enums.ForeignKeep kept) => pixels.PngsaveBuffer(
+            compression: compression, interlace: transform.Progressive, filter: filter, palette: hasPalette,
+            keep: kept);
     }
 
     private static Enums.ForeignSubsample ToSubsampleMode(Subsampling subsampling) => subsampling switch

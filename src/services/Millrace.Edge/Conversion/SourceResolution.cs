@@ -50,7 +50,7 @@ internal static class SourceResolution
     private static void ResolveFormat(string accept, ConversionContext call, ImageHeader source, Upload upload)
     {
         if (call.Transform.Format != OutputFormat.Auto) return;
-        var animated = source.Frames > 1 && call.Transform.FramesMax is null or > 1;
+        var animated = source.Frames > 1 && call.Transform.GetMaxOutputFrames(source.Format) > 1;
         var photograph = ContentHeuristics.IsOpaquePhotograph(upload.Source.Span, source);
         var format = AcceptNegotiation.Choose(accept, source.Format, animated, photograph);
         var result = Geometry.GetResultSize(call.Transform.ForSource(source.Format), source.Width, source.Height);

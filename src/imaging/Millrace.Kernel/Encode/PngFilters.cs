@@ -1,0 +1,54 @@
+using NetVips;
+
+namespace Millrace.Kernel.Encode;
+
+/// <summary>
+/// Decides whether to encode a PNG with row filters, which store the difference between neighboring pixels. Filters
+/// shrink photographs and gradients by 15% to 60%, but enlarge text and flat graphics, so both variants are tried.
+/// </summary>
+internal static class PngFilters
+{
+    private const int Strips = 4;
+    private const int StripRowsMin = 8;
+    private const int RowsPerSampledRow = 16;
+
+    // A sample lacks the repetitions between distant rows, which favor unfiltered data. Filters must win clearly.
+    private const double SampleRatioMax = 0.93;
+
+    /// <summary>Encodes an image with the filter setting that is expected to give the smaller file.</summary>
+    /// <param name="image">An image in memory.</param>
+    /// <param name="encode">Encodes an image with the given filters and categories of metadata.</param>
+    /// <param name="keep">The categories of metadata to retain.</param>
+    public static byte[] Encode(
+        Image image, Enums.ForeignKeep keep, Func<Image, Enums.ForeignPngFilter, Enums.ForeignKeep, byte[]> encode)
+    {
+        var rows = Math.Max(StripRowsMin, image.Height / RowsPerSampledRow / Strips);
+        if (image.Height <= 2 * rows * Strips)
+        {
+            var (plain, filtered) =
+                (encode(image, Enums.ForeignPngFilter.None, keep), encode(image, Enums.ForeignPngFilter.All, keep));
+            return filtered.Length < plain.Length ? filtered : plain;
+        }
+        using var sample = Sample(image, rows);
+        var isSmaller = encode(sample, Enums.ForeignPngFilter.All, Enums.ForeignKeep.None).Length
+            < SampleRatioMax * encode(sample, Enums.ForeignPngFilter.None, Enums.ForeignKeep.None).Length;
+        return encode(image, isSmaller ? Enums.ForeignPngFilter.All : Enums.ForeignPngFilter.None, keep);
+    }
+
+    // Joins evenly spaced horizontal strips.
+    private static Image Sample(Image image, int rows)
+    {
+        var strips = new List<Image>(Strips);
+        try
+        {
+            var step = image.Height / Strips;
+            for (var i = 0; i < Strips; i++)
+                strips.Add(image.ExtractArea(0, (i * step) + ((step - rows) / 2), image.Width, rows));
+            return Image.Arrayjoin([.. strips], across: 1);
+        }
+        finally
+        {
+            strips.ForEach(strip => strip.Dispose());
+        }
+    }
+}
