@@ -20,6 +20,7 @@ internal static class Targets
         ["jpeg"] = Jpeg,
         ["pictureurl"] = ReadImageUrl,
         ["probe"] = Probe,
+        ["svg"] = SvgInvariants.Check,
         ["transform"] = Transform,
     };
 

@@ -58,6 +58,7 @@ internal sealed class NumberedImageCache(
         var image = new ConvertedImage(GetBytes(number), ImageFormat.Webp, 20, 15, 1, header, null)
         {
             IsDamaged = IsDamaged(number),
+            Warnings = GetWarnings(number),
         };
         return new CacheEntry(image, GetTag(number), 1_000, source, "build");
     }
@@ -89,7 +90,7 @@ internal sealed class NumberedImageCache(
         if (found is null) return false;
         if (found.ETag != GetTag(number) || !found.Image.Bytes.Span.SequenceEqual(GetBytes(number))
             || found.Image is not { Format: ImageFormat.Webp, Width: 20, Height: 15, Frames: 1 }
-            || found.Image.IsDamaged != IsDamaged(number)
+            || (found.Image.IsDamaged, found.Image.Warnings) != (IsDamaged(number), GetWarnings(number))
             || found.Source is not { Version.Tag: "\"1\"", Hash: [1, 2], Header.Width: 40 })
         {
             throw new InvalidDataException($"The cache entry for image {number} has the wrong content.");
@@ -100,6 +101,8 @@ internal sealed class NumberedImageCache(
     public void Dispose() => Cache.Dispose();
 
     private static bool IsDamaged(int number) => number % 2 == 1;
+
+    private static ImageWarnings GetWarnings(int number) => (ImageWarnings)(number % 8);
 
     private static string GetTag(int number) => string.Create(CultureInfo.InvariantCulture, $"\"{number}\"");
 

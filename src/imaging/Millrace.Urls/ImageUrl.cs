@@ -106,6 +106,7 @@ public sealed record ImageUrl
     /// <param name="source">The probed header of the source image.</param>
     public Transform ResolveTransform(string? accept, ImageHeader source)
     {
+        if (IsSkippedSvg(source)) return CanonicalTransform.SanitizedSvg;
         var isAnimated = source.Frames > 1 && source.Format.SupportsAnimation() && Transform.FramesMax is null or > 1;
         if (!IsBest || isAnimated)
             return GetTransformFor(ChooseFormat(accept, source.Format, isAnimated, source.IsOpaque));
@@ -143,4 +144,8 @@ public sealed record ImageUrl
         var encoded = Transform with { Quality = quality, Effort = Transform.Effort ?? Choices.GetEffort(format) };
         return CanonicalTransform.WithFormat(Choices.Apply(encoded, format), format);
     }
+
+    // As in imgproxy, skipping takes precedence over format negotiation.
+    private bool IsSkippedSvg(ImageHeader source) =>
+        source.Format == ImageFormat.Svg && Format is null && !IsBest && SkipFormats.Contains(ImageFormat.Svg);
 }

@@ -48,7 +48,7 @@ internal static class JobGen
         Gen.Guid, Gen.Long[0, 1L << 40], Hash, TransformGen.OutputFormats, Dimension, Dimension, Dimension, Gen.Bool,
         (id, bytes, hash, format, width, height, frames, isDamaged) => new JobResult(
             JobKeys.Result("t", id, id, 3), bytes, hash, format, width, height, frames)
-        { IsDamaged = isDamaged });
+        { IsDamaged = isDamaged, Warnings = (ImageWarnings)(frames % 8) });
 
     private static readonly Gen<TransformOutcome> Transform = Gen.OneOf(
         Result.Select(result => new TransformOutcome("name", result, null)),

@@ -48,6 +48,10 @@ public sealed class OtherFormatHeaderTests
     [InlineData("<svg width='100%' height='100%' viewBox='0 0 40 30'>", 40, 30)]
     [InlineData("<svg viewBox='0,0,40,30' width='80'>", 80, 60)]
     [InlineData("<svg>", 300, 150)]
+    [InlineData("<svg width='210mm' height='297mm'>", 794, 1123)]
+    [InlineData("<svg width='100.4' height='72pt'>", 100, 96)]
+    [InlineData("<svg viewBox='0 0 4e12 2e12'>", 100_000_000, 50_000_000)]
+    [InlineData("<svg style='width: 90px; height: 1in'>", 90, 96)]
     [InlineData(
         "\n<?xml version='1.0'?>\n<!-- <a> --><!DOCTYPE svg [<!ENTITY a 'b'>]>\n<s:svg height='7' width='9'>", 9, 7)]
     [InlineData("\uFEFF<SVG width='1e3' height='.5'>", 1000, 1)]

@@ -122,6 +122,18 @@ public sealed class ConvertTests : IDisposable
     }
 
     [Fact]
+    public async Task Svg_WithScript_IsSanitizedWithAWarning()
+    {
+        _folder.Write("in.svg", "<svg><script>evil()</script></svg>"u8.ToArray());
+
+        var (exitCode, _, errors) = await RunAsync(_folder["in.svg"], _folder["out.svg"]);
+
+        Assert.True(exitCode == 0, errors);
+        Assert.Contains("svg-script", errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("evil", File.ReadAllText(_folder["out.svg"]), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Source_InAReadOnlyFormat_GetsTheExtensionOfTheOutputFormat()
     {
         _folder.Write("in/drawing.svg", "<svg xmlns='http://www.w3.org/2000/svg' width='40' height='30'/>"u8.ToArray());

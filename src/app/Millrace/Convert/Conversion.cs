@@ -103,6 +103,7 @@ internal static class Conversion
             await ImageFile.WriteAsync(item.Output, image.Bytes, cancellationToken);
             report.AddSuccess(source.Length, image.Bytes.Length);
             if (image.IsDamaged) report.AddDamaged(item.Input);
+            report.AddWarnings(item.Input, image.Warnings);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -9,7 +9,7 @@ internal static class ImageFileExtensions
     // a reason instead of being skipped.
     private static readonly string[] Others =
     [
-        "cur", "svg", "svgz", "psd", "psb", "pdf", "jp2", "j2k",
+        "cur", "svgz", "psd", "psb", "pdf", "jp2", "j2k",
         "jpx", "jxr", "tga", "dds", "exr", "hdr", "qoi", "pcx", "pbm", "pgm", "ppm", "pnm", "apng",
     ];
 
@@ -25,7 +25,7 @@ internal static class ImageFileExtensions
         "jfif" or "jpe" => ImageFormat.Jpeg,
         "dib" => ImageFormat.Bmp,
         "heif" or "hif" => ImageFormat.Heic,
-        var name => ImageFormats.Parse(name),
+        var name => ImageFormats.ParseResult(name),
     };
 
     /// <summary>Determines whether an extension belongs to an image format, supported or not.</summary>

@@ -1,3 +1,4 @@
+using Millrace.Imaging.Conversions;
 using Spectre.Console;
 
 namespace Millrace.Convert;
@@ -14,6 +15,7 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
     private readonly Lock _lock = new();
     private readonly List<(string Path, string Reason)> _failures = [];
     private readonly List<string> _damaged = [];
+    private readonly List<(string Path, string Message)> _warnings = [];
     private int _done;
     private long _bytesIn;
     private long _bytesOut;
@@ -61,6 +63,12 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
         lock (_lock) _damaged.Add(path);
     }
 
+    /// <summary>Records the features of an image that are missing from its result.</summary>
+    public void AddWarnings(string path, ImageWarnings warnings)
+    {
+        lock (_lock) _warnings.AddRange(warnings.Describe().Select(message => (path, message)));
+    }
+
     public void AddFailure(string path, string reason)
     {
         lock (_lock)
@@ -70,7 +78,7 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
         }
     }
 
-    /// <summary>Prints each failure, followed by a summary line.</summary>
+    /// <summary>Prints each failure and warning, followed by a summary line.</summary>
     public void Print()
     {
         foreach (var (path, reason) in _failures.OrderBy(failure => failure.Path, StringComparer.Ordinal))
@@ -80,6 +88,10 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
         foreach (var path in _damaged.Order(StringComparer.Ordinal))
         {
             Console.Error.WriteLine($"{path}: The image is damaged. The readable part was converted.");
+        }
+        foreach (var (path, message) in _warnings.Distinct().OrderBy(warning => warning.Path, StringComparer.Ordinal))
+        {
+            Console.Error.WriteLine($"{path}: warning: {message}");
         }
         if (total == 1) return;
         var seconds = time.GetElapsedTime(_start).TotalSeconds;

@@ -160,6 +160,7 @@ internal sealed class Batch : IDisposable
         _journal.Append(entry with { Files = files });
         _report.AddSuccess(bytesIn, bytesOut);
         if (ended.Results.Any(result => result.IsDamaged)) _report.AddDamaged(image.Path);
+        foreach (var result in ended.Results) _report.AddWarnings(image.Path, result.Warnings);
     }
 
     private bool IsDone(JournalEntry? known) =>

@@ -2,6 +2,7 @@ using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Jobs;
@@ -162,11 +163,15 @@ internal sealed record DownloadableResult(string Name, string Address, ImageForm
     /// <summary>Whether the source image had missing or corrupt pixel data.</summary>
     public bool IsDamaged { get; private init; }
 
+    /// <inheritdoc cref="ConvertedImage.Warnings"/>
+    public ImageWarnings Warnings { get; private init; }
+
     internal static DownloadableResult Read(JsonElement result) => new(
         result.GetProperty("name").GetString()!, result.GetProperty("href").GetString()!,
         ImageFormats.FromMediaType(result.GetProperty("type").GetString()),
         result.GetProperty("sha256").GetString()!)
     {
         IsDamaged = result.TryGetProperty("damaged", out var damaged) && damaged.GetBoolean(),
+        Warnings = WarningCodes.Parse(result.TryGetProperty("warnings", out var codes) ? codes.GetString() : null),
     };
 }

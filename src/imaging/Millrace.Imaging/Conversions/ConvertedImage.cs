@@ -34,6 +34,9 @@ public sealed class ConvertedImage(
     /// <summary>Whether the source image had missing or corrupt pixel data.</summary>
     public bool IsDamaged { get; init; }
 
+    /// <summary>The features of the source image that are missing from the result.</summary>
+    public ImageWarnings Warnings { get; set; }
+
     /// <summary>
     /// Creates another reference to the same bytes. The buffer is released when all references have been disposed. Must
     /// be called before this instance is disposed.
@@ -44,7 +47,7 @@ public sealed class ConvertedImage(
         Interlocked.Increment(ref _referenceCount);
         return new ConvertedImage(
             Bytes, Format, Width, Height, Frames, Source, ReleaseReference)
-        { IsDamaged = IsDamaged };
+        { IsDamaged = IsDamaged, Warnings = Warnings };
     }
 
     public void Dispose()

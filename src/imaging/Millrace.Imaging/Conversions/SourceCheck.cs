@@ -48,6 +48,8 @@ public static class SourceCheck
     public static SourceCheckResult Check(ImageHeader header, int framesUsedMax, ImageLimits limits)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(framesUsedMax, 1);
+        // An SVG is rendered at the output size, so the output limits apply instead.
+        if (header.Format == ImageFormat.Svg) return new(header, null, "");
         var frames = Math.Min(header.Frames, framesUsedMax);
         if (header.PixelsPerFrame > limits.PixelsMax) return TooManyPixels(header, limits);
         if (header.GetPixelCount(frames) > limits.PixelsAllFramesMax) return TooManyPixelsInAll(header, frames, limits);

@@ -35,7 +35,7 @@ public enum ImageFormat
     /// <summary>ICO or CUR (image/vnd.microsoft.icon). The largest image is used.</summary>
     Ico,
 
-    /// <summary>SVG (image/svg+xml), rendered at the requested size. Input only.</summary>
+    /// <summary>SVG (image/svg+xml), rendered at the requested size, or returned sanitized.</summary>
     Svg,
 
     /// <summary>Photoshop PSD or PSB (image/vnd.adobe.photoshop). Input only.</summary>

@@ -100,6 +100,12 @@ public static class ImageFormats
     public static ImageFormat? FromMediaType(string? mediaType) =>
         All.Where(format => format.MediaType() == mediaType).Cast<ImageFormat?>().FirstOrDefault();
 
+    /// <summary>
+    /// Parses the name of a format that a result can have: an output format, or SVG, which requires an SVG source.
+    /// </summary>
+    public static ImageFormat? ParseResult(ReadOnlySpan<char> name) =>
+        name.Equals("svg", StringComparison.OrdinalIgnoreCase) ? ImageFormat.Svg : Parse(name);
+
     /// <summary>Parses the name of an input format.</summary>
     public static ImageFormat? ParseSource(ReadOnlySpan<char> name) => Parse(name, All);
 

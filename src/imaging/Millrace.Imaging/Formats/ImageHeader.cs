@@ -18,6 +18,9 @@ namespace Millrace.Imaging.Formats;
 public sealed record ImageHeader(
     ImageFormat Format, int Width, int Height, int Frames = 1, bool Progressive = false, int Scans = 1)
 {
+    // The size of an SVG is not limited and says little about its cost, so usage counts at most this many pixels.
+    private const long SvgPixelsMax = 200_000_000;
+
     /// <summary>Whether the image is a lossless JPEG, which cannot be scaled during decoding.</summary>
     public bool Lossless { get; init; }
 
@@ -38,5 +41,6 @@ public sealed record ImageHeader(
     /// <see cref="long.MaxValue"/>.
     /// </summary>
     public long GetPixelCount(int frames) =>
-        PixelsPerFrame > long.MaxValue / frames ? long.MaxValue : PixelsPerFrame * frames;
+        Format == ImageFormat.Svg ? Math.Min(PixelsPerFrame, SvgPixelsMax)
+        : PixelsPerFrame > long.MaxValue / frames ? long.MaxValue : PixelsPerFrame * frames;
 }

@@ -1,55 +1,43 @@
-using System.Globalization;
 using System.Text;
 
 namespace Millrace.Imaging.Formats;
 
-/// <summary>
-/// Reads the size of an SVG in CSS pixels from the root element. Uses the width and height attributes, or the viewBox
-/// if they are missing or are percentages. The kernel determines the actual size before rendering.
-/// </summary>
+/// <summary>Finds the root element of an SVG or SVGZ file, and reads its <see cref="SvgSize"/>.</summary>
 internal static class SvgHeader
 {
     // The number of bytes to search for the root element. SVG editors can write long comments and entity declarations
     // before it.
     private const int Window = 64 * 1024;
-    private const int DefaultWidth = 300;
-    private const int DefaultHeight = 150;
-
-    private static readonly (string Unit, double Pixels)[] Units =
-    [
-        ("px", 1), ("pt", 96 / 72.0), ("pc", 16), ("mm", 96 / 25.4), ("cm", 96 / 2.54), ("in", 96), ("em", 16),
-        ("ex", 8), ("", 1),
-    ];
 
     // The start and end delimiters of the constructs that can precede the root element.
     private static readonly (string Start, string End)[] Prolog = [("<!--", "-->"), ("<?", "?>"), ("<!", ">")];
+
+    // A tag or a byte order mark.
+    private static ReadOnlySpan<byte> FirstBytes => [(byte)'<', 0xEF, 0xFE, 0xFF];
 
     /// <summary>Returns whether the root element is <c>svg</c>.</summary>
     public static bool Matches(ReadOnlySpan<byte> bytes) => FindRootAttributes(bytes) is not null;
 
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
     {
-        var root = FindRootAttributes(bytes) ?? "";
-        var box = GetAttribute(root, "viewBox").Split(
-            [' ', ',', '\t', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
-        var (boxWidth, boxHeight) = box.Length == 4 ? (ParseNumber(box[2]), ParseNumber(box[3])) : (null, null);
-        var (width, height) = (ParseLength(GetAttribute(root, "width")), ParseLength(GetAttribute(root, "height")));
-        var ratio = boxWidth / boxHeight;
-        return ProbeOutcome.Create(
-            ImageFormat.Svg,
-            ToDimension(width ?? (height * ratio) ?? boxWidth ?? DefaultWidth),
-            ToDimension(height ?? (width / ratio) ?? boxHeight ?? DefaultHeight));
+        var size = ReadSize(bytes);
+        return ProbeOutcome.Create(ImageFormat.Svg, size.PixelWidth, size.PixelHeight);
     }
 
-    private static long ToDimension(double length) => (long)Math.Clamp(Math.Ceiling(length), 1, uint.MaxValue);
+    public static SvgSize ReadSize(ReadOnlySpan<byte> bytes)
+    {
+        var root = FindRootAttributes(bytes) ?? "";
+        return SvgSize.FromRoot(name => GetAttribute(root, name));
+    }
 
     /// <summary>
     /// Returns the text after the name of the root element, or null if the root element is not <c>svg</c>.
     /// </summary>
     private static string? FindRootAttributes(ReadOnlySpan<byte> bytes)
     {
+        if (Gzip.Matches(bytes)) bytes = Gzip.Inflate(bytes[..Math.Min(bytes.Length, Window)], Window);
         var start = bytes.IndexOfAnyExcept(" \t\r\n"u8);
-        if (start < 0 || bytes[start] is not ((byte)'<' or 0xEF or 0xFE or 0xFF)) return null;
+        if (start < 0 || !FirstBytes.Contains(bytes[start])) return null;
         var text = DecodeText(bytes[..Math.Min(bytes.Length, Window)]).TrimStart('\uFEFF').TrimStart();
         while (SkipPrologItem(text) is { } rest)
         {
@@ -97,20 +85,4 @@ internal static class SvgHeader
         }
         return "";
     }
-
-    /// <summary>Converts a length to pixels. Returns null if the value is missing, invalid or a percentage.</summary>
-    private static double? ParseLength(string text)
-    {
-        var trimmed = text.Trim();
-        foreach (var (unit, pixels) in Units)
-        {
-            if (trimmed.EndsWith(unit, StringComparison.OrdinalIgnoreCase))
-                return ParseNumber(trimmed[..^unit.Length]) * pixels;
-        }
-        return null;
-    }
-
-    private static double? ParseNumber(string text) =>
-        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
-        && number is > 0 and < uint.MaxValue ? number : null;
 }

@@ -90,8 +90,14 @@ public readonly record struct KernelReplyHeader(
 {
     private const int DamagedFlagOffset = 60;
 
+    // Releases without warnings write zeros to these two bytes and do not read them.
+    private const int WarningsOffset = 62;
+
     /// <summary>Whether the source image had missing or corrupt pixel data.</summary>
     public bool IsDamaged { get; init; }
+
+    /// <inheritdoc cref="ConvertedImage.Warnings"/>
+    public ImageWarnings Warnings { get; init; }
 
     /// <summary>Writes <see cref="KernelFrames.ReplyHeaderBytes"/> bytes.</summary>
     public void Write(Span<byte> target)
@@ -107,6 +113,7 @@ public readonly record struct KernelReplyHeader(
         BinaryPrimitives.WriteInt32LittleEndian(target[32..], Height);
         BinaryPrimitives.WriteInt32LittleEndian(target[36..], Frames);
         target[DamagedFlagOffset] = IsDamaged ? (byte)1 : (byte)0;
+        BinaryPrimitives.WriteUInt16LittleEndian(target[WarningsOffset..], (ushort)Warnings);
         if (Source is null) return;
         target[40] = 1;
         target[41] = (byte)Source.Format;
@@ -135,6 +142,7 @@ public readonly record struct KernelReplyHeader(
             ReadSource(source))
         {
             IsDamaged = source[DamagedFlagOffset] != 0,
+            Warnings = (ImageWarnings)BinaryPrimitives.ReadUInt16LittleEndian(source[WarningsOffset..]),
         };
         return IsValid(header, imageBytesMax) ? header : null;
     }

@@ -11,11 +11,15 @@ using Placement = TransformPlacement;
 /// </summary>
 public static class CanonicalTransform
 {
+    /// <summary>The only canonical transform whose output format is SVG.</summary>
+    internal static Transform SanitizedSvg { get; } = new() { Format = OutputFormat.Svg };
+
     /// <summary>
     /// Returns the canonical form of a transform whose values are in range. The operation is idempotent.
     /// </summary>
     public static Transform Normalize(Transform t)
     {
+        if (t.Format == OutputFormat.Svg) return SanitizedSvg;
         t = NormalizeOrientation(NormalizeCrop(NormalizeTrim(t)));
         t = Placement.NormalizeCentering(Placement.Normalize(NormalizeSize(t)));
         return NormalizeEncoding(NormalizeWatermark(NormalizeColors(t)));
@@ -32,6 +36,7 @@ public static class CanonicalTransform
     /// <summary>Returns the explicit output format, or null for source and auto.</summary>
     public static ImageFormat? GetExplicitFormat(OutputFormat format) => format switch
     {
+        OutputFormat.Svg => ImageFormat.Svg,
         OutputFormat.Jpeg => ImageFormat.Jpeg,
         OutputFormat.Png => ImageFormat.Png,
         OutputFormat.Webp => ImageFormat.Webp,
@@ -55,6 +60,7 @@ public static class CanonicalTransform
 
     internal static OutputFormat ToOutputFormat(ImageFormat format) => format switch
     {
+        ImageFormat.Svg => OutputFormat.Svg,
         ImageFormat.Jpeg => OutputFormat.Jpeg,
         ImageFormat.Png => OutputFormat.Png,
         ImageFormat.Webp => OutputFormat.Webp,

@@ -76,7 +76,7 @@ public static class EncodingDefaults
         ImageFormat.Webp => Webp,
         ImageFormat.Avif => Avif,
         ImageFormat.Gif => Gif,
-        ImageFormat.Tiff or ImageFormat.Bmp or ImageFormat.Ico => Plain,
+        ImageFormat.Tiff or ImageFormat.Bmp or ImageFormat.Ico or ImageFormat.Svg => Plain,
         ImageFormat.Heic => Heic,
         ImageFormat.Jxl => Jxl,
         _ => throw new ArgumentOutOfRangeException(nameof(format), format, null),

@@ -109,6 +109,9 @@ public enum OutputFormat
 
     /// <summary>An icon with one image of at most 256 × 256 pixels.</summary>
     Ico,
+
+    /// <summary>The sanitized source, which must be an SVG. No other option applies.</summary>
+    Svg,
 }
 
 /// <summary>Specifies which source metadata is kept in the output.</summary>

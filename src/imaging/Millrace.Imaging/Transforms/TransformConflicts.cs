@@ -47,6 +47,9 @@ internal static class TransformConflicts
             d => d.Transform is { Trim: null, TrimAnimations: false }),
         new("gravity", "gravity only together with crop=W,H, fit=cover, fit=contain or extend=true",
             d => d.Transform.Gravity != Gravity.Center && !TransformPlacement.UsesGravity(d.Transform)),
+        new("format", "format=svg only without other parameters, because the SVG is sanitized but not processed",
+            d => d.Transform.Format == OutputFormat.Svg
+                && (d.Transform != CanonicalTransform.SanitizedSvg || d.Watermark.Source.Length > 0)),
         WatermarkRule("watermark-gravity", w => w.Gravity != Gravity.Center),
         WatermarkRule("watermark-opacity", w => w.OpacityPercent != 100),
         WatermarkRule("watermark-scale", w => w.ScalePercent != 0),

@@ -42,7 +42,7 @@ public static partial class TransformParameters
         ("jpeg", OutputFormat.Jpeg), ("png", OutputFormat.Png), ("webp", OutputFormat.Webp),
         ("avif", OutputFormat.Avif), ("gif", OutputFormat.Gif), ("tiff", OutputFormat.Tiff),
         ("heic", OutputFormat.Heic), ("jxl", OutputFormat.Jxl), ("bmp", OutputFormat.Bmp), ("ico", OutputFormat.Ico),
-        ("auto", OutputFormat.Auto), ("jpg", OutputFormat.Jpeg), ("tif", OutputFormat.Tiff));
+        ("svg", OutputFormat.Svg), ("auto", OutputFormat.Auto), ("jpg", OutputFormat.Jpeg), ("tif", OutputFormat.Tiff));
 
     private static readonly ParameterChoice<MetadataPolicy> Metadata = new(
         ("strip", MetadataPolicy.Strip), ("copyright", MetadataPolicy.Copyright), ("keep", MetadataPolicy.Keep));

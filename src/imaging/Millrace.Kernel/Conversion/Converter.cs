@@ -7,6 +7,7 @@ using Millrace.Kernel.Decode;
 using Millrace.Kernel.Encode;
 using Millrace.Kernel.Operations;
 using Millrace.Kernel.Pixels;
+using Millrace.Kernel.Svg;
 using NetVips;
 
 namespace Millrace.Kernel.Conversion;
@@ -56,9 +57,26 @@ internal sealed class Converter
     {
         var check = SourceCheck.Check(request.Source.Span, request.Workload, _limits);
         if (check.Failure is { } refused) return ConversionOutcome.From(refused, check.Reason);
-        var outcome = Convert(request, check.Header!, pixels, keepsDamaged: false);
+        var header = check.Header!;
+        try
+        {
+            if (request.Transform.Format == OutputFormat.Svg) return SvgRequests.Sanitize(request, header, _limits);
+            var (prepared, warnings) = SvgRequests.Prepare(request, header, _limits);
+            var outcome = ConvertPrepared(prepared, header, pixels);
+            if (outcome.Image is { } image) image.Warnings = warnings;
+            return outcome;
+        }
+        catch (ImageDecodeException exception)
+        {
+            return ConversionOutcome.From(exception.Failure, exception.Reason);
+        }
+    }
+
+    private ConversionOutcome ConvertPrepared(ConversionRequest request, ImageHeader header, DecodeCache? pixels)
+    {
+        var outcome = Convert(request, header, pixels, keepsDamaged: false);
         return request.Transform.KeepsDamaged && outcome.Failure == ConversionFailure.Damaged
-            ? Convert(request, check.Header!, pixels: null, keepsDamaged: true)
+            ? Convert(request, header, pixels: null, keepsDamaged: true)
             : outcome;
     }
 

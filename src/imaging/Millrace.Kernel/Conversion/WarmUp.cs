@@ -10,6 +10,7 @@ using Millrace.Kernel.Decode;
 using Millrace.Kernel.Encode;
 using Millrace.Kernel.Operations;
 using Millrace.Kernel.Pixels;
+using Millrace.Kernel.Svg;
 using NetVips;
 
 namespace Millrace.Kernel.Conversion;
@@ -60,6 +61,9 @@ internal static class WarmUp
         if (CopyrightNotices.FilterXmp(Notice) is null)
             throw new InvalidOperationException("Warm-up failed: the sample XMP copyright notice was not recognized.");
         Execute(converter, ConversionRequest.CreateInspection(mark, ImageInspector.FullRequest));
+        Convert(converter, SvgSamples.CreateCompressed(), mark, "format=png");
+        Convert(converter, SvgSamples.CreateCompressed(), mark, "format=svg");
+        ConvertInvalid(converter, SvgSamples.CreateDamaged());
         LoadReferences();
         ConvertInvalid(converter, []);
         ConvertInvalid(converter, "plain text"u8.ToArray());

@@ -17,8 +17,10 @@ internal sealed class SvgRenderer : VectorRenderer
     // is a quarter of the drawing, up to this many pixels.
     private const int FilterMarginMax = 512;
 
-    // libvips reports the size in whole pixels. Measuring at about this size preserves the fractions.
-    private const double MeasuredSide = 1_000_000;
+    private const double CssDpi = 96;
+
+    // libvips also multiplies the scale by the ratio of the requested resolution to this one.
+    private const double VipsDpi = 72;
 
     private readonly SvgViewport _viewport;
 
@@ -29,7 +31,12 @@ internal sealed class SvgRenderer : VectorRenderer
 
     public override bool HasAlpha => true;
 
-    public static SvgRenderer Open(byte[] bytes) => new(bytes, Measure(bytes));
+    /// <param name="bytes">A document that <see cref="Imaging.Svg.SvgNormalizer"/> has rewritten.</param>
+    public static SvgRenderer Open(byte[] bytes)
+    {
+        var size = SvgSize.Read(bytes);
+        return new(bytes, new VectorArea(0, 0, size.Width, size.Height));
+    }
 
     public override void Dispose()
     {
@@ -42,16 +49,10 @@ internal sealed class SvgRenderer : VectorRenderer
         if (Math.Max(region.Width, region.Height) > SideMax) return DrawHalves(window);
         var margin = Math.Min(FilterMarginMax, Math.Max(window.FullWidth, window.FullHeight) / 4);
         var drawn = _viewport.MayUseFilters ? window.Inflate(margin) : window;
-        using var image = Image.SvgloadBuffer(_viewport.Show(drawn));
+        // SvgReader has applied its own XML limits. Those of libxml2 would reject an embedded image of 7.5 MB.
+        using var image = Image.SvgloadBuffer(
+            _viewport.Show(drawn), dpi: CssDpi, scale: VipsDpi / CssDpi, unlimited: true);
         return image.ExtractArea(region.X - drawn.Region.X, region.Y - drawn.Region.Y, region.Width, region.Height);
-    }
-
-    private static VectorArea Measure(byte[] bytes)
-    {
-        var probed = HeaderProbe.Read(bytes).Header ?? throw ImageDecodeException.Damaged("SVG");
-        var scale = Math.Clamp(Math.Floor(MeasuredSide / Math.Max(probed.Width, probed.Height)), 1, 1000);
-        using var image = Image.SvgloadBuffer(bytes, scale: scale);
-        return new VectorArea(0, 0, image.Width / scale, image.Height / scale);
     }
 
     private Image DrawHalves(VectorWindow window)

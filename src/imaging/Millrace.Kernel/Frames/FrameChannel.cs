@@ -34,6 +34,7 @@ internal sealed class FrameChannel
             sequence, 0, 0, image.Bytes.Length, image.Format, image.Width, image.Height, image.Frames, image.Source)
         {
             IsDamaged = image.IsDamaged,
+            Warnings = image.Warnings,
         };
         Send(header, image.Bytes.Span);
     }

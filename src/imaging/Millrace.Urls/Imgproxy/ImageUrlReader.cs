@@ -70,6 +70,7 @@ public static class ImageUrlReader
 
     private static IReadOnlyList<ImageFormat> GetNegotiableFormats(in UrlDraft draft, ImageUrlRules rules)
     {
+        if (draft.Format == ImageFormat.Svg) return ImageUrl.NoFormats;
         if (draft.Format is not null) return rules.EnforcedFormats;
         return draft.IsNegotiated && rules.AutoFormats.Count == 0 ? Negotiated : rules.AutoFormats;
     }

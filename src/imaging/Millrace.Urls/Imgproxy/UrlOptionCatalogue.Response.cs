@@ -17,7 +17,7 @@ public static partial class UrlOptionCatalogue
     [
         Create("skip_processing", ["skp", "sp"], "a colon-separated list of formats",
             "Returns the source image unprocessed if its format is in the list and the output format is the same.",
-            ReadSkipFormats),
+            ReadSkipFormats, "An SVG is always sanitized."),
         Create("raw", [], BooleanSyntax, "Returns the source file unprocessed. Default: false.",
             (ref d, ref a) => a.ReadBoolean(ref d.IsRaw)),
         Create("cachebuster", ["cb"], "any text",
@@ -115,9 +115,10 @@ public static partial class UrlOptionCatalogue
         var formats = new List<ImageFormat>();
         while (!arguments.IsAtEnd)
         {
-            ImageFormat? format = null;
-            if (!arguments.ReadFormat(ref format)) return false;
-            if (format is not null && !formats.Contains(format.Value)) formats.Add(format.Value);
+            var name = arguments.ReadNext();
+            if (name.IsEmpty) continue;
+            if (ImageFormats.ParseResult(name) is not { } format) return false;
+            if (!formats.Contains(format)) formats.Add(format);
         }
         draft.SkipFormats = formats;
         return true;

@@ -84,6 +84,9 @@ public sealed record JobResult(
     /// <summary>Whether the source image had missing or corrupt pixel data. Default: false.</summary>
     public bool IsDamaged { get; init; }
 
+    /// <inheritdoc cref="ConvertedImage.Warnings"/>
+    public ImageWarnings Warnings { get; init; }
+
     /// <summary>The strong ETag, including quotes, formed from the first 128 bits of the content hash.</summary>
     public string Tag => $"\"{ContentHash[..TagDigits]}\"";
 }

@@ -109,6 +109,8 @@ internal sealed class JobResultDto
 
     public bool? Damaged { get; set; }
 
+    public string? Warnings { get; set; }
+
     public static JobResultDto From(JobResult result) => new()
     {
         Key = result.Key.ToString(),
@@ -119,14 +121,19 @@ internal sealed class JobResultDto
         Height = result.Height,
         Frames = result.Frames,
         Damaged = result.IsDamaged ? true : null,
+        Warnings = result.Warnings.ToText(),
     };
 
     public JobResult? ToResult()
     {
         if (!ObjectKey.TryParse(Key, out var key) || !Sha256Text.IsValid(Sha256)) return null;
-        if (ImageFormats.Parse(Format) is not { } format || Bytes < 0) return null;
+        if (ImageFormats.ParseResult(Format) is not { } format || Bytes < 0) return null;
         return Math.Min(Frames, Math.Min(Width, Height)) < 1
             ? null
-            : new JobResult(key, Bytes, Sha256!, format, Width, Height, Frames) { IsDamaged = Damaged == true };
+            : new JobResult(key, Bytes, Sha256!, format, Width, Height, Frames)
+            {
+                IsDamaged = Damaged == true,
+                Warnings = WarningCodes.Parse(Warnings),
+            };
     }
 }

@@ -72,6 +72,7 @@ public static class WebhookBody
         writer.WriteNumber("height", result.Height);
         writer.WriteNumber("frames", result.Frames);
         if (result.IsDamaged) writer.WriteBoolean("damaged", true);
+        if (result.Warnings.ToText() is { } warnings) writer.WriteString("warnings", warnings);
         writer.WriteEndObject();
     }
 

@@ -27,6 +27,9 @@ internal sealed class ConvertEndpoint(
     /// </summary>
     public const string DamagedHeader = "Millrace-Damaged";
 
+    /// <summary>The response header that lists the codes of the <see cref="ImageWarnings"/>, if any.</summary>
+    public const string WarningHeader = "Millrace-Warning";
+
     /// <summary>The path of the endpoint that returns image metadata.</summary>
     public const string InfoPath = "/v1/images:info";
 
@@ -122,6 +125,7 @@ internal sealed class ConvertEndpoint(
         response.ContentType = call.Info is null ? image.Format.MediaType() : InfoResponse.MediaType;
         response.ContentLength = bytes.Length;
         if (image.IsDamaged) response.Headers[DamagedHeader] = "true";
+        if (image.Warnings.ToText() is { } warnings) response.Headers[WarningHeader] = warnings;
         SetHeaders(response, call);
         await response.Body.WriteAsync(bytes, context.RequestAborted);
         metrics.Converted(

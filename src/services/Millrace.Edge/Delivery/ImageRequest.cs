@@ -52,7 +52,7 @@ internal sealed record ImageRequest(OwnerPolicy Owner, ImageUrl Url, string Acce
             return null;
         // The dialect's list restricts what clients can name, but not the fallback image that the owner configured.
         var owner = Url.FallbackSource is null ? Owner with { Sources = Owner.Sources.Restrict(null) } : Owner;
-        return this with { Owner = owner, Url = Url with { Source = source }, IsFallback = true };
+        return this with { Owner = owner, Url = GetFallbackUrl(source), IsFallback = true };
     }
 
     public CacheLabels GetLabels() => CacheLabels.Create(Owner.Caller.Tenant, Url.Source, Url.CacheTags);
@@ -71,6 +71,11 @@ internal sealed record ImageRequest(OwnerPolicy Owner, ImageUrl Url, string Acce
         Transform = Url.Transform,
         Info = Info,
     };
+
+    // A URL that requests SVG can have a raster fallback image, which then keeps its own format.
+    private ImageUrl GetFallbackUrl(string source) => Url.Format == ImageFormat.Svg
+        ? Url with { Source = source, Format = null, SkipFormats = [ImageFormat.Svg], Transform = Transform.None }
+        : Url with { Source = source };
 }
 
 /// <summary>Identifies a request in logs and traces.</summary>

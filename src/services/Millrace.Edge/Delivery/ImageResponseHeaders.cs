@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Objects;
 using Millrace.Edge.Conversion;
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Urls;
 
@@ -41,6 +42,7 @@ internal static class ImageResponseHeaders
     {
         headers.ContentType = body.MediaType;
         if (body.IsDamaged) headers[ConvertEndpoint.DamagedHeader] = "true";
+        if (body.Warnings.ToText() is { } warnings) headers[ConvertEndpoint.WarningHeader] = warnings;
         if (request.Info is null) headers.ContentDisposition = GetContentDisposition(request, body.Format);
         if (request.Url.IsRaw) headers.AcceptRanges = "bytes";
         if (range is { } part)

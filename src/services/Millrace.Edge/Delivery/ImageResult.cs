@@ -62,6 +62,9 @@ internal sealed record ImageBody(ReadOnlyMemory<byte> Bytes, string MediaType, I
 {
     /// <inheritdoc cref="ConvertedImage.IsDamaged"/>
     public bool IsDamaged { get; init; }
+
+    /// <inheritdoc cref="ConvertedImage.Warnings"/>
+    public ImageWarnings Warnings { get; init; }
 }
 
 /// <summary>How the cache took part in a response.</summary>

@@ -60,7 +60,7 @@ internal static class ImageUrlComposition
             app.UseCors(policy => policy.WithOrigins([.. origins]).AllowAnyHeader().AllowAnyMethod()
                 .WithExposedHeaders(
                     "ETag", "Millrace-Job", "Retry-After", "RateLimit", "Location", ConvertEndpoint.DamagedHeader,
-                    CachingHeaders.StatusHeader, "Content-Range", RegionHeader.Name));
+                    CachingHeaders.StatusHeader, "Content-Range", RegionHeader.Name, ConvertEndpoint.WarningHeader));
         }
         var handler = app.Services.GetRequiredService<ImageUrlHandler>();
         app.Use(next => context => handler.HandleAsync(context, next));

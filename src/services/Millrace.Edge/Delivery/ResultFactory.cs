@@ -15,17 +15,19 @@ internal sealed class ResultFactory(IOptions<ConvertOptions> convert, IOptions<I
     public string Build { get; } = convert.Value.Build;
 
     /// <summary>
-    /// Returns whether the source file is sent without processing, because of the URL or its dialect.
+    /// Returns whether the source file is sent without processing, because of the URL or its dialect. A skipped SVG
+    /// is not, because a kernel must sanitize it.
     /// </summary>
     public static bool IsPassthrough(ImageRequest request, ImageHeader? source) => request.Url.IsRaw
         || request.Url.SourceFormats?.IsUnprocessed(source!) == true
-        || (request.Url.SkipFormats.Contains(source!.Format)
+        || (source!.Format != ImageFormat.Svg && request.Url.SkipFormats.Contains(source.Format)
             && CanonicalTransform.GetExplicitFormat(request.ResolveTransform(source).Format) == source.Format);
 
     public static ImageResult.Ready FromSource(
         Representation representation, ReadOnlyMemory<byte> bytes, IDisposable owner)
     {
-        var format = representation.Source?.Format;
+        // The media type and extension of SVG do not apply to an SVGZ file.
+        var format = Gzip.Matches(bytes.Span) ? null : representation.Source?.Format;
         var mediaType = format?.MediaType() ?? representation.Version.MediaType ?? "application/octet-stream";
         return new(representation, CacheStatus.Bypass, new(bytes, mediaType, format, owner));
     }
@@ -66,7 +68,7 @@ internal sealed class ResultFactory(IOptions<ConvertOptions> convert, IOptions<I
         {
             return new(
                 image.Bytes, image.Format.MediaType(), image.Format, image.Share())
-            { IsDamaged = image.IsDamaged };
+            { IsDamaged = image.IsDamaged, Warnings = image.Warnings };
         }
         var json = InfoResponse.Write(
             url, entry.Source.Header, entry.SourceBytes, InfoResponse.ComputeHashes(source, url), image,

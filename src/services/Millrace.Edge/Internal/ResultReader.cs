@@ -56,7 +56,7 @@ internal static class ResultReader
             ? ConversionOutcome.From(
                 new ConvertedImage(bytes, header.Format, header.Width, header.Height, header.Frames, header.Source!,
                     () => ArrayPool<byte>.Shared.Return(buffer))
-                { IsDamaged = header.IsDamaged },
+                { IsDamaged = header.IsDamaged, Warnings = header.Warnings },
                 timing)
             : null;
     }

@@ -48,6 +48,7 @@ internal sealed class ResultContent : HttpContent
         ? new(1, 0, 0, image.Bytes.Length, image.Format, image.Width, image.Height, image.Frames, image.Source)
         {
             IsDamaged = image.IsDamaged,
+            Warnings = image.Warnings,
         }
         : new(1, (int)outcome.Failure!.Value, textBytes, 0, default, 0, 0, 0, null);
 

@@ -51,6 +51,7 @@ internal sealed class JobImageStore(IObjectStore store, LeaseMetrics metrics, Ti
             image.Frames)
         {
             IsDamaged = image.IsDamaged,
+            Warnings = image.Warnings,
         };
     }
 

@@ -263,7 +263,7 @@ internal sealed class KernelProcess : IAsyncDisposable
                 new ConvertedImage(
                     buffer.AsMemory(0, header.ImageBytes), header.Format, header.Width, header.Height, header.Frames,
                     header.Source!, () => ArrayPool<byte>.Shared.Return(buffer))
-                { IsDamaged = header.IsDamaged },
+                { IsDamaged = header.IsDamaged, Warnings = header.Warnings },
                 default);
         }
         ArrayPool<byte>.Shared.Return(buffer);

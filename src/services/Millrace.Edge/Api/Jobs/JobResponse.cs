@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 using Millrace.Edge.Http.Problems;
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Api.Jobs;
@@ -125,6 +126,7 @@ internal static class JobResponse
         writer.WriteNumber("height", result.Height);
         writer.WriteNumber("frames", result.Frames);
         if (result.IsDamaged) writer.WriteBoolean("damaged", true);
+        if (result.Warnings.ToText() is { } warnings) writer.WriteString("warnings", warnings);
         writer.WriteString("sha256", result.ContentHash);
         writer.WriteString("etag", result.Tag);
     }

@@ -200,6 +200,7 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
         ("url", Text("The absolute URL of the result. Included with 'href' if the job has a 'region'.")),
         .. DescribeImageProperties(),
         ("damaged", Flag("True if the source image had missing or corrupt pixel data.")),
+        ("warnings", Text("Comma-separated codes of the source features that are missing from the result.")),
         ("etag", Text()),
         ("problem", new OpenApiSchemaReference(ProblemDescription.SchemaName, document)),
     ]).WithRequired("name", "transform");

@@ -5,6 +5,7 @@ using Millrace.Core.Objects;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Serving;
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Api.Jobs;
@@ -106,6 +107,7 @@ internal sealed class ResultEndpoint(JobErrorHandler errors, JobViewReader views
         response.Headers.ETag = result.Tag;
         response.Headers.AcceptRanges = "bytes";
         if (result.IsDamaged) response.Headers[ConvertEndpoint.DamagedHeader] = "true";
+        if (result.Warnings.ToText() is { } warnings) response.Headers[ConvertEndpoint.WarningHeader] = warnings;
         response.Headers[ProblemWriter.JobHeader] = view.Record.Id.ToString();
         var left = JobResponse.FormatSeconds(view.Record.ExpiresAt - time.GetUtcNow());
         response.Headers.CacheControl = $"private, max-age={left}, immutable, no-transform";

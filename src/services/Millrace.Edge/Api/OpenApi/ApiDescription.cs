@@ -164,6 +164,9 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
                 "Contains 'Accept' if the output format was chosen based on the request's Accept header."),
             [ConvertEndpoint.DamagedHeader] = Schemas.ResponseHeader(
                 "Set to true if the source image had missing or corrupt pixel data."),
+            [ConvertEndpoint.WarningHeader] = Schemas.ResponseHeader(
+                "Comma-separated codes of the source features that are missing from the result, such as "
+                + "svg-foreign-object."),
         },
         Content = ImageFormats.OutputFormats.ToDictionary(
             format => format.MediaType(), _ => new OpenApiMediaType { Schema = Schemas.Binary() }),

@@ -26,6 +26,7 @@ internal static class CacheFile
             {
                 Build = entry.Build,
                 IsDamaged = image.IsDamaged,
+                Warnings = image.Warnings.ToText(),
                 PurgePosition = lease.PurgePosition,
             },
             CacheFileJsonContext.Default.CacheFileHeader);
@@ -82,6 +83,7 @@ internal static class CacheFile
             file[begin..], head.Format, head.Width, head.Height, head.Frames, head.Found, release)
         {
             IsDamaged = head.IsDamaged,
+            Warnings = WarningCodes.Parse(head.Warnings),
         };
         return new(image, head.Tag, head.SourceBytes, head.Source, head.Build) { PurgePosition = head.PurgePosition };
     }
@@ -121,6 +123,10 @@ internal sealed record CacheFileHeader(
 
     /// <inheritdoc cref="ConvertedImage.IsDamaged"/>
     public bool IsDamaged { get; init; }
+
+    /// <summary>The result of <see cref="WarningCodes.ToText"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Warnings { get; init; }
 
     /// <inheritdoc cref="CacheLease.PurgePosition"/>
     public long PurgePosition { get; init; }

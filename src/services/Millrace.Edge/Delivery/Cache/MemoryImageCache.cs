@@ -36,6 +36,7 @@ internal sealed class MemoryImageCache(long bytesMax, PurgeLog purges)
             image.Bytes.ToArray(), image.Format, image.Width, image.Height, image.Frames, image.Source, release: null)
         {
             IsDamaged = image.IsDamaged,
+            Warnings = image.Warnings,
         };
         _index.Trim(bytesMax - bytes);
         purges.TryCommit(lease, () => _index.Set(lease.Key, entry.WithImage(copy), lease.Labels, bytes));

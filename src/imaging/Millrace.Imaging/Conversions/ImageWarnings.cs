@@ -1,0 +1,67 @@
+namespace Millrace.Imaging.Conversions;
+
+/// <summary>
+/// The features of a source image that are missing from its result. The numeric values are part of the protocol between
+/// kernels, workers and edges, and must fit in 16 bits.
+/// </summary>
+[Flags]
+public enum ImageWarnings
+{
+    None = 0,
+    SvgForeignObject = 1,
+    SvgTextPath = 2,
+    SvgTextPosition = 4,
+    SvgExternalReference = 8,
+    SvgEmbeddedImage = 16,
+    SvgFont = 32,
+    SvgCssVariable = 64,
+    SvgCss = 128,
+    SvgScript = 256,
+    SvgAnimation = 512,
+}
+
+/// <summary>
+/// The codes and descriptions of <see cref="ImageWarnings"/>. All text is constant, so none comes from an image.
+/// Warnings that only a newer release defines are ignored.
+/// </summary>
+public static class WarningCodes
+{
+    private static readonly (ImageWarnings Warning, string Code, string Description)[] Known =
+    [
+        (ImageWarnings.SvgForeignObject, "svg-foreign-object",
+            "HTML in a foreignObject element was omitted. Export the labels as SVG text."),
+        (ImageWarnings.SvgTextPath, "svg-text-path", "Text on a path was omitted. Convert the text to outlines."),
+        (ImageWarnings.SvgTextPosition, "svg-text-position",
+            "The positions, rotation or length of characters were ignored. Convert the text to outlines."),
+        (ImageWarnings.SvgExternalReference, "svg-external-reference",
+            "A reference to another file was ignored. Embed the file in the SVG."),
+        (ImageWarnings.SvgEmbeddedImage, "svg-embedded-image",
+            "An embedded image is unreadable and was omitted. Embed the image as PNG or JPEG."),
+        (ImageWarnings.SvgFont, "svg-font",
+            "A font that the SVG defines was replaced by an installed font. Convert the text to outlines."),
+        (ImageWarnings.SvgCssVariable, "svg-css-variable",
+            "Some CSS variables may not have been applied. Replace the variables with their values."),
+        (ImageWarnings.SvgCss, "svg-css",
+            "An unsupported CSS function, property or rule was ignored. Use SVG attributes with plain values."),
+        (ImageWarnings.SvgScript, "svg-script", "A script or event handler was ignored."),
+        (ImageWarnings.SvgAnimation, "svg-animation", "An animation was ignored."),
+    ];
+
+    /// <summary>Returns a message for each warning, which starts with its code.</summary>
+    public static IEnumerable<string> Describe(this ImageWarnings warnings) =>
+        Known.Where(each => warnings.HasFlag(each.Warning)).Select(each => $"{each.Code}: {each.Description}");
+
+    /// <summary>Returns the comma-separated codes, or null if there are no warnings.</summary>
+    public static string? ToText(this ImageWarnings warnings) =>
+        warnings != ImageWarnings.None && JoinCodes(warnings) is { Length: > 0 } text ? text : null;
+
+    /// <summary>Parses the result of <see cref="ToText"/>.</summary>
+    public static ImageWarnings Parse(string? text) =>
+        text is null ? ImageWarnings.None : FromCodes(text.Split(',', StringSplitOptions.TrimEntries));
+
+    private static string JoinCodes(ImageWarnings warnings) =>
+        string.Join(", ", Known.Where(each => warnings.HasFlag(each.Warning)).Select(each => each.Code));
+
+    private static ImageWarnings FromCodes(string[] codes) =>
+        Known.Where(each => codes.Contains(each.Code)).Aggregate(ImageWarnings.None, (all, each) => all | each.Warning);
+}

@@ -1,0 +1,39 @@
+using System.Buffers.Text;
+using System.Net;
+using System.Text;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Svg.Css;
+
+namespace Millrace.Imaging.Svg;
+
+/// <summary>Reads and writes the <c>data:</c> URLs of embedded images.</summary>
+public static class DataUrl
+{
+    public static bool Matches(string url) => CssText.IsData(url.AsSpan().TrimStart());
+
+    /// <summary>
+    /// Returns the content, which is empty if the URL is malformed. Like a browser, the caller must detect the format
+    /// from the content, because the declared media type is often wrong.
+    /// </summary>
+    public static byte[] Decode(string url)
+    {
+        var comma = url.IndexOf(',');
+        if (comma < 0) return [];
+        // The URL decoder would turn a plus sign into a space.
+        var escaped = Encoding.UTF8.GetBytes(url[(comma + 1)..].Replace("+", "%2B", StringComparison.Ordinal));
+        var content = WebUtility.UrlDecodeToBytes(escaped, 0, escaped.Length);
+        var isBase64 = url.AsSpan(0, comma).TrimEnd().EndsWith("base64", StringComparison.OrdinalIgnoreCase);
+        return isBase64 ? DecodeBase64(content) : content;
+    }
+
+    public static string Encode(ReadOnlySpan<byte> content, ImageFormat format) =>
+        $"data:{format.MediaType()};base64,{Convert.ToBase64String(content)}";
+
+    // Only the URL variant of the Base64 decoder accepts missing padding.
+    private static byte[] DecodeBase64(Span<byte> text)
+    {
+        text.Replace((byte)'+', (byte)'-');
+        text.Replace((byte)'/', (byte)'_');
+        return Base64Url.IsValid(text) ? text[..Base64Url.DecodeFromUtf8InPlace(text)].ToArray() : [];
+    }
+}

@@ -1,0 +1,83 @@
+using System.Text;
+using Millrace.Imaging.Svg.Css;
+
+namespace Millrace.Imaging.Svg;
+
+/// <summary>
+/// An element in the SVG namespace. LINQ to XML is not used because it retains every name that it has seen, and because
+/// it needs quadratic time to remove many nodes.
+/// </summary>
+public sealed class SvgElement(string name, SvgElement? parent)
+{
+    /// <summary>The attributes that can hold a reference. The first takes precedence.</summary>
+    public static IReadOnlyList<string> ReferenceAttributes { get; } = ["href", "xlink:href"];
+
+    /// <summary>The name without a prefix.</summary>
+    public string Name => name;
+
+    public SvgElement? Parent => parent;
+
+    /// <summary>The attributes. The only prefixes in their names are <c>xlink:</c> and <c>xml:</c>.</summary>
+    public OrderedDictionary<string, string> Attributes { get; } = [];
+
+    /// <summary>Whether the element displays the image that it refers to.</summary>
+    public bool IsImage => name is "image" or "feImage";
+
+    /// <summary>The content. Each item is an <see cref="SvgElement"/> or a string.</summary>
+    internal List<object> Children { get; } = [];
+
+    internal string Text => string.Concat(Children.OfType<string>());
+
+    /// <summary>The declarations of the style attribute.</summary>
+    internal IEnumerable<CssDeclaration> Style => CssDeclaration.From(CssParser.Parse(Get("style")));
+
+    /// <summary>Returns the value of an attribute, or an empty string if it is missing.</summary>
+    public string Get(string attribute) => Attributes.TryGetValue(attribute, out var value) ? value : "";
+
+    /// <summary>Returns this element and its descendants in document order.</summary>
+    public List<SvgElement> Flatten()
+    {
+        List<SvgElement> all = [];
+        AddTo(all);
+        return all;
+    }
+
+    /// <summary>Adds declarations that override the existing ones in the style attribute.</summary>
+    internal void AddStyle(IEnumerable<CssDeclaration> declarations) =>
+        Attributes["style"] = string.Join(';', Style.Concat(declarations));
+
+    internal void WriteTo(StringBuilder xml)
+    {
+        xml.Append('<').Append(name);
+        if (parent is null) xml.Append($" xmlns=\"{SvgReader.SvgNamespace}\" xmlns:xlink=\"{SvgReader.XLink}\"");
+        foreach (var (attribute, value) in Attributes)
+        {
+            xml.Append(' ').Append(attribute).Append("=\"");
+            Escape(xml, value, "&<>\r\n\t\"");
+            xml.Append('"');
+        }
+        xml.Append('>');
+        foreach (var child in Children)
+        {
+            if (child is SvgElement element) element.WriteTo(xml);
+            else Escape(xml, (string)child, "&<>\r");
+        }
+        xml.Append("</").Append(name).Append('>');
+    }
+
+    private static void Escape(StringBuilder xml, ReadOnlySpan<char> text, ReadOnlySpan<char> special)
+    {
+        while (text.IndexOfAny(special) is >= 0 and var at)
+        {
+            xml.Append(text[..at]).Append("&#").Append((int)text[at]).Append(';');
+            text = text[(at + 1)..];
+        }
+        xml.Append(text);
+    }
+
+    private void AddTo(List<SvgElement> all)
+    {
+        all.Add(this);
+        foreach (var child in Children.OfType<SvgElement>()) child.AddTo(all);
+    }
+}

@@ -1,0 +1,104 @@
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Svg.Css;
+
+namespace Millrace.Imaging.Svg;
+
+/// <summary>Finds the features that a browser draws and the bundled librsvg does not.</summary>
+internal static class SvgFeatures
+{
+    private const string Xhtml = "http://www.w3.org/1999/xhtml";
+
+    private static readonly Dictionary<string, ImageWarnings> Elements = new()
+    {
+        ["foreignObject"] = ImageWarnings.SvgForeignObject,
+        ["textPath"] = ImageWarnings.SvgTextPath,
+        ["script"] = ImageWarnings.SvgScript,
+    };
+
+    private static readonly HashSet<string> Functions = CssText.CreateSet(
+        """
+        calc min max clamp lab lch oklab oklch color color-mix light-dark circle ellipse inset polygon
+        matrix3d translate3d scale3d rotate3d rotateX rotateY rotateZ perspective
+        linear-gradient radial-gradient conic-gradient
+        """);
+
+    private static readonly Dictionary<string, ImageWarnings> AtRules = new(StringComparer.OrdinalIgnoreCase)
+    {
+        ["font-face"] = ImageWarnings.SvgFont,
+        ["keyframes"] = ImageWarnings.SvgAnimation,
+        ["import"] = ImageWarnings.SvgExternalReference,
+        ["media"] = ImageWarnings.SvgCss,
+        ["supports"] = ImageWarnings.SvgCss,
+        ["layer"] = ImageWarnings.SvgCss,
+    };
+
+    // Rules for these conditions do not apply in a browser with default settings either.
+    private static readonly string[] InactiveMedia = ["dark", "print", "reduce", "forced-colors"];
+
+    private static readonly HashSet<string> DefaultOrigins = ["0", "0 0", "0px 0px", "0% 0%", "top left", "left top"];
+
+    public static ImageWarnings FindUnsupported(SvgElement root) => Combine(root.Flatten().Select(element =>
+        GetElementWarning(element)
+        | Combine(element.Attributes.Select(each => CheckAttribute(element, each.Key, each.Value)))
+        | (element.Name == "style" ? CheckCss(CssParser.Parse(element.Text)) : ImageWarnings.None)));
+
+    /// <summary>Returns the warning for an element that is not drawn, or none if the element is not missed.</summary>
+    public static ImageWarnings GetElementWarning(SvgElement element)
+    {
+        // Browsers skip such an element too. Adobe Illustrator stores its private data in one.
+        if (element.Get("requiredExtensions") is not ("" or Xhtml)) return ImageWarnings.None;
+        return SvgAllowlist.Animations.Contains(element.Name)
+            ? ImageWarnings.SvgAnimation
+            : Elements.GetValueOrDefault(element.Name);
+    }
+
+    public static bool IsEventHandler(string attribute) => attribute.StartsWith("on", StringComparison.Ordinal);
+
+    private static ImageWarnings CheckAttribute(SvgElement element, string name, string value)
+    {
+        if (name == "style") return CheckCss(CssParser.Parse(value));
+        if (IsEventHandler(name)) return ImageWarnings.SvgScript;
+        if (SvgElement.ReferenceAttributes.Contains(name)) return CheckReference(element, value.Trim());
+        if (element.Name is "text" or "tspan" && PositionsCharacters(name, value)) return ImageWarnings.SvgTextPosition;
+        return SvgAllowlist.ValueAttributes.Contains(name) ? CheckDeclaration(new(name, value)) : ImageWarnings.None;
+    }
+
+    // A link does not affect the drawing.
+    private static ImageWarnings CheckReference(SvgElement element, string url) =>
+        element.Name == "a" || url.Length == 0 || url[0] == '#' || DataUrl.Matches(url)
+            ? ImageWarnings.None
+            : ImageWarnings.SvgExternalReference;
+
+    private static bool PositionsCharacters(string name, string value) => name switch
+    {
+        "x" or "y" or "dx" or "dy" => value.AsSpan().Trim().ContainsAny(' ', ','),
+        "rotate" => value != "0",
+        _ => name == "textLength",
+    };
+
+    private static ImageWarnings CheckCss(List<CssItem> items) =>
+        Combine(CssDeclaration.From(items).Select(CheckDeclaration)) | Combine(items.Select(CheckRule));
+
+    private static ImageWarnings CheckRule(CssItem item)
+    {
+        if (item.Text[0] != '@') return item.Block is null ? ImageWarnings.None : CheckCss(item.Block);
+        var name = CssText.FindAtRules(item.Text).First();
+        var isInactive = name == "media"
+            && InactiveMedia.Any(word => item.Text.Contains(word, StringComparison.OrdinalIgnoreCase));
+        return isInactive ? ImageWarnings.None : AtRules.GetValueOrDefault(name);
+    }
+
+    private static ImageWarnings CheckDeclaration(CssDeclaration declaration)
+    {
+        var (name, value, _) = declaration;
+        // A variable is checked where its value has been substituted.
+        if (declaration.IsVariable) return ImageWarnings.None;
+        if (CssText.HasExternalReference(value)) return ImageWarnings.SvgExternalReference;
+        var isUnsupported = (name == "transform-origin" && !DefaultOrigins.Contains(value))
+            || CssText.FindFunctions(value).Any(function => Functions.Contains(function.Name));
+        return isUnsupported ? ImageWarnings.SvgCss : ImageWarnings.None;
+    }
+
+    private static ImageWarnings Combine(IEnumerable<ImageWarnings> warnings) =>
+        warnings.Aggregate(ImageWarnings.None, (all, each) => all | each);
+}

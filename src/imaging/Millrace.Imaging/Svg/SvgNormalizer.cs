@@ -1,0 +1,68 @@
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Svg.Css;
+using static System.FormattableString;
+
+namespace Millrace.Imaging.Svg;
+
+/// <summary>Rewrites an SVG so that librsvg draws it like a browser, and records what will still differ.</summary>
+public static class SvgNormalizer
+{
+    // The default of browsers. The default of librsvg is 12.
+    private const string FontSize = "16";
+
+    /// <summary>
+    /// Modifies the document. Afterward, the root element has a viewBox, and its exact width and height in pixels.
+    /// </summary>
+    public static void Normalize(SvgDocument document)
+    {
+        var (root, size) = (document.Root, document.Size);
+        if (!SvgVariables.Apply(root)) document.Warnings |= ImageWarnings.SvgCssVariable;
+        document.Warnings |= SvgFeatures.FindUnsupported(root);
+        foreach (var element in root.Flatten().Where(element => element.Name == "foreignObject"))
+        {
+            // This makes an enclosing switch element draw its fallback.
+            element.Attributes["requiredExtensions"] = "unsupported";
+        }
+        root.Attributes.TryAdd("font-size", FontSize);
+        var box = SvgSize.ParseViewBox(root.Get("viewBox")) ?? [0, 0, size.Width, size.Height];
+        SetSize(root, size, box);
+        AddBackground(root, size, box);
+    }
+
+    private static void SetSize(SvgElement root, SvgSize size, double[] box)
+    {
+        var (width, height) = (Invariant($"{size.Width}px"), Invariant($"{size.Height}px"));
+        root.Attributes["viewBox"] = Invariant($"{box[0]} {box[1]} {box[2]} {box[3]}");
+        // A root element ignores its position, but the renderer nests the root in another element.
+        root.Attributes.Remove("x");
+        root.Attributes.Remove("y");
+        SetFirst(root, "height", height);
+        SetFirst(root, "width", width);
+        // librsvg would otherwise prefer a size from a style sheet.
+        root.AddStyle([new("width", width, IsImportant: true), new("height", height, IsImportant: true)]);
+    }
+
+    // The header probe reads only the start of a file.
+    private static void SetFirst(SvgElement root, string name, string value)
+    {
+        root.Attributes.Remove(name);
+        root.Attributes.Insert(0, name, value);
+    }
+
+    // Diagram editors set the background color in the style attribute of the root element, which librsvg ignores.
+    private static void AddBackground(SvgElement root, SvgSize size, double[] box)
+    {
+        var color = root.Style.LastOrDefault(each => each.Name is "background" or "background-color").Value;
+        if (color is null) return;
+        // If the aspect ratios differ, the visible area extends beyond the viewBox on either side.
+        var scale = Math.Min(size.Width / box[2], size.Height / box[3]);
+        var (width, height) = (size.Width / scale, size.Height / scale);
+        var shape = new SvgElement("path", root);
+        shape.Attributes["d"] =
+            Invariant($"M{box[0] - width} {box[1] - height}h{3 * width}v{3 * height}h{-3 * width}z");
+        CssDeclaration[] style = [new("fill", "none"), new("fill", color), new("stroke", "none")];
+        shape.AddStyle(style.Select(each => each with { IsImportant = true }));
+        root.Children.Insert(0, shape);
+    }
+}

@@ -1,0 +1,145 @@
+using System.Xml;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Imaging.Svg;
+
+/// <summary>The result of <see cref="SvgReader.Read"/>: either a document or a failure with a reason.</summary>
+public readonly record struct SvgReadResult(SvgDocument? Document, ConversionFailure? Failure, string Reason);
+
+/// <summary>
+/// Parses SVG and SVGZ files within fixed limits. External entities are never loaded. One instance reads a file and the
+/// SVG images embedded in it, which share the limits.
+/// </summary>
+/// <param name="bytesMax">The maximum size after decompression and entity expansion.</param>
+public sealed class SvgReader(long bytesMax)
+{
+    internal const string SvgNamespace = "http://www.w3.org/2000/svg";
+    internal const string XLink = "http://www.w3.org/1999/xlink";
+    private const string XmlNamespace = "http://www.w3.org/XML/1998/namespace";
+
+    // These two limits equal the defaults of libxml2 and librsvg.
+    private const int DepthMax = 256;
+    private const int ElementsMax = 1_000_000;
+
+    private const int EntityCharactersMax = 10_000_000;
+
+    private readonly long _bytesMax = bytesMax;
+    private long _inflatedBytes;
+    private long _elements;
+    private long _characters;
+
+    // Embedded documents are counted twice: as an attribute value and as a document.
+    private bool IsOverLimit => _elements > ElementsMax || _characters > 2 * _bytesMax;
+
+    private SvgReadResult TooLarge => new(
+        null, ConversionFailure.TooManyBytes,
+        FormattableString.Invariant(
+            $"The SVG expands to more than {_bytesMax:N0} bytes or {ElementsMax:N0} elements. Simplify the drawing."));
+
+    public SvgReadResult Read(byte[] bytes)
+    {
+        if (Gzip.Matches(bytes))
+        {
+            if (Gzip.Inflate(bytes, _bytesMax - _inflatedBytes + 1) is not { } inflated)
+                return Damaged("its gzip data is corrupt");
+            _inflatedBytes += inflated.Length;
+            if (_inflatedBytes > _bytesMax) return TooLarge;
+            bytes = inflated;
+        }
+        if (XmlDecoding.Open(bytes) is not { } text)
+            return Unsupported("The character encoding of the SVG is not supported. Save the file as UTF-8.");
+        var settings = new XmlReaderSettings
+        {
+            // Adobe Illustrator declares namespaces and styles as entities.
+            DtdProcessing = DtdProcessing.Parse,
+            XmlResolver = null,
+            MaxCharactersFromEntities = Math.Min(_bytesMax, EntityCharactersMax),
+            IgnoreComments = true,
+            CloseInput = true,
+        };
+        try
+        {
+            using var xml = XmlReader.Create(text, settings);
+            return ReadDocument(xml);
+        }
+        catch (XmlException exception)
+        {
+            return Damaged(exception.LineNumber > 0
+                ? FormattableString.Invariant($"its XML is invalid in line {exception.LineNumber}")
+                : "its XML is incomplete or its entities expand too far");
+        }
+    }
+
+    private static SvgReadResult Damaged(string reason) =>
+        new(null, ConversionFailure.Damaged, $"The SVG file is damaged: {reason}.");
+
+    private static SvgReadResult Unsupported(string reason) => new(null, ConversionFailure.UnsupportedFormat, reason);
+
+    private SvgReadResult ReadDocument(XmlReader xml)
+    {
+        var warnings = ImageWarnings.None;
+        while (xml.Read() && xml.NodeType != XmlNodeType.Element)
+        {
+            if (xml.Name == "xml-stylesheet") warnings = ImageWarnings.SvgExternalReference;
+        }
+        if (xml.LocalName != "svg" || xml.NamespaceURI is not (SvgNamespace or ""))
+            return Damaged("its root is not an svg element in the SVG namespace");
+        var root = ReadElement(xml, parent: null);
+        return ReadContent(xml, root) ?? new(new SvgDocument(root) { Warnings = warnings }, null, "");
+    }
+
+    // Returns null on success.
+    private SvgReadResult? ReadContent(XmlReader xml, SvgElement root)
+    {
+        // A root without a namespace is treated as SVG, and so are its descendants.
+        var rootNamespace = xml.NamespaceURI;
+
+        // The enclosing elements by depth. An element that is being skipped is null.
+        var open = new SvgElement?[DepthMax + 1];
+        open[0] = root;
+        while (!IsOverLimit && xml.Read() && xml.Depth > 0)
+        {
+            if (xml.Depth > DepthMax)
+                return Unsupported($"The SVG nests more than {DepthMax} elements. Ungroup some of them.");
+            open[xml.Depth] = ReadNode(xml, open[xml.Depth - 1], rootNamespace);
+        }
+        return IsOverLimit ? TooLarge : null;
+    }
+
+    private SvgElement? ReadNode(XmlReader xml, SvgElement? parent, string rootNamespace)
+    {
+        if (xml.NodeType != XmlNodeType.Element)
+        {
+            if (parent is not null) ReadText(xml, parent);
+            return null;
+        }
+        // Attributes are counted even if they are skipped, because a document type can add defaults to every element.
+        _characters += xml.AttributeCount;
+        _elements++;
+        if (parent is null || (xml.NamespaceURI != SvgNamespace && xml.NamespaceURI != rootNamespace)) return null;
+        var element = ReadElement(xml, parent);
+        parent.Children.Add(element);
+        return element;
+    }
+
+    private void ReadText(XmlReader xml, SvgElement parent)
+    {
+        if (!xml.HasValue || xml.NodeType == XmlNodeType.ProcessingInstruction) return;
+        _characters += xml.Value.Length;
+        parent.Children.Add(xml.Value);
+    }
+
+    private SvgElement ReadElement(XmlReader xml, SvgElement? parent)
+    {
+        var element = new SvgElement(xml.LocalName, parent);
+        while (xml.MoveToNextAttribute())
+        {
+            _characters += xml.LocalName.Length + xml.Value.Length;
+            var prefix = xml.NamespaceURI switch { "" => "", XLink => "xlink:", XmlNamespace => "xml:", _ => null };
+            if (prefix is not null) element.Attributes[prefix + xml.LocalName] = xml.Value;
+        }
+        xml.MoveToElement();
+        return element;
+    }
+}

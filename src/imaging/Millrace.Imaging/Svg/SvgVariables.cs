@@ -1,0 +1,118 @@
+using Millrace.Imaging.Svg.Css;
+
+namespace Millrace.Imaging.Svg;
+
+/// <summary>
+/// Applies CSS variables, which librsvg does not support. For each property that uses a variable anywhere, this class
+/// computes the cascade and writes the resulting value to the style attribute of each element.
+/// </summary>
+internal sealed class SvgVariables
+{
+    // Roughly the number of characters that are compared or produced. It limits both the time and the growth.
+    private const long Budget = 20_000_000;
+
+    private static readonly string[] InheritedPrefixes = ["fill", "stroke", "color", "font", "marker"];
+
+    private readonly List<(SvgSelector Selector, CssDeclaration[] Declarations)> _rules = [];
+    private readonly HashSet<string> _properties;
+    private long _budget = Budget;
+    private bool _isExact = true;
+    private CssScope? _rootScope;
+
+    private SvgVariables(HashSet<string> properties) => _properties = properties;
+
+    /// <summary>Applies the variables. Returns false if the result may differ from a browser's.</summary>
+    public static bool Apply(SvgElement root)
+    {
+        var elements = root.Flatten();
+        List<CssItem> rules =
+        [
+            .. elements.Where(element => element.Name == "style").SelectMany(element => CssParser.Parse(element.Text))
+                .Where(item => item.Block is not null && item.Text[0] != '@'),
+        ];
+        var users = elements.Where(UsesVariable).ToList();
+        var declarations = rules.SelectMany(rule => CssDeclaration.From(rule.Block!))
+            .Concat(users.SelectMany(element => element.Style));
+        HashSet<string> properties =
+            [.. declarations.Where(each => CssScope.UsesVariable(each.Value)).Select(each => each.Name)];
+        return users.Count + properties.Count == 0 || new SvgVariables(properties).Apply(root, rules);
+    }
+
+    private static bool UsesVariable(SvgElement element) => element.Attributes.Values.Any(CssScope.UsesVariable);
+
+    private bool Apply(SvgElement root, List<CssItem> rules)
+    {
+        rules.ForEach(AddRule);
+        Visit(root, new CssScope([], null));
+        return _isExact && _budget >= 0;
+    }
+
+    private void AddRule(CssItem rule)
+    {
+        CssDeclaration[] declarations = [.. CssDeclaration.From(rule.Block!).Where(IsRelevant)];
+        if (declarations.Length == 0) return;
+        foreach (var selector in rule.Text.Split(',').Select(SvgSelector.Parse))
+        {
+            if (selector is null) _isExact = false;
+            else _rules.Add((selector, declarations));
+        }
+    }
+
+    private bool IsRelevant(CssDeclaration declaration) =>
+        declaration.IsVariable || _properties.Contains(declaration.Name);
+
+    private void Visit(SvgElement element, CssScope inherited)
+    {
+        if (_budget < 0) return;
+        var cascade = Cascade(element).ToLookup(each => each.IsVariable);
+        var scope = cascade[true].Any()
+            ? new CssScope(cascade[true].ToDictionary(each => each.Name, each => each.Value), inherited)
+            : inherited;
+        _rootScope ??= scope;
+        // In a browser, the referenced content inherits the variables of each use element separately.
+        if (element.Name == "use" && scope != _rootScope) _isExact = false;
+        SubstituteAttributes(element, scope);
+        SubstituteStyle(element, cascade[false], scope);
+        foreach (var child in element.Children.OfType<SvgElement>()) Visit(child, scope);
+    }
+
+    // Returns the winning declaration of each property.
+    private IEnumerable<CssDeclaration> Cascade(SvgElement element)
+    {
+        List<(int Specificity, CssDeclaration[] Declarations)> matches = [];
+        foreach (var (selector, declarations) in _rules)
+        {
+            if (!selector.Matches(element, ref _budget)) continue;
+            _budget -= declarations.Sum(each => (long)each.Name.Length + each.Value.Length);
+            matches.Add((selector.Specificity, declarations));
+        }
+        return matches.OrderBy(match => match.Specificity).SelectMany(match => match.Declarations)
+            .Concat(element.Style.Where(IsRelevant))
+            .OrderBy(each => each.IsImportant).Reverse().DistinctBy(each => each.Name);
+    }
+
+    private void SubstituteAttributes(SvgElement element, CssScope scope)
+    {
+        for (var index = 0; index < element.Attributes.Count; index++)
+        {
+            var (name, value) = element.Attributes.GetAt(index);
+            if (SvgAllowlist.ValueAttributes.Contains(name) && CssScope.UsesVariable(value))
+                element.Attributes.SetAt(index, scope.Substitute(value, ref _budget) ?? value);
+        }
+    }
+
+    private void SubstituteStyle(SvgElement element, IEnumerable<CssDeclaration> declarations, CssScope scope)
+    {
+        List<CssDeclaration> resolved = [];
+        foreach (var declaration in declarations.Where(each => CssScope.UsesVariable(each.Value)))
+        {
+            var value = scope.Substitute(declaration.Value, ref _budget) ?? GetUnsetValue(declaration.Name);
+            if (value is not null) resolved.Add(declaration with { Value = value });
+        }
+        if (resolved.Count > 0) element.AddStyle(resolved);
+    }
+
+    // A property with an undefined variable is unset, but librsvg does not support that keyword.
+    private static string? GetUnsetValue(string property) =>
+        InheritedPrefixes.Any(prefix => property.StartsWith(prefix, StringComparison.Ordinal)) ? "inherit" : null;
+}

@@ -1,0 +1,58 @@
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Svg;
+using Millrace.Kernel.Decode;
+
+namespace Millrace.Kernel.Svg;
+
+/// <summary>The steps of a conversion that apply only to SVG.</summary>
+internal static class SvgRequests
+{
+    /// <summary>Returns the source image as a sanitized SVG.</summary>
+    public static ConversionOutcome Sanitize(ConversionRequest request, ImageHeader header, ImageLimits limits)
+    {
+        if (header.Format != ImageFormat.Svg)
+        {
+            return ConversionOutcome.From(
+                ConversionFailure.TransformImpossible,
+                $"SVG output requires an SVG source, but the source is {header.Format.Title()}. "
+                + "Request another format.");
+        }
+        var (document, failure, reason) = SvgSanitizer.Sanitize(request.Source.ToArray(), limits.BytesMax);
+        if (document is null) return ConversionOutcome.From(failure!.Value, reason);
+        var size = document.Size;
+        var image = new ConvertedImage(
+            document.ToBytes(), ImageFormat.Svg, size.PixelWidth, size.PixelHeight, frames: 1, header, release: null)
+        {
+            Warnings = document.Warnings,
+        };
+        return ConversionOutcome.From(image, default);
+    }
+
+    /// <summary>Replaces an SVG source and an SVG watermark with the result of <see cref="SvgPreparer"/>.</summary>
+    /// <exception cref="ImageDecodeException">An SVG is damaged or exceeds a limit.</exception>
+    public static (ConversionRequest Request, ImageWarnings Warnings) Prepare(
+        ConversionRequest request, ImageHeader header, ImageLimits limits)
+    {
+        var warnings = ImageWarnings.None;
+        if (header.Format == ImageFormat.Svg)
+        {
+            var source = SvgPreparer.Prepare(request.Source.ToArray(), limits);
+            (request, warnings) = (request with { Source = source.Bytes }, source.Warnings);
+        }
+        if (request.Transform.Watermark is not { IsText: false }
+            || HeaderProbe.DetectFormat(request.Watermark.Span) != ImageFormat.Svg)
+        {
+            return (request, warnings);
+        }
+        try
+        {
+            var watermark = SvgPreparer.Prepare(request.Watermark.ToArray(), limits);
+            return (request with { Watermark = watermark.Bytes }, warnings | watermark.Warnings);
+        }
+        catch (ImageDecodeException error)
+        {
+            throw new ImageDecodeException(ConversionFailure.WatermarkUnreadable, "Invalid watermark. " + error.Reason);
+        }
+    }
+}
