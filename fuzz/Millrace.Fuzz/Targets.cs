@@ -36,6 +36,8 @@ internal static class Targets
     private static void Jpeg(byte[] bytes)
     {
         Resize(bytes);
+        if (HeaderProbe.Read(bytes).Header is { PixelsPerFrame: < 1_000_000 } && RestartRepair.Apply(bytes) is { } less)
+            Require(less.Length < bytes.Length, "the restart repair removed nothing");
         if (SequentialTranscoder.Rewrite(bytes) is not { } rewritten) return;
         var (before, after) = (HeaderProbe.Read(bytes).Header, HeaderProbe.Read(rewritten).Header);
         Require(before is { Progressive: true }, "a non-progressive JPEG was transcoded");
@@ -77,6 +79,11 @@ internal static class Targets
     private static void Probe(byte[] bytes)
     {
         var outcome = HeaderProbe.Read(bytes);
+        if (outcome.Header?.Format is ImageFormat.Heic or ImageFormat.Avif)
+        {
+            var repaired = HeifGeometry.Extract(HeifRepair.Apply(bytes))?.Bytes ?? bytes;
+            Require(repaired.Length == bytes.Length, "a container repair changed the length");
+        }
         if (outcome.Header is { } header)
         {
             Require(outcome is { Failure: null, Reason: "" }, "the probe returned both a header and a failure");

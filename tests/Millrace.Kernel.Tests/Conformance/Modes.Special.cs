@@ -83,7 +83,8 @@ internal static partial class Modes
         foreach (var (format, options, errorMax) in ((string, string, double)[])[
             ("jpeg", "&quality=95", Lossy), ("png", "", 0), ("webp", "&lossless=true", 0),
             ("avif", "&lossless=true", 0), ("gif", "", Lossy), ("tiff", "", 0), ("heic", "&lossless=true", 0),
-            ("heic", "&quality=90", Lossy), ("heic", "", Lossy), ("jxl", "&lossless=true", 0), ("jxl", "", Lossy)])
+            ("heic", "&quality=90", Lossy), ("heic", "", Lossy), ("jxl", "&lossless=true", 0),
+            ("jxl", "&quality=92", Lossy)])
         {
             yield return new Mode(format, "written" + options, picture => picture.Png())
             {

@@ -48,7 +48,7 @@ internal static class AvifHeader
         var items = meta[4..];
         if (!TryFind(items, "iprp"u8, out var properties) || !TryFind(properties, "ipco"u8, out var all))
             return ProbeOutcome.Truncated(format);
-        var sides = ReadDimensions(all, FindPrimaryAssociations(items, properties));
+        var sides = ReadDimensions(all, FindPrimaryAssociations(bytes));
         return sides is { Width: 0, Height: 0 }
             ? ProbeOutcome.Damaged($"The {format.Title()} header does not specify a width and height.")
             : ProbeOutcome.Create(format, sides.Width, sides.Height);
@@ -63,7 +63,7 @@ internal static class AvifHeader
         if (!TryFind(bytes, "meta"u8, out var meta) || meta.Length < 4) return null;
         var items = meta[4..];
         if (!TryFind(items, "iprp"u8, out var properties) || !TryFind(properties, "ipco"u8, out var all)) return null;
-        var associations = FindPrimaryAssociations(items, properties);
+        var associations = FindPrimaryAssociations(bytes);
         var walk = new BoxReader(all, BoxesCap);
         ColorDescription? coding = null;
         for (var index = 1; walk.TryReadNext(out var box); index++)
@@ -105,10 +105,11 @@ internal static class AvifHeader
     private static (uint Width, uint Height) Larger((uint Width, uint Height) a, (uint Width, uint Height) b) =>
         (ulong)a.Width * a.Height >= (ulong)b.Width * b.Height && a != default ? a : b;
 
-    private static Associations FindPrimaryAssociations(ReadOnlySpan<byte> items, ReadOnlySpan<byte> properties)
+    /// <summary>Finds the properties of the primary item in a file.</summary>
+    public static Associations FindPrimaryAssociations(ReadOnlySpan<byte> bytes)
     {
-        if (!TryFind(items, "pitm"u8, out var body) || !TryReadItemId(body, 4, out var primary)) return default;
-        var walk = new BoxReader(properties, BoxesCap);
+        if (HeifItems.ReadPrimaryId(bytes) is not { } primary) return default;
+        var walk = new BoxReader(HeifItems.FindBox(bytes, "iprp"u8), BoxesCap);
         while (walk.TryReadNext(out var box))
         {
             if (box.Is("ipma"u8) && Associations.TryFind(box.Body, primary, out var found)) return found;
@@ -117,7 +118,7 @@ internal static class AvifHeader
     }
 
     /// <summary>Reads an item ID, which has two bytes in version 0 of a box and four bytes in later versions.</summary>
-    private static bool TryReadItemId(ReadOnlySpan<byte> body, long offset, out uint id)
+    public static bool TryReadItemId(ReadOnlySpan<byte> body, long offset, out uint id)
     {
         var reader = new ByteReader(body);
         if (reader.TryByte(0, out var version) && version > 0) return reader.TryUInt32(offset, out id);
@@ -126,7 +127,8 @@ internal static class AvifHeader
         return found;
     }
 
-    private static bool TryFind(ReadOnlySpan<byte> boxes, ReadOnlySpan<byte> kind, out ReadOnlySpan<byte> body)
+    /// <summary>Finds the first box of a type at one level.</summary>
+    public static bool TryFind(ReadOnlySpan<byte> boxes, scoped ReadOnlySpan<byte> kind, out ReadOnlySpan<byte> body)
     {
         var walk = new BoxReader(boxes, BoxesCap);
         while (walk.TryReadNext(out var box))
@@ -140,27 +142,27 @@ internal static class AvifHeader
     }
 
     /// <summary>The property indices of one item, as stored in an ipma box.</summary>
-    private readonly ref struct Associations(ReadOnlySpan<byte> numbers, bool wide)
+    public readonly ref struct Associations(ReadOnlySpan<byte> numbers, bool wide)
     {
         private readonly ReadOnlySpan<byte> _numbers = numbers;
         private readonly bool _wide = wide;
 
+        /// <summary>Returns whether the item has the property with the given one-based index.</summary>
+        public bool Contains(int index) => IndexOf(index) >= 0;
+
         /// <summary>
-        /// Returns whether the item has the property with the given one-based index. The top bit of each entry is a
-        /// flag and is ignored.
+        /// Returns the position of a property among the item's properties, or -1. The top bit of each entry is a flag
+        /// and is ignored.
         /// </summary>
-        public bool Contains(int index)
+        public int IndexOf(int index)
         {
-            if (!_wide)
+            var size = _wide ? 2 : 1;
+            for (var i = 0; i + size <= _numbers.Length; i += size)
             {
-                foreach (var number in _numbers) if ((number & 0x7F) == index) return true;
-                return false;
+                var high = _numbers[i] & 0x7F;
+                if ((_wide ? (high << 8) | _numbers[i + 1] : high) == index) return i / size;
             }
-            for (var i = 0; i + 1 < _numbers.Length; i += 2)
-            {
-                if ((((_numbers[i] & 0x7F) << 8) | _numbers[i + 1]) == index) return true;
-            }
-            return false;
+            return -1;
         }
 
         /// <summary>Finds the first entry of an item in the body of an ipma box.</summary>

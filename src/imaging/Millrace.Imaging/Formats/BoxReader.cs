@@ -9,6 +9,9 @@ internal ref struct BoxReader(ReadOnlySpan<byte> bytes, int boxesMax)
     private int _left = boxesMax;
     private long _position;
 
+    /// <summary>The declared end of the last box that was read. Beyond the data if that box is truncated.</summary>
+    public readonly long Position => _position;
+
     /// <summary>
     /// Reads the next box. Returns false at the end of the data, at the box limit, or if a box is smaller than its own
     /// header.
@@ -43,12 +46,13 @@ internal ref struct BoxReader(ReadOnlySpan<byte> bytes, int boxesMax)
     /// <summary>A box with its four-character type and its body.</summary>
     public readonly ref struct Box(ReadOnlySpan<byte> kind, ReadOnlySpan<byte> body)
     {
-        private readonly ReadOnlySpan<byte> _kind = kind;
+        /// <summary>The four-character type.</summary>
+        public ReadOnlySpan<byte> Kind { get; } = kind;
 
         /// <summary>The bytes after the box header. Shorter than declared if the data is truncated.</summary>
         public ReadOnlySpan<byte> Body { get; } = body;
 
         /// <summary>Returns whether the box has the given type.</summary>
-        public bool Is(ReadOnlySpan<byte> kind) => _kind.SequenceEqual(kind);
+        public bool Is(ReadOnlySpan<byte> kind) => Kind.SequenceEqual(kind);
     }
 }

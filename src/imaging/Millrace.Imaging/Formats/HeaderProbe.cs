@@ -38,6 +38,7 @@ public static class HeaderProbe
         ImageFormat.Svg => SvgHeader.Read(bytes),
         ImageFormat.Psd => PsdHeader.Read(bytes),
         ImageFormat.Pdf => PdfHeader.Read(bytes),
+        _ when CameraRaw.HasSignature(bytes) => CameraRaw.Rejection,
         _ => ProbeOutcome.Unsupported(UnsupportedFormats.Describe(bytes)),
     };
 

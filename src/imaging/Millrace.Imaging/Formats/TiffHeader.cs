@@ -20,8 +20,9 @@ internal static class TiffHeader
         if (!reader.TryUInt32(4, out var first) || !reader.TryUInt16(first, out var entries))
             return ProbeOutcome.Truncated(ImageFormat.Tiff);
         if (first + 2L + (entries * EntrySize) > reader.Length) return ProbeOutcome.Truncated(ImageFormat.Tiff);
-        if (ReadDimension(reader, first, entries, WidthTag) is not { } width) return MissingDimension("width");
-        if (ReadDimension(reader, first, entries, HeightTag) is not { } height) return MissingDimension("height");
+        if (CameraRaw.IsRawTiff(reader, first)) return CameraRaw.Rejection;
+        if (ReadDimension(reader, first, WidthTag) is not { } width) return MissingDimension("width");
+        if (ReadDimension(reader, first, HeightTag) is not { } height) return MissingDimension("height");
         if (DescribeUnsupported(TiffLayout.Read(bytes)) is { } kind)
             return ProbeOutcome.UnsupportedVariant(kind, "save the image as RGB with LZW, Deflate or no compression");
         return CountPages(reader, first) is { } pages
@@ -52,12 +53,18 @@ internal static class TiffHeader
     /// Returns the value of the first entry with the given tag, as libtiff does. Returns null if the tag is missing or
     /// is not an integer.
     /// </summary>
-    private static uint? ReadDimension(ByteReader reader, long directory, int entries, ushort wanted)
+    private static uint? ReadDimension(ByteReader reader, long directory, ushort wanted) =>
+        FindEntry(reader, directory, wanted) is { } entry ? ReadValue(reader, entry) : null;
+
+    /// <summary>Returns the offset of the first entry with the given tag in a directory.</summary>
+    public static long? FindEntry(ByteReader reader, long directory, ushort wanted)
     {
+        reader.TryUInt16(directory, out var entries);
         for (var i = 0; i < entries; i++)
         {
             var entry = directory + 2 + (i * EntrySize);
-            if (reader.TryUInt16(entry, out var tag) && tag == wanted) return ReadValue(reader, entry);
+            if (!reader.TryUInt16(entry, out var tag)) break;
+            if (tag == wanted) return entry;
         }
         return null;
     }
@@ -88,7 +95,7 @@ internal static class TiffHeader
     }
 
     /// <summary>Returns the offset of the next directory, or 0 if there is none or it is truncated.</summary>
-    private static uint ReadNextOffset(ByteReader reader, uint directory) =>
+    public static uint ReadNextOffset(ByteReader reader, uint directory) =>
         reader.TryUInt16(directory, out var entries)
         && reader.TryUInt32(directory + 2L + (entries * EntrySize), out var next)
         && reader.TryUInt16(next, out _) ? next : 0;

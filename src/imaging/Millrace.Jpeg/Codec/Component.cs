@@ -48,10 +48,10 @@ internal sealed class Component
     public ulong[] NonZero { get; private set; } = [];
 
     /// <summary>
-    /// A bit mask of the coefficients whose values are needed. The decoder does not apply refinement scans to the other
-    /// coefficients.
+    /// For each block, a bit mask of the coefficients whose values are needed. The decoder does not apply refinement
+    /// scans to the other coefficients.
     /// </summary>
-    public ulong RequiredMask { get; set; } = ulong.MaxValue;
+    public ulong[] RequiredMasks { get; private set; } = [];
 
     /// <summary>
     /// For each coefficient, the lowest bit position covered by the scans so far, or -1 if there is none.
@@ -67,6 +67,8 @@ internal sealed class Component
         Dc = new short[Stride * Down];
         Ac = new short[Stride * Down * BlockSize];
         NonZero = new ulong[Stride * Down];
+        RequiredMasks = new ulong[Stride * Down];
+        Array.Fill(RequiredMasks, ulong.MaxValue);
     }
 
     /// <summary>Returns the AC coefficients of a block in the current row.</summary>

@@ -126,7 +126,7 @@ public sealed class JpegResizer
         if (Math.Max(PlaneScaler.GetBufferSize(luma), PlaneScaler.GetBufferSize(color)) > BufferBytesMax) return null;
         ScaledComponent[] components =
             [.. _frame.Sampling.Select(
-                (_, i) => new ScaledComponent(_frame.GetQuantizationTable(i), i == 0 ? luma : color))];
+                (_, i) => new ScaledComponent(_frame.GetQuantizationTable(i), i == 0 ? luma : color, GetSize(i)))];
         try
         {
             if (!_frame.Decode(components)) return null;
@@ -136,6 +136,12 @@ public sealed class JpegResizer
         {
             foreach (var component in components) component.Dispose();
         }
+    }
+
+    private (int Width, int Height) GetSize(int component)
+    {
+        var (x, y) = GetDensity(component, Component.BlockSide);
+        return ((int)Math.Ceiling(_frame.Width * x), (int)Math.Ceiling(_frame.Height * y));
     }
 
     private Scaling CreateScaling(int component, ScaleAxis across, ScaleAxis down, int sampling)

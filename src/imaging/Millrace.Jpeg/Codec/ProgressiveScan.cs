@@ -196,7 +196,7 @@ internal sealed class ProgressiveScan(
     /// is none.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static ulong NthBit(ulong mask, int below)
+    public static ulong NthBit(ulong mask, int below)
     {
         for (; below > 0; below--) mask &= mask - 1;
         return mask & (0 - mask);
@@ -209,7 +209,7 @@ internal sealed class ProgressiveScan(
     private void ApplyCorrectionBits(
         ref ScanBitReader bits, ReadOnlySpan<byte> coded, Component component, int block, ulong which)
     {
-        for (; (which & component.RequiredMask) != 0; which &= which - 1)
+        for (var required = component.RequiredMasks[block]; (which & required) != 0; which &= which - 1)
         {
             if (bits.Count <= 0) bits.Fill(coded);
 

@@ -13,12 +13,23 @@ internal sealed class ScaledComponent : IDisposable
     private readonly int _side;
     private readonly int _mcuWidth;
     private readonly (int Number, int Offset, float Step)[] _used;
+    private readonly (int Across, int Down) _blocks;
+
+    // The first MCU of the group, and the MCU row, that contain padded blocks. The value is -1 if there are none.
+    private readonly int _paddedGroup;
+    private readonly int _paddedRow;
+    private int _row;
 
     /// <param name="steps">The quantization table in zigzag order.</param>
-    public ScaledComponent(ushort[] steps, Scaling scaling)
+    /// <param name="size">The dimensions of the component in samples.</param>
+    public ScaledComponent(ushort[] steps, Scaling scaling, (int Width, int Height) size)
     {
         var side = scaling.Side;
         (_side, _mcuWidth, Scaler) = (side, scaling.Layout.Width, new PlaneScaler(scaling));
+        _blocks = (scaling.Layout.Width / side, scaling.Layout.Height / side);
+        Padding = new EdgePadding(steps, side, size);
+        _paddedGroup = Padding.Column < 0 ? -1 : Padding.Column / _blocks.Across / BlockGroup.Mcus * BlockGroup.Mcus;
+        _paddedRow = Padding.Row < 0 ? -1 : Padding.Row / _blocks.Down;
         _used = new (int, int, float)[side * side];
         for (var number = 0; number < Component.BlockSize; number++)
         {
@@ -32,7 +43,10 @@ internal sealed class ScaledComponent : IDisposable
 
     public PlaneScaler Scaler { get; }
 
-    /// <summary>A bit mask of the coefficients that are used, in zigzag order.</summary>
+    /// <summary>The blocks at the edges, which need all of their coefficients.</summary>
+    public EdgePadding Padding { get; }
+
+    /// <summary>A bit mask of the coefficients that the other blocks need, in zigzag order.</summary>
     public ulong Used { get; }
 
     /// <summary>Moves the used coefficients to the scaler and sets them to zero in the group.</summary>
@@ -44,6 +58,8 @@ internal sealed class ScaledComponent : IDisposable
     {
         var source = MemoryMarshal.Cast<short, Vector128<short>>((Span<short>)blocks);
         var target = Scaler.Input[((firstMcu / BlockGroup.Mcus * _mcuWidth) + (((y * Scaler.Stride) + x) * _side))..];
+        if ((firstMcu == _paddedGroup || _row == _paddedRow) && TryDequantizePadded(ref blocks, firstMcu, x, y, target))
+            return;
         foreach (var (number, offset, step) in _used)
         {
             ref var frequency = ref source[number];
@@ -52,5 +68,22 @@ internal sealed class ScaledComponent : IDisposable
         }
     }
 
+    /// <summary>Completes the current MCU row.</summary>
+    public void Advance()
+    {
+        _row++;
+        Scaler.Advance();
+    }
+
     public void Dispose() => Scaler.Dispose();
+
+    private bool TryDequantizePadded(ref BlockGroup blocks, int firstMcu, int x, int y, Span<Vector256<float>> target)
+    {
+        var isInRow = (_row * _blocks.Down) + y == Padding.Row;
+        var isInColumn = firstMcu == _paddedGroup && x == Padding.Column % _blocks.Across;
+        if (!isInRow && !isInColumn) return false;
+        var mcu = isInColumn ? (Padding.Column / _blocks.Across) - firstMcu : -1;
+        Padding.Dequantize(ref blocks, isInRow, mcu, target, Scaler.Stride);
+        return true;
+    }
 }

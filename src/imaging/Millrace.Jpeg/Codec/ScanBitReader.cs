@@ -31,6 +31,14 @@ internal struct ScanBitReader
     public readonly bool IsAtEnd(int length, int strayMax = 0) =>
         Count >= 0 && length - _position + (Count / 8) <= strayMax;
 
+    /// <summary>Returns the number of bytes, including stuffed zeros, from which bits have been consumed.</summary>
+    public readonly int CountUsedBytes(ReadOnlySpan<byte> data)
+    {
+        var end = _position;
+        for (var buffered = Count / 8; buffered > 0; buffered--) end -= data[..end] is [.., 0xFF, 0] ? 2 : 1;
+        return end;
+    }
+
     /// <summary>Refills the buffer to at least 32 bits, or with all remaining data.</summary>
     /// <param name="data">The entropy-coded data, including stuffed zeros.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -38,15 +38,16 @@ internal sealed class SequentialDecoder
         var (across, down) = PlanarFrames.CountMcus(frame);
         for (var row = 0; row < down; row++)
         {
-            if (!scan.DecodeRow(across, targets)) return false;
+            if (!scan.DecodeRow(across, targets, isLast: row == down - 1)) return false;
         }
         return scan.IsAtEnd && scan._interval == coded.Ends.Count - 1;
     }
 
-    private bool DecodeRow(int mcus, ScaledComponent[] targets)
+    private bool DecodeRow(int mcus, ScaledComponent[] targets, bool isLast)
     {
         for (var first = 0; first < mcus; first += BlockGroup.Mcus)
         {
+            if (isLast || first + BlockGroup.Mcus >= mcus) ClearGroups();
             if (!DecodeGroup(Math.Min(BlockGroup.Mcus, mcus - first))) return false;
             foreach (var block in _blocks)
             {
@@ -54,8 +55,14 @@ internal sealed class SequentialDecoder
                     ref block.Group, first, block.X, block.Y);
             }
         }
-        foreach (var target in targets) target.Scaler.Advance();
+        foreach (var target in targets) target.Advance();
         return true;
+    }
+
+    // Unused coefficients are normally left over from earlier blocks, but the blocks at the edges use all of them.
+    private void ClearGroups()
+    {
+        foreach (var block in _blocks) block.Group = default;
     }
 
     private bool DecodeGroup(int mcus)

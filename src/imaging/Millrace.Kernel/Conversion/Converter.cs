@@ -3,6 +3,7 @@ using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Transforms;
+using Millrace.Jpeg.Codec;
 using Millrace.Kernel.Decode;
 using Millrace.Kernel.Encode;
 using Millrace.Kernel.Operations;
@@ -28,16 +29,6 @@ internal delegate ConvertedImage? ConvertPlanes(
 /// </summary>
 internal sealed class Converter
 {
-    // Phrases in decoder errors that indicate a valid but unsupported file.
-    private static readonly string[] UnsupportedPhrases =
-    [
-        "not supported", "unsupported", "not implemented", "not configured", "samples out of range",
-        "whole number of bytes",
-    ];
-
-    private static readonly ConversionOutcome Damaged = ConversionOutcome.From(
-        ConversionFailure.Damaged, "The image is damaged: its pixel data is truncated or cannot be decoded.");
-
     private readonly ImageLimits _limits;
     private readonly ConvertPlanes _convertPlanes;
 
@@ -75,9 +66,33 @@ internal sealed class Converter
     private ConversionOutcome ConvertPrepared(ConversionRequest request, ImageHeader header, DecodeCache? pixels)
     {
         var outcome = Convert(request, header, pixels, keepsDamaged: false);
+        if (outcome.Failure is ConversionFailure.Damaged or ConversionFailure.WatermarkUnreadable
+            && RemoveStrayBytes(request) is { } repaired)
+        {
+            outcome = Convert(repaired, header, pixels: null, keepsDamaged: false);
+        }
         return request.Transform.KeepsDamaged && outcome.Failure == ConversionFailure.Damaged
             ? Convert(request, header, pixels: null, keepsDamaged: true)
             : outcome;
+    }
+
+    // Returns null if neither the source image nor the watermark is a JPEG with stray bytes before a restart marker.
+    private ConversionRequest? RemoveStrayBytes(ConversionRequest request)
+    {
+        var (source, watermark) = (Repair(request.Source), Repair(request.Watermark));
+        return source is null && watermark is null
+            ? null
+            : request with
+            {
+                Source = source ?? GetArray(request.Source),
+                Watermark = watermark ?? GetArray(request.Watermark),
+            };
+
+        byte[]? Repair(ReadOnlyMemory<byte> image) =>
+            SourceCheck.Check(image.Span, framesUsedMax: 1, _limits)
+                is { Failure: null, Header.Format: ImageFormat.Jpeg }
+                ? RestartRepair.Apply(JpegRepair.Apply(GetArray(image)))
+                : null;
     }
 
     private ConversionOutcome Convert(
@@ -90,7 +105,7 @@ internal sealed class Converter
                 ? CheckPage(request.Workload, header)
                     ?? ImageInspector.Inspect(GetArray(request.Source), header, request.Info)
                 : RunPipeline(request, header, pixels, keepsDamaged);
-            return TiffWarnings.DamageDetected && !keepsDamaged ? Damaged : outcome;
+            return TiffWarnings.DamageDetected && !keepsDamaged ? VipsFailures.Damaged : outcome;
         }
         catch (ImageDecodeException exception)
         {
@@ -98,7 +113,7 @@ internal sealed class Converter
         }
         catch (VipsException exception)
         {
-            return ToFailureOutcome(exception);
+            return VipsFailures.Classify(exception, header.Format, request.Source.Span);
         }
     }
 
@@ -170,7 +185,7 @@ internal sealed class Converter
         if (request.Transform.Watermark is not { } watermark) return null;
         // Decode the source image first so that any later failure can be attributed to the watermark.
         picture.Materialize();
-        if (TiffWarnings.DamageDetected && !keepsDamaged) return Damaged;
+        if (TiffWarnings.DamageDetected && !keepsDamaged) return VipsFailures.Damaged;
         TiffWarnings.DamageDetected = false;
         ImageHeader? header = null;
         if (!watermark.IsText)
@@ -255,23 +270,6 @@ internal sealed class Converter
 
     private static ConversionOutcome TooLarge(string reason) =>
         ConversionOutcome.From(ConversionFailure.OutputTooLarge, reason);
-
-    private static ConversionOutcome ToFailureOutcome(VipsException exception)
-    {
-        if (MessageContains(exception, "out of memory"))
-        {
-            return ConversionOutcome.From(
-                ConversionFailure.KernelOutOfMemory, "The conversion exceeded the memory limit for one image.");
-        }
-        return UnsupportedPhrases.Any(words => MessageContains(exception, words))
-            ? ConversionOutcome.From(
-                ConversionFailure.UnsupportedFormat,
-                "The image uses an unsupported pixel format or compression. Save it again with standard settings.")
-            : Damaged;
-    }
-
-    private static bool MessageContains(VipsException exception, string words) =>
-        exception.Message.Contains(words, StringComparison.OrdinalIgnoreCase);
 
     private static byte[] GetArray(ReadOnlyMemory<byte> memory) =>
         MemoryMarshal.TryGetArray(memory, out var segment)

@@ -87,6 +87,7 @@ internal static class ExternalCodecs
     /// <exception cref="ImageDecodeException">The image cannot be decoded.</exception>
     public static (byte[] Bytes, ImageHeader Header) Open(byte[] bytes, ImageHeader header, int framesUsed)
     {
+        if (header.Format is ImageFormat.Avif or ImageFormat.Heic) bytes = HeifRepair.Apply(bytes);
         var isAnimatedPng = AnimatedPng.IsNeeded(bytes, header, framesUsed);
         if (header.Format <= ImageFormat.Tiff && !isAnimatedPng) return (bytes, header);
         try
@@ -121,7 +122,7 @@ internal static class ExternalCodecs
     private static byte[] Decode(byte[] bytes, ImageHeader header) => header.Format switch
     {
         _ when !CanRead(header.Format) => throw CreateUnavailableError(header.Format),
-        ImageFormat.Heic => HeicDecoder.Decode(bytes, header.PixelsPerFrame),
+        ImageFormat.Heic => HeicDecoder.Decode(bytes, header),
         ImageFormat.Jxl => JxlDecoder.Decode(bytes, header.PixelsPerFrame),
         ImageFormat.Bmp => BmpReader.Decode(bytes),
         ImageFormat.Ico => IconDecoder.Decode(bytes, header),

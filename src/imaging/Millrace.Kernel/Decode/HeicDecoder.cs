@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using static Millrace.Kernel.Decode.HeifLibrary;
 
@@ -18,8 +17,17 @@ internal static unsafe class HeicDecoder
     private const int Unspecified = 2;
 
     /// <summary>Decodes a HEIC to an uncompressed PNG.</summary>
-    /// <param name="pixelsMax">The maximum number of pixels to decode, regardless of what the header declares.</param>
-    public static byte[] Decode(byte[] bytes, long pixelsMax)
+    /// <param name="header">The probed header, which limits the number of pixels to decode.</param>
+    public static byte[] Decode(byte[] bytes, ImageHeader header)
+    {
+        // libheif transforms the subsampled planes, which is faster, but correct only for even dimensions.
+        var isOdd = (header.Width | header.Height) % 2 == 1;
+        return HeifGeometry.Extract(bytes) is var (geometry, plain) && (isOdd || geometry.Crop is not null)
+            ? Decode(plain, header.PixelsPerFrame, geometry)
+            : Decode(bytes, header.PixelsPerFrame, new HeifGeometry());
+    }
+
+    private static byte[] Decode(byte[] bytes, long pixelsMax, HeifGeometry geometry)
     {
         var context = heif_context_alloc();
         nint handle = 0;
@@ -28,11 +36,11 @@ internal static unsafe class HeicDecoder
             try
             {
                 heif_context_set_max_decoding_threads(context, 0);
-                Check(heif_context_read_from_memory_without_copy(context, start, (nuint)bytes.Length, 0));
-                Check(heif_context_get_primary_image_handle(context, out handle));
+                Check(heif_context_read_from_memory_without_copy(context, start, (nuint)bytes.Length, 0), bytes);
+                Check(heif_context_get_primary_image_handle(context, out handle), bytes);
                 var pixels = (long)heif_image_handle_get_width(handle) * heif_image_handle_get_height(handle);
                 return pixels is > 0 && pixels <= pixelsMax
-                    ? Decode(handle)
+                    ? Decode(handle, bytes, geometry)
                     : throw ImageDecodeException.Damaged("HEIC");
             }
             finally
@@ -43,7 +51,7 @@ internal static unsafe class HeicDecoder
         }
     }
 
-    private static byte[] Decode(nint handle)
+    private static byte[] Decode(nint handle, byte[] bytes, HeifGeometry geometry)
     {
         var (hasAlpha, isDeep) = (
             heif_image_handle_has_alpha_channel(handle) != 0, heif_image_handle_get_luma_bits_per_pixel(handle) > 8);
@@ -52,11 +60,11 @@ internal static unsafe class HeicDecoder
         if (options[0] >= StrictSince) options[StrictAt] = 1;
         var outcome = heif_decode_image(handle, out var image, ColorspaceRgb, chroma, options);
         heif_decoding_options_free(options);
-        Check(outcome);
+        Check(outcome, bytes);
         try
         {
             return HasDeclaredSize(image, handle)
-                ? Write(image, hasAlpha ? 4 : 3, isDeep, ReadMetadata(handle, image))
+                ? Write(handle, image, hasAlpha ? 4 : 3, isDeep, geometry)
                 : throw ImageDecodeException.Damaged("HEIC");
         }
         finally
@@ -70,17 +78,23 @@ internal static unsafe class HeicDecoder
         heif_image_get_width(image, ChannelInterleaved) == heif_image_handle_get_width(handle)
         && heif_image_get_height(image, ChannelInterleaved) == heif_image_handle_get_height(handle);
 
-    private static byte[] Write(nint image, int channels, bool isDeep, EmbeddedMetadata notes)
+    private static byte[] Write(nint handle, nint image, int channels, bool isDeep, HeifGeometry geometry)
     {
+        var notes = ReadMetadata(handle, image);
+        var isPremultiplied = channels == 4 && heif_image_handle_is_premultiplied_alpha(handle) != 0;
         var width = heif_image_get_width(image, ChannelInterleaved);
         var height = heif_image_get_height(image, ChannelInterleaved);
         var plane = heif_image_get_plane_readonly(image, ChannelInterleaved, out var stride);
-        using var png = new UncompressedPngWriter(width, height, channels, isDeep ? 16 : 8, notes);
+        var pixels = new ReadOnlySpan<byte>(plane, checked(stride * height));
+        var grid = new PixelGrid(width, height, 0, channels * (isDeep ? 2 : 1), stride).Apply(geometry);
+        using var png = new UncompressedPngWriter(grid.Width, grid.Height, channels, isDeep ? 16 : 8, notes);
         var bits = heif_image_get_bits_per_pixel_range(image, ChannelInterleaved);
-        for (var y = 0; y < height; y++)
+        var row = new byte[png.RowBytes];
+        for (var y = 0; y < grid.Height; y++)
         {
-            var row = new Span<byte>(plane + ((long)y * stride), png.RowBytes);
+            grid.CopyRow(pixels, y, row);
             if (isDeep) Widen(row, bits);
+            if (isPremultiplied) Unpremultiply(row, isDeep ? 2 : 1);
             png.Add(row);
         }
         return png.Finish();
@@ -96,6 +110,23 @@ internal static unsafe class HeicDecoder
             BinaryPrimitives.WriteUInt16BigEndian(
                 row[i..], (ushort)((value << (16 - bits)) | (value >> ((2 * bits) - 16))));
         }
+    }
+
+    private static void Unpremultiply(Span<byte> row, int sampleBytes)
+    {
+        var max = sampleBytes == 1 ? byte.MaxValue : ushort.MaxValue;
+        for (; !row.IsEmpty; row = row[(4 * sampleBytes)..])
+        {
+            var alpha = Read(row.Slice(3 * sampleBytes, sampleBytes));
+            for (var i = 0; i < 3 && alpha > 0; i++)
+            {
+                var sample = row.Slice(i * sampleBytes, sampleBytes);
+                var straight = Math.Min(max, ((Read(sample) * max) + (alpha / 2)) / alpha);
+                (sample[0], sample[^1]) = ((byte)(straight >> 8), (byte)straight);
+            }
+        }
+
+        static long Read(Span<byte> sample) => sample is [var high, var low] ? (high << 8) | low : sample[0];
     }
 
     private static EmbeddedMetadata ReadMetadata(nint handle, nint image)
@@ -147,13 +178,13 @@ internal static unsafe class HeicDecoder
         }
     }
 
-    private static void Check(HeifError outcome)
+    // Corrupt pixel data fails in the HEVC decoder. Other errors in a complete file concern its structure, which older
+    // versions of libheif often do not understand.
+    private static void Check(HeifError outcome, byte[] bytes)
     {
         if (outcome.Code == 0) return;
-        throw outcome.Code is UnsupportedFiletype or UnsupportedFeature or PluginLoading
-            ? new ImageDecodeException(
-                ConversionFailure.UnsupportedFormat,
-                "This HEIC variant is not supported. Save the image as JPEG or as HEVC-encoded HEIC.")
-            : ImageDecodeException.Damaged("HEIC");
+        throw outcome.Code == DecoderError || outcome.Detail == EndOfData || !HeifItems.IsComplete(bytes)
+            ? ImageDecodeException.Damaged("HEIC")
+            : ImageDecodeException.RejectedByLibrary("HEIC", $"libheif {HeifLibrary.Version}");
     }
 }

@@ -12,14 +12,11 @@ internal static unsafe partial class HeifLibrary
     public const int DeepRgb = 12;
     public const int DeepRgba = 13;
 
-    /// <summary>The error code for an unsupported file type.</summary>
-    public const int UnsupportedFiletype = 3;
+    /// <summary>The error code for a failure of the HEVC decoder.</summary>
+    public const int DecoderError = 7;
 
-    /// <summary>The error code for an unsupported feature or a missing decoder.</summary>
-    public const int UnsupportedFeature = 4;
-
-    /// <summary>The error code for a plugin that cannot be loaded (libheif 1.17 and later).</summary>
-    public const int PluginLoading = 11;
+    /// <summary>The error detail for data that lies beyond the end of the file.</summary>
+    public const int EndOfData = 100;
 
     public const string Library = "libheif.so.1";
 
@@ -102,6 +99,9 @@ internal static unsafe partial class HeifLibrary
 
     [LibraryImport(Library)]
     public static partial int heif_image_handle_has_alpha_channel(nint handle);
+
+    [LibraryImport(Library)]
+    public static partial int heif_image_handle_is_premultiplied_alpha(nint handle);
 
     [LibraryImport(Library)]
     public static partial int heif_image_handle_get_luma_bits_per_pixel(nint handle);

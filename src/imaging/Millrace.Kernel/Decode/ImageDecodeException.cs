@@ -22,6 +22,12 @@ internal sealed class ImageDecodeException(ConversionFailure failure, string rea
     public static ImageDecodeException OutOfMemory() =>
         new(ConversionFailure.KernelOutOfMemory, "The conversion exceeded the memory limit for one image.");
 
+    /// <summary>Creates an exception for a complete file that a library rejects.</summary>
+    /// <param name="library">The name and version of the library.</param>
+    public static ImageDecodeException RejectedByLibrary(string format, string library) => Unsupported(
+        $"This {format} file is not supported by {library}. The file is not truncated, so it may use a feature that "
+        + "requires a newer version. Save the image again, for example as JPEG or PNG.");
+
     /// <summary>Creates an exception for a valid file that is not supported.</summary>
     public static ImageDecodeException Unsupported(string reason) => new(ConversionFailure.UnsupportedFormat, reason);
 }

@@ -7,89 +7,116 @@ namespace Millrace.Kernel.Decode;
 /// <summary>
 /// Decodes JPEG XL with libjxl and applies the orientation. Only the first frame of an animation is decoded.
 /// </summary>
-internal static unsafe class JxlDecoder
+internal sealed unsafe class JxlDecoder : IDisposable
 {
     private const int ProfileBytesMax = 4 * 1024 * 1024;
 
-    /// <summary>Decodes a JPEG XL image to an uncompressed PNG.</summary>
+    private readonly nint _decoder = JxlDecoderCreate(0);
+    private readonly int[] _information = new int[InfoFields];
+    private EmbeddedMetadata _notes = EmbeddedMetadata.None;
+    private byte* _pixels;
+    private byte* _black;
+    private bool _isDeep;
+
+    private int Channels => _information[ColorChannels] + (_information[AlphaBits] > 0 ? 1 : 0);
+
+    private long PixelCount => (long)(uint)_information[Width] * (uint)_information[Height];
+
+    /// <summary>Decodes a JPEG XL image to an uncompressed PNG, or to a TIFF if the image is CMYK.</summary>
     /// <param name="pixelsMax">The maximum number of pixels to decode, regardless of what the header declares.</param>
     public static byte[] Decode(byte[] bytes, long pixelsMax)
     {
-        var decoder = JxlDecoderCreate(0);
         fixed (byte* start = bytes)
         {
-            try
+            using var decoder = new JxlDecoder();
+            _ = JxlDecoderSubscribeEvents(decoder._decoder, BasicInfo | ColorEncoding | FullImage);
+            _ = JxlDecoderSetUnpremultiplyAlpha(decoder._decoder, 1);
+            // The input stays open, so that libjxl distinguishes a truncated file from one that it cannot decode.
+            _ = JxlDecoderSetInput(decoder._decoder, start, (nuint)bytes.Length);
+            return decoder.Run(bytes, pixelsMax);
+        }
+    }
+
+    public void Dispose()
+    {
+        JxlDecoderDestroy(_decoder);
+        NativeMemory.Free(_pixels);
+        NativeMemory.Free(_black);
+    }
+
+    private byte[] Run(byte[] bytes, long pixelsMax)
+    {
+        while (true)
+        {
+            switch (JxlDecoderProcessInput(_decoder))
             {
-                _ = JxlDecoderSubscribeEvents(decoder, BasicInfo | ColorEncoding | FullImage);
-                _ = JxlDecoderSetInput(decoder, start, (nuint)bytes.Length);
-                JxlDecoderCloseInput(decoder);
-                return Decode(decoder, bytes, pixelsMax);
-            }
-            finally
-            {
-                JxlDecoderDestroy(decoder);
+                case BasicInfo:
+                    Check(JxlDecoderGetBasicInfo(_decoder, _information));
+                    if (PixelCount > pixelsMax) throw ImageDecodeException.Damaged("JPEG XL");
+                    break;
+                case ColorEncoding:
+                    if (_information[KeepsProfile] == 0) PreferSrgbToProfile(_decoder, _information[ColorChannels] < 3);
+                    _notes = ReadMetadata(bytes);
+                    break;
+                case NeedImageBuffer:
+                    SetBuffers();
+                    break;
+                case FullImage:
+                    return _black is null ? WritePng() : WriteTiff();
+                case NeedMoreInput:
+                    throw ImageDecodeException.Damaged("JPEG XL");
+                default:
+                    throw CreateLibraryError();
             }
         }
     }
 
-    private static byte[] Decode(nint decoder, byte[] bytes, long pixelsMax)
+    private EmbeddedMetadata ReadMetadata(byte[] bytes)
     {
-        var information = stackalloc int[InfoFields];
-        void* pixels = null;
-        var notes = EmbeddedMetadata.None;
-        PixelFormat format = default;
-        try
-        {
-            while (true)
-            {
-                switch (JxlDecoderProcessInput(decoder))
-                {
-                    case BasicInfo when JxlDecoderGetBasicInfo(decoder, information) == Success
-                        && (long)(uint)information[Width] * (uint)information[Height] <= pixelsMax:
-                        format = new(
-                            information[ColorChannels] + (information[AlphaBits] > 0 ? 1 : 0), information[Bits] > 8);
-                        break;
-                    case ColorEncoding:
-                        notes = ReadMetadata(decoder, bytes);
-                        break;
-                    case NeedImageBuffer when JxlDecoderImageOutBufferSize(decoder, format, out var size) == Success:
-                        pixels = NativeMemory.Alloc(size);
-                        _ = JxlDecoderSetImageOutBuffer(decoder, format, pixels, size);
-                        break;
-                    case FullImage:
-                        return Write((byte*)pixels, information, format, notes);
-                    default:
-                        throw ImageDecodeException.Damaged("JPEG XL");
-                }
-            }
-        }
-        finally
-        {
-            NativeMemory.Free(pixels);
-        }
-    }
-
-    private static EmbeddedMetadata ReadMetadata(nint decoder, byte[] bytes)
-    {
-        var coding = ReadHdrCodePoints(decoder);
+        var coding = ReadHdrCodePoints(_decoder);
         return new EmbeddedMetadata
         {
-            Profile = coding is null ? ReadIccProfile(decoder, ProfileBytesMax) : null,
+            Profile = coding is null ? ReadIccProfile(_decoder, ProfileBytesMax) : null,
             Coding = coding,
             Exif = BoxedExif.Read(JxlMetadata.Find(bytes, "Exif"u8)),
             Xmp = JxlMetadata.Find(bytes, "xml "u8),
         };
     }
 
-    private static byte[] Write(byte* pixels, int* information, PixelFormat format, EmbeddedMetadata notes)
+    private void SetBuffers()
     {
-        using var png = new UncompressedPngWriter(
-            information[Width], information[Height], format.Channels, information[Bits] > 8 ? 16 : 8,
-            notes);
-        for (var y = 0; y < information[Height]; y++)
+        if (_pixels is not null) throw CreateLibraryError();
+        var black = JxlBlackChannel.Find(_decoder, _information[ExtraChannels], _notes.Profile);
+        _isDeep = _information[Bits] > 8 && black is null;
+        var format = new PixelFormat(Channels, _isDeep);
+        Check(JxlDecoderImageOutBufferSize(_decoder, format, out var size));
+        _pixels = (byte*)NativeMemory.Alloc(size);
+        Check(JxlDecoderSetImageOutBuffer(_decoder, format, _pixels, size));
+        if (black is not { } index) return;
+        _black = (byte*)NativeMemory.AllocZeroed((nuint)PixelCount);
+        Check(JxlDecoderSetExtraChannelBuffer(_decoder, format, _black, (nuint)PixelCount, index));
+    }
+
+    private byte[] WritePng()
+    {
+        var (width, height) = (_information[Width], _information[Height]);
+        using var png = new UncompressedPngWriter(width, height, Channels, _isDeep ? 16 : 8, _notes);
+        for (var y = 0; y < height; y++)
         {
-            png.Add(new ReadOnlySpan<byte>(pixels + ((long)y * png.RowBytes), png.RowBytes));
+            png.Add(new ReadOnlySpan<byte>(_pixels + ((long)y * png.RowBytes), png.RowBytes));
         }
         return png.Finish();
     }
+
+    private byte[] WriteTiff() => JxlBlackChannel.ToTiff(
+        new(_pixels, checked((int)(PixelCount * Channels))), new(_black, (int)PixelCount), _information[Width],
+        _notes.Profile!);
+
+    private static void Check(int status)
+    {
+        if (status != Success) throw CreateLibraryError();
+    }
+
+    private static ImageDecodeException CreateLibraryError() =>
+        ImageDecodeException.RejectedByLibrary("JPEG XL", $"libjxl {JxlLibrary.Version}");
 }

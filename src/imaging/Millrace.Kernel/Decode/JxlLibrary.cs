@@ -7,6 +7,7 @@ namespace Millrace.Kernel.Decode;
 internal static unsafe partial class JxlLibrary
 {
     public const int Success = 0;
+    public const int NeedMoreInput = 2;
     public const int NeedImageBuffer = 5;
     public const int BasicInfo = 0x40;
     public const int ColorEncoding = 0x100;
@@ -31,6 +32,7 @@ internal static unsafe partial class JxlLibrary
     private const int OldestMinorVersion = 7;
     private const int NewestMinorVersion = 20;
     private const int ProfileWithoutFormat = 9_000;
+    private const int OriginalProfile = 0;
     private const int Pq = 16;
     private const int Hlg = 18;
     private const int P3 = 11;
@@ -95,14 +97,30 @@ internal static unsafe partial class JxlLibrary
     public static (byte Primaries, byte Transfer)? ReadHdrCodePoints(nint decoder)
     {
         var colors = default(Colors);
-        var status = JxlDecoderVersion() >= ProfileWithoutFormat
-            ? JxlDecoderGetColorAsEncodedProfile(decoder, ProfileOfPixels, &colors)
-            : JxlDecoderGetColorAsEncodedProfileBefore9(decoder, 0, ProfileOfPixels, &colors);
-        if (status != Success || colors.Transfer is not (Pq or Hlg)) return null;
+        if (!TryReadColors(decoder, ProfileOfPixels, &colors) || colors.Transfer is not (Pq or Hlg)) return null;
         // Code 11 is DCI-P3 with the cinema white point. With the D65 white point, the code is 12 (Display P3).
         var isScreenP3 = colors is { Primaries: P3, White: ScreenWhite };
         return ((byte)(isScreenP3 ? P3 + 1 : colors.Primaries), (byte)colors.Transfer);
     }
+
+    /// <summary>
+    /// Requests sRGB pixels if a lossy image has an ICC profile. libjxl cannot convert to such a profile by itself, and
+    /// would return linear light, for which 8 bits are too few.
+    /// </summary>
+    public static void PreferSrgbToProfile(nint decoder, bool isGray)
+    {
+        var colors = default(Colors);
+        if (TryReadColors(decoder, OriginalProfile, &colors)) return;
+        // These are the codes of sRGB, with the relative rendering intent.
+        colors = new() { Space = isGray ? 1 : 0, White = ScreenWhite, Primaries = 1, Transfer = 13, Intent = 1 };
+        _ = JxlDecoderSetPreferredColorProfile(decoder, &colors);
+    }
+
+    // Returns false if only an ICC profile describes the colors.
+    private static bool TryReadColors(nint decoder, int target, Colors* colors) =>
+        Success == (JxlDecoderVersion() >= ProfileWithoutFormat
+            ? JxlDecoderGetColorAsEncodedProfile(decoder, target, colors)
+            : JxlDecoderGetColorAsEncodedProfileBefore9(decoder, 0, target, colors));
 
     [LibraryImport(Library)]
     private static partial uint JxlDecoderVersion();
@@ -120,13 +138,23 @@ internal static unsafe partial class JxlLibrary
     public static partial int JxlDecoderSetInput(nint decoder, byte* bytes, nuint size);
 
     [LibraryImport(Library)]
-    public static partial void JxlDecoderCloseInput(nint decoder);
+    public static partial int JxlDecoderSetUnpremultiplyAlpha(nint decoder, int isEnabled);
+
+    [LibraryImport(Library)]
+    private static partial int JxlDecoderSetPreferredColorProfile(nint decoder, Colors* colors);
+
+    [LibraryImport(Library)]
+    public static partial int JxlDecoderGetExtraChannelInfo(nint decoder, nuint index, int* information);
+
+    [LibraryImport(Library)]
+    public static partial int JxlDecoderSetExtraChannelBuffer(
+        nint decoder, in PixelFormat format, void* buffer, nuint size, int index);
 
     [LibraryImport(Library)]
     public static partial int JxlDecoderProcessInput(nint decoder);
 
     [LibraryImport(Library)]
-    public static partial int JxlDecoderGetBasicInfo(nint decoder, int* information);
+    public static partial int JxlDecoderGetBasicInfo(nint decoder, [Out] int[] information);
 
     [LibraryImport(Library)]
     public static partial int JxlDecoderImageOutBufferSize(nint decoder, in PixelFormat format, out nuint size);
@@ -159,9 +187,11 @@ internal static unsafe partial class JxlLibrary
     [StructLayout(LayoutKind.Explicit, Size = 256)]
     private struct Colors
     {
+        [FieldOffset(0)] public int Space;
         [FieldOffset(4)] public int White;
         [FieldOffset(24)] public int Primaries;
         [FieldOffset(80)] public int Transfer;
+        [FieldOffset(96)] public int Intent;
     }
 
     /// <summary>JxlPixelFormat.</summary>

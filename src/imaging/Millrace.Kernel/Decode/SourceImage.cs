@@ -94,7 +94,7 @@ internal sealed class SourceImage : IDisposable
         var frames = several ? Math.Min(framesUsed, header.Frames) : 1;
         var failOn = keepsDamaged ? "fail_on=none" : GetFailOnOption(header.Format);
         var scale = 1.0 / DecodeSize.GetShrinkFactor(header, transform);
-        var prepared = SourceNormalizer.Create(bytes, header, pixels);
+        var prepared = SourceNormalizer.Create(bytes, header, pixels, transform.Thumbnail);
         var encoded = NetVips.Source.NewFromMemory(prepared.Bytes);
         Image? image = null;
         try
@@ -193,7 +193,8 @@ internal sealed class SourceImage : IDisposable
     private static Image Load(
         NetVips.Source encoded, SourceNormalizer prepared, string options,
         Enums.Access access = Enums.Access.Sequential) =>
-        prepared.Apply(Image.NewFromSource(encoded, options, access: access));
+        prepared.Apply(
+            Image.NewFromSource(encoded, options, access: prepared.NeedsRandomAccess ? Enums.Access.Random : access));
 
     private static int GetSampleSize(Enums.BandFormat format) => format switch
     {

@@ -20,10 +20,12 @@ internal sealed class SourceNormalizer
 
     private readonly ColorDescription? _coding;
     private readonly TiffPhotometric? _photometric;
+    private readonly AvifNormalizer? _avif;
 
-    private SourceNormalizer(byte[] bytes, ImageFormat format)
+    private SourceNormalizer(byte[] bytes, ImageFormat format, bool prefersThumbnail)
     {
-        Bytes = bytes;
+        _avif = format == ImageFormat.Avif ? new AvifNormalizer(bytes, prefersThumbnail) : null;
+        Bytes = _avif?.Bytes ?? bytes;
         _coding = HeaderProbe.ReadColor(bytes, format);
         if (format != ImageFormat.Tiff || TiffLayout.Read(bytes) is not { } layout || !IsMisread(layout)) return;
         _photometric = layout.Photometric;
@@ -36,12 +38,16 @@ internal sealed class SourceNormalizer
     /// <summary>The bytes to pass to libvips.</summary>
     public byte[] Bytes { get; }
 
+    /// <summary>Whether libvips must load the image for random access.</summary>
+    public bool NeedsRandomAccess => _avif is { NeedsRandomAccess: true };
+
     /// <summary>Repairs an encoded image and determines how to normalize its pixels.</summary>
     /// <param name="bytes">The encoded image. The array is not modified.</param>
     /// <param name="pixels">
     /// The decode cache shared by all results of this source image, or null for a single result.
     /// </param>
-    public static SourceNormalizer Create(byte[] bytes, ImageHeader header, DecodeCache? pixels)
+    /// <param name="prefersThumbnail">Whether an embedded thumbnail is loaded instead of the image.</param>
+    public static SourceNormalizer Create(byte[] bytes, ImageHeader header, DecodeCache? pixels, bool prefersThumbnail)
     {
         var repaired = header.Format switch
         {
@@ -60,7 +66,7 @@ internal sealed class SourceNormalizer
                 throw ImageDecodeException.Damaged("12-bit JPEG");
             repaired = sequential ?? repaired;
         }
-        return new SourceNormalizer(repaired, header.Format);
+        return new SourceNormalizer(repaired, header.Format, prefersThumbnail);
     }
 
     /// <summary>Normalizes an image that libvips has loaded. Takes ownership of <paramref name="opened"/>.</summary>
@@ -68,6 +74,7 @@ internal sealed class SourceNormalizer
     {
         using var picture = new WorkingImage(opened, frames: 1);
         picture.Apply(DropExtraChannels);
+        _avif?.Apply(picture);
         picture.Apply(image => _photometric switch
         {
             TiffPhotometric.YCbCr => YCbCrToRgb(image),
