@@ -119,14 +119,15 @@ public sealed record ImageUrl
     }
 
     /// <summary>
-    /// Selects the output format: the first negotiable format that the client accepts, otherwise the format in the URL,
-    /// otherwise a preferred format, otherwise the source format.
+    /// Selects the output format. The first of these applies: a skipped source format, a negotiable format that the
+    /// client accepts, the format in the URL, a preferred format, the source format.
     /// </summary>
     /// <param name="accept">The Accept header, or null. Malformed entries are ignored.</param>
     /// <param name="isAnimated">If true, formats that do not support animation are not negotiated.</param>
     /// <param name="isOpaque">Whether the source is known to have no transparency.</param>
     public ImageFormat ChooseFormat(string? accept, ImageFormat source, bool isAnimated, bool isOpaque = false)
     {
+        if (IsSkipped(source)) return source;
         foreach (var format in Negotiable)
         {
             if ((!isAnimated || format.SupportsAnimation()) && AcceptNegotiation.Accepts(accept, format)) return format;
@@ -148,4 +149,7 @@ public sealed record ImageUrl
     // As in imgproxy, skipping takes precedence over format negotiation.
     private bool IsSkippedSvg(ImageHeader source) =>
         source.Format == ImageFormat.Svg && Format is null && !IsBest && SkipFormats.Contains(ImageFormat.Svg);
+
+    private bool IsSkipped(ImageFormat source) =>
+        SkipFormats.Contains(source) && (Format ?? source.ToOutputFormat()) == source;
 }

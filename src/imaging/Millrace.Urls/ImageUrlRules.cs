@@ -42,6 +42,9 @@ public sealed record ImageUrlRules
     /// <summary>The output formats for URLs that specify none, or null (the default) for the source format.</summary>
     public IReadOnlyList<ImageFormat>? PreferredFormats { get; init; }
 
+    /// <summary>Whether every URL skips the processing of SVG, whatever else it skips. Default: false.</summary>
+    public bool PassesSvg { get; init; }
+
     /// <summary>The encoder options that apply before the options of a URL. Default: none.</summary>
     public FormatChoices Choices { get; init; }
 

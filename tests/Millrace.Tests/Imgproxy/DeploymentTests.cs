@@ -38,9 +38,11 @@ public sealed class DeploymentTests
         Assert.Equal("200 Jpeg 20x20", (await server.GetAsync(photo + "%3Fv=1")).Image);
         Assert.Equal("200 Jpeg 20x20", await ConvertAsync(Origin.CreateImage(MagickFormat.Tiff)));
         Assert.Equal("200 Jpeg 20x20", await ConvertAsync(Origin.CreateImage(MagickFormat.WebP)));
+        Assert.Equal("200 Jpeg 20x20", await ConvertAsync(Origin.CreateImage(MagickFormat.Bmp3)));
         Assert.Equal("200 Png 20x20", await ConvertAsync(Origin.CreateImage(MagickFormat.Tiff, "#c838")));
         Assert.Equal("200 Png 20x20", await ConvertAsync(Origin.CreateImage(MagickFormat.WebP, "#c838")));
         Assert.Equal("200 Gif 20x20", await ConvertAsync(CreateAnimation()));
+        await AssertSvgPassesThroughAsync(server, Store);
         Assert.Equal(0, (await ImgproxyProcess.RunAsync(environment, "health")).ExitCode);
         await AssertOnlyImageUrlsAsync(server, photo);
 
@@ -107,6 +109,17 @@ public sealed class DeploymentTests
         IMGPROXY_PORT=tcp://10.0.0.1:80
         IMGPROXY_PORT_80_TCP_ADDR=10.0.0.1
         """;
+
+    private static async Task AssertSvgPassesThroughAsync(ImgproxyProcess server, Func<byte[], string> store)
+    {
+        var url = store(Encoding.UTF8.GetBytes(
+            """<svg xmlns="http://www.w3.org/2000/svg" width="60" height="40"><script>alert(1)</script></svg>"""));
+        var svg = await server.GetAsync(url, ("Accept", "image/webp"));
+
+        Assert.Equal("image/svg+xml", svg.Headers["Content-Type"]);
+        Assert.DoesNotContain("alert", svg.Text, StringComparison.Ordinal);
+        Assert.Equal("200 Png 20x20", (await server.GetAsync(url + "@png")).Image);
+    }
 
     // The server has no API keys, so anyone could use any other route.
     private static async Task AssertOnlyImageUrlsAsync(ImgproxyProcess server, string image)

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using ImageMagick;
+using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Imgproxy;
 
@@ -15,8 +16,9 @@ public sealed class FeatureTests
     [Fact]
     public async Task WebSources_UseTheConfiguredSyntaxAgentRedirectsAndFallback()
     {
-        await using var origin = await Origin.StartAsync();
+        await using var origin = await Origin.StartAsync(usesTls: true);
         await using var server = await ImgproxyProcess.StartAsync(Small + $"""
+            IMGPROXY_IGNORE_SSL_VERIFICATION=true
             IMGPROXY_ALLOW_LOOPBACK_SOURCE_ADDRESSES=true
             IMGPROXY_ALLOWED_SOURCES={origin.Url}/,
             IMGPROXY_USER_AGENT=acme images (v2, eu)
@@ -109,6 +111,32 @@ public sealed class FeatureTests
         Assert.Equal(0, await server.Process.WaitForExitAsync());
         Assert.Empty(server.TemporaryEntries);
         Assert.Equal(1, (await ImgproxyProcess.RunAsync(environment, "health")).ExitCode);
+    }
+
+    [Fact]
+    public async Task Serve_AppliesTheVariablesButKeepsItsOwnDefaults()
+    {
+        using var files = new TemporaryDirectory();
+        await using var origin = await Origin.StartAsync(usesTls: true);
+        await using var service = await Service.StartAsync("{}", ImgproxyProcess.Parse($"""
+            IMGPROXY_WORKERS=1
+            IMGPROXY_BIND=127.0.0.1:1
+            IMGPROXY_SECRET=open-sesame
+            IMGPROXY_PATH_PREFIX=/img
+            IMGPROXY_ALLOW_LOOPBACK_SOURCE_ADDRESSES=true
+            IMGPROXY_FALLBACK_IMAGE_PATH={files.Write("fallback", Origin.CreateImage(MagickFormat.Tiff))}
+            """));
+        var cancel = TestContext.Current.CancellationToken;
+
+        using var health = await service.Client.GetAsync("/img/health", cancel);
+        using var anonymous = await service.Client.GetAsync($"/img/_/plain/{origin.Url}/a.png", cancel);
+        service.Client.DefaultRequestHeaders.Authorization = new("Bearer", "open-sesame");
+        using var untrusted = await service.Client.GetAsync($"/img/_/plain/{origin.Url}/a.png", cancel);
+
+        Assert.Equal((200, 403), ((int)health.StatusCode, (int)anonymous.StatusCode));
+        Assert.Equal("image/tiff", untrusted.Content.Headers.ContentType?.MediaType);
+        Assert.Empty(origin.Requests);
+        Assert.Contains("IMGPROXY_BIND", service.Process.Errors, StringComparison.Ordinal);
     }
 
     // If an SDK ignored an endpoint, https_proxy would still keep its request on this machine.

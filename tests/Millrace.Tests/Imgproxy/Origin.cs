@@ -1,4 +1,7 @@
 using System.Collections.Concurrent;
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using ImageMagick;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -28,10 +31,14 @@ internal sealed class Origin : IAsyncDisposable
     /// <summary>Each request as its path, its User-Agent and Authorization headers and its body.</summary>
     public ConcurrentQueue<string> Requests { get; } = new();
 
-    public static async Task<Origin> StartAsync()
+    /// <param name="usesTls">Whether to use HTTPS, with a self-signed certificate.</param>
+    public static async Task<Origin> StartAsync(bool usesTls = false)
     {
         var builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(server => server.Listen(IPAddress.Loopback, 0, listener =>
+        {
+            if (usesTls) listener.UseHttps(CreateCertificate());
+        }));
         var origin = new Origin(builder.Build());
         origin._app.Run(origin.RespondAsync);
         await origin._app.StartAsync(TestContext.Current.CancellationToken);
@@ -47,6 +54,13 @@ internal sealed class Origin : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();
+
+    private static X509Certificate2 CreateCertificate()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        return new CertificateRequest("CN=origin", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(1));
+    }
 
     private async Task RespondAsync(HttpContext context)
     {

@@ -18,6 +18,7 @@ internal static class ImgproxyDefaults
         new("ALLOW_PRIVATE_SOURCE_ADDRESSES", "true",
             "Sources can have private addresses. Set IMGPROXY_ALLOW_PRIVATE_SOURCE_ADDRESSES=false to block them."),
         new("PREFERRED_FORMATS", "jpeg,png,gif"),
+        new("ALWAYS_RASTERIZE_SVG", "false"),
         new("MAX_ANIMATION_FRAMES", "1"),
         new("MAX_SRC_RESOLUTION", "50"),
         new("USE_LAST_MODIFIED", "true"),

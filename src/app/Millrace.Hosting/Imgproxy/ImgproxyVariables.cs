@@ -23,12 +23,15 @@ internal static class ImgproxyVariables
         var variables = Variables.Read();
         var warnings = UnsupportedVariables.Check(variables);
         configuration.Sources.Insert(0, new ImgproxySource(Translate(variables), Origin));
-        if (variables.Find("KEY") is not null || !variables.Names.Any(ImgproxyVariable.IsKnown)) return warnings;
+
+        // The container image sets IMGPROXY_BIND, so that variable does not indicate a migration from imgproxy.
+        var isMigration = variables.Names.Any(name => name != "BIND" && ImgproxyVariable.IsKnown(name));
+        if (!isMigration || variables.Find("KEY") is not null) return warnings;
         return
         [
             .. warnings,
             "IMGPROXY_KEY is not set. Unlike imgproxy, Millrace still requires signed image URLs. To allow unsigned "
-                + "URLs, set Pictures__AllowUnsigned=true or use --open.",
+                + "URLs, set Pictures__AllowUnsigned=true, use --open, or start the server with 'millrace imgproxy'.",
         ];
     }
 

@@ -31,11 +31,15 @@ internal static class ProcessingVariables
         new("AUTO_WEBP", Negotiate("webp"),
             "Whether to serve WebP to browsers that accept it if the URL specifies no format. Default: false."),
         new("ENABLE_WEBP_DETECTION", Unless("AUTO_WEBP", Negotiate("webp")), "Legacy name of IMGPROXY_AUTO_WEBP."),
-        new("PREFERRED_FORMATS", (value, _) => ParseFormats(value).Select(name => (Url + "PreferredFormats:#", name)),
+        new("PREFERRED_FORMATS", List(Url + "PreferredFormats:#"),
             "Comma-separated output formats for URLs that specify none. A source in another format is converted to "
             + "the first listed format that preserves its animation and transparency."),
         new("SKIP_PROCESSING_FORMATS", MapSkippedFormats,
             "Comma-separated source formats that are served unprocessed when the output format would be the same."),
+        new("ALWAYS_RASTERIZE_SVG", (value, _) => [(Url + "PassSvg", IsTrue(value) ? "false" : "true")],
+            "Whether an SVG source is converted even if the URL specifies no format. If false, the SVG is returned "
+            + "sanitized. Default: true."),
+        new("SANITIZE_SVG", None, "Accepted but has no effect. SVG results are always sanitized."),
         new("QUALITY", (value, _) => [(Defaults, "fq:jpeg:" + value)],
             "Default quality of JPEG output. Use IMGPROXY_FORMAT_QUALITY for other formats."),
         new("FORMAT_QUALITY", MapQualities,
@@ -111,9 +115,9 @@ internal static class ProcessingVariables
         where ImageFormats.Parse(parts[0]) is not null
         select (Defaults, "fq:" + string.Join(':', parts));
 
-    private static IEnumerable<(string, string)> MapSkippedFormats(string value, Variables all) =>
-        string.Join(':', ParseFormats(value)) is { Length: > 0 } names ? [(Defaults, "skp:" + names)] : [];
-
-    private static IEnumerable<string> ParseFormats(string value) =>
-        Split(value).Where(name => ImageFormats.Parse(name) is not null);
+    private static IEnumerable<(string, string)> MapSkippedFormats(string value, Variables all)
+    {
+        var names = string.Join(':', Split(value).Where(name => ImageFormats.ParseResult(name) is not null));
+        return names.Length == 0 ? [] : [(Defaults, "skp:" + names)];
+    }
 }

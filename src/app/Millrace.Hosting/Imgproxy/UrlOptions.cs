@@ -56,6 +56,12 @@ public sealed record UrlOptions
     /// </summary>
     public IReadOnlyList<string> PreferredFormats { get; init; } = [];
 
+    /// <summary>
+    /// Whether an SVG source is returned as sanitized SVG if the URL specifies no format, as with <c>skp:svg</c>.
+    /// Default: false, which converts it to a raster image.
+    /// </summary>
+    public bool PassSvg { get; init; }
+
     /// <summary>Encoder effort for WebP output. Range: 0 (fastest) to 9. Default: 3.</summary>
     [Range(0, 9)] public int? WebpEffort { get; init; }
 
@@ -123,6 +129,7 @@ public sealed record UrlOptions
         AutoFormats = ParseFormats(AutoFormats),
         EnforcedFormats = ParseFormats(EnforcedFormats),
         PreferredFormats = PreferredFormats.Count == 0 ? null : ParseFormats(PreferredFormats),
+        PassesSvg = PassSvg,
         Choices = new() { WebpEffort = WebpEffort, AvifEffort = AvifEffort, JxlEffort = JxlEffort },
         ArgumentSeparator = ArgumentSeparator,
         Base64IncludesFileName = Base64IncludesFileName,

@@ -51,6 +51,14 @@ internal static class BmpHeader
         return isEmbedded ? file : [];
     }
 
+    /// <summary>Returns whether the header is a Windows header for 24 bits per pixel, which has no alpha.</summary>
+    public static bool Is24Bit(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new ByteReader(bytes, littleEndian: true);
+        return reader.TryUInt32(FileHeader, out var size) && size != OldHeader
+            && reader.TryUInt16(FileHeader + 14, out var bits) && bits == 24;
+    }
+
     /// <summary>Reads the dimensions from a DIB header. Returns false if the header is truncated.</summary>
     /// <param name="reader">A little-endian reader.</param>
     /// <param name="at">The offset of the header's size field.</param>

@@ -52,6 +52,7 @@ public static class ContentHeuristics
             // Phones also store depth and gain maps as auxiliary images. Only the type name identifies alpha.
             ImageFormat.Avif or ImageFormat.Heic =>
                 Head(bytes).IndexOf("auxiliary:alpha"u8) >= 0 || Head(bytes).IndexOf("auxid:1\0"u8) >= 0,
+            ImageFormat.Bmp => !BmpHeader.Is24Bit(bytes),
             ImageFormat.Jxl => JxlHeader.MayHaveExtraChannels(bytes),
             ImageFormat.Tiff => TiffLayout.Read(bytes) is not { HasExtraSamples: false },
             _ => true,

@@ -48,6 +48,7 @@ public static class ImageUrlReader
             return new(null, wrongSource);
         if (!TryApplyFormat(format, ref draft))
             return Reject("format", format, UrlOptionCatalogue.Find("format")!.Arguments + NameHint);
+        if (rules.PassesSvg) draft.SkipFormats = [.. draft.SkipFormats ?? [], ImageFormat.Svg];
         return new(Build(source, in draft, GetNegotiableFormats(in draft, rules), rules), null);
     }
 

@@ -8,6 +8,7 @@ using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Delivery.Sources;
+using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Regions;
 using Millrace.Identity.Following;
 using Millrace.Urls;
@@ -71,9 +72,8 @@ internal static class ImageUrlComposition
         var dialects = new ServerDialects(
             services.GetRequiredService<IOptions<ImageServingOptions>>().Value,
             services.GetRequiredService<IOptions<SourceOptions>>().Value, services.GetRequiredService<ImageUrlRules>());
-        return dialects.FindUnrestricted(isOpen: services.GetService<IdentityCache>() is null) is { } error
-            ? throw new InvalidDataException(error)
-            : dialects;
+        var isOpen = services.GetService<IdentityCache>() is null && services.GetService<WithoutApi>() is null;
+        return dialects.FindUnrestricted(isOpen) is { } error ? throw new InvalidDataException(error) : dialects;
     }
 
     private static void AddCache(IServiceCollection services)
