@@ -12,13 +12,21 @@ public abstract partial class ObjectStoreContract
         "~/a",
     ];
 
+    private static readonly string[] TrickyForDirectories =
+    [
+        "-", "0/~/=", "=", "A/B", "Z", "a/-", "a/=", "a/A", "a/b/c/d", "a/b0", "a/~", "a0/b", "aa", "a~", "b/a/a/a/a",
+        "~/a",
+    ];
+
+    private string[] Keys => HasDirectories ? TrickyForDirectories : Tricky;
+
     [Fact]
     public async Task List_WithoutPrefix_ReturnsKeysInByteOrder()
     {
         var store = await CreateTrickyAsync();
 
-        Assert.Equal(Tricky.Order(StringComparer.Ordinal), Tricky);
-        Assert.Equal(Tricky, await store.KeysAsync());
+        Assert.Equal(Keys.Order(StringComparer.Ordinal), Keys);
+        Assert.Equal(Keys, await store.KeysAsync());
     }
 
     [Fact]
@@ -29,19 +37,22 @@ public abstract partial class ObjectStoreContract
         foreach (var prefix in new[] { "a/", "a/b/", "a-/", "a../", "A/", "none/", "a/b/c/", "b/a/a/a/a/" })
         {
             Assert.Equal(Under(prefix), await store.KeysAsync(prefix));
-            foreach (var after in new[] { "-", "a", "a/b", "a/b/b", "a/b/c", "a/zzz", "~~" })
+            string[] starts = HasDirectories
+                ? [prefix + "-", prefix + "b/-", prefix + "b/~", prefix + "a/-", prefix + "~"]
+                : ["-", "a", "a/b", "a/b/b", "a/b/c", "a/zzz", "~~"];
+            foreach (var after in starts)
             {
                 var expected = Under(prefix).Where(key => string.CompareOrdinal(key, after) > 0);
                 Assert.Equal(expected, await store.KeysAsync(prefix, after));
             }
         }
-        foreach (var after in Tricky.Concat(["a+".Replace('+', '='), "a/b/c/d/e", "0", "a/b-/x", "zz"]))
+        foreach (var after in Keys.Concat(HasDirectories ? ["a=", "zz"] : ["a=", "a/b/c/d/e", "0", "a/b-/x", "zz"]))
         {
-            Assert.Equal(Tricky.Where(key => string.CompareOrdinal(key, after) > 0), await store.KeysAsync("", after));
+            Assert.Equal(Keys.Where(key => string.CompareOrdinal(key, after) > 0), await store.KeysAsync("", after));
         }
 
-        static IEnumerable<string> Under(string prefix) =>
-            Tricky.Where(key => key.StartsWith(prefix, StringComparison.Ordinal));
+        IEnumerable<string> Under(string prefix) =>
+            Keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal));
     }
 
     [Theory]
@@ -105,7 +116,7 @@ public abstract partial class ObjectStoreContract
         var (random, model) = (new Random(4), new SortedDictionary<string, string>(StringComparer.Ordinal));
         for (var step = 0; step < Many; step++)
         {
-            var (key, text) = (RandomKey(random), $"text {step}");
+            var (key, text) = (RandomKey(random) + (HasDirectories ? "x" : ""), $"text {step}");
             switch (random.Next(8))
             {
                 case < 3:
@@ -140,7 +151,7 @@ public abstract partial class ObjectStoreContract
     private async Task<IObjectStore> CreateTrickyAsync()
     {
         var store = await CreateAsync();
-        foreach (var key in Tricky.Reverse()) await store.PutAsync(key, key);
+        foreach (var key in Keys.Reverse()) await store.PutAsync(key, key);
         return store;
     }
 }

@@ -16,6 +16,12 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
     /// <summary>The size in bytes of an object that is larger than the memory a put may use.</summary>
     protected abstract long BigBytes { get; }
 
+    /// <summary>
+    /// Whether the store maps keys to real directories. Such a store cannot have both <c>a</c> and <c>a/b</c>, and
+    /// lists <c>a/b</c> before <c>a-b</c>. Millrace depends on neither, so the tests then avoid these keys.
+    /// </summary>
+    protected virtual bool HasDirectories => false;
+
     /// <inheritdoc/>
     public virtual ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
@@ -57,7 +63,7 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
         var store = await CreateAsync();
         await store.PutAsync("a/b/c", "text");
 
-        foreach (var key in new[] { "a", "a/b", "a/b/c/d", "b", "a/b/C" })
+        foreach (var key in HasDirectories ? ["b", "a/b/C"] : new[] { "a", "a/b", "a/b/c/d", "b", "a/b/C" })
         {
             Assert.Null(await store.GetAsync(key));
             Assert.Null(await store.HeadAsync(ObjectKey.Parse(key), CancellationToken.None));
@@ -157,12 +163,13 @@ public abstract partial class ObjectStoreContract : IAsyncLifetime
     {
         var store = await CreateAsync();
         await store.PutAsync("jobs/1/outcome", "first");
-        await store.PutAsync("jobs/1", "beside");
+        var beside = HasDirectories ? "jobs/2" : "jobs/1";
+        await store.PutAsync(beside, "beside");
 
         await store.DeleteAsync("jobs/1/outcome");
 
         Assert.Null(await store.GetAsync("jobs/1/outcome"));
-        Assert.Equal(["jobs/1"], await store.KeysAsync());
+        Assert.Equal([beside], await store.KeysAsync());
         Assert.Equal(PutOutcome.Stored, await store.PutAsync("jobs/1/outcome", "second"));
         Assert.Equal("second", await store.GetAsync("jobs/1/outcome"));
     }

@@ -8,7 +8,7 @@ namespace Millrace.Storage.Tests.S3;
 
 /// <summary>
 /// Races threads and processes to create the same object in an S3 store. Swift's creates are not atomic, so a proxy
-/// serializes the requests for each key.
+/// serializes the requests for each key. The <see cref="ExternalStore"/> is tested without the proxy.
 /// </summary>
 public sealed class S3CreateRaceTests(SharedSwift swift) : CreateRaceContract
 {
@@ -28,6 +28,20 @@ public sealed class S3CreateRaceTests(SharedSwift swift) : CreateRaceContract
 
     protected override async ValueTask<IObjectStore> CreateAsync()
     {
+        var external = ExternalStore.CreateOptions();
+        _options = external ?? await OpenSerializedSwiftAsync();
+        _store = swift.Open(_options, external is null ? null : ExternalStore.Credentials);
+
+        // The startup probe also tests concurrent creates, and must pass.
+        await _store.CheckAsync(CancellationToken.None);
+        return _store;
+    }
+
+    protected override ProcessStartInfo CreateStartInfo() =>
+        SharedSwift.CreateStartInfo(_options!, _proxy is null ? ExternalStore.Credentials : SharedSwift.Credentials);
+
+    private async Task<S3ObjectStoreOptions> OpenSerializedSwiftAsync()
+    {
         var options = await swift.OptionsAsync();
         _proxy = await S3Proxy.OpenAsync(options.Endpoint!, async (context, proxy) =>
         {
@@ -42,13 +56,6 @@ public sealed class S3CreateRaceTests(SharedSwift swift) : CreateRaceContract
                 turn.Release();
             }
         });
-
-        // The startup probe also tests concurrent creates, and must pass.
-        _options = options with { Endpoint = _proxy.Endpoint, AllowRacingCreates = false };
-        _store = swift.Open(_options);
-        await _store.CheckAsync(CancellationToken.None);
-        return _store;
+        return options with { Endpoint = _proxy.Endpoint, AllowRacingCreates = false };
     }
-
-    protected override ProcessStartInfo CreateStartInfo() => SharedSwift.CreateStartInfo(_options!);
 }

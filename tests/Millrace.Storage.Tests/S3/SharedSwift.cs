@@ -51,8 +51,9 @@ public sealed class SharedSwift : IAsyncDisposable
         TimeProvider.System, () => new Guid(RandomNumberGenerator.GetBytes(16)), seed: 1, credentials ?? Credentials);
 
     /// <summary>Returns the start info for a child process that uses the same bucket and prefix.</summary>
-    public static ProcessStartInfo CreateStartInfo(S3ObjectStoreOptions options)
+    public static ProcessStartInfo CreateStartInfo(S3ObjectStoreOptions options, AWSCredentials credentials)
     {
+        var keys = credentials.GetCredentials();
         var victim = Path.Combine(
             AppContext.BaseDirectory.Replace("Storage.Tests", "Storage.Victim", StringComparison.Ordinal),
             "Millrace.Storage.Victim.dll");
@@ -60,8 +61,8 @@ public sealed class SharedSwift : IAsyncDisposable
         {
             Environment =
             {
-                ["AWS_ACCESS_KEY_ID"] = SwiftCluster.AccessKey,
-                ["AWS_SECRET_ACCESS_KEY"] = SwiftCluster.SecretKey,
+                ["AWS_ACCESS_KEY_ID"] = keys.AccessKey,
+                ["AWS_SECRET_ACCESS_KEY"] = keys.SecretKey,
             },
         };
     }

@@ -4,7 +4,7 @@ using Millrace.Storage.S3;
 
 namespace Millrace.Storage.Tests.S3;
 
-/// <summary>Runs the contract tests on the S3 object store, using OpenStack Swift.</summary>
+/// <summary>Runs the contract tests on the S3 object store, using Swift or the <see cref="ExternalStore"/>.</summary>
 public sealed class SwiftContractTests(SharedSwift swift) : ObjectStoreContract
 {
     private readonly List<S3ObjectStore> _open = [];
@@ -12,6 +12,8 @@ public sealed class SwiftContractTests(SharedSwift swift) : ObjectStoreContract
     protected override int Many => 60;
 
     protected override long BigBytes => 32L << 20;
+
+    protected override bool HasDirectories => ExternalStore.CreateOptions() is not null;
 
     public override ValueTask DisposeAsync()
     {
@@ -22,7 +24,10 @@ public sealed class SwiftContractTests(SharedSwift swift) : ObjectStoreContract
 
     protected override async ValueTask<IObjectStore> CreateAsync()
     {
-        var store = swift.Open(await swift.OptionsAsync());
+        // The startup probe's races can take seconds, so only S3CreateRaceTests runs them.
+        var store = ExternalStore.CreateOptions() is { } external
+            ? swift.Open(external with { AllowRacingCreates = true }, ExternalStore.Credentials)
+            : swift.Open(await swift.OptionsAsync());
         _open.Add(store);
         return store;
     }

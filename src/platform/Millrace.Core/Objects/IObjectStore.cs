@@ -38,7 +38,10 @@ public interface IObjectStore
     /// <param name="prefix">
     /// A key prefix of whole segments that ends in a slash, or an empty string for all objects.
     /// </param>
-    /// <param name="after">The key after which to start, or null to start at the beginning.</param>
+    /// <param name="after">
+    /// The key after which to start, or null to start at the beginning. Use a key under the prefix that is not the
+    /// parent of other keys: a store with real directories, such as SeaweedFS, skips the directory of that name.
+    /// </param>
     IAsyncEnumerable<ObjectHead> ListAsync(string prefix, ObjectKey? after, CancellationToken cancellationToken);
 
     /// <summary>Deletes an object. Succeeds even if the object does not exist.</summary>

@@ -72,7 +72,8 @@ internal sealed class RawSegmentCatalog(IObjectStore store, BillingOptions optio
     private async Task ListAsync(
         string region, DateTimeOffset from, List<RawSegment> segments, CancellationToken cancellationToken)
     {
-        var after = ObjectKey.Parse(FormattableString.Invariant($"{region}date={from.UtcDateTime:yyyy-MM-dd}"));
+        // The start key is inside the day's directory. Given the name of the directory, SeaweedFS would skip the day.
+        var after = ObjectKey.Parse(FormattableString.Invariant($"{region}date={from.UtcDateTime:yyyy-MM-dd}/-"));
 
         // A manifest's key is its segment's key plus a suffix, so the manifest is listed directly after the segment.
         await foreach (var head in store.ListAsync(region, after, cancellationToken))
