@@ -4,6 +4,8 @@
 services:
   millrace:
     image: millrace
+    # Docker Hub has no official image of this name.
+    pull_policy: build
     build:
       context: ../..
       dockerfile: packaging/container/Dockerfile

@@ -1,12 +1,11 @@
 # Runs a complete region on one machine: two edges behind a proxy, two workers, a webhook sender, management, billing
-# and the external services that they need. From the repository root:
-#   mkdir -p secrets && for name in region feed postgres; do openssl rand -hex 32 >secrets/$name; done && chmod 644 secrets/*
-#   docker compose --project-directory . -f packaging/container/region.yaml up
-# To read the first owner's token: docker compose … exec manage cat /data/first-owner.token
-# Then create a plan, a tenant and a key (see docs/operate/tenants-and-keys.md).
+# and the external services that they need. docs/operate/compose-and-kubernetes.md explains how to create the secrets
+# and the first tenant. From the repository root:
+#   docker compose --project-directory . -f packaging/container/region.yaml up --detach
 x-millrace: &millrace
   image: millrace
-  build: { context: ., dockerfile: packaging/container/Dockerfile }
+  # The manage service builds this image. Docker Hub has no official image of this name.
+  pull_policy: never
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
@@ -20,9 +19,14 @@ x-millrace: &millrace
     Storage__S3__Endpoint: http://store:9000
     Storage__S3__Bucket: millrace
     Ledger__Dynamo__Endpoint: http://ledger:8000
+    Ledger__Dynamo__Table: millrace-usage
     Metering__Region: local
     Metering__Folder: /data/usage
-  depends_on: { rabbit-1: { condition: service_healthy }, manage: { condition: service_healthy } }
+  depends_on:
+    manage: { condition: service_healthy }
+    ledger: { condition: service_started }
+    rabbit-setup: { condition: service_completed_successfully }
+    store-setup: { condition: service_completed_successfully }
 
 x-edge: &edge
   <<: *millrace
@@ -33,10 +37,13 @@ x-edge: &edge
     Pictures__Cache__SharedKeep: "7.00:00:00"
   healthcheck: { test: [CMD, millrace, health], interval: 10s, timeout: 5s, start_period: 60s }
 
-x-rabbit-settings: &rabbit-settings ./packaging/container/rabbitmq.conf:/etc/rabbitmq/conf.d/20-region.conf:ro
+x-rabbit-settings: &rabbit-settings ./packaging/region/rabbitmq.conf:/etc/rabbitmq/conf.d/20-millrace.conf:ro
+x-rabbit-cluster: &rabbit-cluster ./packaging/container/rabbitmq.conf:/etc/rabbitmq/conf.d/30-cluster.conf:ro
 
 x-rabbit: &rabbit
-  image: rabbitmq:4
+  # Before you move to 4.3, enable consumer_disconnected_timeout in packaging/region/rabbitmq.conf.
+  image: rabbitmq:4.2
+  user: rabbitmq
   restart: unless-stopped
   environment:
     RABBITMQ_ERLANG_COOKIE: ${RABBIT_COOKIE:-a-cookie-of-this-region}
@@ -108,6 +115,8 @@ services:
 
   manage:
     <<: *millrace
+    build: { context: ., dockerfile: packaging/container/Dockerfile }
+    pull_policy: build
     depends_on: { postgres: { condition: service_healthy } }
     secrets: [feed, postgres]
     volumes: ["manage:/data"]
@@ -117,9 +126,26 @@ services:
       ["manage", "--urls", "http://0.0.0.0:9300", "--database", "Host=postgres;Database=millrace;Username=millrace",
        "--password-file", "/run/secrets/postgres", "--seal-file", "/data/seal", "--secret-file", "/run/secrets/feed", "--log", "json"]
 
-  rabbit-1: { <<: *rabbit, hostname: rabbit-1, volumes: ["rabbit-1:/var/lib/rabbitmq", *rabbit-settings] }
-  rabbit-2: { <<: *rabbit, hostname: rabbit-2, volumes: ["rabbit-2:/var/lib/rabbitmq", *rabbit-settings] }
-  rabbit-3: { <<: *rabbit, hostname: rabbit-3, volumes: ["rabbit-3:/var/lib/rabbitmq", *rabbit-settings] }
+  rabbit-1: { <<: *rabbit, hostname: rabbit-1, volumes: ["rabbit-1:/var/lib/rabbitmq", *rabbit-settings, *rabbit-cluster] }
+  rabbit-2: { <<: *rabbit, hostname: rabbit-2, volumes: ["rabbit-2:/var/lib/rabbitmq", *rabbit-settings, *rabbit-cluster] }
+  rabbit-3: { <<: *rabbit, hostname: rabbit-3, volumes: ["rabbit-3:/var/lib/rabbitmq", *rabbit-settings, *rabbit-cluster] }
+
+  # Queues get replicas only on the nodes that are running when the queues are created, so the roles wait for all three.
+  # The policy keeps RabbitMQ from deleting dead letters that are inspected repeatedly.
+  rabbit-setup:
+    <<: *rabbit
+    restart: "no"
+    healthcheck: { disable: true }
+    depends_on:
+      rabbit-1: { condition: service_healthy }
+      rabbit-2: { condition: service_healthy }
+      rabbit-3: { condition: service_healthy }
+    command:
+      - sh
+      - -ec
+      - |
+        rabbitmqctl --node rabbit@rabbit-1 await_online_nodes 3
+        rabbitmqctl --node rabbit@rabbit-1 set_policy --apply-to queues millrace.v1-dead '^millrace\.v1\.dead' '{"delivery-limit": -1}'
 
   postgres:
     image: postgres:17
@@ -129,13 +155,32 @@ services:
     volumes: ["postgres:/var/lib/postgresql/data"]
     healthcheck: { test: [CMD, pg_isready, -U, millrace], interval: 5s, timeout: 5s, start_period: 30s }
 
+  # SeaweedFS. Its master, filer and volume server have no authentication, so they listen only on loopback.
   store:
-    image: minio/minio
+    image: &seaweedfs chrislusf/seaweedfs:4.18
     restart: unless-stopped
-    entrypoint: ["sh", "-c", "mkdir -p /data/millrace && exec minio server /data"]
-    environment: { MINIO_ROOT_USER: millrace, MINIO_ROOT_PASSWORD: "${STORE_PASSWORD:-millrace-store}" }
+    entrypoint: [weed]
+    command:
+      ["server", "-dir=/data", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false", "-master.volumeSizeLimitMB=256",
+       "-volume.max=0", "-s3", "-s3.ip.bind=0.0.0.0", "-s3.port=9000", "-s3.port.iceberg=0"]
+    environment: { AWS_ACCESS_KEY_ID: millrace, AWS_SECRET_ACCESS_KEY: "${STORE_PASSWORD:-millrace-store}" }
     volumes: ["store:/data"]
+    healthcheck: { test: [CMD, wget, -q, -O, /dev/null, "http://127.0.0.1:9000/healthz"], interval: 5s, timeout: 5s, start_period: 60s }
 
+  # Creates the bucket. By default, SeaweedFS acknowledges a write before the object's content is on disk.
+  store-setup:
+    image: *seaweedfs
+    network_mode: service:store
+    depends_on: { store: { condition: service_healthy } }
+    entrypoint: [sh, -ec]
+    command:
+      - |
+        run() { echo "$$1" | weed shell -master=127.0.0.1:9333; }
+        run s3.bucket.list | grep -qw millrace || run 's3.bucket.create -name millrace'
+        run 'fs.configure -locationPrefix=/buckets/millrace/ -fsync -apply'
+        run s3.bucket.list | grep -qw millrace
+
+  # Amazon's DynamoDB emulator, which is meant for development. Use DynamoDB in production.
   ledger:
     image: amazon/dynamodb-local
     restart: unless-stopped

@@ -13,12 +13,14 @@ spec:
       # Allows in-flight work to finish before the pod is killed.
       terminationGracePeriodSeconds: 60
       automountServiceAccountToken: false
+      enableServiceLinks: false
       securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, seccompProfile: { type: RuntimeDefault } }
       topologySpreadConstraints:
         - { maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: millrace-bill } } }
       containers:
         - name: bill
-          image: millrace
+          image: localhost/millrace:latest
+          imagePullPolicy: IfNotPresent
           args:
             - bill
             - --urls=http://0.0.0.0:9400
@@ -27,12 +29,12 @@ spec:
           ports:
             - { name: http, containerPort: 9400 }
           env:
-            - { name: AWS_ACCESS_KEY_ID, valueFrom: { secretKeyRef: { name: millrace, key: store-key } } }
-            - { name: AWS_SECRET_ACCESS_KEY, valueFrom: { secretKeyRef: { name: millrace, key: store-secret } } }
+            - { name: AWS_ACCESS_KEY_ID, valueFrom: { secretKeyRef: { name: millrace, key: store-key, optional: true } } }
+            - { name: AWS_SECRET_ACCESS_KEY, valueFrom: { secretKeyRef: { name: millrace, key: store-secret, optional: true } } }
             - { name: Billing__WorkFolder, value: /data/work }
             - { name: Management__Store__Postgres, valueFrom: { configMapKeyRef: { name: millrace-addresses, key: DATABASE } } }
-            - { name: Management__Store__PasswordFile, value: /run/secrets/postgres-password }
-            - { name: Management__Store__SealFile, value: /run/secrets/seal }
+            - { name: Management__Store__PasswordFile, value: /run/secrets/millrace/postgres-password }
+            - { name: Management__Store__SealFile, value: /run/secrets/millrace/seal }
           securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
           resources: { requests: { cpu: 250m, memory: 512Mi }, limits: { memory: 1Gi } }
           startupProbe: { httpGet: { path: /health/live, port: 9400 }, periodSeconds: 2, failureThreshold: 60 }
@@ -42,9 +44,9 @@ spec:
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
             - { name: settings, mountPath: /etc/millrace }
-            - { name: secrets, mountPath: /run/secrets }
+            - { name: secrets, mountPath: /run/secrets/millrace }
       volumes:
         - { name: data, emptyDir: {} }
         - { name: tmp, emptyDir: {} }
         - { name: settings, configMap: { name: millrace-settings } }
-        - { name: secrets, secret: { secretName: millrace, defaultMode: 288 } }
+        - { name: secrets, secret: { secretName: millrace, defaultMode: 288, items: [{ key: postgres-password, path: postgres-password }, { key: seal, path: seal }] } }

@@ -10,38 +10,42 @@ spec:
   template:
     metadata:
       labels: { app: millrace-edge }
-      annotations: { prometheus.io/scrape: "true", prometheus.io/port: "8080" }
+      annotations: { prometheus.io/scrape: "true", prometheus.io/port: "9001" }
     spec:
       # Allows in-flight work to finish before the pod is killed.
       terminationGracePeriodSeconds: 120
       automountServiceAccountToken: false
+      enableServiceLinks: false
       securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, seccompProfile: { type: RuntimeDefault } }
       topologySpreadConstraints:
         - { maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: millrace-edge } } }
       containers:
         - name: edge
-          image: millrace
+          image: localhost/millrace:latest
+          imagePullPolicy: IfNotPresent
           args:
             - edge
             - --urls=http://0.0.0.0:8080
             - --internal-urls=http://0.0.0.0:9000
+            - --metrics-urls=http://0.0.0.0:9001
             - --advertise=http://$(POD_IP):9000
             - --brokers=$(BROKERS)
             - --management=$(MANAGEMENT)
-            - --secret-file=/run/secrets/region
-            - --feed-secret-file=/run/secrets/feed
+            - --secret-file=/run/secrets/millrace/region
+            - --feed-secret-file=/run/secrets/millrace/feed
             - --identity=/data/identity
             - --settings=/etc/millrace/settings.json
             - --log=json
           ports:
             - { name: http, containerPort: 8080 }
             - { name: internal, containerPort: 9000 }
+            - { name: metrics, containerPort: 9001 }
           env:
             - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
             - { name: MILLRACE_RABBIT_USER, valueFrom: { secretKeyRef: { name: millrace, key: rabbit-user } } }
             - { name: MILLRACE_RABBIT_PASSWORD, valueFrom: { secretKeyRef: { name: millrace, key: rabbit-password } } }
-            - { name: AWS_ACCESS_KEY_ID, valueFrom: { secretKeyRef: { name: millrace, key: store-key } } }
-            - { name: AWS_SECRET_ACCESS_KEY, valueFrom: { secretKeyRef: { name: millrace, key: store-secret } } }
+            - { name: AWS_ACCESS_KEY_ID, valueFrom: { secretKeyRef: { name: millrace, key: store-key, optional: true } } }
+            - { name: AWS_SECRET_ACCESS_KEY, valueFrom: { secretKeyRef: { name: millrace, key: store-secret, optional: true } } }
           envFrom: [{ configMapRef: { name: millrace-addresses } }]
           securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
           resources: { requests: { cpu: "1", memory: 1Gi }, limits: { memory: 2Gi } }
@@ -52,7 +56,7 @@ spec:
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
             - { name: settings, mountPath: /etc/millrace }
-            - { name: secrets, mountPath: /run/secrets }
+            - { name: secrets, mountPath: /run/secrets/millrace }
       volumes:
         - { name: tmp, emptyDir: {} }
         - { name: settings, configMap: { name: millrace-settings } }

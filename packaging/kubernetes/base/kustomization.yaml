@@ -1,10 +1,6 @@
 # Deploys a region's edges, workers, webhook senders, management and billing. Provide RabbitMQ, PostgreSQL, the object
-# store and the usage ledger separately. Set their addresses below and in settings.json, and put their credentials in
-# the secret `millrace`:
-#   kubectl create secret generic millrace --from-literal=region=$(openssl rand -hex 32) --from-literal=feed=$(openssl rand -hex 32) \
-#     --from-literal=seal=$(openssl rand -hex 32) --from-literal=rabbit-user=… \
-#     --from-literal=rabbit-password=… --from-literal=postgres-password=… --from-literal=store-key=… --from-literal=store-secret=…
-#   kubectl apply -k packaging/kubernetes/overlays/small
+# store and the usage ledger separately. Set their addresses below and in settings.json.
+# docs/operate/compose-and-kubernetes.md explains how to create the secret `millrace` and the first tenant.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [edge.yaml, worker.yaml, webhooks.yaml, manage.yaml, bill.yaml, network.yaml]

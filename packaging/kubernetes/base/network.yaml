@@ -1,5 +1,5 @@
 # Clients can reach only port 8080 of the edges. Only workers can reach the edges' internal port, and only edges and
-# webhook senders can reach management.
+# webhook senders can reach the management API. The metrics ports are open to the cluster, but no Service exposes them.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: { name: millrace-edge }
@@ -7,7 +7,7 @@ spec:
   podSelector: { matchLabels: { app: millrace-edge } }
   policyTypes: [Ingress]
   ingress:
-    - ports: [{ port: 8080 }]
+    - ports: [{ port: 8080 }, { port: 9001 }]
     - ports: [{ port: 9000 }]
       from: [{ podSelector: { matchLabels: { app: millrace-worker } } }]
 ---
@@ -18,6 +18,7 @@ spec:
   podSelector: { matchLabels: { app: millrace-manage } }
   policyTypes: [Ingress]
   ingress:
+    - ports: [{ port: 9301 }]
     - ports: [{ port: 9300 }]
       from:
         - podSelector: { matchLabels: { app: millrace-edge } }

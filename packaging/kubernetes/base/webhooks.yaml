@@ -12,29 +12,30 @@ spec:
       # Allows in-flight work to finish before the pod is killed.
       terminationGracePeriodSeconds: 60
       automountServiceAccountToken: false
+      enableServiceLinks: false
       securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, seccompProfile: { type: RuntimeDefault } }
       topologySpreadConstraints:
         - { maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: millrace-webhooks } } }
       containers:
         - name: webhooks
-          image: millrace
+          image: localhost/millrace:latest
+          imagePullPolicy: IfNotPresent
           args:
             - webhooks
             - --urls=http://0.0.0.0:9200
             - --brokers=$(BROKERS)
             - --management=$(MANAGEMENT)
-            - --feed-secret-file=/run/secrets/feed
+            - --feed-secret-file=/run/secrets/millrace/feed
             - --identity=/data/identity
             - --settings=/etc/millrace/settings.json
             - --log=json
           ports:
             - { name: health, containerPort: 9200 }
           env:
-            - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
             - { name: MILLRACE_RABBIT_USER, valueFrom: { secretKeyRef: { name: millrace, key: rabbit-user } } }
             - { name: MILLRACE_RABBIT_PASSWORD, valueFrom: { secretKeyRef: { name: millrace, key: rabbit-password } } }
-            - { name: AWS_ACCESS_KEY_ID, valueFrom: { secretKeyRef: { name: millrace, key: store-key } } }
-            - { name: AWS_SECRET_ACCESS_KEY, valueFrom: { secretKeyRef: { name: millrace, key: store-secret } } }
+            - { name: AWS_ACCESS_KEY_ID, valueFrom: { secretKeyRef: { name: millrace, key: store-key, optional: true } } }
+            - { name: AWS_SECRET_ACCESS_KEY, valueFrom: { secretKeyRef: { name: millrace, key: store-secret, optional: true } } }
           envFrom: [{ configMapRef: { name: millrace-addresses } }]
           securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
           resources: { requests: { cpu: 250m, memory: 512Mi }, limits: { memory: 1Gi } }
@@ -45,7 +46,7 @@ spec:
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
             - { name: settings, mountPath: /etc/millrace }
-            - { name: secrets, mountPath: /run/secrets }
+            - { name: secrets, mountPath: /run/secrets/millrace }
       volumes:
         - { name: data, emptyDir: {} }
         - { name: tmp, emptyDir: {} }

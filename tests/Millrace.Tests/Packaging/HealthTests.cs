@@ -23,6 +23,18 @@ public sealed class HealthTests
     }
 
     [Fact]
+    public async Task Health_WithImgproxyBind_ChecksThatAddressUnlessServerIsGiven()
+    {
+        await using var service = await Service.StartAsync();
+        var bind = ("IMGPROXY_BIND", $":{service.Address.Port}");
+
+        var bound = await MillraceProcess.RunAsync(["health"], environment: bind);
+        var other = await MillraceProcess.RunAsync(["health", "--server", "http://127.0.0.1:1"], environment: bind);
+
+        Assert.Equal((0, 1), (bound.ExitCode, other.ExitCode));
+    }
+
+    [Fact]
     public async Task Serve_UnderSystemd_SendsReadyWatchdogAndStoppingNotifications()
     {
         using var data = new TemporaryDirectory();

@@ -2,4 +2,6 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../../base]
-patchesStrategicMerge: [replicas.yaml]
+patches: [{ path: replicas.yaml }]
+# Set the name under which you pushed the image. The name localhost/millrace works only on nodes that have the image.
+images: [{ name: localhost/millrace, newName: localhost/millrace, newTag: latest }]

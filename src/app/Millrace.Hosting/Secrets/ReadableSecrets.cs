@@ -11,6 +11,7 @@ internal static partial class ReadableSecrets
     private const UnixFileMode OtherAccess = UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
     private const int WriteAccess = 2;
     private const int ReadOnlyFileSystemError = 30;
+    private const string ContainerSecrets = "/run/secrets/";
 
     // Names of settings, in any section, whose value is the path of a secret file.
     private static readonly string[] Names =
@@ -49,8 +50,10 @@ internal static partial class ReadableSecrets
     }
 
     // Files on read-only mounts are exempt. Kubernetes, for example, mounts secrets with mode 0444, but only the
-    // container can see them and chmod cannot change them.
+    // container can see them and chmod cannot change them. Compose mounts secrets with their owner on the host, so the
+    // container's user can read them only if everyone can.
     private static bool IsExposed(string path) => !OperatingSystem.IsWindows() && File.Exists(path)
+        && !path.StartsWith(ContainerSecrets, StringComparison.Ordinal)
         && (File.GetUnixFileMode(ResolveLink(path)) & OtherAccess) != 0 && !IsReadOnly(path);
 
     private static string ResolveLink(string path) =>

@@ -1,5 +1,8 @@
 using System.CommandLine;
+using System.Net.Sockets;
 using Millrace.Hosting;
+using Millrace.Hosting.Imgproxy;
+using Millrace.Hosting.Roles;
 using Millrace.Roles;
 
 namespace Millrace.Health;
@@ -7,8 +10,11 @@ namespace Millrace.Health;
 /// <summary>The <c>millrace health</c> command, a readiness check for containers and scripts.</summary>
 internal static class HealthCommand
 {
+    private const string ReadyPath = "/health/ready";
+
     private static readonly Option<Uri> Server = RoleOptions.Address(
-        "--server", "URL of the process to check: its client URL or its health URL.", "http://127.0.0.1:8080");
+        "--server", "URL of the process to check: its client URL or its health URL. Overrides IMGPROXY_BIND.",
+        "http://127.0.0.1:8080");
 
     private static readonly Option<int> Timeout = RoleOptions.Integer(
         "--timeout", "Response timeout in seconds, from 1 to 60.", otherwise: 3, least: 1, most: 60);
@@ -20,17 +26,38 @@ internal static class HealthCommand
         {
             Server, Timeout,
         };
-        command.SetAction(async (parsed, cancellationToken) =>
-        {
-            using var handler = new SocketsHttpHandler { UseProxy = false };
-            var (server, timeout) = (parsed.GetRequiredValue(Server), TimeSpan.FromSeconds(parsed.GetValue(Timeout)));
-            return await CheckAsync(handler, server, "/health/ready", timeout, cancellationToken);
-        });
+        command.SetAction(
+            (parsed, cancellationToken) => RoleHost.GuardAsync(() => RunAsync(parsed, cancellationToken)));
         return command;
     }
 
-    /// <summary>Requests a health endpoint, prints the outcome and returns an <see cref="ExitCode"/>.</summary>
-    public static async Task<int> CheckAsync(
+    /// <summary>Checks the local server with this listen URL, and returns an <see cref="ExitCode"/>.</summary>
+    public static async Task<int> CheckListenerAsync(
+        string listenUrl, string path, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var url = await ListenAddress.ResolveAsync(listenUrl, cancellationToken);
+        using var handler = new SocketsHttpHandler { UseProxy = false };
+        if (url.StartsWith(ListenAddress.UnixPrefix, StringComparison.Ordinal))
+        {
+            var socketPath = url[ListenAddress.UnixPrefix.Length..];
+            handler.ConnectCallback = (_, token) => ConnectAsync(socketPath, token);
+            url = "http://localhost";
+        }
+        var server = new UriBuilder(url);
+        if (server.Host is "0.0.0.0" or "[::]") server.Host = "127.0.0.1";
+        return await CheckAsync(handler, server.Uri, path, timeout, cancellationToken);
+    }
+
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var timeout = TimeSpan.FromSeconds(parsed.GetValue(Timeout));
+        if (parsed.GetResult(Server) is not { Implicit: false } && ImgproxyVariables.GetListenUrl() is { } listenUrl)
+            return await CheckListenerAsync(listenUrl, ReadyPath, timeout, cancellationToken);
+        using var handler = new SocketsHttpHandler { UseProxy = false };
+        return await CheckAsync(handler, parsed.GetRequiredValue(Server), ReadyPath, timeout, cancellationToken);
+    }
+
+    private static async Task<int> CheckAsync(
         HttpMessageHandler handler, Uri server, string path, TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var client = new HttpClient(handler, disposeHandler: false) { Timeout = timeout };
@@ -54,5 +81,20 @@ internal static class HealthCommand
             Console.Error.WriteLine($"{server} did not respond within {timeout.TotalSeconds:0} s.");
         }
         return ExitCode.Failed;
+    }
+
+    private static async ValueTask<Stream> ConnectAsync(string path, CancellationToken cancellationToken)
+    {
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellationToken);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
     }
 }

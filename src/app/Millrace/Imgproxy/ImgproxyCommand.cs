@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Net.Sockets;
 using Millrace.Health;
 using Millrace.Hosting;
 using Millrace.Hosting.Imgproxy;
@@ -60,33 +59,6 @@ internal static class ImgproxyCommand
         ? variables
         : variables.With(name, string.Join(',', VariableMaps.ReadEntries(file.FullName).Prepend(variables.Find(name))));
 
-    private static async Task<int> CheckHealthAsync(CancellationToken cancellationToken)
-    {
-        var url = await ListenAddress.ResolveAsync(ImgproxyDefaults.GetListenUrl(Variables.Read()), cancellationToken);
-        using var handler = new SocketsHttpHandler { UseProxy = false };
-        if (url.StartsWith(ListenAddress.UnixPrefix, StringComparison.Ordinal))
-        {
-            var path = url[ListenAddress.UnixPrefix.Length..];
-            handler.ConnectCallback = (_, token) => ConnectAsync(path, token);
-            url = "http://localhost";
-        }
-        var server = new UriBuilder(url);
-        if (server.Host is "0.0.0.0" or "[::]") server.Host = "127.0.0.1";
-        return await HealthCommand.CheckAsync(handler, server.Uri, "/health", HealthTimeout, cancellationToken);
-    }
-
-    private static async ValueTask<Stream> ConnectAsync(string path, CancellationToken cancellationToken)
-    {
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        try
-        {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellationToken);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
+    private static Task<int> CheckHealthAsync(CancellationToken cancellationToken) => HealthCommand.CheckListenerAsync(
+        ImgproxyDefaults.GetListenUrl(Variables.Read()), "/health", HealthTimeout, cancellationToken);
 }

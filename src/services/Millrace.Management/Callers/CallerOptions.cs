@@ -16,8 +16,8 @@ public sealed record CallerOptions
     public string SecretFile { get; init; } = "";
 
     /// <summary>
-    /// Path of a file whose first line is a token (at least 16 characters) that grants the owner role. Intended for
-    /// single-machine deployments where only the operator can read the data directory. Default: empty (disabled).
+    /// Path of a file whose first line is a token (at least 16 characters) that grants the owner role. Use it to supply
+    /// the token yourself, for example from a Kubernetes secret. Default: empty (disabled).
     /// </summary>
     public string OwnerFile { get; init; } = "";
 

@@ -1,0 +1,186 @@
+"""The checks for each deployment. A scenario yields the name of each step before it runs that step."""
+
+import json
+import ssl
+import subprocess
+from collections.abc import Iterator
+from dataclasses import replace
+
+from . import manual
+from .apiserver import apply_manifests
+from .client import PHOTO, Api, Tenant, require_cache_hit, sign_path
+from .compose import Project
+from .kubernetes import Cluster
+from .model import ROOT, CheckError, Container, Mount, eventually, require
+from .runtime import Runtime
+
+EXTERNAL_SERVICES = ("rabbit", "postgres", "store", "ledger")
+STORAGE_TESTS = ROOT / "artifacts/bin/Millrace.Storage.Tests/debug/Millrace.Storage.Tests"
+SIGNING_PAIR = {"key": "736563726574", "salt": "68656c6c6f"}
+
+
+def single(runtime: Runtime) -> Iterator[str]:
+    yield "start compose.yaml with its optional image directory and signing pair"
+    project = Project(runtime, "compose.yaml")
+    (server,) = map(add_images, project.containers())
+    signing = {f"IMGPROXY_{name.upper()}": value for name, value in SIGNING_PAIR.items()}
+    runtime.start([replace(server, environment={**server.environment, **signing})])
+    api = Api(project.published(8080), runtime.execute("millrace", "cat", "/data/first.key").strip())
+    yield from use_service(Tenant(api, api))
+    yield "serve an image URL from the cache"
+    require_cache_hit(api, api, sign_path(SIGNING_PAIR))
+
+
+def bind(runtime: Runtime) -> Iterator[str]:
+    yield "start compose.yaml with IMGPROXY_BIND=:8081, and pass the image's health check"
+    (server,) = Project(runtime, "compose.yaml").containers()
+    runtime.start([replace(server, environment={**server.environment, "IMGPROXY_BIND": ":8081"})])
+    yield "reach the server on that port"
+    Api(f"{runtime.addresses[server.host]}:8081").send("GET", "/health/ready")
+
+
+def region(runtime: Runtime) -> Iterator[str]:
+    yield "start region.yaml"
+    project = Project(runtime, "region.yaml")
+    runtime.start([add_images(container) for container in project.containers()])
+    yield "create a tenant with the first owner's token"
+    operator = Api(project.published(9300), runtime.execute("manage", "cat", "/data/first-owner.token").strip())
+    key = create_tenant(runtime, "manage", operator.token)
+    authority = runtime.execute("proxy", "cat", "/tmp/.local/share/caddy/pki/authorities/local/root.crt")
+    proxy = Api(project.published(8443), key, ssl.create_default_context(cadata=authority))
+    tenant = Tenant(proxy, Api(operator.address, key))
+    yield from use_service(tenant)
+    yield "serve an image URL from the cache that the edges share"
+    first, second = (Api(f"{runtime.addresses[host]}:8080") for host in ("edge-1", "edge-2"))
+    require_cache_hit(first, second, tenant.sign_url(operator))
+    yield "scrape every role with Prometheus"
+    eventually(lambda: require_targets_up(Api(project.published(9090))))
+    yield "RabbitMQ has the required policy and timeouts"
+    require_rabbit_settings(runtime)
+    yield "millrace doctor finds no problem"
+    run_doctor(runtime, "edge-1")
+    yield "no role advises changing the permissions of a mounted secret"
+    for log in (runtime.directory / "logs").iterdir():
+        require("chmod" not in log.read_text(errors="replace"), f"{log} advises chmod")
+    yield "the setup services can run again"
+    for name in ("rabbit-setup", "store-setup"):
+        runtime.execute(name, *runtime.containers[name].command)
+
+
+def store(runtime: Runtime) -> Iterator[str]:
+    yield "start the object store of region.yaml"
+    containers = {container.name: container for container in Project(runtime, "region.yaml").containers()}
+    runtime.start([containers["store"], containers["store-setup"]])
+    runtime.wait("store-setup", "service_completed_successfully")
+    yield "pass the storage contract tests"
+    settings = containers["edge-1"].environment
+    endpoint = settings["Storage__S3__Endpoint"].replace("//store", f"//{runtime.addresses['store']}")
+    environment = {
+        **runtime.programs.environment, **{name: value for name, value in settings.items() if name.startswith("AWS_")},
+        "TEST_S3_BUCKET": f"{endpoint}/{settings['Storage__S3__Bucket']}",
+    }
+    log = runtime.directory / "logs/contract-tests"
+    with log.open("wb") as file:
+        command = [str(STORAGE_TESTS), "--filter-class", "*.SwiftContractTests", "*.S3CreateRaceTests"]
+        status = subprocess.call(command, env=environment, stdout=file, stderr=file)
+    require(status == 0, f"Some tests failed; see {log}")
+
+
+def kubernetes(runtime: Runtime) -> Iterator[str]:
+    yield "apply the manifests to an API server, without warnings"
+    project = Project(runtime, "region.yaml")
+    services = {container.name: container for container in project.containers()}
+    settings = services["edge-1"].environment
+    objects, token = apply_manifests(runtime, {
+        "RABBIT_USER": settings["MILLRACE_RABBIT_USER"], "RABBIT_PASSWORD": settings["MILLRACE_RABBIT_PASSWORD"],
+        "POSTGRES_PASSWORD": (project.directory / "secrets/postgres").read_text().strip(),
+        **{name: value for name, value in settings.items() if name.startswith("AWS_")},
+    })
+    yield "start the external services of region.yaml"
+    runtime.start([each for each in services.values() if each.name.startswith(EXTERNAL_SERVICES)])
+    runtime.add_name("rabbitmq", "rabbit-1")
+    for name in ("rabbit-setup", "store-setup"):
+        runtime.wait(name, "service_completed_successfully")
+    yield "start the pods of the small overlay, and pass their probes"
+    cluster = Cluster(runtime, objects)
+    runtime.start([add_images(container) for container in cluster.containers()])
+    yield "create a tenant with the owner's token from the secret"
+    (manage, manage_port), (edge, edge_port) = cluster.endpoint("millrace-manage"), cluster.endpoint("millrace")
+    key = create_tenant(runtime, manage, token)
+    images = Api(f"{runtime.addresses[edge]}:{edge_port}", key)
+    operator = Api(f"{runtime.addresses[manage]}:{manage_port}", token)
+    yield "scrape every pod from outside the application"
+    for pod in cluster.pods:
+        metrics = Api(f"{runtime.addresses[pod.name]}:{pod.metadata['annotations']['prometheus.io/port']}")
+        require(b"# TYPE" in metrics.send("GET", "/metrics").body, f"{pod.name} has no metrics")
+    yield "the network policy blocks the management API, and the Service has no metrics"
+    require_failure(operator, "/health/live")
+    require_failure(images, "/metrics")
+    tenant = Tenant(images, replace(operator, token=key))
+    yield from use_service(tenant)
+    yield "serve an image URL from the cache"
+    cluster.forward_ports(manage)
+    require_cache_hit(images, images, tenant.sign_url(operator))
+    yield "millrace doctor finds no problem"
+    run_doctor(runtime, edge)
+
+
+def add_images(container: Container) -> Container:
+    """Gives a server a directory of source images, because the private network has no public origin."""
+    if not {"serve", "edge"} & set(container.command[1:2]):
+        return container
+    return replace(
+        container, mounts=[*container.mounts, Mount(PHOTO.parent, "/images/corpus", read_only=True)],
+        environment={**container.environment, "IMGPROXY_LOCAL_FILESYSTEM_ROOT": "/images"})
+
+
+def create_tenant(runtime: Runtime, management_host: str, token: str) -> str:
+    """Returns the API key of a new tenant."""
+    environment = {**runtime.programs.environment, "MILLRACE_TOKEN": token}
+    output = manual.run_block("tenants create", environment, prefix=runtime.enter(management_host))
+    return str(json.loads(output[output.rindex("\n{"):])["key"])
+
+
+def use_service(tenant: Tenant) -> Iterator[str]:
+    yield "convert an upload"
+    tenant.convert_upload()
+    yield "run a job"
+    tenant.run_job()
+    yield "read the usage"
+    tenant.read_usage({"interactive": 1, "bulk": 1})
+
+
+def require_failure(api: Api, path: str) -> None:
+    try:
+        api.send("GET", path)
+    except CheckError:
+        return
+    raise CheckError(f"{api.address}{path} must not be reachable")
+
+
+def require_targets_up(prometheus: Api) -> None:
+    targets = prometheus.send("GET", "/api/v1/targets").json()["data"]["activeTargets"]
+    down = [target["scrapeUrl"] for target in targets if target["health"] != "up"]
+    require(targets and not down, f"Prometheus has {len(targets)} targets and cannot scrape {down}")
+
+
+def require_rabbit_settings(runtime: Runtime) -> None:
+    timeouts = runtime.execute("rabbit-2", "rabbitmqctl", "eval", (
+        "{net_kernel:get_net_ticktime(), element(2, application:get_env(rabbit, consumer_timeout)) >= 1800000}."))
+    require(timeouts.strip() == "{5,true}", f"net_ticktime or consumer_timeout is wrong: {timeouts}")
+    queues = json.loads(runtime.execute(
+        "rabbit-2", "rabbitmqctl", "list_queues", "name", "effective_policy_definition", "members", "--formatter=json"))
+    dead = next(queue for queue in queues if queue["name"] == "millrace.v1.dead")
+    require(["delivery-limit", -1] in dead["effective_policy_definition"], f"The policy is missing: {dead}")
+    require(all(len(queue["members"]) == 3 for queue in queues), f"A queue does not have three replicas: {queues}")
+
+
+def run_doctor(runtime: Runtime, edge: str) -> None:
+    """Runs millrace doctor with the options of an edge."""
+    words = [part for word in runtime.containers[edge].command for part in word.split("=", 1)]
+    shared = {"--settings", "--brokers", "--management", "--secret-file", "--feed-secret-file"}
+    options = [f"{name}={value}" for name, value in zip(words, words[1:]) if name in shared]
+    (runtime.directory / "logs/doctor").write_text(runtime.execute(edge, "millrace", "doctor", *options))
+
+
+SCENARIOS = {scenario.__name__: scenario for scenario in (single, bind, store, region, kubernetes)}
