@@ -31,7 +31,7 @@ internal static partial class SvgInvariants
     private static void CheckNormalization(SvgDocument document)
     {
         var size = document.Size;
-        SvgNormalizer.Normalize(document);
+        new SvgNormalizer().Normalize(document);
         var normalized = document.ToBytes();
         _ = XDocument.Load(new MemoryStream(normalized));
         var header = HeaderProbe.Read(normalized).Header;

@@ -204,6 +204,16 @@ public sealed class ImageUrlEndpointTests
         await wrong.ProblemAsync(404, "not-found");
     }
 
+    [Fact]
+    public async Task Get_WhenSvgIsMissing_ReturnsRasterFallback()
+    {
+        await using var server = await ImageUrlServer.StartAsync(("Pictures:Fallback", "local:///photo.png"));
+
+        using var answer = await server.GetAsync("/unsafe/f:svg/plain/local:///none.svg");
+
+        Assert.Equal("format=png", await answer.TextAsync());
+    }
+
     [Theory]
     [InlineData("fn:caf%C3%A9", "", "inline; filename=\"caf_.png\"; filename*=UTF-8''caf%C3%A9.png")]
     [InlineData("att:1", "@jpg", "attachment; filename=\"photo.jpg\"")]

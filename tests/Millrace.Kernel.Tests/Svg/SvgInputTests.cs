@@ -75,6 +75,7 @@ public sealed class SvgInputTests(Kernels kernels)
     [InlineData("<text x='1 20'>ab</text>", "svg-text-position")]
     [InlineData("<image href='a.png'/><script/>", "svg-external-reference, svg-script")]
     [InlineData("<g style='fill:url(a.svg#b)'/>", "svg-external-reference")]
+    [InlineData("<use href='data:image/svg+xml,%3Csvg/%3E#a'/>", "svg-external-reference")]
     [InlineData("<image href='data:image/webp;base64,AAAA'/>", "svg-embedded-image")]
     [InlineData("<style>@font-face{font-family:a}</style>", "svg-font")]
     [InlineData("<style>[a]{--a:red}g{fill:var(--a)}</style>", "svg-css-variable")]
@@ -115,6 +116,19 @@ public sealed class SvgInputTests(Kernels kernels)
 
         ColorAssert.Near(ColorAssert.Red, (await kernels.RasterAsync(Create(Embed(MagickFormat.Tiff)), ""))[40, 24]);
         ColorAssert.Near(ColorAssert.Red, (await kernels.RasterAsync(Create(Embed(padded)), ""))[40, 24]);
+    }
+
+    [Theory]
+    [InlineData(MagickFormat.Png32)]
+    [InlineData(MagickFormat.Jpeg)]
+    [InlineData(MagickFormat.WebP)]
+    public async Task Convert_WithTruncatedEmbeddedImage_Warns(MagickFormat format)
+    {
+        var file = Raster.Noise(96, 48).Encode(format);
+
+        using var image = (await kernels.TryAsync(Create(Embed(file[..(file.Length / 2)])), "")).Image;
+
+        Assert.Equal(ImageWarnings.SvgEmbeddedImage, image!.Warnings);
     }
 
     [Fact]

@@ -36,7 +36,7 @@ public static class WarningCodes
         (ImageWarnings.SvgExternalReference, "svg-external-reference",
             "A reference to another file was ignored. Embed the file in the SVG."),
         (ImageWarnings.SvgEmbeddedImage, "svg-embedded-image",
-            "An embedded image is unreadable and was omitted. Embed the image as PNG or JPEG."),
+            "An embedded image is damaged or unsupported. Embed a valid PNG or JPEG image."),
         (ImageWarnings.SvgFont, "svg-font",
             "A font that the SVG defines was replaced by an installed font. Convert the text to outlines."),
         (ImageWarnings.SvgCssVariable, "svg-css-variable",

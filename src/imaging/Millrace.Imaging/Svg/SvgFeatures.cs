@@ -65,7 +65,7 @@ internal static class SvgFeatures
 
     // A link does not affect the drawing.
     private static ImageWarnings CheckReference(SvgElement element, string url) =>
-        element.Name == "a" || url.Length == 0 || url[0] == '#' || DataUrl.Matches(url)
+        element.Name == "a" || url.Length == 0 || url[0] == '#' || (element.IsImage && DataUrl.Matches(url))
             ? ImageWarnings.None
             : ImageWarnings.SvgExternalReference;
 

@@ -5,29 +5,45 @@ using static System.FormattableString;
 
 namespace Millrace.Imaging.Svg;
 
-/// <summary>Rewrites an SVG so that librsvg draws it like a browser, and records what will still differ.</summary>
-public static class SvgNormalizer
+/// <summary>
+/// Rewrites an SVG so that librsvg draws it like a browser, and records what will still differ. One instance rewrites a
+/// file and the SVG images embedded in it, which share the limit on CSS variables.
+/// </summary>
+public sealed class SvgNormalizer
 {
     // The default of browsers. The default of librsvg is 12.
     private const string FontSize = "16";
 
+    // Roughly the number of characters that applying CSS variables may compare or produce.
+    private const long VariableBudget = 20_000_000;
+
+    private long _budget = VariableBudget;
+
     /// <summary>
     /// Modifies the document. Afterward, the root element has a viewBox, and its exact width and height in pixels.
     /// </summary>
-    public static void Normalize(SvgDocument document)
+    public void Normalize(SvgDocument document)
     {
         var (root, size) = (document.Root, document.Size);
-        if (!SvgVariables.Apply(root)) document.Warnings |= ImageWarnings.SvgCssVariable;
+        if (!SvgVariables.Apply(root, ref _budget)) document.Warnings |= ImageWarnings.SvgCssVariable;
         document.Warnings |= SvgFeatures.FindUnsupported(root);
-        foreach (var element in root.Flatten().Where(element => element.Name == "foreignObject"))
-        {
-            // This makes an enclosing switch element draw its fallback.
-            element.Attributes["requiredExtensions"] = "unsupported";
-        }
+        root.Flatten().ForEach(DisableUnsupported);
         root.Attributes.TryAdd("font-size", FontSize);
         var box = SvgSize.ParseViewBox(root.Get("viewBox")) ?? [0, 0, size.Width, size.Height];
         SetSize(root, size, box);
         AddBackground(root, size, box);
+    }
+
+    private static void DisableUnsupported(SvgElement element)
+    {
+        // This makes an enclosing switch element draw its fallback.
+        if (element.Name == "foreignObject") element.Attributes["requiredExtensions"] = "unsupported";
+        if (element.IsImage) return;
+        // librsvg would load such a document without the limits on embedded images. Browsers ignore the reference.
+        foreach (var name in SvgElement.ReferenceAttributes)
+        {
+            if (DataUrl.Matches(element.Get(name))) element.Attributes.Remove(name);
+        }
     }
 
     private static void SetSize(SvgElement root, SvgSize size, double[] box)
@@ -53,15 +69,17 @@ public static class SvgNormalizer
     // Diagram editors set the background color in the style attribute of the root element, which librsvg ignores.
     private static void AddBackground(SvgElement root, SvgSize size, double[] box)
     {
-        var color = root.Style.LastOrDefault(each => each.Name is "background" or "background-color").Value;
-        if (color is null) return;
+        var fills = root.Style.Where(each => each.Name is "background" or "background-color")
+            .Select(each => each with { Name = "fill" }).ToList();
+        if (fills.Count == 0) return;
         // If the aspect ratios differ, the visible area extends beyond the viewBox on either side.
         var scale = Math.Min(size.Width / box[2], size.Height / box[3]);
         var (width, height) = (size.Width / scale, size.Height / scale);
         var shape = new SvgElement("path", root);
         shape.Attributes["d"] =
             Invariant($"M{box[0] - width} {box[1] - height}h{3 * width}v{3 * height}h{-3 * width}z");
-        CssDeclaration[] style = [new("fill", "none"), new("fill", color), new("stroke", "none")];
+        // The last fill that librsvg can parse takes effect.
+        CssDeclaration[] style = [new("fill", "none"), .. fills, new("stroke", "none")];
         shape.AddStyle(style.Select(each => each with { IsImportant = true }));
         root.Children.Insert(0, shape);
     }

@@ -8,21 +8,19 @@ namespace Millrace.Imaging.Svg;
 /// </summary>
 internal sealed class SvgVariables
 {
-    // Roughly the number of characters that are compared or produced. It limits both the time and the growth.
-    private const long Budget = 20_000_000;
-
     private static readonly string[] InheritedPrefixes = ["fill", "stroke", "color", "font", "marker"];
 
     private readonly List<(SvgSelector Selector, CssDeclaration[] Declarations)> _rules = [];
     private readonly HashSet<string> _properties;
-    private long _budget = Budget;
+    private long _budget;
     private bool _isExact = true;
     private CssScope? _rootScope;
 
-    private SvgVariables(HashSet<string> properties) => _properties = properties;
+    private SvgVariables(HashSet<string> properties, long budget) => (_properties, _budget) = (properties, budget);
 
     /// <summary>Applies the variables. Returns false if the result may differ from a browser's.</summary>
-    public static bool Apply(SvgElement root)
+    /// <param name="budget">The remaining work. It limits both the time and the growth of the document.</param>
+    public static bool Apply(SvgElement root, ref long budget)
     {
         var elements = root.Flatten();
         List<CssItem> rules =
@@ -35,17 +33,15 @@ internal sealed class SvgVariables
             .Concat(users.SelectMany(element => element.Style));
         HashSet<string> properties =
             [.. declarations.Where(each => CssScope.UsesVariable(each.Value)).Select(each => each.Name)];
-        return users.Count + properties.Count == 0 || new SvgVariables(properties).Apply(root, rules);
+        if (users.Count + properties.Count == 0) return true;
+        var variables = new SvgVariables(properties, budget);
+        rules.ForEach(variables.AddRule);
+        variables.Visit(root, new CssScope([], null));
+        budget = variables._budget;
+        return variables._isExact && budget >= 0;
     }
 
     private static bool UsesVariable(SvgElement element) => element.Attributes.Values.Any(CssScope.UsesVariable);
-
-    private bool Apply(SvgElement root, List<CssItem> rules)
-    {
-        rules.ForEach(AddRule);
-        Visit(root, new CssScope([], null));
-        return _isExact && _budget >= 0;
-    }
 
     private void AddRule(CssItem rule)
     {

@@ -23,6 +23,7 @@ internal sealed class SvgPreparer
 
     private readonly ImageLimits _limits;
     private readonly SvgReader _reader;
+    private readonly SvgNormalizer _normalizer = new();
     private ImageWarnings _warnings;
     private long _pixels;
 
@@ -35,7 +36,7 @@ internal sealed class SvgPreparer
     {
         var (document, failure, reason) = _reader.Read(bytes);
         if (document is null) throw new ImageDecodeException(failure!.Value, reason);
-        SvgNormalizer.Normalize(document);
+        _normalizer.Normalize(document);
         _warnings |= document.Warnings;
         foreach (var element in document.Root.Flatten().Where(element => element.IsImage))
         {
@@ -76,10 +77,28 @@ internal sealed class SvgPreparer
         if (!ExternalCodecs.CanRead(header.Format)) return null;
         using var source = SourceImage.Open(content, header, Transform.None, framesUsed: 1);
         if (header.Format is ImageFormat.Png or ImageFormat.Jpeg && !source.IsOriented && !source.NeedsTransform)
+        {
+            // librsvg draws what it can of a damaged image, and reports nothing.
+            if (IsDamaged(source)) _warnings |= ImageWarnings.SvgEmbeddedImage;
             return DataUrl.Encode(content, header.Format);
+        }
         using var picture = Scaler.Scale(source, Transform.None, _ => null, out _)!;
         var png = picture.Image.PngsaveBuffer(compression: 1, keep: Enums.ForeignKeep.None);
         return DataUrl.Encode(png, ImageFormat.Png);
+    }
+
+    private static bool IsDamaged(SourceImage source)
+    {
+        try
+        {
+            using var image = source.Read(source.Width, source.Height);
+            _ = image.Avg();
+            return false;
+        }
+        catch (VipsException)
+        {
+            return true;
+        }
     }
 
     private void CheckLimits(ImageHeader header)
