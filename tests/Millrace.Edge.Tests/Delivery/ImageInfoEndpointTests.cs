@@ -38,6 +38,21 @@ public sealed class ImageInfoEndpointTests
         Assert.True(server.Edge.Usage.Records[0].IsBillable);
     }
 
+    [Fact]
+    public async Task GetInfo_WithPage_ReportsWhatTheKernelFoundForThatPage()
+    {
+        await using var server = await ImageUrlServer.StartAsync((request, _) => Task.FromResult(CreateInfoOutcome(
+            request, new ImageMetadata { Width = 10 + request.Info.Page, Height = 7, Pages = 3, PageRotation = 90 })));
+        const string options = "/info/unsafe/s:0/f:0/exif:0/iptc:0/xmp:0/pn:1";
+
+        using var first = await server.GetAsync(options + "/plain/local:///photo.png");
+        using var third = await server.GetAsync(options + "/pg:2/plain/local:///photo.png");
+
+        Assert.Equal(
+            """{"width":12,"height":7,"orientation":0,"page_rotation":90,"pages_number":3}""", await third.TextAsync());
+        Assert.NotEqual(first.Headers.ETag, third.Headers.ETag);
+    }
+
     [Theory]
     [InlineData("/info/unsafe/nothing:1/plain/local:///photo.png", 404, "not-found")]
     [InlineData("/info/unsafe/p:1/plain/local:///photo.png", 404, "not-found")]

@@ -112,12 +112,17 @@ public sealed class VectorResolutionTests(Kernels kernels)
     [Theory]
     [InlineData("watermark=upload&watermark-scale=100")]
     [InlineData("watermark=upload&watermark-size=300,300")]
-    [InlineData("watermark=text:Sample&watermark-scale=90")]
-    public async Task Watermark_Enlarged_IsSharp(string transform)
-    {
-        var mark = transform.Contains("upload", StringComparison.Ordinal) ? Svg(24, 24, Ring) : null;
+    public async Task SvgWatermark_Enlarged_IsSharp(string transform) =>
+        Assert.InRange(GetSoftPercent(await kernels.RasterAsync(White, transform, Svg(24, 24, Ring))), 0, 2 * SoftMax);
 
-        Assert.InRange(GetSoftPercent(await kernels.RasterAsync(White, transform, mark)), 0, 2 * SoftMax);
+    [Fact]
+    public async Task TextWatermark_Enlarged_IsAsSharpAsTextOfThatSize()
+    {
+        var canvas = Raster.Paint(800, 400, (_, _) => ColorAssert.White).Png();
+
+        var found = await kernels.RasterAsync(canvas, "watermark=text:Sample&watermark-scale=80");
+
+        Assert.InRange(GetSoftPercent(found), 0, 12);
     }
 
     [Fact]
@@ -147,6 +152,20 @@ public sealed class VectorResolutionTests(Kernels kernels)
 
         ImageComparison.AssertMatches(
             expected, await kernels.RasterAsync(White, transform, drawing), Tolerance.Rounding);
+    }
+
+    [Fact]
+    public async Task Watermark_WithHugeDeclaredSize_IsClippedOrRejected()
+    {
+        const string transform = "watermark=upload&watermark-size=own";
+        var drawing = Svg(100_000, 100_000, "<rect width='50%' height='100%' fill='red'/>");
+
+        var found = await kernels.RasterAsync(White, transform, drawing);
+        var tiled = await kernels.TryAsync(White, transform + "&watermark-tiles=1,1", drawing);
+
+        ColorAssert.Near(ColorAssert.Red, found[198, 100]);
+        ColorAssert.Near(ColorAssert.White, found[201, 100]);
+        Assert.Equal(ConversionFailure.WatermarkUnreadable, tiled.Failure);
     }
 
     private static int GetSoftPercent(Raster image)

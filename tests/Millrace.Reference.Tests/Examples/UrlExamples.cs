@@ -144,7 +144,7 @@ internal static class UrlExamples
         ["bands"] = "b:1",
         ["sample_format"] = "sf:1",
         ["pages_number"] = "pn:1",
-        ["page"] = "pg:0",
+        ["page"] = "pg:1",
         ["alpha"] = "a:1:1",
         ["palette"] = "p:5",
         ["average"] = "avg:1",

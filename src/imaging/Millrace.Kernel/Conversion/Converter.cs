@@ -208,6 +208,11 @@ internal sealed class Converter
                 return null;
             }
         }
+        catch (ImageDecodeException exception)
+        {
+            return ConversionOutcome.From(
+                ConversionFailure.WatermarkUnreadable, "Invalid watermark. " + exception.Reason);
+        }
         catch (VipsException)
         {
             // The failure is reported below.

@@ -15,6 +15,9 @@ internal static partial class Fonts
     private const double SideMax = 16_000;
     private const double PixelsMax = 25_000_000;
 
+    // Text is oversampled three times up to this size, and less beyond it.
+    private const double OversampledPixels = 1_000_000;
+
     /// <summary>Makes fontconfig read its configuration and index the fonts, which the sandbox would prevent.</summary>
     public static void Load()
     {
@@ -31,9 +34,20 @@ internal static partial class Fonts
         ? Image.Text(ScaleSpacing(markup, scale), font: Sans, dpi: (int)Math.Ceiling(Dpi * scale), rgba: true)
         : throw new VipsException("No fonts are installed.");
 
-    /// <summary>Returns the largest scale for text that has the given dimensions at a scale of 1.</summary>
-    public static double GetScaleMax(int width, int height) =>
-        Math.Min(SideMax / Math.Max(Math.Max(width, height), 16), Math.Sqrt(PixelsMax / width / height));
+    /// <summary>
+    /// Returns the scale at which to render text that is then resized to a target width. The rendered width is not
+    /// exactly predictable, and resizing by a factor near 1 blurs edges, so the text is oversampled.
+    /// </summary>
+    /// <param name="width">The width of the text at a scale of 1.</param>
+    /// <param name="height">The height of the text at a scale of 1.</param>
+    public static double GetScale(int width, int height, int targetWidth)
+    {
+        var exact = (double)targetWidth / width;
+        var pixels = (double)width * height;
+        var wanted = Math.Clamp(Math.Sqrt(OversampledPixels / pixels), exact * 1.2, exact * 3);
+        var most = Math.Min(SideMax / Math.Max(Math.Max(width, height), 16), Math.Sqrt(PixelsMax / pixels));
+        return Math.Max(1, Math.Min(wanted, most));
+    }
 
     // Pango scales font sizes with the resolution, but not letter spacing.
     private static string ScaleSpacing(string markup, double scale) => LetterSpacing().Replace(markup, match =>

@@ -1,3 +1,4 @@
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Decode;
@@ -12,9 +13,11 @@ internal static class WatermarkLayer
     // The shadow radius in multiples of sigma. Beyond this distance, the blur is invisible.
     private const double ShadowReach = 3;
 
+    // The pixels by which interpolation and rounding can widen the visible part of a rotated watermark.
     private const int RotationReach = 8;
-    private const int TextPassesMax = 2;
+
     private const double AspectSide = 1_000_000;
+    private const long TilePixelsMax = 100_000_000;
 
     /// <summary>Decodes or renders the watermark in sRGB, with its final orientation, size and position.</summary>
     /// <param name="picture">The image that receives the watermark.</param>
@@ -72,12 +75,9 @@ internal static class WatermarkLayer
         var markup = watermark.Source[Watermark.Text.Length..];
         var overlay = new WorkingImage(Fonts.Render(markup), frames: 1);
         var (width, height) = GetSize(picture, watermark, overlay.Width, overlay.Height);
-        var (scale, scaleMax) = (1.0, Fonts.GetScaleMax(overlay.Width, overlay.Height));
-        // The size of small text is rounded up to whole pixels, so the first scale is too low and needs a correction.
-        for (var pass = 0; pass < TextPassesMax && width > overlay.Width && scale < scaleMax; pass++)
+        if (width > overlay.Width)
         {
-            scale = Math.Min(scaleMax, scale * width / overlay.Width);
-            overlay.Apply(_ => Fonts.Render(markup, scale));
+            overlay.Apply(small => Fonts.Render(markup, Fonts.GetScale(small.Width, small.Height, width)));
             (width, height) = GetSize(picture, watermark, overlay.Width, overlay.Height);
         }
         overlay.Apply(image => Resampling.Resize(image, width, height));
@@ -91,17 +91,24 @@ internal static class WatermarkLayer
         var scale = isScaled ? AspectSide / Math.Max(source.Bounds.Width, source.Bounds.Height) : 1;
         var declared = VectorGeometry.GetWindow(source.Bounds, source.Bounds, scale, scale);
         var (width, height) = GetSize(picture, watermark, declared.FullWidth, declared.FullHeight);
-        var window = VectorWindow.Whole(width, height);
-        if (watermark is { Size: not null, Tiles: null }) window = GetVisibleWindow(picture, watermark, width, height);
+        var window = GetVisibleWindow(picture, watermark, width, height);
         var overlay = new WorkingImage(source.Render(window), frames: 1);
         overlay.Apply(Colors.WithAlpha);
         overlay.Apply(image => image.Embed(window.Region.X, window.Region.Y, width, height));
         return overlay;
     }
 
-    // A watermark with an explicit size can be a hundred times as large as the image.
+    // A watermark with an explicit size can be much larger than the image.
     private static VectorWindow GetVisibleWindow(WorkingImage picture, Watermark watermark, int width, int height)
     {
+        if (watermark.Tiles is not null && (long)width * height > TilePixelsMax)
+        {
+            throw new ImageDecodeException(
+                ConversionFailure.OutputTooLarge,
+                FormattableString.Invariant($"A tile would have more than {TilePixelsMax:N0} pixels. ")
+                + "Request a smaller watermark.");
+        }
+        if (watermark is not { Size: not null, Tiles: null }) return VectorWindow.Whole(width, height);
         var visible = WatermarkLayout.GetVisibleRegion(
             watermark, (picture.Width, picture.Height), (width, height), picture.Plan?.Density ?? 1);
         // The shadow and the interpolation of a rotation both read pixels beyond the visible region.
