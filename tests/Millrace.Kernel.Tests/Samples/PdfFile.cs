@@ -3,12 +3,10 @@ using System.Text;
 
 namespace Millrace.Kernel.Tests.Samples;
 
-/// <summary>Builds PDF files. The font <c>/F</c> is Helvetica, and <c>/D</c> has E to I of DejaVu Sans.</summary>
+/// <summary>Builds PDF files. The font <c>/F</c> is Helvetica.</summary>
 internal static class PdfFile
 {
-    private const string Fonts = "<</Font<</F 3 0 R/D<</Type/Font/Subtype/TrueType/BaseFont/DejaVuSans"
-        + "/Encoding/WinAnsiEncoding/FirstChar 69/LastChar 73/Widths[632 575 775 752 295]>>>>>>";
-
+    private const string Fonts = "<</Font<</F 3 0 R/D 8 0 R>>>>";
     private const int FirstPage = 4;
 
     /// <summary>Creates a document. Each page has dictionary entries, such as a MediaBox, and content.</summary>
@@ -18,16 +16,26 @@ internal static class PdfFile
     /// <param name="appearance">The field's appearance in a box of 180 × 40, or null if it has none.</param>
     /// <param name="page">The page. The default is empty and measures 200 × 100.</param>
     /// <param name="corners">The rectangle of the field.</param>
+    /// <param name="dejaVuSans">The font file to embed as <c>/D</c>, with the widths of the letters E to I.</param>
     public static byte[] Form(
         string value, string? appearance, (string Entries, string Content)? page = null,
-        string corners = "10 30 190 70") => Write(
+        string corners = "10 30 190 70", byte[]? dejaVuSans = null) => Write(
         $"/AcroForm<</Fields[6 0 R]/DR{Fonts}/NeedAppearances {(appearance is null ? "true" : "false")}>>",
         [((page?.Entries ?? "/MediaBox[0 0 200 100]") + "/Annots[6 0 R]", page?.Content ?? "")],
         [
             $"<</Type/Annot/Subtype/Widget/FT/Tx/T(name)/V({value})/DA(/F 26 Tf 0 g)/F 4/P 4 0 R/Rect[{corners}]"
                 + (appearance is null ? ">>" : "/AP<</N 7 0 R>>>>"),
             Stream($"/Type/XObject/Subtype/Form/BBox[0 0 180 40]/Resources{Fonts}", appearance ?? ""),
+            .. dejaVuSans is null ? [] : EmbedFont(dejaVuSans),
         ]);
+
+    private static string[] EmbedFont(byte[] font) =>
+    [
+        "<</Type/Font/Subtype/TrueType/BaseFont/DejaVuSans/Encoding/WinAnsiEncoding/FontDescriptor 9 0 R"
+            + "/FirstChar 69/LastChar 73/Widths[632 575 775 752 295]>>",
+        "<</Type/FontDescriptor/FontName/DejaVuSans/Flags 32/FontFile2 10 0 R>>",
+        Stream("", Encoding.Latin1.GetString(font)),
+    ];
 
     private static byte[] Write(string catalog, (string Entries, string Content)[] pages, string[] further)
     {

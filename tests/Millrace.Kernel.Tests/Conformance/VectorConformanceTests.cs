@@ -1,0 +1,108 @@
+using System.Globalization;
+using System.Text;
+using ImageMagick;
+using Millrace.Kernel.Tests.Samples;
+
+namespace Millrace.Kernel.Tests.Conformance;
+
+/// <summary>
+/// Converts random drawings with every geometric option, and compares SVG with Chromium and PDF with poppler. Each case
+/// uses a different drawing.
+/// </summary>
+[Trait("Length", "slow")]
+public sealed class VectorConformanceTests(Kernels kernels)
+{
+    // The screenshot is a grid with one cell per case.
+    private const int CellSide = 256;
+    private const int Columns = 6;
+
+    // poppler's antialiasing is coarse, so its image is drawn larger and then averaged.
+    private const int Oversampling = 4;
+
+    private static readonly ExternalTool Chromium = new("chromium", "chromium");
+    private static readonly ExternalTool Poppler = new("pdftoppm", "poppler-utils");
+    private static readonly int[] Cases = [.. Enumerable.Range(0, VectorCase.All.Count)];
+
+    // Allows differences in antialiasing. An edge that is off by one pixel causes a region error of up to 32.
+    private static readonly Tolerance Antialiasing = new(1, 12, 6);
+
+    [Fact]
+    public Task Svg_MatchesChromium()
+    {
+        (int Seed, Raster Image)? sheet = null;
+        return ConformanceTable.RunAsync("svg-chromium", Cases, GetName, (index, seed) =>
+        {
+            if (sheet?.Seed != seed) sheet = (seed, TakeScreenshot(seed));
+            var region = VectorCase.All[index].Region;
+            var drawn = sheet.Value.Image.Crop(
+                index % Columns * CellSide, index / Columns * CellSide, region.Width, region.Height);
+            return FindMismatchAsync(CreateScene(index, seed).ToSvg(), VectorCase.All[index], drawn);
+        });
+    }
+
+    [Fact]
+    public Task Pdf_MatchesPoppler() => ConformanceTable.RunAsync("pdf-poppler", Cases, GetName, (index, seed) =>
+    {
+        var (pdf, each) = (CreateScene(index, seed).ToPdf(), VectorCase.All[index]);
+        return FindMismatchAsync(pdf, each, DrawWithPoppler(pdf, each));
+    });
+
+    private static string GetName(int index) => VectorCase.All[index].Transform;
+
+    private static VectorScene CreateScene(int index, int seed) => new(unchecked((seed * 101) + index));
+
+    private async Task<string?> FindMismatchAsync(byte[] source, VectorCase each, Raster drawn)
+    {
+        var outcome = await kernels.TryAsync(source, each.Transform);
+        using var image = outcome.Image;
+        return image is null
+            ? $"{outcome.Failure}: {outcome.Reason}"
+            : ImageComparison.FindMismatch(each.Finish(drawn), Raster.From(image.Bytes.ToArray()), Antialiasing);
+    }
+
+    // The images have no width or height, so the browser determines their declared size itself.
+    private static Raster TakeScreenshot(int seed)
+    {
+        var page = new StringBuilder("<!DOCTYPE html><style>div,img{position:absolute;transform-origin:0 0}</style>");
+        foreach (var (index, each) in VectorCase.All.Index())
+        {
+            var (x, y, width, height) = each.Region;
+            var (across, down) = GetScale(each);
+            page.Append(
+                CultureInfo.InvariantCulture,
+                $"""
+                <div style="left:{index % Columns * CellSide}px;top:{index / Columns * CellSide}px;
+                 width:{width}px;height:{height}px;overflow:hidden">
+                <img style="transform:matrix({across},0,0,{down},{-x},{-y})"
+                 src="data:image/svg+xml;base64,{Convert.ToBase64String(CreateScene(index, seed).ToSvg())}"></div>
+                """);
+        }
+        // The spare row makes up for the part of the window that is not the page.
+        var size = FormattableString.Invariant($"{Columns * CellSide},{((Cases.Length / Columns) + 2) * CellSide}");
+        return Raster.From(Chromium.Run(
+            Encoding.UTF8.GetBytes(page.ToString()), "page.html", "page.png",
+            "--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--user-data-dir=profile",
+            "--disable-background-networking", "--host-resolver-rules=MAP * ~NOTFOUND", "--hide-scrollbars",
+            "--disable-lcd-text", "--force-color-profile=srgb", "--default-background-color=00000000",
+            "--window-size=" + size, "--screenshot=page.png", "page.html"));
+    }
+
+    private static Raster DrawWithPoppler(byte[] pdf, VectorCase each)
+    {
+        var (x, y, width, height) = each.Region;
+        var (across, down) = GetScale(each);
+        // pdftoppm swaps two different resolutions on a rotated page, so the page is stretched afterward instead.
+        var scale = Oversampling * (across == down ? across : Math.Ceiling(Math.Max(across, down)));
+        (string Name, double Value)[] options =
+            [("-r", 72), ("-x", x / across), ("-y", y / down), ("-W", width / across), ("-H", height / down)];
+        var numbers = options.SelectMany(option =>
+            (string[])[option.Name, Math.Round(option.Value * scale).ToString(CultureInfo.InvariantCulture)]);
+        using var image = new MagickImage(
+            Poppler.Run(pdf, "page.pdf", "page.ppm", [.. numbers, "-cropbox", "-singlefile", "page.pdf", "page"]));
+        image.Scale(new MagickGeometry((uint)width, (uint)height) { IgnoreAspectRatio = true });
+        return Raster.From(image);
+    }
+
+    private static (double X, double Y) GetScale(VectorCase each) =>
+        ((double)each.Full.Width / VectorScene.Width, (double)each.Full.Height / VectorScene.Height);
+}
