@@ -4,6 +4,7 @@ using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
 using Millrace.Urls;
 using Millrace.Urls.Imgproxy;
+using Millrace.Urls.Mounting;
 using Millrace.Urls.Signing;
 
 namespace Millrace.Fuzz;
@@ -18,6 +19,7 @@ internal static class Targets
     public static IReadOnlyDictionary<string, Action<byte[]>> All { get; } = new Dictionary<string, Action<byte[]>>
     {
         ["jpeg"] = Jpeg,
+        ["nextjs"] = bytes => ParseDialect("nextjs", bytes),
         ["pictureurl"] = ReadImageUrl,
         ["probe"] = Probe,
         ["svg"] = SvgInvariants.Check,
@@ -74,6 +76,21 @@ internal static class Targets
         Require(TransformParser.Parse(text).Transform == url.Transform, $"'{text}' is not a valid API transform");
         var mended = SignedPath.Read(target, Rules.Value.PathPrefix)!.Value.Path;
         Require(SignedPath.Read("/s" + mended)?.Path == mended, "path normalization is not idempotent");
+    }
+
+    private static void ParseDialect(string name, byte[] bytes)
+    {
+        var signing = new SigningPolicy([], UrlSignature.BytesMax) { AllowsUnsigned = true };
+        foreach (var baseUrl in (string[])["", "https://example.com/", "local:///"])
+        {
+            var result = UrlDialects.Find(name)!.Parse(
+                Encoding.UTF8.GetString(bytes), signing, new() { BaseUrl = baseUrl });
+            if (result is not ParsedImageUrl { Url: var url }) continue;
+            Require(url.Source.Contains("://", StringComparison.Ordinal), "the source has no scheme");
+            Require(!url.Source.Any(letter => letter < ' '), "the source has a control character");
+            var text = url.Transform.ToString();
+            Require(TransformParser.Parse(text).Transform == url.Transform, $"'{text}' is not a valid API transform");
+        }
     }
 
     private static void Probe(byte[] bytes)

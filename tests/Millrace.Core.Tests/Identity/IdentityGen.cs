@@ -64,6 +64,7 @@ internal static class IdentityGen
             Originals = hosts.Length == 0 ? null : ["local:///anna/"],
             Hosts = hosts,
             Pictures = pictures,
+            Dialects = port is null ? null : [new() { Name = "nextjs", Sizes = hosts, Ttl = TimeSpan.Zero }],
             Endpoints = endpoints,
         };
 

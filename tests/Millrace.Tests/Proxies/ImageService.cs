@@ -18,7 +18,8 @@ public sealed class ImageService : IAsyncLifetime
 
     public async ValueTask InitializeAsync() => Service = await Service.StartAsync(
         "{}", ("IMGPROXY_KEY", Key), ("IMGPROXY_SALT", Salt), ("IMGPROXY_AUTO_WEBP", "true"),
-        ("IMGPROXY_AUTO_AVIF", "true"), ("IMGPROXY_LOCAL_FILESYSTEM_ROOT", Sources.Path));
+        ("IMGPROXY_AUTO_AVIF", "true"), ("IMGPROXY_LOCAL_FILESYSTEM_ROOT", Sources.Path),
+        ("Pictures__Dialect", "imgproxy"), ("Pictures__Dialects__0__Name", "nextjs"));
 
     public async ValueTask DisposeAsync()
     {

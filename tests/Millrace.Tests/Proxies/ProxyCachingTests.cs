@@ -29,6 +29,21 @@ public sealed class ProxyCachingTests(ImageService images) : IClassFixture<Image
 
     [Theory]
     [MemberData(nameof(Samples))]
+    public async Task Get_NextJsUrls_AreCachedByTheirQuery(ProxySample sample)
+    {
+        await using var proxy = await Proxy.StartAsync(sample, images);
+        images.AddImage("next.jpg");
+
+        var small = await proxy.GetAsync("/_next/image?url=%2Fnext.jpg&w=32&q=75");
+        var large = await proxy.GetAsync("/_next/image?url=%2Fnext.jpg&w=256&q=75");
+        var again = await proxy.GetAsync("/_next/image?url=%2Fnext.jpg&w=32&q=75");
+
+        Assert.Equal((200, "MISS", "HIT"), (large.Status, large.Cache, again.Cache));
+        Assert.True(small.Length < large.Length);
+    }
+
+    [Theory]
+    [MemberData(nameof(Samples))]
     public async Task PublicPort_RejectsPurgesAndTheApi(ProxySample sample)
     {
         await using var proxy = await Proxy.StartAsync(sample, images);

@@ -36,6 +36,8 @@ internal static class RequestExplanation
         [
             .. url.IgnoredOptions.Select(option => new UrlPart(option, "ignored: accepted only for compatibility")),
             new("format", url.IsRaw ? "the unprocessed source" : format),
+            .. url.Qualities.Where(_ => url.Transform.Quality is null && transform.Quality is null)
+                .Select(each => new UrlPart("quality", $"{each.Value} for {each.Key.Name()}")),
             .. url.IsRaw ? Array.Empty<UrlPart>() : [new("as POST", $"/v1/images:convert?{transform}")],
         ];
     }

@@ -78,7 +78,7 @@ internal static class NextJsUrlReader
         if (url is ['/'] or ['/', not '/', ..])
         {
             if (baseUrl.Length == 0) return "an absolute URL, or configure a base URL for the dialect";
-            source = RelativeSource.Resolve(url, baseUrl) ?? "";
+            source = RelativeSource.Resolve(EncodeFileName(url), baseUrl) ?? "";
             if (source.Length == 0) return "a percent-encoded path without control characters";
         }
         else if (!IsAbsolute(url))
@@ -87,6 +87,13 @@ internal static class NextJsUrlReader
         }
         return IsRecursive(source, baseUrl) ? $"the URL of an image instead of another {Path} URL" : null;
     }
+
+    // Next.js finds a public file only if its path is either fully encoded or not encoded at all. A path with a space
+    // must be encoded for HTTP, so characters such as '+' must then be encoded too.
+    private static string EncodeFileName(string url) =>
+        url.AsSpan().ContainsAnyExceptInRange('!', '~') && !url.AsSpan().ContainsAny("%?#") && !url.Any(char.IsControl)
+            ? string.Join('/', url.Split('/').Select(Uri.EscapeDataString))
+            : url;
 
     private static bool IsAbsolute(string url) =>
         RelativeSource.IsWeb(url) && !url.Any(char.IsControl) && Uri.TryCreate(url, UriKind.Absolute, out _);

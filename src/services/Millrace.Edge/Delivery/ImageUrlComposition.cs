@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Core.Objects;
@@ -8,7 +9,6 @@ using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Delivery.Sources;
-using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Regions;
 using Millrace.Identity.Following;
 using Millrace.Urls;
@@ -72,8 +72,10 @@ internal static class ImageUrlComposition
         var dialects = new ServerDialects(
             services.GetRequiredService<IOptions<ImageServingOptions>>().Value,
             services.GetRequiredService<IOptions<SourceOptions>>().Value, services.GetRequiredService<ImageUrlRules>());
-        var isOpen = services.GetService<IdentityCache>() is null && services.GetService<WithoutApi>() is null;
-        return dialects.FindUnrestricted(isOpen) is { } error ? throw new InvalidDataException(error) : dialects;
+        var isOpen = services.GetService<IdentityCache>() is null;
+        if (dialects.FindUnrestricted(isOpen) is { } error) throw new InvalidDataException(error);
+        if (!isOpen) dialects.WarnIfUnsigned(services.GetRequiredService<ILogger<ServerDialects>>());
+        return dialects;
     }
 
     private static void AddCache(IServiceCollection services)

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Dialects;
 using Millrace.Urls;
@@ -6,7 +7,7 @@ using Millrace.Urls.Mounting;
 namespace Millrace.Edge.Delivery;
 
 /// <summary>The dialects of the server's own URLs, as configured in the settings.</summary>
-public sealed class ServerDialects
+public sealed partial class ServerDialects
 {
     private const string DirectoryUrl = "local:///";
 
@@ -60,6 +61,18 @@ public sealed class ServerDialects
         }
         return null;
     }
+
+    /// <summary>Logs each dialect that could require signatures but accepts unsigned URLs of any size.</summary>
+    internal void WarnIfUnsigned(ILogger log)
+    {
+        foreach (var (mount, _, _) in All.Where(each => each.Mount is { IsUnsigned: true, RestrictsSizes: false }))
+            LogUnsigned(log, mount.Dialect.Name);
+    }
+
+    [LoggerMessage(3120, LogLevel.Warning,
+        "The dialect {Dialect} accepts unsigned URLs of any size. Before you expose the server, give the dialect an "
+        + "entry in Pictures:Dialects with a Key or with Sizes.")]
+    private static partial void LogUnsigned(ILogger log, string dialect);
 
     private static bool IsAtRoot(DialectSettings settings) =>
         string.IsNullOrEmpty(settings.Host) && string.IsNullOrEmpty(settings.PathPrefix);

@@ -1,0 +1,68 @@
+namespace Millrace.Management.Tests.Tenants;
+
+public sealed class TenantDialectTests : IAsyncLifetime
+{
+    private const string Sources = """{"sources":[{"scheme":"https","host":"example.org"}]}""";
+    private const string NextJs = """{"dialects":[{"name":"nextjs","baseUrl":"https://example.org","ttlSeconds":9}]}""";
+
+    private ManagementServer _server = null!;
+    private string _key = "";
+
+    public async ValueTask InitializeAsync()
+    {
+        _server = await ManagementServer.StartAsync();
+        _key = (await _server.CreateTenantAsync("a")).Key;
+    }
+
+    public ValueTask DisposeAsync() => _server.DisposeAsync();
+
+    [Fact]
+    public async Task Put_DialectWithoutSignatures_RequiresSourcesButDoesNotPreventRevokingThem()
+    {
+        int[] statuses =
+        [
+            await PutAsync("dialects", NextJs), await PutAsync("sources", Sources), await PutAsync("dialects", NextJs),
+            await PutAsync("sources", """{"sources":[]}"""),
+        ];
+        var stored = (await _server.SendJsonAsync(HttpMethod.Get, "/v1/account/dialects", _key)).Json!["dialects"]![0]!;
+
+        Assert.Equal([400, 200, 200, 200], statuses);
+        Assert.Equal(("nextjs", 9), (stored["name"]!.GetValue<string>(), stored["ttlSeconds"]!.GetValue<int>()));
+    }
+
+    [Fact]
+    public async Task Put_UnsignedUrlsForADialect_RequiresSizes()
+    {
+        await PutAsync("sources", Sources);
+
+        int[] statuses =
+        [
+            await PutAsync("dialects", """{"dialects":[{"name":"imgproxy","allowUnsigned":true}]}"""),
+            await PutAsync("dialects", """{"dialects":[{"name":"imgproxy"}]}"""),
+            await PutAsync("pictures", """{"unsigned":true}"""),
+            await PutAsync("dialects", """{"dialects":[{"name":"imgproxy","sizes":["640"]}]}"""),
+            await PutAsync("pictures", """{"unsigned":true}"""),
+        ];
+
+        Assert.Equal([400, 200, 400, 200, 200], statuses);
+    }
+
+    [Fact]
+    public async Task Put_InvalidDialects_Returns400()
+    {
+        string[] lists =
+        [
+            "[null]", """[{"name":"imgix"}]""", """[{"name":"imgproxy","sizes":[null]}]""",
+            """[{"name":"imgproxy","autoFormats":[null]}]""", """[{"name":"imgproxy"},{"name":"imgproxy"}]""",
+        ];
+
+        foreach (var list in lists) Assert.Equal(400, await PutAsync("dialects", $$"""{"dialects":{{list}}}"""));
+    }
+
+    private async Task<int> PutAsync(string setting, string json)
+    {
+        var path = "/v1/account/" + setting;
+        var tag = (await _server.SendJsonAsync(HttpMethod.Get, path, _key)).Tag;
+        return (await _server.SendJsonAsync(HttpMethod.Put, path, _key, json, tag)).Status;
+    }
+}

@@ -1,0 +1,74 @@
+using Millrace.Imaging.Dialects;
+using Millrace.Urls.Mounting;
+using Millrace.Urls.Signing;
+
+namespace Millrace.Urls.Tests.Mounting;
+
+public sealed class DialectMountTests
+{
+    private static readonly SigningPolicy Unsigned = new([], 32) { AllowsUnsigned = true };
+    private static readonly DialectSettings Imgproxy = new() { Name = "imgproxy" };
+
+    [Theory]
+    [InlineData("640", "w:640", true)]
+    [InlineData("640", "w:320/dpr:2", true)]
+    [InlineData("640", "w:640/dpr:2", false)]
+    [InlineData("640", "s:640:480", false)]
+    [InlineData("640", "q:70", false)]
+    [InlineData("640", "w:640/raw:1", false)]
+    [InlineData("640", "w:640/z:2", false)]
+    [InlineData("640", "w:640/pd:500", false)]
+    [InlineData("640", "w:640/mh:5000", false)]
+    [InlineData("640x*", "s:640:481", true)]
+    [InlineData("640x*", "w:640", true)]
+    [InlineData("640x480", "rs:fill:640:480", true)]
+    [InlineData("640x480", "rs:fill:480:640", false)]
+    [InlineData("x480", "h:480", true)]
+    [InlineData("original", "q:70", true)]
+    [InlineData("original", "dpr:8/el:1", false)]
+    public void Parse_WithAllowedSizes_AcceptsOnlyThose(string size, string options, bool isAllowed) =>
+        Assert.Equal(isAllowed, Parse(Imgproxy with { Sizes = [size] }, options) is ParsedImageUrl);
+
+    [Theory]
+    [InlineData("q:70", true)]
+    [InlineData("w:5", true)]
+    [InlineData("q:71", false)]
+    [InlineData("fq:webp:71", false)]
+    public void Parse_WithAllowedQualities_AcceptsOnlyThose(string options, bool isAllowed) =>
+        Assert.Equal(isAllowed, Parse(Imgproxy with { Qualities = [70] }, options) is ParsedImageUrl);
+
+    [Fact]
+    public void Check_WithInvalidSettings_ReturnsAnError()
+    {
+        DialectSettings[] invalid =
+        [
+            new(), Imgproxy with { PathPrefix = "img" }, Imgproxy with { PathPrefix = "/img/" },
+            Imgproxy with { PathPrefix = "/v1" }, Imgproxy with { PathPrefix = "/t/anna" },
+            Imgproxy with { Host = "a.example:80" }, Imgproxy with { BaseUrl = "example.com" },
+            Imgproxy with { Sources = [""] }, Imgproxy with { Sizes = ["0"] }, Imgproxy with { Sizes = ["1x2x3"] },
+            Imgproxy with { Sizes = [null!] }, Imgproxy with { Qualities = [101] },
+            Imgproxy with { AutoFormats = ["svg"] }, Imgproxy with { Ttl = TimeSpan.FromSeconds(-1) },
+            Imgproxy with { Key = "secret" }, new() { Name = "nextjs", Key = "secret" },
+        ];
+
+        Assert.All(invalid, settings => Assert.NotNull(DialectSettingsCheck.Check([settings])));
+        Assert.NotNull(DialectSettingsCheck.Check([Imgproxy, Imgproxy with { PathPrefix = "" }]));
+        Assert.Null(DialectSettingsCheck.Check([Imgproxy, new() { Name = "nextjs", BaseUrl = "local:///" }]));
+    }
+
+    [Fact]
+    public void GetExample_OfEveryDialect_IsAcceptedOnceItIsSigned() => Assert.All(UrlDialects.All, dialect =>
+    {
+        var signing = new SigningPolicy([new("a", "6b6579", "00")], 32);
+        var rules = new ImageUrlRules { BaseUrl = "local:///" };
+        var example = dialect.GetExample("a%20b/c.jpg");
+
+        var signed = Assert.IsType<ParsedImageUrl>(dialect.Parse(dialect.Sign(example, signing), signing, rules));
+
+        Assert.Equal("local:///a b/c.jpg", signed.Url.Source);
+        Assert.Equal(dialect.HasSignatures, dialect.Parse(example, signing, rules) is InvalidSignature);
+    });
+
+    private static UrlParseResult Parse(DialectSettings settings, string options) => DialectMount.CreateAll([settings])
+        .Single().Parse($"/unsafe/{options}/plain/local:///a.jpg", Unsigned, ImageUrlRules.Default);
+}
