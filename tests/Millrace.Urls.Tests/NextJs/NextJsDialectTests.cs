@@ -73,6 +73,17 @@ public sealed class NextJsDialectTests
         Assert.Equal(new CachePolicy(TimeSpan.FromSeconds(seconds), directive), policy);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Parse_SvgSource_IsRejectedOrSanitized(bool allowsSvg)
+    {
+        var url = Read("url=/a.svg&w=64&q=75", new() { BaseUrl = Site, AllowsSvg = allowsSvg });
+
+        Assert.NotEqual(allowsSvg, url.SourceFormats!.Rejected.Contains(ImageFormat.Svg));
+        Assert.Equal(OutputFormat.Svg, url.ResolveTransform("image/webp", new(ImageFormat.Svg, 9, 9)).Format);
+    }
+
     [Fact]
     public void Parse_WithRandomTargetsAndFuzzSeeds_NeverThrows()
     {

@@ -60,7 +60,7 @@ public sealed record DialectSettings
     /// </summary>
     public bool AllowUnsigned { get; init; }
 
-    /// <summary>Whether <c>nextjs</c> returns SVG sources unprocessed instead of an error. Default: false.</summary>
+    /// <summary>Whether <c>nextjs</c> returns SVG sources, sanitized, instead of an error. Default: false.</summary>
     public bool AllowSvg { get; init; }
 
     /// <summary>

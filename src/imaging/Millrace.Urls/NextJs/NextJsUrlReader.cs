@@ -28,11 +28,8 @@ internal static class NextJsUrlReader
         ConvertedToJpeg = [ImageFormat.Webp, ImageFormat.Avif],
     };
 
-    private static readonly SourceFormatRules WithSvg = WithoutSvg with
-    {
-        Rejected = [ImageFormat.Pdf, ImageFormat.Psd],
-        Unprocessed = [.. WithoutSvg.Unprocessed, ImageFormat.Svg],
-    };
+    private static readonly SourceFormatRules WithSvg =
+        WithoutSvg with { Rejected = [ImageFormat.Pdf, ImageFormat.Psd] };
 
     public static UrlParseResult Read(string target, ImageUrlRules rules)
     {
@@ -68,6 +65,7 @@ internal static class NextJsUrlReader
         },
         IsAttachment = true,
         SourceFormats = rules.AllowsSvg ? WithSvg : WithoutSvg,
+        SkipFormats = [ImageFormat.Svg],
     };
 
     // Returns a description of the allowed values if the URL is invalid.

@@ -9,6 +9,7 @@ using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Delivery.Sources;
+using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Regions;
 using Millrace.Identity.Following;
 using Millrace.Urls;
@@ -72,7 +73,7 @@ internal static class ImageUrlComposition
         var dialects = new ServerDialects(
             services.GetRequiredService<IOptions<ImageServingOptions>>().Value,
             services.GetRequiredService<IOptions<SourceOptions>>().Value, services.GetRequiredService<ImageUrlRules>());
-        var isOpen = services.GetService<IdentityCache>() is null;
+        var isOpen = services.GetService<IdentityCache>() is null && services.GetService<WithoutApi>() is null;
         if (dialects.FindUnrestricted(isOpen) is { } error) throw new InvalidDataException(error);
         if (!isOpen) dialects.WarnIfUnsigned(services.GetRequiredService<ILogger<ServerDialects>>());
         return dialects;

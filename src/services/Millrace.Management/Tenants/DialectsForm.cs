@@ -42,7 +42,7 @@ internal sealed record DialectForm
     [Description("Whether this dialect accepts unsigned URLs even if the tenant's other URLs must be signed.")]
     public bool? AllowUnsigned { get; init; }
 
-    [Description("Whether nextjs returns SVG sources unprocessed instead of rejecting them.")]
+    [Description("Whether nextjs returns SVG sources, sanitized, instead of rejecting them.")]
     public bool? AllowSvg { get; init; }
 
     public static DialectForm From(DialectSettings settings) => new()
