@@ -3,9 +3,11 @@ using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
 using Millrace.Urls;
+using Millrace.Urls.Cloudflare;
 using Millrace.Urls.Imgproxy;
 using Millrace.Urls.Mounting;
 using Millrace.Urls.Signing;
+using Millrace.Urls.Thumbor;
 
 namespace Millrace.Fuzz;
 
@@ -18,11 +20,13 @@ internal static class Targets
     /// <summary>The targets, keyed by their command-line names.</summary>
     public static IReadOnlyDictionary<string, Action<byte[]>> All { get; } = new Dictionary<string, Action<byte[]>>
     {
+        ["cloudflare"] = bytes => DialectInvariants.Check(new CloudflareDialect(), Encoding.UTF8.GetString(bytes)),
         ["jpeg"] = Jpeg,
         ["nextjs"] = bytes => ParseDialect("nextjs", bytes),
         ["pictureurl"] = ReadImageUrl,
         ["probe"] = Probe,
         ["svg"] = SvgInvariants.Check,
+        ["thumbor"] = bytes => DialectInvariants.Check(new ThumborDialect(), Encoding.UTF8.GetString(bytes)),
         ["transform"] = Transform,
     };
 
@@ -107,6 +111,10 @@ internal static class Targets
             Require(header.Width > 0 && header.Height > 0, "the width or height is less than 1");
             Require(header.Frames is > 0 and <= HeaderProbe.FramesCap, "the frame count is out of range");
             Require(header.Scans is > 0 and <= HeaderProbe.ScansCap, "the scan count is out of range");
+            var shape = ShapeProbe.AddShape(header, bytes).Shape;
+            Require(
+                shape is null or { Width: > 0, Height: > 0, Orientation: > 0 and < 9 },
+                "the shape is out of range");
         }
         else
         {

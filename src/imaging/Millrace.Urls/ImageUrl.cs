@@ -28,6 +28,15 @@ public sealed record ImageUrl
     /// </summary>
     public required Transform Transform { get; init; }
 
+    /// <summary>
+    /// The geometry that depends on the source's dimensions, or null if there is none. <see cref="ResolveTransform"/>
+    /// applies it to <see cref="Transform"/>, which still contains the requested size.
+    /// </summary>
+    public ISourceLayout? Layout { get; init; }
+
+    /// <summary>The cache lifetime that the URL sets for browsers and CDNs, or null to use the settings.</summary>
+    [JsonIgnore] public TimeSpan? MaxAge { get; init; }
+
     /// <summary>The output format set by the URL or its presets, or null to use the source format.</summary>
     public ImageFormat? Format { get; init; }
 
@@ -107,6 +116,12 @@ public sealed record ImageUrl
     public Transform ResolveTransform(string? accept, ImageHeader source)
     {
         if (IsSkippedSvg(source)) return CanonicalTransform.SanitizedSvg;
+        var resolved = Layout is null ? this : this with { Transform = Layout.Resolve(Transform, source) };
+        return resolved.ResolveFormat(accept, source);
+    }
+
+    private Transform ResolveFormat(string? accept, ImageHeader source)
+    {
         var isAnimated = source.Frames > 1 && source.Format.SupportsAnimation() && Transform.FramesMax is null or > 1;
         if (!IsBest || isAnimated)
             return GetTransformFor(ChooseFormat(accept, source.Format, isAnimated, source.IsOpaque));
@@ -145,6 +160,12 @@ public sealed record ImageUrl
         var encoded = Transform with { Quality = quality, Effort = Transform.Effort ?? Choices.GetEffort(format) };
         return CanonicalTransform.WithFormat(Choices.Apply(encoded, format), format);
     }
+
+    /// <summary>Returns the format for <see cref="Transform"/>.</summary>
+    internal static OutputFormat ToOutputFormat(ImageFormat? named, bool isNegotiable) =>
+        isNegotiable ? OutputFormat.Auto
+        : named is { } format ? CanonicalTransform.ToOutputFormat(format)
+        : OutputFormat.Source;
 
     // As in imgproxy, skipping takes precedence over format negotiation.
     private bool IsSkippedSvg(ImageHeader source) =>

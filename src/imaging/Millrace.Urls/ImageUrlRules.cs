@@ -65,6 +65,9 @@ public sealed record ImageUrlRules
     /// <summary>Whether a dialect that rejects SVG sources by default returns them. Default: false.</summary>
     public bool AllowsSvg { get; init; }
 
+    /// <summary>Whether thumbor URLs apply the Exif orientation, as other dialects do. Default: false.</summary>
+    public bool RespectsOrientation { get; init; }
+
     /// <summary>The multiplier for the opacity of every watermark, from 0 to 1. Default: 1.</summary>
     public double WatermarkOpacity { get; init; } = 1;
 

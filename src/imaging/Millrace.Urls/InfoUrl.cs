@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Millrace.Imaging.Info;
 using Millrace.Urls.Signing;
 
@@ -36,6 +37,12 @@ public sealed record InfoUrl
 
     /// <summary>The checksums to compute for the source file: md5, sha1, sha256 or sha512.</summary>
     public IReadOnlyList<string> Hashes { get; init; } = [];
+
+    /// <summary>The dialect's own response format, or null to return <see cref="Parts"/>.</summary>
+    public IInfoReport? Report { get; init; }
+
+    /// <inheritdoc cref="ImageUrl.IgnoredOptions"/>
+    [JsonIgnore] public IReadOnlyList<string> IgnoredOptions { get; init; } = [];
 
     /// <summary>Returns the metadata request to send to a kernel.</summary>
     public InfoRequest ToRequest() => new(Parts, PaletteMax, Blurhash.X, Blurhash.Y, Page);

@@ -75,6 +75,7 @@ public sealed class HeaderProbeFuzzTests
     private static void RunLaterSteps(byte[] bytes, ImageHeader header)
     {
         HeaderProbe.ReadColor(bytes, header.Format);
+        Assert.True(ShapeProbe.AddShape(header, bytes).Shape is null or { Width: > 0, Height: > 0 });
         ContentHeuristics.IsOpaquePhotograph(bytes, header);
         var repaired = header.Format switch
         {

@@ -14,7 +14,9 @@ internal static class RequestExplanation
                 [ExplainSource(url.Source, context), .. ExplainExpiry(url.ExpiresAt, time), .. ExplainImage(url)],
             ParsedInfoUrl { Url: var url } =>
             [
-                ExplainSource(url.Source, context), .. ExplainExpiry(url.ExpiresAt, time), new("tells", $"{url.Parts}"),
+                ExplainSource(url.Source, context), .. ExplainExpiry(url.ExpiresAt, time),
+                .. url.IgnoredOptions.Select(ExplainIgnored),
+                new("tells", url.Report is null ? $"{url.Parts}" : "the sizes of the source and the result, as JSON"),
             ],
             InvalidUrl invalid => [ExplainError(invalid.Error)],
             _ => [new("path", "rejected: the URL has no source after its signature", IsRefused: true)],
@@ -34,13 +36,18 @@ internal static class RequestExplanation
         var transform = url is { Negotiable.Count: 0, Format: { } one } ? url.GetTransformFor(one) : url.Transform;
         return
         [
-            .. url.IgnoredOptions.Select(option => new UrlPart(option, "ignored: accepted only for compatibility")),
+            .. url.IgnoredOptions.Select(ExplainIgnored),
             new("format", url.IsRaw ? "the unprocessed source" : format),
             .. url.Qualities.Where(_ => url.Transform.Quality is null && transform.Quality is null)
                 .Select(each => new UrlPart("quality", $"{each.Value} for {each.Key.Name()}")),
             .. url.IsRaw ? Array.Empty<UrlPart>() : [new("as POST", $"/v1/images:convert?{transform}")],
+            .. url.Layout is null
+                ? Array.Empty<UrlPart>()
+                : [new("geometry", "approximate above; the exact size and crop area depend on the source image")],
         ];
     }
+
+    private static UrlPart ExplainIgnored(string option) => new(option, "ignored: accepted only for compatibility");
 
     private static UrlPart ExplainError(ImageUrlError refusal) => new(refusal.Option, $"rejected: {refusal}", true);
 

@@ -48,8 +48,11 @@ internal sealed record UrlCommandContext(
     }
 
     /// <summary>Parses a target as the server would if its signature were valid.</summary>
-    public UrlParseResult ParseAsSigned(string target) =>
-        Mounted.Mount.Parse(Mounted.Dialect.Sign(target, SampleSigning), SampleSigning, Rules);
+    public UrlParseResult ParseAsSigned(string target)
+    {
+        var signing = SampleSigning with { SignatureLength = Signing.SignatureLength };
+        return Mounted.Mount.Parse(Mounted.Dialect.Sign(target, signing), signing, Rules);
+    }
 
     private static string? FindByPath(string target) => UrlDialects.All.FirstOrDefault(
         each => each.FixedPath.Length > 0 && target.StartsWith(each.FixedPath, StringComparison.Ordinal))?.Name;

@@ -69,5 +69,17 @@ public sealed record DialectSettings
     /// </summary>
     public string? Key { get; init; }
 
+    /// <summary>
+    /// Number of characters to which <c>thumbor</c> signatures are truncated, like imagor's
+    /// <c>IMAGOR_SIGNER_TRUNCATE</c>. Range: 8 to 88, or 0 for whole signatures. Default: 0.
+    /// </summary>
+    public int SignatureLength { get; init; }
+
+    /// <summary>
+    /// Whether <c>thumbor</c> applies the EXIF orientation, which other dialects always do. Default: false, as in
+    /// thumbor.
+    /// </summary>
+    public bool RespectOrientation { get; init; }
+
     public override string ToString() => $"{Name} at {Host}{PathPrefix}/";
 }

@@ -75,6 +75,33 @@ internal static class AvifHeader
         return coding;
     }
 
+    /// <summary>Applies the crop (clap box) and rotation (irot box) of the primary item, as the decoder does.</summary>
+    public static ImageShape ApplyTransformations(ReadOnlySpan<byte> bytes, ImageShape shape)
+    {
+        TryFind(HeifItems.FindBox(bytes, "iprp"u8), "ipco"u8, out var all);
+        var associations = FindPrimaryAssociations(bytes);
+        var walk = new BoxReader(all, BoxesCap);
+        var isTurned = false;
+        for (var index = 1; walk.TryReadNext(out var box); index++)
+        {
+            if (!associations.Contains(index)) continue;
+            if (box.Is("irot"u8) && box.Body is [var quarters, ..]) isTurned = quarters % 2 == 1;
+            if (box.Is("clap"u8))
+                shape = new(ReadAperture(box.Body, 0, shape.Width), ReadAperture(box.Body, 8, shape.Height));
+        }
+        return isTurned ? new(shape.Height, shape.Width) : shape;
+    }
+
+    // Each side of the crop area is stored as a fraction.
+    private static int ReadAperture(ReadOnlySpan<byte> body, int offset, int stored)
+    {
+        var reader = new ByteReader(body);
+        return reader.TryUInt32(offset, out var numerator) && reader.TryUInt32(offset + 4, out var denominator)
+            && denominator > 0
+            ? (int)Math.Clamp(Math.Round((double)numerator / denominator), 1, stored)
+            : stored;
+    }
+
     private static ColorDescription? ReadCodePoints(ReadOnlySpan<byte> points)
     {
         var reader = new ByteReader(points);

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Millrace.Imaging.Formats;
 
 /// <summary>
@@ -29,6 +31,12 @@ public sealed record ImageHeader(
     /// <see cref="ContentHeuristics.MayBeTransparent"/>.
     /// </summary>
     public bool IsOpaque { get; init; }
+
+    /// <summary>
+    /// The result of <see cref="ShapeProbe"/>, or null if that probe has not run or the image is displayed as stored.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ImageShape? Shape { get; init; }
 
     /// <summary>The number of pixels in one frame.</summary>
     public long PixelsPerFrame => (long)Width * Height;

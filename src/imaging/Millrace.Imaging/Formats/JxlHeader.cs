@@ -57,6 +57,17 @@ internal static class JxlHeader
         return bits.ReadBits(2) != 0;
     }
 
+    /// <summary>Returns the orientation from 1 to 8, which the decoder applies.</summary>
+    public static int ReadOrientation(ReadOnlySpan<byte> bytes)
+    {
+        var bits = new BitReader(new ByteReader(FindCodestream(bytes)).From(2));
+        var isSmall = bits.ReadBits(1) == 1;
+        ReadDimension(ref bits, isSmall);
+        if (bits.ReadBits(3) == 0) ReadDimension(ref bits, isSmall);
+        var hasExtraFields = bits.ReadBits(1) == 0 && bits.ReadBits(1) == 1;
+        return hasExtraFields ? (int)bits.ReadBits(3) + 1 : ImageShape.Upright;
+    }
+
     private static void SkipDepth(ref BitReader bits)
     {
         var hasPoint = bits.ReadBits(1) == 1;

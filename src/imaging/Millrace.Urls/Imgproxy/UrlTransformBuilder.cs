@@ -1,4 +1,3 @@
-using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Urls.Imgproxy;
@@ -27,7 +26,7 @@ internal static class UrlTransformBuilder
             FramesMax = draft.IsStill ? 1 : draft.Transform.FramesMax,
             Metadata = ToMetadataPolicy(draft.StripMetadata, draft.KeepCopyright),
             Watermark = draft.Watermark.Build(),
-            Format = ToOutputFormat(draft.Format, isNegotiable),
+            Format = ImageUrl.ToOutputFormat(draft.Format, isNegotiable),
         });
 
     /// <summary>Converts 0, which means "not set" in a URL, to null.</summary>
@@ -45,11 +44,6 @@ internal static class UrlTransformBuilder
         (false, true) => Flip.Vertical,
         _ => Flip.None,
     };
-
-    private static OutputFormat ToOutputFormat(ImageFormat? named, bool isNegotiable) =>
-        isNegotiable ? OutputFormat.Auto
-        : named is { } format ? CanonicalTransform.ToOutputFormat(format)
-        : OutputFormat.Source;
 
     private static MetadataPolicy ToMetadataPolicy(bool strips, bool keepsCopyright) =>
         !strips ? MetadataPolicy.Keep

@@ -71,17 +71,18 @@ public sealed class DialectMount
     {
         BaseUrl = Settings.BaseUrl is { Length: > 0 } url ? (url.EndsWith('/') ? url : url + "/") : rules.BaseUrl,
         AllowsSvg = Settings.AllowSvg,
+        RespectsOrientation = Settings.RespectOrientation,
         AutoFormats = Settings.AutoFormats.Count == 0
             ? rules.AutoFormats
             : [.. Settings.AutoFormats.Select(name => ImageFormats.Parse(name)!.Value)],
     };
 
     /// <summary>Returns the owner's signing policy with this mount's key and its rule for unsigned URLs.</summary>
-    public SigningPolicy Apply(SigningPolicy signing) => _ownPairs is null && !Settings.AllowUnsigned
-        ? signing
-        : signing with
+    public SigningPolicy Apply(SigningPolicy signing) =>
+        _ownPairs is null && Settings is { AllowUnsigned: false, SignatureLength: 0 } ? signing : signing with
         {
             Pairs = _ownPairs ?? signing.Pairs,
+            SignatureLength = Settings.SignatureLength,
             AllowsUnsigned = signing.AllowsUnsigned || Settings.AllowUnsigned,
         };
 

@@ -1,5 +1,7 @@
+using Millrace.Urls.Cloudflare;
 using Millrace.Urls.Imgproxy;
 using Millrace.Urls.NextJs;
+using Millrace.Urls.Thumbor;
 
 namespace Millrace.Urls.Mounting;
 
@@ -12,6 +14,8 @@ public static class UrlDialects
     public static IReadOnlyList<IUrlDialect> All { get; } =
     [
         Default,
+        new ThumborDialect(),
+        new CloudflareDialect(),
         new NextJsDialect(),
     ];
 

@@ -10,6 +10,9 @@ public sealed record SigningPolicy(IReadOnlyList<UrlSigningPair> Pairs, int Sign
     /// <summary>The signatures that are accepted without verification.</summary>
     public IReadOnlyList<string> Trusted { get; init; } = [];
 
+    /// <summary>The number of characters to which thumbor signatures are truncated, or 0 for no truncation.</summary>
+    public int SignatureLength { get; init; }
+
     /// <summary>Whether unsigned URLs are accepted.</summary>
     public bool AllowsUnsigned { get; init; }
 }

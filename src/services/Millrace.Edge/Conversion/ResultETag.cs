@@ -22,7 +22,7 @@ internal static class ResultETag
 
     /// <summary>Returns the ETag of an info response, including its quotation marks.</summary>
     public static string Compute(byte[] sourceHash, InfoUrl info, string build) =>
-        Compute(sourceHash, OperationSerializer.Write(info.ToRequest()), build);
+        Compute(sourceHash, info.Report?.ToString() ?? OperationSerializer.Write(info.ToRequest()), build);
 
     private static string Compute(byte[] sourceHash, string operation, string build)
     {

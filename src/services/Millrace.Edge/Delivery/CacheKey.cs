@@ -54,19 +54,23 @@ internal static class CacheKey
 
 internal sealed record CacheKeyInput(string Tenant, bool IsServer, string Accept, ImageUrl Url, InfoUrl? Info);
 
-/// <summary>Writes a transform as its canonical text.</summary>
-internal sealed class TransformTextConverter : JsonConverter<Transform>
+/// <summary>Writes an object as its text, which must contain all of its values.</summary>
+internal sealed class TextConverter<T> : JsonConverter<T>
+    where T : class
 {
-    public override Transform Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+    public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         throw new NotSupportedException("Cache keys are never deserialized.");
 
-    public override void Write(Utf8JsonWriter writer, Transform value, JsonSerializerOptions options) =>
+    public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
         writer.WriteStringValue(value.ToString());
 }
 
 [JsonSourceGenerationOptions(
     UseStringEnumConverter = true, IncludeFields = true,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
-    Converters = [typeof(TransformTextConverter)])]
+    Converters =
+    [
+        typeof(TextConverter<Transform>), typeof(TextConverter<ISourceLayout>), typeof(TextConverter<IInfoReport>),
+    ])]
 [JsonSerializable(typeof(CacheKeyInput))]
 internal sealed partial class CacheKeyJsonContext : JsonSerializerContext;

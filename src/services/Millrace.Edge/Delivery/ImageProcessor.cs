@@ -48,7 +48,10 @@ internal sealed class ImageProcessor(
     }
 
     private static ImageHeader? ReadHeader(ReadOnlySpan<byte> source) => HeaderProbe.Read(source).Header is { } header
-        ? header with { IsOpaque = !ContentHeuristics.MayBeTransparent(source, header.Format) }
+        ? ShapeProbe.AddShape(header, source) with
+        {
+            IsOpaque = !ContentHeuristics.MayBeTransparent(source, header.Format),
+        }
         : null;
 
     private static Problem? CheckFormat(ImageRequest request, ImageFormat format) =>

@@ -45,6 +45,9 @@ internal sealed record DialectForm
     [Description("Whether nextjs returns SVG sources, sanitized, instead of rejecting them.")]
     public bool? AllowSvg { get; init; }
 
+    [Description("Whether thumbor applies the EXIF orientation, which other dialects always do.")]
+    public bool? RespectOrientation { get; init; }
+
     public static DialectForm From(DialectSettings settings) => new()
     {
         Name = settings.Name,
@@ -57,6 +60,7 @@ internal sealed record DialectForm
         TtlSeconds = (int?)settings.Ttl?.TotalSeconds,
         AllowUnsigned = settings.AllowUnsigned,
         AllowSvg = settings.AllowSvg,
+        RespectOrientation = settings.RespectOrientation,
     };
 
     public DialectSettings ToSettings() => new()
@@ -71,5 +75,6 @@ internal sealed record DialectForm
         Ttl = TtlSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
         AllowUnsigned = AllowUnsigned ?? false,
         AllowSvg = AllowSvg ?? false,
+        RespectOrientation = RespectOrientation ?? false,
     };
 }

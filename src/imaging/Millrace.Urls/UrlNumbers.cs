@@ -1,0 +1,24 @@
+using System.Globalization;
+
+namespace Millrace.Urls;
+
+/// <summary>Parses the numbers in a URL's options. The methods return null for invalid or out-of-range text.</summary>
+internal static class UrlNumbers
+{
+    private const int LengthMax = 25;
+
+    public static int? ParseInteger(string text, int min, int max) =>
+        !text.Contains('.') && ParseDecimal(text, min, max) is { } value ? (int)value : null;
+
+    // The last character is checked because decimal.TryParse accepts trailing null characters.
+    public static decimal? ParseDecimal(string text, decimal min, decimal max) =>
+        text is { Length: <= LengthMax } and [.., not '\0'] && decimal.TryParse(
+            text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture,
+            out var value) && value >= min && value <= max
+            ? value
+            : null;
+
+    /// <summary>Returns the nearest sigma that a blur or sharpen filter supports. Zero disables the filter.</summary>
+    public static decimal ToSigma(decimal value, decimal max) =>
+        value == 0 ? 0 : Math.Clamp(decimal.Round(value, 2), 0.3m, max);
+}

@@ -1,0 +1,35 @@
+using System.Diagnostics;
+using Millrace.Testing;
+
+namespace Millrace.Tests.Dialects;
+
+/// <summary>Runs third-party URL builders. Each method returns one URL for each JSON request.</summary>
+internal static class UrlBuilders
+{
+    private static readonly string Folder = Path.Combine(TestFiles.Root, "tests/Millrace.Tests/Dialects/builders");
+
+    public static Task<string[]> ThumborLiteAsync(string key, IEnumerable<string> requests) =>
+        RunAsync("node", "thumbor-lite.mjs", [key, .. requests]);
+
+    public static Task<string[]> LibthumborAsync(string key, IEnumerable<string> requests) =>
+        RunAsync("/usr/bin/python3", "build_libthumbor.py", [key, .. requests]);
+
+    public static Task<string[]> UnpicAsync(IEnumerable<string> requests) => RunAsync("node", "unpic.mjs", requests);
+
+    private static async Task<string[]> RunAsync(string program, string script, IEnumerable<string> arguments)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        using var process = Process.Start(new ProcessStartInfo(program, [Path.Combine(Folder, script), .. arguments])
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
+        var output = process.StandardOutput.ReadToEndAsync(cancel);
+        var errors = await process.StandardError.ReadToEndAsync(cancel);
+        await process.WaitForExitAsync(cancel);
+        Assert.True(
+            process.ExitCode == 0,
+            $"{script} failed. Install python3-libthumbor, and run: npm ci --prefix {Folder}\n{errors}");
+        return (await output).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+    }
+}

@@ -1,0 +1,143 @@
+using System.Text.Json.Nodes;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+using Millrace.Urls.Mounting;
+using Millrace.Urls.Signing;
+using Millrace.Urls.Thumbor;
+
+namespace Millrace.Urls.Tests.Thumbor;
+
+public sealed class ThumborDialectTests
+{
+    private const string Path = "fit-in/300x200/filters:format(webp):quality(70)/example.com/a/photo.jpg";
+    private const string Truncated = "vPTrzfu9EVzJmIsVAdFpTBAQb0wu6FEhndXBTDhd";
+
+    private static readonly ThumborDialect Dialect = new();
+
+    // The signatures with the key ACME-SEC are from thumbor's own tests.
+    [Theory]
+    [InlineData("millrace-example", 0, "/Ja5GrAnQLr2-OJmvBHGOUWyVOzY=/" + Path, true)]
+    [InlineData("millrace-example", 0, "/Ja5GrAnQLr2-OJmvBHGOUWyVOzY%3D/" + Path + "?v=2", true)]
+    [InlineData("millrace-example", 40, $"/{Truncated}/{Path}", true)]
+    [InlineData("ACME-SEC", 0, "/_wIUeSaeHw8dricKG2MGhqu5thk=/smart/image.jpg", true)]
+    [InlineData("ACME-SEC", 0, "/lc6e3kkm_2Ww7NWho8HPOe-sqLU=/smart/alabama1_ap620%C3%A9.jpg", true)]
+    [InlineData("ACME-SEC", 0, "/_wIUeSaeHw8dricKG2MGhqu5thk=/smart/other.jpg", false)]
+    [InlineData("another", 0, "/_wIUeSaeHw8dricKG2MGhqu5thk=/smart/image.jpg", false)]
+    [InlineData("millrace-example", 0, $"/{Truncated}/{Path}", false)]
+    [InlineData("millrace-example", 40, "/vPTrzfu9/" + Path, false)]
+    [InlineData("millrace-example", 0, "/unsafe/" + Path, false)]
+    public void Parse_WithSignature_AcceptsOnlyTheRightOne(string key, int length, string target, bool isValid)
+    {
+        var signing = new SigningPolicy([DialectMount.CreatePair(key)], 32) { SignatureLength = length };
+
+        var result = Dialect.Parse(target, signing, DialectTesting.Local);
+
+        Assert.IsType(isValid ? typeof(ParsedImageUrl) : typeof(InvalidSignature), result);
+    }
+
+    [Theory]
+    [InlineData("/", 0, "Ja5GrAnQLr2-OJmvBHGOUWyVOzY=")]
+    [InlineData("/_wIUeSaeHw8dricKG2MGhqu5thk=/", 0, "Ja5GrAnQLr2-OJmvBHGOUWyVOzY=")]
+    [InlineData("/unsafe/", 40, Truncated)]
+    public void Sign_AddsOrReplacesTheSignature(string start, int length, string signature) => Assert.Equal(
+        $"/{signature}/{Path}",
+        Dialect.Sign(
+            start + Path, new([DialectMount.CreatePair("millrace-example")], 32) { SignatureLength = length }));
+
+    [Theory]
+    [InlineData("local:///", "300x200/a%20b%2520.jpg?v=1", "local:///a b%20.jpg")]
+    [InlineData("local:///", "300x200/640x480/a.jpg", "local:///640x480/a.jpg")]
+    [InlineData("local:///", "stretch/a.jpg", "local:///stretch/a.jpg")]
+    [InlineData("local:///", "smart/fit-in/a.jpg", "local:///fit-in/a.jpg")]
+    [InlineData("local:///", "https%3A%2F%2Fexample.com%2Fa.jpg%3Fv%3D1", "https://example.com/a.jpg?v=1")]
+    [InlineData("", "http:/example.com/a%23b.jpg", "http://example.com/a%23b.jpg")]
+    [InlineData("", "300x200/example.com/a.jpg", "https://example.com/a.jpg")]
+    [InlineData("https://example.com/p/", "filters:grayscale()/filters:quality(5)/a", "https://example.com/p/a")]
+    public void Parse_ResolvesTheSource(string baseUrl, string path, string source) =>
+        Assert.Equal(source, Dialect.ReadImage("/unsafe/" + path, new() { BaseUrl = baseUrl }).Source);
+
+    [Theory]
+    [InlineData("/unsafe/", "path")]
+    [InlineData("/unsafe/300x200/", "source")]
+    [InlineData("/unsafe/a%0A.jpg", "source")]
+    [InlineData("/unsafe/%2E%2E/a.jpg", "source")]
+    [InlineData("/unsafe/%252E%252E/a.jpg", "source")]
+    [InlineData("/unsafe/99999999999x1/a.jpg", "size")]
+    [InlineData("/unsafe/filters:watermark(../b.png,0,0,0)/a.jpg", "watermark")]
+    public void Parse_WithInvalidUrl_NamesThePart(string target, string option)
+    {
+        var result = Dialect.Parse(target, DialectTesting.Unsigned, new() { BaseUrl = "https://example.com/p/" });
+
+        Assert.Equal(option, Assert.IsType<InvalidUrl>(result).Error.Option);
+    }
+
+    [Theory]
+    [InlineData("format(jpg):quality(70):max_bytes(900)", "format=jpeg&quality=70&max-bytes=900")]
+    [InlineData("grayscale():saturation(1.5):strip_exif():strip_icc()", "grayscale=true&saturation=1.5")]
+    [InlineData("brightness(20):contrast(100)", "brightness=204&contrast=4")]
+    [InlineData("contrast(100):brightness(20)", "brightness=51&contrast=4")]
+    [InlineData("blur(50,2):sharpen(2,1.5,true)", "blur=2&sharpen=1.5")]
+    [InlineData("background_color(LightGrey)", "background=d3d3d3")]
+    [InlineData("rotate(90)", "rotate=270")]
+    [InlineData(
+        "watermark(logos/b.png,-0,10p,25,30,none)",
+        "watermark=upload&watermark-gravity=north-east,0,10%25&watermark-opacity=75&watermark-size=30%25,0")]
+    public void Parse_WithFilters_SetsTheTransform(string filters, string query)
+    {
+        var url = Dialect.ReadImage($"/unsafe/filters:{filters}/a.jpg");
+
+        Assert.Equal(TransformParser.Parse("auto-orient=false&" + query).Transform, url.Transform);
+        Assert.Empty(url.IgnoredOptions);
+    }
+
+    [Theory]
+    [InlineData("debug", "debug")]
+    [InlineData("trim:bottom-right", "trim:bottom-right")]
+    [InlineData("trim/full-fit-in/10x10", "trim")]
+    [InlineData("filters:round_corner(20,0,0,0):grayscale()", "round_corner(20,0,0,0)")]
+    [InlineData("filters:quality(high)", "quality(high)")]
+    [InlineData("filters:rotate(45)", "rotate(45)")]
+    [InlineData("fit-in/10x10/filters:fill(blur)", "fill(blur)")]
+    [InlineData("filters:watermark(b,0,0,0):watermark(c,0,0,0)", "watermark(c,0,0,0)")]
+    public void Parse_WithUnsupportedOption_ReportsIt(string options, string ignored) =>
+        Assert.Equal([ignored], Dialect.ReadImage($"/unsafe/{options}/a.jpg").IgnoredOptions);
+
+    [Theory]
+    [InlineData(false, 50)]
+    [InlineData(true, 200)]
+    public void Resolve_WithRotatedSource_FollowsTheOrientationRule(bool respects, int height)
+    {
+        var url = Dialect.ReadImage("/unsafe/100x0/a", DialectTesting.Local with { RespectsOrientation = respects });
+
+        var transform = url.ResolveTransform(null, new(ImageFormat.Jpeg, 400, 200) { Shape = new(400, 200, 6) });
+
+        Assert.Equal((respects, height), (transform.AutoOrient, transform.Height));
+    }
+
+    [Fact]
+    public void Layout_WithDifferentFocalBoxes_HasDifferentCacheText() => Assert.NotEqual(
+        Dialect.ReadImage("/unsafe/9x9/filters:focal(0x0:2x2)/a").Layout!.ToString(),
+        Dialect.ReadImage("/unsafe/9x9/filters:focal(0x0:2x4)/a").Layout!.ToString());
+
+    [Fact]
+    public void Meta_ListsTheOperations()
+    {
+        var result = Dialect.Parse(
+            "/unsafe/meta/10x0:410x200/-100x100/right/a%20b.jpg", DialectTesting.Unsigned, DialectTesting.Local);
+
+        var json = Assert.IsType<ParsedInfoUrl>(result).Url.Report!.Write(new(ImageFormat.Gif, 600, 300, 2), 1);
+
+        var expected = """
+            {"thumbor": {
+              "source": {"url": "a b.jpg", "width": 600, "height": 300, "frameCount": 2},
+              "operations": [
+                {"type": "crop", "left": 10, "top": 0, "right": 410, "bottom": 200},
+                {"type": "crop", "left": 200, "top": 0, "right": 400, "bottom": 200},
+                {"type": "resize", "width": 100, "height": 100},
+                {"type": "flip_horizontally"}],
+              "target": {"width": 100, "height": 100},
+              "focal_points": [{"x": 400, "y": 100, "z": 1, "height": 1, "width": 1, "origin": "alignment"}]}}
+            """;
+        Assert.Equal(JsonNode.Parse(expected)!.ToJsonString(), JsonNode.Parse(json)!.ToJsonString());
+    }
+}
