@@ -19,10 +19,12 @@ internal static class GeometryCases
     public static IReadOnlyList<GeometryCase> All { get; } = [.. Fits(), .. Scales(), .. Crops(), .. Canvases()];
 
     /// <summary>Paints a dark, asymmetric image in a white frame. The dimensions are random and can be odd.</summary>
-    public static Raster Paint(int seed)
+    /// <param name="multiple">The number by which both dimensions are divisible.</param>
+    public static Raster Paint(int seed, int multiple)
     {
         var random = new Random(seed);
-        var (width, height) = (random.Next(130, 170), random.Next(90, 120));
+        var (width, height) =
+            (random.Next(130, 170) / multiple * multiple, random.Next(90, 120) / multiple * multiple);
         return Raster.Paint(width, height, (x, y) =>
             Math.Min(x, y) < Frame || x >= width - Frame || y >= height - Frame
                 ? ColorAssert.White

@@ -8,7 +8,8 @@ public sealed class GeometryConformanceTests(Kernels kernels)
 {
     private const int RoundsMax = 3;
 
-    private static readonly Tolerance Resampled = new(3, 16, 8);
+    // The WebP decoder scales with a box filter, which is softer than the Lanczos filter of the reference.
+    private static readonly Tolerance Resampled = new(4.5, 18, 14);
 
     // The variants that take their own route through the kernel, in addition to the first mode of each format.
     private static readonly (string Format, string Name)[] Variants =
@@ -27,15 +28,18 @@ public sealed class GeometryConformanceTests(Kernels kernels)
         var modes = Modes.All.Where(mode => mode.Format == format).ToList();
         var chosen = Variants.Where(variant => variant.Format == format)
             .Select(variant => modes.Single(mode => mode.Name == variant.Name)).Prepend(modes[0]);
-        var sources = new Dictionary<(Mode, int), (byte[] File, Raster Pixels)>();
+        var sources = new Dictionary<(Mode, int, bool), (byte[] File, Raster Pixels)>();
         return ConformanceTable.RunAsync(
             format + "-geometry",
             [.. from mode in chosen from geometry in GeometryCases.All select (Mode: mode, Geometry: geometry)],
             each => $"{each.Mode.Name}, {each.Geometry.Query}",
             (each, seed) =>
             {
-                if (!sources.TryGetValue((each.Mode, seed), out var source))
-                    sources[(each.Mode, seed)] = source = each.Mode.CreateSource(GeometryCases.Paint(seed));
+                // libvips drops a partial last pixel when it shrinks a JPEG on load (a documented problem).
+                var isAligned = each.Geometry.Resamples && (format == "jpeg" || each.Mode.Name == "a JPEG");
+                var key = (each.Mode, seed, isAligned);
+                if (!sources.TryGetValue(key, out var source))
+                    sources[key] = source = each.Mode.CreateSource(GeometryCases.Paint(seed, isAligned ? 8 : 1));
                 return FindMismatchAsync(each.Mode, each.Geometry, source.File, source.Pixels);
             },
             RoundsMax);

@@ -12,9 +12,13 @@ internal sealed record Mode(string Format, string Name, Func<Raster, byte[]> Enc
     public double ErrorMax { get; init; } = 1;
 
     /// <summary>The limits for the mean, the worst region and the borders, from <see cref="ErrorMax"/>.</summary>
-    public Tolerance Tolerance => ErrorMax <= 1
-        ? new(ErrorMax, 2 * ErrorMax, 2 * ErrorMax)
-        : Tolerance.Lossy with { Mean = ErrorMax };
+    public Tolerance Tolerance => this switch
+    {
+        { ErrorMax: <= 1 } => new(ErrorMax, 2 * ErrorMax, 2 * ErrorMax),
+        // These modes are compared with the image before encoding, so the error includes the loss of the encoder.
+        { Expected: not null, Format: "jpeg" or "webp" or "heic" or "jxl" } => new(ErrorMax, 48, 40),
+        _ => Tolerance.Lossy with { Mean = ErrorMax },
+    };
 
     /// <summary>The transform to apply. The default converts to PNG.</summary>
     public string Transform { get; init; } = "format=png";

@@ -15,6 +15,9 @@ internal static class PngFilters
     // A sample lacks the repetitions between distant rows, which favor unfiltered data. Filters must win clearly.
     private const double SampleRatioMax = 0.93;
 
+    // Photographs do not compress this well.
+    private const double GraphicBytesPerSampleMax = 0.25;
+
     /// <summary>Encodes an image with the filter setting that is expected to give the smaller file.</summary>
     /// <param name="image">An image in memory.</param>
     /// <param name="encode">Encodes an image with the given filters and categories of metadata.</param>
@@ -23,16 +26,21 @@ internal static class PngFilters
         Image image, Enums.ForeignKeep keep, Func<Image, Enums.ForeignPngFilter, Enums.ForeignKeep, byte[]> encode)
     {
         var rows = Math.Max(StripRowsMin, image.Height / RowsPerSampledRow / Strips);
-        if (image.Height <= 2 * rows * Strips)
+        var isSampled = image.Height > 2 * rows * Strips;
+        if (isSampled && !FiltersShrinkSample()) return encode(image, Enums.ForeignPngFilter.None, keep);
+        var filtered = encode(image, Enums.ForeignPngFilter.All, keep);
+        // A sample is reliable only for a photograph. Graphics are encoded both ways, so that they never grow.
+        if (isSampled && filtered.Length > GraphicBytesPerSampleMax * image.Width * image.Height * image.Bands)
+            return filtered;
+        var plain = encode(image, Enums.ForeignPngFilter.None, keep);
+        return filtered.Length < plain.Length ? filtered : plain;
+
+        bool FiltersShrinkSample()
         {
-            var (plain, filtered) =
-                (encode(image, Enums.ForeignPngFilter.None, keep), encode(image, Enums.ForeignPngFilter.All, keep));
-            return filtered.Length < plain.Length ? filtered : plain;
+            using var sample = Sample(image, rows);
+            return encode(sample, Enums.ForeignPngFilter.All, Enums.ForeignKeep.None).Length
+                < SampleRatioMax * encode(sample, Enums.ForeignPngFilter.None, Enums.ForeignKeep.None).Length;
         }
-        using var sample = Sample(image, rows);
-        var isSmaller = encode(sample, Enums.ForeignPngFilter.All, Enums.ForeignKeep.None).Length
-            < SampleRatioMax * encode(sample, Enums.ForeignPngFilter.None, Enums.ForeignKeep.None).Length;
-        return encode(image, isSmaller ? Enums.ForeignPngFilter.All : Enums.ForeignPngFilter.None, keep);
     }
 
     // Joins evenly spaced horizontal strips.
