@@ -58,7 +58,9 @@ internal static class Targets
         if (HeaderProbe.Read(bytes).Header is not { PixelsPerFrame: < pixelsMax }) return;
         if (JpegResizer.Open(bytes) is not { } picture) return;
         var plan = Geometry.PlanScale(new Transform { Width = 9, Enlarge = true }, picture.Width, picture.Height);
-        if (picture.ToJpeg(plan, (0, 0), quality: 80, optimised: true) is not { } resized) return;
+        using var planes = picture.Resize(plan, (0, 0), sampling: 2);
+        if (planes is null) return;
+        var resized = PlanesEncoder.Encode(planes, quality: 80, optimised: true);
         Require(
             HeaderProbe.Read(resized).Header is { Width: 9, Progressive: false },
             "the output is not a sequential JPEG that is 9 pixels wide");

@@ -19,7 +19,7 @@ internal static class ConversionLoop
     public static int Run(string times, string path, string text)
     {
         var limits = new ImageLimits();
-        var converter = new Converter(limits, new JpegFastPath(limits).Convert);
+        var converter = new Converter(limits, new FastPathConverter(limits).Convert);
         var transform = TransformParser.Parse(text).Transform
             ?? throw new ArgumentException($"'{text}' is not a valid transform.");
         var source = File.ReadAllBytes(path);

@@ -55,7 +55,7 @@ public static class KernelHost
         InstalledFonts.Open();
         var channel = new FrameChannel();
         ParentWatch.Start();
-        var converter = new Converter(settings.Limits, new JpegFastPath(settings.Limits).Convert);
+        var converter = new Converter(settings.Limits, new FastPathConverter(settings.Limits).Convert);
         WarmUp.Run(channel.Announce);
         FontAccess.Redirect(hasPdfium: ExternalCodecs.CanRead(ImageFormat.Pdf));
         missing.AddRange(KernelSandbox.Enable());
@@ -99,7 +99,7 @@ public static class KernelHost
     {
         var version = typeof(KernelHost).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>();
         return $"kernel {version?.InformationalVersion ?? "0"}; libvips "
-            + $"{Vips.GetVersion()}{ExternalCodecs.DescribeBuild()}; "
+            + $"{Vips.GetVersion()}{ExternalCodecs.DescribeBuild()}{Accelerators.DescribeBuild()}; "
             + KernelBuild.GetFontsToken(InstalledFonts.Fingerprint);
     }
 

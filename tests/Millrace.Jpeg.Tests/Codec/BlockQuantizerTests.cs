@@ -6,7 +6,7 @@ namespace Millrace.Jpeg.Tests.Codec;
 public sealed class BlockQuantizerTests
 {
     [Fact]
-    public void Quantize_MatchesRoundedReferenceDct() => Gen.Select(Gen.Byte.Array[64], Gen.Int[1, 100]).Sample(
+    public void Quantize_MatchesReferenceWithDeadZone() => Gen.Select(Gen.Byte.Array[64], Gen.Int[1, 100]).Sample(
         (pixels, quality) =>
         {
             var (steps, found) = (QuantizationTables.Create(isColor: false, quality), new short[64]);
@@ -17,7 +17,8 @@ public sealed class BlockQuantizerTests
             {
                 var (place, value) = (Zigzag.NaturalOrder[number], found[BlockQuantizer.CoefficientIndices[number]]);
                 var exact = pixels.Select((pixel, i) => (pixel - 128) * Basis(place, i)).Sum() / steps[place];
-                Assert.Equal(exact, value, tolerance: 0.501);
+                if (number > 0 && Math.Abs(exact) < 0.619) Assert.Equal(0, value);
+                else Assert.Equal(exact, value, tolerance: number > 0 && value == 0 ? 0.621 : 0.501);
                 Assert.Equal(number > 0 && value != 0, ((nonZero >> number) & 1) == 1);
             }
         },

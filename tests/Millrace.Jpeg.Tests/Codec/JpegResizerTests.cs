@@ -211,7 +211,8 @@ public sealed class JpegResizerTests
     {
         if (JpegResizer.Open(source) is not { } picture) return null;
         var plan = Geometry.PlanScale(new Transform { Width = width, Enlarge = true }, picture.Width, picture.Height);
-        return picture.ToJpeg(plan, (0, 0), quality: 80, optimised: true);
+        using var planes = picture.Resize(plan, (0, 0), sampling: 2);
+        return planes is null ? null : PlanesEncoder.Encode(planes, quality: 80, optimised: true);
     }
 
     private static byte[] Oriented(byte[] source, int orientation)

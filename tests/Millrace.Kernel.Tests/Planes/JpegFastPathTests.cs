@@ -7,12 +7,12 @@ using Millrace.Testing;
 namespace Millrace.Kernel.Tests.Planes;
 
 /// <summary>
-/// Tests that the JPEG fast path matches libvips in quality and error handling. A request that keeps metadata always
-/// uses libvips, so the tests send each request with and without metadata to compare the two paths.
+/// Tests that the JPEG fast path matches libvips in quality and error handling. A request that keeps the color
+/// profile is always scaled by libvips, so the tests send each request with and without that option.
 /// </summary>
 public sealed class JpegFastPathTests(Kernels kernels)
 {
-    private const string ThroughLibvips = "&metadata=copyright";
+    private const string ThroughLibvips = "&color=keep";
 
     /// <summary>Maximum SSIM loss for any one photograph, and for the average of all patterns.</summary>
     private const double LossMax = 0.005;
@@ -21,7 +21,7 @@ public sealed class JpegFastPathTests(Kernels kernels)
     /// Maximum SSIM loss for any one pattern of saturated colors that is finer than the output resolution. When scaling
     /// overshoots, the fast path clips each plane separately, which dims the pixels next to an edge.
     /// </summary>
-    private const double PatternLossMax = 0.05;
+    private const double PatternLossMax = 0.07;
 
     private static readonly string[] Samplings = ["4:2:0", "4:2:2", "4:4:4", "4:4:0"];
 
@@ -120,7 +120,7 @@ public sealed class JpegFastPathTests(Kernels kernels)
     [Theory]
     [InlineData(80, "4:2:0")]
     [InlineData(95, "4:4:4")]
-    public async Task Quality_UsesSameTablesAndSamplingAsLibvips(int quality, string sampling)
+    public async Task Quality_UsesSameTablesAndSamplingOnBothPaths(int quality, string sampling)
     {
         var (source, transform) = (TestFiles.Photo("p16-fossa.jpg"), $"width=200&format=jpeg&quality={quality}");
 

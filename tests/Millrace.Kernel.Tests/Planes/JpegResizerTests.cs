@@ -44,7 +44,8 @@ public sealed class JpegResizerTests
         Assert.True(picture is not null || !mustDecode, "The fast path did not accept the file.");
         if (picture is null) return false;
         var (width, height) = (picture.Width, picture.Height);
-        var pixels = picture.ToPixels(new ScalePlan(width, height, width, height, width, height), (0, 0));
+        using var planes = picture.Resize(new ScalePlan(width, height, width, height, width, height), (0, 0), 1);
+        var pixels = planes?.ToPixels();
         Assert.True(pixels is not null || !mustDecode, "The fast path could not decode the file.");
         if (pixels is null) return false;
 

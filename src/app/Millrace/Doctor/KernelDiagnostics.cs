@@ -24,7 +24,7 @@ internal static class KernelDiagnostics
         {
             await pool.StartAsync(cancellationToken);
             var text = $"{pool.Build} converts images and is fully sandboxed{DescribeFormats([pool.Build])}"
-                + DescribeFonts(pool.Build);
+                + DescribeAccelerators(pool.Build) + DescribeFonts(pool.Build);
             return pool.CodecProblems.Count == 0
                 ? Finding.Ok("kernel", text)
                 : Finding.Warning("kernel", $"{string.Join(' ', pool.CodecProblems)} Otherwise, {text}");
@@ -47,6 +47,15 @@ internal static class KernelDiagnostics
             .Concat(ImageFormats.OutputFormats.Except(written)
                 .Select(format => $"; to write {format.Title()}: {KernelBuild.GetEncoderInstallCommand(format)}"));
         return $"; reads {JoinTitles(read)}; writes {JoinTitles(written)}{string.Concat(missing)}";
+    }
+
+    private static string DescribeAccelerators(string build)
+    {
+        var missing = OptionalCodec.All
+            .Where(codec => codec.IsAccelerator && !build.Contains(codec.Library, StringComparison.Ordinal))
+            .Select(codec => $"; for faster {codec.Format.Title()} {(codec.IsEncoder ? "output" : "input")}, install "
+                + codec.Library);
+        return string.Concat(missing);
     }
 
     private static string DescribeFonts(string build) =>

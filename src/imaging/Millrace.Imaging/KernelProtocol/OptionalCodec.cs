@@ -25,7 +25,20 @@ public sealed record OptionalCodec(string Name, string Library, ImageFormat Form
 
     public static OptionalCodec PdfInput { get; } = new("PDF input", "PDFium", ImageFormat.Pdf, false);
 
-    private static readonly OptionalCodec[] All = [HeicInput, HeicOutput, JxlInput, JxlOutput, PdfInput];
+    public static OptionalCodec FastAvifInput { get; } =
+        new("Fast AVIF input", "libdav1d", ImageFormat.Avif, false) { IsAccelerator = true };
+
+    public static OptionalCodec FastAvifOutput { get; } =
+        new("Fast AVIF output", "libaom", ImageFormat.Avif, true) { IsAccelerator = true };
+
+    public static OptionalCodec FastHeicInput { get; } =
+        new("Fast HEIC input", "libde265", ImageFormat.Heic, false) { IsAccelerator = true };
+
+    public static IReadOnlyList<OptionalCodec> All { get; } =
+        [HeicInput, HeicOutput, JxlInput, JxlOutput, PdfInput, FastAvifInput, FastAvifOutput, FastHeicInput];
+
+    /// <summary>Whether the format also works without this codec, but more slowly.</summary>
+    public bool IsAccelerator { get; private init; }
 
     /// <summary>Returns the text of a frame that precedes the hello frame and announces a codec.</summary>
     /// <param name="codec">The codec that the kernel loads next, or null if it has finished loading one.</param>
@@ -34,7 +47,7 @@ public sealed record OptionalCodec(string Name, string Library, ImageFormat Form
     /// <summary>Parses the output of <see cref="FormatAnnouncement"/>. Returns false for any other text.</summary>
     public static bool TryParseAnnouncement(string text, out OptionalCodec? codec)
     {
-        codec = Array.Find(All, one => text == FormatAnnouncement(one));
+        codec = All.FirstOrDefault(one => text == FormatAnnouncement(one));
         return text.StartsWith(AnnouncementPrefix, StringComparison.Ordinal);
     }
 }

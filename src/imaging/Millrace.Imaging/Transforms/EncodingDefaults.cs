@@ -33,8 +33,8 @@ public sealed record EncoderCapabilities(
 
 /// <summary>
 /// Defines the capabilities and defaults of each encoder, and maps effort from 0 (fastest) to 9 (smallest) to each
-/// encoder's native scale. The default qualities are visually similar to JPEG quality 80, which most services use. TIFF
-/// output uses lossless Deflate compression.
+/// encoder's native scale. The default qualities of WebP and AVIF have about the SSIMULACRA 2 score of JPEG quality 80,
+/// which most services use. TIFF output uses lossless Deflate compression.
 /// </summary>
 public static class EncodingDefaults
 {
@@ -48,12 +48,11 @@ public static class EncodingDefaults
     private static readonly EncoderCapabilities Png =
         new(Quality: null, Effort: 6, Progressive: true, AlwaysLossless: true);
 
-    // At 1024 pixels, effort 3 takes 50 ms (75 KB), effort 0 takes 42 ms (91 KB) and effort 5 takes 97 ms (72 KB).
+    // Efforts up to 4 use Millrace's own encoder for most images. Higher efforts use libwebp.
     private static readonly EncoderCapabilities Webp = new(Quality: 79, Effort: 3, Lossless: true);
 
-    // At 1024 pixels, these settings take 83 ms (63 KB). Quality 60 has an SSIM of 0.963, close to 0.968 for JPEG
-    // quality 80; quality 50 has 0.945. Effort 1 takes 2.5 times as long and saves 4%.
-    private static readonly EncoderCapabilities Avif = new(Quality: 60, Effort: 0, Lossless: true);
+    // Effort 1 takes 2.5 times as long and saves 4%.
+    private static readonly EncoderCapabilities Avif = new(Quality: 64, Effort: 0, Lossless: true);
 
     // At 300 pixels, effort 3 takes 78 ms (60 KB) and effort 6 takes 256 ms (56 KB).
     private static readonly EncoderCapabilities Gif = new(Quality: null, Effort: 3, Progressive: true);

@@ -8,6 +8,7 @@ internal sealed class ApplicationSegments
     private const byte Jfif = 0xE0;
     private const byte Exif = 0xE1;
     private const byte Profiles = 0xE2;
+    private const byte Photoshop = 0xED;
     private const byte Adobe = 0xEE;
     private const byte AdobeYcc = 1;
     private const int AdobeLength = 12;
@@ -26,11 +27,20 @@ internal sealed class ApplicationSegments
     /// <summary>Whether a JFIF or Adobe segment declares the components to be YCbCr.</summary>
     public bool DeclaresYCbCr { get; private set; }
 
+    /// <summary>The bodies of the segments that can contain Exif, XMP or IPTC metadata.</summary>
+    public List<ReadOnlyMemory<byte>> Metadata { get; } = [];
+
     /// <summary>Parses a segment.</summary>
     /// <param name="code">The marker code.</param>
     /// <param name="body">The segment data after the length field.</param>
     /// <returns>False if the segment is malformed or not supported by the fast path.</returns>
     public bool TryParse(byte code, ReadOnlyMemory<byte> body)
+    {
+        if (code is Exif or Photoshop) Metadata.Add(body);
+        return TryParseKnown(code, body);
+    }
+
+    private bool TryParseKnown(byte code, ReadOnlyMemory<byte> body)
     {
         var bytes = body.Span;
         switch (code)

@@ -16,6 +16,9 @@ internal sealed class BlockQuantizer
     // result is the same on every processor.
     private const float RoundingConstant = 12_582_912;
 
+    // An AC coefficient below this many steps becomes 0. Rounding it up to 1 would cost more than it improves.
+    private const float DeadZone = 0.62f;
+
     private static readonly double[] Scales =
         [.. Enumerable.Range(0, Side).Select(k => k == 0 ? Math.Sqrt(Side) : 4 * Math.Cos(k * Math.PI / 16))];
 
@@ -53,9 +56,13 @@ internal sealed class BlockQuantizer
         Transform(ref _columns);
         var target = MemoryMarshal.Cast<short, Vector128<short>>(coefficients)[..Side];
         var (masks, zeros, magic) = (ZigzagMasks, 1UL, Vector256.Create(RoundingConstant));
-        for (var x = 0; x < Side; x++)
+        // The DC coefficient has no dead zone.
+        var zone = Vector256.Create(DeadZone).WithElement(0, 0);
+        for (var x = 0; x < Side; x++, zone = Vector256.Create(DeadZone))
         {
-            var whole = ((_columns[x] * _factors[x]) + magic).AsInt32() - magic.AsInt32();
+            var scaled = _columns[x] * _factors[x];
+            var whole = ((scaled + magic).AsInt32() - magic.AsInt32())
+                & Vector256.GreaterThanOrEqual(Vector256.Abs(scaled), zone).AsInt32();
             target[x] = Packing.ToWords(whole);
             zeros |= masks[(x << Side) + (int)Vector256.Equals(whole, default).ExtractMostSignificantBits()];
         }

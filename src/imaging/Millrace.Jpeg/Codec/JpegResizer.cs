@@ -4,18 +4,13 @@ using Millrace.Jpeg.Planes;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// Resizes a JPEG without converting it to RGB. Each component is decoded at the smallest sufficient scale, resampled
-/// separately and encoded again.
+/// Resizes a JPEG without converting it to RGB. Each component is decoded at the smallest sufficient scale and
+/// resampled separately.
 /// </summary>
 public sealed class JpegResizer
 {
     /// <summary>The maximum width or height that libjpeg supports.</summary>
     private const int SideMax = 65_500;
-
-    private const int FirstTransposedOrientation = 5;
-
-    /// <summary>Chroma is not subsampled at this quality or higher. libvips uses the same threshold.</summary>
-    private const int FullChromaQuality = 90;
 
     /// <summary>The minimum number of decoded samples per output sample in each direction.</summary>
     private const double MinOversampling = 1.75;
@@ -26,18 +21,15 @@ public sealed class JpegResizer
     /// </summary>
     private const double MinDcOnlyOversampling = 1.6;
 
-    /// <summary>
-    /// The maximum working memory in bytes for scaling one color plane. Scaling a large image to a very wide, short
-    /// output can exceed this limit.
-    /// </summary>
-    private const int BufferBytesMax = 16 << 20;
-
     private readonly IPlanarFrame _frame;
 
     private JpegResizer(IPlanarFrame frame) => _frame = frame;
 
     /// <summary>The ICC profile, or empty if there is none.</summary>
     public ReadOnlyMemory<byte> Profile => _frame.Applications.Profile;
+
+    /// <inheritdoc cref="ApplicationSegments.Metadata"/>
+    public IReadOnlyList<ReadOnlyMemory<byte>> Metadata => _frame.Applications.Metadata;
 
     /// <summary>The width after orientation is applied.</summary>
     public int Width => IsTransposed ? _frame.Height : _frame.Width;
@@ -50,7 +42,7 @@ public sealed class JpegResizer
 
     private int Orientation => _frame.Applications.Orientation;
 
-    private bool IsTransposed => Orientation >= FirstTransposedOrientation;
+    private bool IsTransposed => ScaleAxis.IsTransposed(Orientation);
 
     /// <summary>Parses the headers of a JPEG file.</summary>
     /// <returns>Null if the fast path does not support the file. The caller then falls back to libvips.</returns>
@@ -61,69 +53,23 @@ public sealed class JpegResizer
         return frame is { Width: <= SideMax, Height: <= SideMax } ? new JpegResizer(frame) : null;
     }
 
-    /// <summary>Downscales the image and encodes it as JPEG.</summary>
+    /// <summary>Downscales the image. The caller must dispose the result.</summary>
     /// <param name="plan">The scaled and cropped dimensions, after orientation is applied.</param>
     /// <param name="place">The top-left corner of the crop in the scaled image.</param>
-    /// <param name="quality">The JPEG quality, 1 to 100.</param>
-    /// <param name="optimised">Whether to compute optimal Huffman tables.</param>
+    /// <param name="sampling">The chroma subsampling factor of the result in each direction: 1 or 2.</param>
     /// <returns>Null if the image is corrupt or needs too much memory. The caller then falls back to libvips.</returns>
-    public byte[]? ToJpeg(ScalePlan plan, (int X, int Y) place, int quality, bool optimised)
+    public PlanarImage? Resize(ScalePlan plan, (int X, int Y) place, int sampling)
     {
-        var sampling = quality < FullChromaQuality && !IsGray ? 2 : 1;
-        return ScaleAndConvert(
-            plan, place, sampling, planes => PlanesEncoder.Encode(planes, sampling, quality, optimised));
+        var (across, down) = ScaleAxis.Create((_frame.Width, _frame.Height), Orientation, plan, place);
+        return DecodePlanes(across, down, sampling) is { } planes ? new PlanarImage(planes, sampling) : null;
     }
-
-    /// <summary>Downscales the image and returns its pixels, for encoders that take RGB input.</summary>
-    /// <param name="plan">The scaled and cropped dimensions, after orientation is applied.</param>
-    /// <param name="place">The top-left corner of the crop in the scaled image.</param>
-    /// <param name="halvesColors">Whether the encoder uses 4:2:0 chroma subsampling.</param>
-    /// <returns>
-    /// The pixels in row-major order, or null if the image is corrupt or needs too much memory. The caller then falls
-    /// back to libvips.
-    /// </returns>
-    public byte[]? ToPixels(ScalePlan plan, (int X, int Y) place, bool halvesColors = false) =>
-        ScaleAndConvert(plan, place, halvesColors && !IsGray ? 2 : 1, RgbPixels.FromPlanes);
-
-    private byte[]? ScaleAndConvert(ScalePlan plan, (int X, int Y) place, int sampling, Func<Plane[], byte[]> make)
-    {
-        var across = new ScaleAxis(Width, plan.ScaledWidth, place.X, plan.CropWidth, IsReversed(1, 4, 5, 8));
-        var down = new ScaleAxis(Height, plan.ScaledHeight, place.Y, plan.CropHeight, IsReversed(1, 2, 5, 6));
-        if (IsTransposed) (across, down) = (down, across);
-        if (DecodePlanes(across, down, sampling) is not { } planes) return null;
-        try
-        {
-            return make(planes);
-        }
-        finally
-        {
-            foreach (var plane in planes) plane.Dispose();
-        }
-    }
-
-    // The scaling and cropping along one axis of the image, before the Exif orientation is applied.
-    private readonly record struct ScaleAxis(int Length, int Scaled, int Start, int Kept, bool IsReversed)
-    {
-        public double Ratio => (double)Length / Scaled;
-
-        public FilterTaps Taps(int side, double density, int sampling)
-        {
-            var origin = IsReversed ? Length - (Start * Ratio) : Start * Ratio;
-            var step = (IsReversed ? -sampling : sampling) * Ratio;
-            var samples = (int)Math.Ceiling(Length * density);
-            return new FilterTaps(
-                samples, side, origin * density, step * density, Component.DivideRoundingUp(Kept, sampling));
-        }
-    }
-
-    private bool IsReversed(params ReadOnlySpan<int> straight) => !straight.Contains(Orientation);
 
     private Plane[]? DecodePlanes(ScaleAxis across, ScaleAxis down, int sampling)
     {
         // Cb and Cr have the same sampling factors.
         var luma = CreateScaling(0, across, down, 1);
         var color = IsGray ? luma : CreateScaling(1, across, down, sampling);
-        if (Math.Max(PlaneScaler.GetBufferSize(luma), PlaneScaler.GetBufferSize(color)) > BufferBytesMax) return null;
+        if (!PlaneScaler.FitsInMemory(luma) || !PlaneScaler.FitsInMemory(color)) return null;
         ScaledComponent[] components =
             [.. _frame.Sampling.Select(
                 (_, i) => new ScaledComponent(_frame.GetQuantizationTable(i), i == 0 ? luma : color, GetSize(i)))];

@@ -3,7 +3,7 @@ using Millrace.Jpeg.Planes;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>Encodes sample planes as a baseline JPEG.</summary>
-internal sealed class PlanesEncoder
+public sealed class PlanesEncoder
 {
     private const int Side = Component.BlockSide;
     private const int Overhead = 1024;
@@ -24,24 +24,22 @@ internal sealed class PlanesEncoder
     private readonly byte[][] _steps;
     private readonly short[] _coefficients = new short[Component.BlockSize];
 
-    private PlanesEncoder(Plane[] planes, int sampling, int quality)
+    private PlanesEncoder(PlanarImage image, int quality)
     {
-        (_planes, _sampling) = (planes, planes.Length == 1 ? 1 : sampling);
-        var tables = Enumerable.Range(0, Math.Min(2, planes.Length));
+        (_planes, _sampling) = ([.. image.Planes], image.Sampling);
+        var tables = Enumerable.Range(0, Math.Min(2, _planes.Length));
         _steps = [.. tables.Select(i => QuantizationTables.Create(i > 0, quality))];
         _quantizers = [.. _steps.Select(steps => new BlockQuantizer(steps))];
-        _predicted = new int[planes.Length];
+        _predicted = new int[_planes.Length];
     }
 
     /// <summary>Encodes the planes and returns the JPEG file.</summary>
-    /// <param name="planes">One grayscale plane, or the Y, Cb and Cr planes.</param>
-    /// <param name="sampling">The chroma subsampling factor in each direction: 1 or 2.</param>
     /// <param name="quality">The quality on the libjpeg scale, 1 to 100.</param>
     /// <param name="optimised">Whether to compute optimal Huffman tables, which saves about 4%.</param>
-    public static byte[] Encode(Plane[] planes, int sampling, int quality, bool optimised)
+    public static byte[] Encode(PlanarImage image, int quality, bool optimised)
     {
-        var encoder = new PlanesEncoder(planes, sampling, quality);
-        var (width, height) = (planes[0].Width, planes[0].Height);
+        var encoder = new PlanesEncoder(image, quality);
+        var (width, height) = (image.Width, image.Height);
         using var tokens = new BlockTokens(CountBlocks(width) * CountBlocks(height) * 2);
         encoder.Quantize(tokens);
         var bytesMax = Math.Min(((long)width * height * PixelBytesMax) + (64 * Overhead), Array.MaxLength);

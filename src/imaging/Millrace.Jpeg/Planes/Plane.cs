@@ -9,7 +9,7 @@ namespace Millrace.Jpeg.Planes;
 /// <summary>
 /// The samples of one component, in pooled memory. The width and height are padded to a multiple of 32.
 /// </summary>
-internal sealed class Plane(int width, int height) : IDisposable
+public sealed class Plane(int width, int height) : IDisposable
 {
     private readonly byte[] _samples = ArrayPool<byte>.Shared.Rent(checked(Padded(width) * Padded(height)));
 
@@ -18,6 +18,9 @@ internal sealed class Plane(int width, int height) : IDisposable
     public int Height => height;
 
     public int Stride { get; } = Padded(width);
+
+    /// <summary>All rows, including their padding.</summary>
+    public ReadOnlyMemory<byte> Samples => _samples;
 
     /// <summary>Returns a row without its padding.</summary>
     public Span<byte> Row(int y) => _samples.AsSpan(y * Stride, Width);

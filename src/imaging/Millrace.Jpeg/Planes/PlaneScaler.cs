@@ -32,6 +32,9 @@ internal sealed class PlaneScaler : IDisposable
 {
     private const int Side = FloatSquare.Side;
 
+    // Scaling a large image to a very wide, short output can exceed this limit.
+    private const int BufferBytesMax = 16 << 20;
+
     private readonly FilterTaps _across;
     private readonly FilterTaps _down;
     private readonly McuLayout _layout;
@@ -58,10 +61,10 @@ internal sealed class PlaneScaler : IDisposable
 
     public int Stride { get; }
 
-    /// <summary>Returns the working memory that a scaler needs in bytes, excluding the output.</summary>
-    public static long GetBufferSize(Scaling scaling) =>
+    /// <summary>Returns whether a scaler's working memory, excluding the output, is within the limit.</summary>
+    public static bool FitsInMemory(Scaling scaling) =>
         (ComputeRingRows(scaling.Layout, scaling.Down) + (long)FloatRun.Length)
-        * scaling.Layout.Runs * FloatRun.Length * sizeof(float);
+        * scaling.Layout.Runs * FloatRun.Length * sizeof(float) <= BufferBytesMax;
 
     /// <summary>
     /// Consumes the MCU row in <see cref="Input"/> and computes every output row whose input is complete.

@@ -11,6 +11,7 @@ using Millrace.Kernel.Encode;
 using Millrace.Kernel.Operations;
 using Millrace.Kernel.Pixels;
 using Millrace.Kernel.Svg;
+using Millrace.Webp;
 using NetVips;
 
 namespace Millrace.Kernel.Conversion;
@@ -35,6 +36,7 @@ internal static class WarmUp
         "crop=20,20&width=10&rotate=90&flip=vertical",
         "width=10&height=20&fit=contain&background=102030&blur=1&grayscale=true&padding=2",
         "pixelate=4&watermark=upload&watermark-opacity=50&metadata=copyright", "color=keep&metadata=keep",
+        "format=webp&metadata=keep",
     ];
 
     /// <summary>Runs the warm-up under the default limits, because the configured ones may reject its images.</summary>
@@ -42,7 +44,7 @@ internal static class WarmUp
     public static void Run(Action<OptionalCodec?> announce)
     {
         var limits = new ImageLimits();
-        var converter = new Converter(limits, new JpegFastPath(limits).Convert);
+        var converter = new Converter(limits, new FastPathConverter(limits).Convert);
         Fonts.Load();
         ExternalCodecs.Load();
         var samples = ImageFormats.OutputFormats.Except([ImageFormat.Heic, ImageFormat.Jxl]).ToDictionary(
@@ -54,6 +56,7 @@ internal static class WarmUp
             Convert(converter, samples[ImageFormat.Jpeg], mark, "width=20&format=" + format.Name());
         }
         LoadOptionalCodecs(converter, announce);
+        Accelerators.Load(samples[ImageFormat.Avif], announce);
         foreach (var text in Transforms)
         {
             Convert(converter, samples[ImageFormat.Jpeg], mark, text);
@@ -120,7 +123,7 @@ internal static class WarmUp
         Assembly[] users =
         [
             typeof(WarmUp).Assembly, typeof(ConversionRequest).Assembly, typeof(Image).Assembly,
-            typeof(JpegResizer).Assembly, .. ExternalCodecs.Assemblies,
+            typeof(JpegResizer).Assembly, typeof(WebpEncoder).Assembly, .. ExternalCodecs.Assemblies,
         ];
         foreach (var reference in users.SelectMany(user => user.GetReferencedAssemblies()))
         {

@@ -10,6 +10,7 @@ internal static class OptionalCodecs
     private const int ReasonLengthMax = 200;
 
     private static readonly List<(OptionalCodec Codec, string Reason)> Faults = [];
+    private static readonly List<OptionalCodec> Accelerators = [];
 
     /// <summary>One sentence for the operator about each disabled codec.</summary>
     public static IReadOnlyList<string> Problems =>
@@ -17,7 +18,14 @@ internal static class OptionalCodecs
 
     /// <summary>Returns whether a codec has failed. A failed decoder also disables the format's encoder.</summary>
     public static bool IsDisabled(ImageFormat format, bool isEncoder) =>
-        Faults.Exists(fault => fault.Codec.Format == format && (isEncoder || !fault.Codec.IsEncoder));
+        Faults.Exists(fault =>
+            fault.Codec.Format == format && !fault.Codec.IsAccelerator && (isEncoder || !fault.Codec.IsEncoder));
+
+    /// <summary>Returns whether an accelerator is installed and has passed its test.</summary>
+    public static bool IsWorking(OptionalCodec accelerator) => Accelerators.Contains(accelerator);
+
+    /// <summary>Records that an accelerator has passed its test.</summary>
+    public static void Confirm(OptionalCodec accelerator) => Accelerators.Add(accelerator);
 
     /// <summary>Loads and tests a codec, and disables it if that fails now or has crashed an earlier kernel.</summary>
     /// <param name="announce">Tells the worker which codec is responsible if the process crashes.</param>

@@ -74,6 +74,18 @@ internal static class Encoder
     private static byte[] Encode(Image image, Transform transform, ImageFormat format, int? quality)
     {
         var keep = GetKeepFlags(transform, image);
+        var isBare = !keep.HasFlag(Enums.ForeignKeep.Icc) && !SourceMetadata.IsRetained(image, transform.Metadata);
+        if (!isBare || quality is null || !PlanarEncoder.Supports(transform, format, image))
+            return EncodeInterleaved(image, transform, format, quality, keep);
+        // A streamed source can be read only once, but both encoders may need the pixels.
+        using var pixels = image.CopyMemory();
+        return PlanarEncoder.Encode(pixels, transform, format, quality.Value)
+            ?? EncodeInterleaved(pixels, transform, format, quality, keep);
+    }
+
+    private static byte[] EncodeInterleaved(
+        Image image, Transform transform, ImageFormat format, int? quality, Enums.ForeignKeep keep)
+    {
         var effort = transform.Effort ?? EncodingDefaults.GetCapabilities(format).Effort ?? 0;
         return format switch
         {

@@ -29,6 +29,15 @@ internal static class SourceMetadata
         _ => image,
     };
 
+    /// <summary>Returns whether the output must contain metadata of an image that has been filtered.</summary>
+    public static bool IsRetained(Image image, MetadataPolicy policy) => policy switch
+    {
+        MetadataPolicy.Strip => false,
+        MetadataPolicy.Copyright => image.Contains(Iptc) || image.Contains(Xmp) || Copyright.Any(
+            field => image.Contains(field) && (string)image.Get(field) != EmptyTail),
+        _ => true,
+    };
+
     // Removing the raw Exif block makes libvips rebuild it from the remaining fields, without maker notes, location or
     // timestamps.
     private static Image RetainCopyright(Image image)

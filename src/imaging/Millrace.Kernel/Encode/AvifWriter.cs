@@ -1,0 +1,63 @@
+using System.Buffers.Binary;
+using System.Text;
+using Millrace.Jpeg.Planes;
+
+namespace Millrace.Kernel.Encode;
+
+/// <summary>Wraps one 8-bit AV1 still picture in an AVIF file.</summary>
+internal static class AvifWriter
+{
+    /// <summary>The sRGB primaries in ITU-T H.273.</summary>
+    public const byte Primaries = 1;
+
+    /// <summary>The sRGB transfer function in ITU-T H.273.</summary>
+    public const byte Transfer = 13;
+
+    /// <summary>The BT.601 matrix in ITU-T H.273.</summary>
+    public const byte Matrix = 6;
+
+    private const byte Essential = 0x80;
+    private const byte FullRange = 0x80;
+    private const int BoxHeader = 8;
+
+    /// <param name="data">The encoder's output: a temporal delimiter, a sequence header and a frame.</param>
+    public static byte[] Write(ReadOnlySpan<byte> data, PlanarImage image)
+    {
+        if (data.StartsWith((ReadOnlySpan<byte>)[0x12, 0])) data = data[2..];
+        // A reduced sequence header starts with 3 bits of profile, 2 flags and 5 bits of level.
+        var start = BinaryPrimitives.ReadUInt16BigEndian(data[2..]);
+        byte[] configuration =
+            [0x81, (byte)((start >> 13 << 5) | ((start >> 6) & 31)), (byte)(image.Sampling == 2 ? 0x0C : 0), 0];
+        var type = Box("ftyp", [.. "avif\0\0\0\0avifmif1miaf"u8]);
+        var offset = type.Length + CreateMeta(image, configuration, 0, 0).Length + BoxHeader;
+        return [.. type, .. CreateMeta(image, configuration, offset, data.Length), .. Box("mdat", data)];
+    }
+
+    // The only item has the ID 1 and all four properties.
+    private static byte[] CreateMeta(PlanarImage image, byte[] configuration, int offset, int length) => FullBox("meta",
+    [
+        .. FullBox("hdlr", [0, 0, 0, 0, .. "pict"u8, .. new byte[13]]),
+        .. FullBox("pitm", [0, 1]),
+        .. FullBox("iloc", [0x44, 0, 0, 1, 0, 1, 0, 0, 0, 1, .. ToBytes(offset), .. ToBytes(length)]),
+        .. FullBox("iinf", [0, 1, .. Box("infe", [2, 0, 0, 0, 0, 1, 0, 0, .. "av01\0"u8])]),
+        .. Box("iprp",
+        [
+            .. Box("ipco",
+            [
+                .. FullBox("ispe", [.. ToBytes(image.Width), .. ToBytes(image.Height)]),
+                .. FullBox("pixi", [3, 8, 8, 8]),
+                .. Box("av1C", configuration),
+                .. Box("colr", [.. "nclx"u8, 0, Primaries, 0, Transfer, 0, Matrix, FullRange]),
+            ]),
+            .. FullBox("ipma", [0, 0, 0, 1, 0, 1, 4, 1, 2, Essential | 3, 4]),
+        ]),
+    ]);
+
+    private static byte[] FullBox(string kind, ReadOnlySpan<byte> body) => Box(kind, [0, 0, 0, 0, .. body]);
+
+    private static byte[] Box(string kind, ReadOnlySpan<byte> body) =>
+        [.. ToBytes(BoxHeader + body.Length), .. Encoding.ASCII.GetBytes(kind), .. body];
+
+    private static byte[] ToBytes(int value) =>
+        [(byte)(value >> 24), (byte)(value >> 16), (byte)(value >> 8), (byte)value];
+}

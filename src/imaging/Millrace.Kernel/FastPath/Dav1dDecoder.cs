@@ -1,0 +1,109 @@
+using System.Runtime.InteropServices;
+using Millrace.Imaging.Formats;
+using Millrace.Kernel.Decode;
+
+namespace Millrace.Kernel.FastPath;
+
+/// <summary>Decodes AV1 pictures with the system's dav1d, version 1.x (dav1d.h).</summary>
+internal static unsafe class Dav1dDecoder
+{
+    // The structures have about 100 to 300 bytes, depending on the version.
+    private const int StructureWords = 128;
+    private const int TryAgain = -11;
+
+    private static readonly Version NarrowFieldsSince = new(1, 3);
+
+    private static nint Library;
+
+    /// <summary>The library's version, or null if it is not installed. Set by <see cref="Load"/>.</summary>
+    public static Version? Version { get; private set; }
+
+    /// <summary>Loads the library if it is installed.</summary>
+    /// <exception cref="NotSupportedException">The version is not supported.</exception>
+    public static void Load()
+    {
+        Library = SystemLibrary.Load("libdav1d.so.7", "libdav1d.so.6");
+        if (Library == 0) return;
+        var text = Marshal.PtrToStringUTF8(((delegate* unmanaged<nint>)Find("dav1d_version"))())!;
+        Version = Version.Parse(text.Split('-')[0]);
+        SystemLibrary.CheckVersion(Version, new(1, 0), new(2, 0));
+    }
+
+    /// <summary>Decodes a tile. Returns false if it is corrupt, too large, deeper than 8 bits or rejected.</summary>
+    public static bool Decode(HeifTile tile, long pixelsMax, TileConsumer consumer)
+    {
+        var memory = stackalloc long[3 * StructureWords];
+        var settings = (Settings*)memory;
+        var picture = (Picture*)(memory + StructureWords);
+        var data = memory + (2 * StructureWords);
+        ((delegate* unmanaged<Settings*, void>)Find("dav1d_default_settings"))(settings);
+        (settings->Threads, settings->FrameDelayMax, settings->AllLayers, settings->Logger) = (1, 1, 0, 0);
+        settings->PixelsMax = (uint)Math.Min(pixelsMax, uint.MaxValue);
+        nint context = 0;
+        if (((delegate* unmanaged<nint*, Settings*, int>)Find("dav1d_open"))(&context, settings) != 0) return false;
+        try
+        {
+            return Send(context, data, tile.Data.Span)
+                && ((delegate* unmanaged<nint, Picture*, int>)Find("dav1d_get_picture"))(context, picture) == 0
+                && picture->Bits == 8 && consumer(Describe(picture));
+        }
+        finally
+        {
+            ((delegate* unmanaged<Picture*, void>)Find("dav1d_picture_unref"))(picture);
+            ((delegate* unmanaged<long*, void>)Find("dav1d_data_unref"))(data);
+            ((delegate* unmanaged<nint*, void>)Find("dav1d_close"))(&context);
+        }
+    }
+
+    private static bool Send(nint context, long* data, ReadOnlySpan<byte> bytes)
+    {
+        var copy = ((delegate* unmanaged<long*, nuint, byte*>)Find("dav1d_data_create"))(data, (nuint)bytes.Length);
+        if (copy is null) return false;
+        bytes.CopyTo(new(copy, bytes.Length));
+        return ((delegate* unmanaged<nint, long*, int>)Find("dav1d_send_data"))(context, data) is 0 or TryAgain;
+    }
+
+    private static DecodedTile Describe(Picture* picture) => new(
+        picture->Width, picture->Height, picture->Layout,
+        [(picture->Y, picture->LumaStride), (picture->Cb, picture->ChromaStride), (picture->Cr, picture->ChromaStride)],
+        new CodePoints(
+            picture->Sequence->Primaries, picture->Sequence->Transfer, picture->Sequence->Matrix,
+            (Version < NarrowFieldsSince ? picture->Sequence->WideRange : picture->Sequence->NarrowRange) != 0));
+
+    private static nint Find(string name) => NativeLibrary.GetExport(Library, name);
+
+    [StructLayout(LayoutKind.Explicit)]
+    private struct Settings
+    {
+        [FieldOffset(0)] public int Threads;
+        [FieldOffset(4)] public int FrameDelayMax;
+        [FieldOffset(16)] public int AllLayers;
+        [FieldOffset(20)] public uint PixelsMax;
+        [FieldOffset(56)] public nint Logger;
+    }
+
+    [StructLayout(LayoutKind.Explicit)]
+    private struct Sequence
+    {
+        [FieldOffset(16)] public int Primaries;
+        [FieldOffset(20)] public int Transfer;
+        [FieldOffset(24)] public int Matrix;
+        [FieldOffset(33)] public byte NarrowRange;
+        [FieldOffset(36)] public int WideRange;
+    }
+
+    [StructLayout(LayoutKind.Explicit)]
+    private struct Picture
+    {
+        [FieldOffset(0)] public Sequence* Sequence;
+        [FieldOffset(16)] public nint Y;
+        [FieldOffset(24)] public nint Cb;
+        [FieldOffset(32)] public nint Cr;
+        [FieldOffset(40)] public nint LumaStride;
+        [FieldOffset(48)] public nint ChromaStride;
+        [FieldOffset(56)] public int Width;
+        [FieldOffset(60)] public int Height;
+        [FieldOffset(64)] public int Layout;
+        [FieldOffset(68)] public int Bits;
+    }
+}

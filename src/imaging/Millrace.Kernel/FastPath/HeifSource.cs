@@ -1,0 +1,100 @@
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
+using Millrace.Imaging.Transforms;
+using Millrace.Jpeg.Planes;
+using Millrace.Kernel.Decode;
+using Millrace.Kernel.Encode;
+
+namespace Millrace.Kernel.FastPath;
+
+/// <summary>
+/// An opaque 8-bit AVIF or HEIC with the BT.601 matrix, which dav1d or libde265 decodes tile by tile.
+/// </summary>
+internal sealed class HeifSource(byte[] bytes, ImageHeader header, HeifImage image) : IPlanarSource
+{
+    // The smoothing filters of HEVC take a fifth of the decoding time. Their effect is invisible after this reduction,
+    // unless the image is so strongly compressed that it has large blocks.
+    private const int UnfilteredReductionMin = 4;
+    private const int UnfilteredPixelsPerByteMax = 32;
+
+    // The pixels of a tile may exceed those of the image by this factor.
+    private const int TileOverhang = 2;
+
+    private readonly SampleLayout _layout = new(image.Width, image.Height) { Orientation = image.Orientation };
+
+    public (int Width, int Height) Size => _layout.OrientedSize;
+
+    public ReadOnlyMemory<byte> Profile { get; private set; } = image.Profile;
+
+    // The decoder's planes and tables, and the row of tiles.
+    public int PixelBytes => 6;
+
+    public static HeifSource? Open(byte[] bytes, ImageHeader header)
+    {
+        var isAvailable = header.Format == ImageFormat.Avif
+            ? OptionalCodecs.IsWorking(OptionalCodec.FastAvifInput)
+            : OptionalCodecs.IsWorking(OptionalCodec.FastHeicInput) && ExternalCodecs.CanRead(ImageFormat.Heic);
+        return isAvailable ? Parse(bytes, header) : null;
+    }
+
+    /// <summary>Opens an image without checking that its decoder is available.</summary>
+    public static HeifSource? Parse(byte[] bytes, ImageHeader header)
+    {
+        if (HeifImage.Read(bytes, header) is not { } image || !image.Tiles.All(tile => Has8Bits(header, tile)))
+            return null;
+        return image.Color is not { } color || IsSupported(color) ? new(bytes, header, image) : null;
+    }
+
+    public bool MayHaveCopyright() =>
+        image.FindItems(bytes, "Exif"u8).Any(exif =>
+            BoxedExif.Read(exif?.ToArray()) is not { } tiff || ExifCopyright.MayBePresent(tiff))
+        || image.FindItems(bytes, "mime"u8).Any(xmp =>
+            xmp is null || CopyrightNotices.FilterXmp(xmp.Value.Span) is not null);
+
+    public PlanarImage? Resize(ScalePlan plan, (int X, int Y) place, int sampling)
+    {
+        var skipsFilters = Size.Width >= UnfilteredReductionMin * plan.ScaledWidth
+            && Size.Height >= UnfilteredReductionMin * plan.ScaledHeight
+            && header.PixelsPerFrame <= UnfilteredPixelsPerByteMax * image.Tiles.Sum(tile => (long)tile.Data.Length);
+        TileAssembler? assembler = null;
+        try
+        {
+            return image.Tiles.All(Decode) ? assembler!.Finish() : null;
+        }
+        finally
+        {
+            assembler?.Dispose();
+        }
+
+        bool Decode(HeifTile tile) => header.Format == ImageFormat.Avif
+            ? Dav1dDecoder.Decode(tile, TileOverhang * header.PixelsPerFrame, Add)
+            : De265Decoder.Decode(tile, skipsFilters, Add);
+
+        bool Add(DecodedTile tile) => (assembler ??= CreateAssembler(tile, plan, place, sampling))?.Add(tile) == true;
+    }
+
+    // Checks the declared depth, so that deep images are not decoded twice.
+    private static bool Has8Bits(ImageHeader header, HeifTile tile) => header.Format == ImageFormat.Avif
+        ? tile.Configuration is [_, _, var flags, ..] && (flags & 0x40) == 0
+        : tile.Configuration.Length > 17 && (tile.Configuration[17] & 7) == 0;
+
+    // Matrices 5 and 6 are BT.601, and decoders also use it if the matrix is unspecified (2).
+    private static bool IsSupported(CodePoints color) => color.Matrix is 2 or 5 or 6
+        && ColorDescription.FromCodePoints(color.Primaries, color.Transfer) is null or { Curve: TransferCurve.Srgb };
+
+    private TileAssembler? CreateAssembler(DecodedTile first, ScalePlan plan, (int X, int Y) place, int sampling)
+    {
+        var color = image.Color ?? first.Color;
+        if (!IsSupported(color) || !TileAssembler.Fits(image, first)) return null;
+        if (!image.IsGrid && (first.Width, first.Height) != (header.Width, header.Height)) return null;
+        if (Profile.IsEmpty && ColorDescription.FromCodePoints(color.Primaries, color.Transfer) is { } description)
+            Profile = IccProfileBuilder.Build(description);
+        var layout = _layout with
+        {
+            IsGray = first.ChromaFormat == 0,
+            Sampling = first.GetSampling(1),
+            IsLimitedRange = !color.IsFullRange,
+        };
+        return SampleResizer.Create(layout, plan, place, sampling) is { } resizer ? new(image, first, resizer) : null;
+    }
+}

@@ -1,0 +1,125 @@
+using System.Buffers.Binary;
+using System.IO.Compression;
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
+using System.Text;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+using Millrace.Jpeg.Planes;
+
+namespace Millrace.Kernel.FastPath;
+
+/// <summary>An 8-bit RGB or RGBA PNG without interlacing or transparent pixels, which is scaled row by row.</summary>
+internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes) : IPlanarSource
+{
+    private const int FirstChunk = 8;
+    private const int ChunkOverhead = 12;
+    private const int ProfileBytesMax = 1 << 20;
+
+    private static readonly string[] IgnoredChunks =
+        ["IHDR", "IEND", "gAMA", "cHRM", "sRGB", "cICP", "pHYs", "tIME", "bKGD", "sBIT", "iDOT"];
+
+    private readonly List<Range> _data = [];
+    private bool _hasMetadata;
+
+    public (int Width, int Height) Size => (header.Width, header.Height);
+
+    public ReadOnlyMemory<byte> Profile { get; private set; }
+
+    public int PixelBytes => pixelBytes;
+
+    public static PngSource? Open(byte[] bytes, ImageHeader header)
+    {
+        // The bit depth, color type, compression, filter and interlace method follow the size.
+        if (bytes.AsSpan(24) is not [8, (2 or 6) and var type, 0, 0, 0, ..]) return null;
+        var source = new PngSource(bytes, header, type == 2 ? 3 : 4);
+        return HeaderProbe.ReadColor(bytes, ImageFormat.Png) is null && source.ReadChunks() ? source : null;
+    }
+
+    public bool MayHaveCopyright() => _hasMetadata;
+
+    public PlanarImage? Resize(ScalePlan plan, (int X, int Y) place, int sampling)
+    {
+        using var resizer = SampleResizer.Create(new(header.Width, header.Height), plan, place, sampling);
+        if (resizer is null) return null;
+        try
+        {
+            using var rows = new ZLibStream(new ChunkStream(bytes, _data), CompressionMode.Decompress);
+            return ReadRows(rows, resizer) && rows.ReadByte() < 0 ? resizer.Finish() : null;
+        }
+        catch (Exception exception) when (exception is InvalidDataException or IOException)
+        {
+            return null;
+        }
+    }
+
+    private bool ReadRows(Stream inflated, SampleResizer resizer)
+    {
+        var rows = new PngRows(inflated, header.Width * pixelBytes, pixelBytes);
+        for (var y = 0; y < header.Height; y++)
+        {
+            var row = rows.Read();
+            if (pixelBytes == 4 && !IsOpaque(row)) return false;
+            resizer.AddPixels(row, pixelBytes);
+        }
+        return true;
+    }
+
+    // As a little-endian integer, a pixel has its alpha in the highest byte.
+    private static bool IsOpaque(ReadOnlySpan<byte> row) =>
+        !MemoryMarshal.Cast<byte, uint>(row).ContainsAnyInRange(0u, 0xFEFF_FFFF);
+
+    private bool ReadChunks()
+    {
+        for (var at = FirstChunk; at + ChunkOverhead <= bytes.Length;)
+        {
+            var length = BinaryPrimitives.ReadUInt32BigEndian(bytes.AsSpan(at));
+            if (length > bytes.Length - at - ChunkOverhead) return false;
+            var end = at + 8 + (int)length;
+            var checksum = BinaryPrimitives.ReadUInt32BigEndian(bytes.AsSpan(end));
+            if (Crc32.HashToUInt32(bytes.AsSpan((at + 4)..end)) != checksum) return false;
+            var kind = Encoding.Latin1.GetString(bytes, at + 4, 4);
+            if (!ReadChunk(kind, (at + 8)..end)) return false;
+            if (kind == "IEND") return true;
+            at = end + 4;
+        }
+        return false;
+    }
+
+    private bool ReadChunk(string kind, Range body)
+    {
+        if (kind == "iCCP") return ReadProfile(body);
+        if (kind is "tEXt" or "zTXt" or "iTXt")
+        {
+            // libvips reads XMP from these chunks, and other programs store Exif in a "Raw profile".
+            _hasMetadata |= bytes.AsSpan(body).StartsWith("XML:"u8);
+            return !bytes.AsSpan(body).StartsWith("Raw profile"u8);
+        }
+        if (kind != "IDAT") return IgnoredChunks.Contains(kind);
+        var isAdjacent = _data.Count == 0 || _data[^1].End.Value + ChunkOverhead == body.Start.Value;
+        _data.Add(body);
+        return isAdjacent;
+    }
+
+    // The profile follows its name, a null byte and the compression method.
+    private bool ReadProfile(Range body)
+    {
+        var start = body.Start.Value + bytes.AsSpan(body).IndexOf((byte)0) + 2;
+        if (start > body.End.Value) return false;
+        try
+        {
+            using var stream = new ZLibStream(new ChunkStream(bytes, [start..body.End]), CompressionMode.Decompress);
+            Span<byte> size = stackalloc byte[sizeof(int)];
+            stream.ReadExactly(size);
+            var profile = new byte[Math.Clamp(BinaryPrimitives.ReadInt32BigEndian(size), size.Length, ProfileBytesMax)];
+            size.CopyTo(profile);
+            stream.ReadExactly(profile.AsSpan(size.Length));
+            Profile = profile;
+            return stream.ReadByte() < 0;
+        }
+        catch (Exception exception) when (exception is InvalidDataException or IOException)
+        {
+            return false;
+        }
+    }
+}

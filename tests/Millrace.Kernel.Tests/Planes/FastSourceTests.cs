@@ -1,0 +1,163 @@
+using ImageMagick;
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Tests.Samples;
+
+namespace Millrace.Kernel.Tests.Planes;
+
+/// <summary>Tests that the fast path decodes PNG, AVIF and HEIC as the libvips pipeline does.</summary>
+public sealed class FastSourceTests(Kernels kernels)
+{
+    private const string Query = "width=61&format=jpeg&quality=98";
+
+    // No effect on the colors, but the fast path does not support this option.
+    private const string ThroughLibvips = "&trim=0&trim-color=123456";
+
+    private static readonly ExternalTool Avifenc = new("avifenc", "libavif-bin");
+
+    private static readonly Raster Picture = Raster.Paint(256, 130, (x, y) => new Color(
+        (byte)x, (byte)(30 + (y * 3 / 2)), (byte)(120 + (60 * Math.Sin(x / 23.0) * Math.Cos(y / 17.0)))));
+
+    private static readonly byte[] Png = Picture.Encode(MagickFormat.Png24);
+
+    [Theory]
+    [InlineData("-y 420")]
+    [InlineData("-y 422 -r limited")]
+    [InlineData("-y 444 --cicp 12/13/6")]
+    [InlineData("-y 400")]
+    [InlineData("-y 420 --irot 1")]
+    [InlineData("-y 420 --irot 2 --imir 1")]
+    [InlineData("-y 420 --irot 3 --imir 0")]
+    [InlineData("-y 420 --irot 3 --imir 1")]
+    [InlineData("-y 420 --crop 0,0,200,100")]
+    public Task Avif_MatchesLibvips(string options) => AssertMatchesAsync(Avif(Png, options), isFast: true);
+
+    [Fact]
+    public Task AvifGrid_MatchesLibvips() =>
+        AssertMatchesAsync(
+            Avif(Picture.Crop(0, 0, 256, 128).Encode(MagickFormat.Png24), "-y 420 -g 4x2"), isFast: true);
+
+    [Theory]
+    [InlineData("-d 10")]
+    [InlineData("--cicp 1/13/1")]
+    [InlineData("--crop 20,10,200,100")]
+    public Task Avif_WithUnsupportedFeature_UsesLibvips(string options) =>
+        AssertMatchesAsync(Avif(Png, options), isFast: false);
+
+    [Theory]
+    [InlineData("-p chroma=420")]
+    [InlineData("-p chroma=444 --full_range_flag=0")]
+    public Task Heic_WithOddSize_MatchesLibvips(string options) => AssertMatchesAsync(
+        Encoders.Heic(Picture.Crop(0, 0, 255, 129).Encode(MagickFormat.Png24), ["-q", "90", .. options.Split(' ')]),
+        isFast: true);
+
+    [Fact]
+    public Task Heic_WithProfileAndRotation_MatchesLibvips() => AssertMatchesAsync(
+        HeicFile.Rotated(Encoders.Heic(PngFile.Colored(Picture, TestIccProfiles.P3NamedSrgb()), "-q", "90"), 3),
+        isFast: true);
+
+    // ImageMagick takes the filter type from the last digit of the quality, and chooses it for each row if that is 5.
+    [Theory]
+    [InlineData(MagickFormat.Png24)]
+    [InlineData(MagickFormat.Png32)]
+    public async Task Png_WithAnyFilter_GivesTheSameBytes(MagickFormat format)
+    {
+        var noise = Raster.Noise(131, 67);
+        var expected = await kernels.ConvertAsync(noise.Encode(format, 90), Query);
+
+        foreach (var quality in (uint[])[91, 92, 93, 94, 95])
+            Assert.Equal(expected.Bytes, (await kernels.ConvertAsync(noise.Encode(format, quality), Query)).Bytes);
+
+        await AssertMatchesAsync(Picture.Encode(format), isFast: true);
+    }
+
+    [Fact]
+    public Task Png_WithProfile_MatchesLibvips() =>
+        AssertMatchesAsync(PngFile.Colored(Picture, TestIccProfiles.P3NamedSrgb()), isFast: true);
+
+    [Fact]
+    public async Task TransparentSources_UseLibvips()
+    {
+        var png = Raster.Paint(256, 130, (x, y) => Picture[x, y] with { Alpha = (byte)(y < 100 ? 255 : 0) }).Png();
+
+        foreach (var source in (byte[][])[png, Avif(png, "-y 420"), Encoders.Heic(png, "-q", "90")])
+            await AssertMatchesAsync(source, isFast: false);
+    }
+
+    [Theory]
+    [InlineData("jpeg")]
+    [InlineData("png")]
+    [InlineData("avif")]
+    public async Task CopyrightPolicy_WithoutNotice_UsesFastPath(string format)
+    {
+        var source = (await kernels.ConvertAsync(Png, "palette=false&format=png")).Bytes;
+        if (format != "png") source = (await kernels.ConvertAsync(source, "metadata=keep&format=" + format)).Bytes;
+
+        var found = await kernels.ConvertAsync(source, Query + "&metadata=copyright");
+
+        Assert.Equal((await kernels.ConvertAsync(source, Query)).Bytes, found.Bytes);
+    }
+
+    [Theory]
+    [InlineData("jpeg")]
+    [InlineData("png")]
+    [InlineData("avif")]
+    [InlineData("heic")]
+    public async Task CopyrightPolicy_WithNotice_RetainsIt(string format)
+    {
+        using var image = Picture.ToMagick();
+        var exif = new ExifProfile();
+        exif.SetValue(ExifTag.Copyright, "Example");
+        image.SetProfile(exif);
+        var source = await kernels.ConvertAsync(image.ToByteArray(MagickFormat.Jpeg), "metadata=keep&format=" + format);
+
+        using var found =
+            new MagickImage((await kernels.ConvertAsync(source.Bytes, Query + "&metadata=copyright")).Bytes);
+
+        Assert.Equal("Example", found.GetExifProfile()?.GetValue(ExifTag.Copyright)?.Value);
+    }
+
+    [Theory]
+    [InlineData("png")]
+    [InlineData("avif")]
+    [InlineData("heic")]
+    public async Task DamagedFiles_NeverFailOnlyOnTheFastPath(string format)
+    {
+        var source = format switch
+        {
+            "png" => Picture.Crop(0, 0, 90, 40).Encode(MagickFormat.Png24),
+            "avif" => Avif(Picture.Crop(0, 0, 128, 64).Encode(MagickFormat.Png24), "-y 420 -g 2x1"),
+            _ => Encoders.Heic(Picture.Crop(0, 0, 91, 65).Encode(MagickFormat.Png24), "-q", "50"),
+        };
+        var (random, failures) = (new Random(8), 0);
+        for (var i = 0; i < 100; i++)
+        {
+            var damaged = source.ToArray();
+            damaged[random.Next(12, source.Length)] ^= (byte)(1 << random.Next(8));
+            var isTruncated = i % 5 == 0;
+            if (isTruncated) damaged = source[..random.Next(20, source.Length - 20)];
+
+            var found = await kernels.TryAsync(damaged, Query);
+
+            found.Image?.Dispose();
+            if (found.Failure is null && !isTruncated) continue;
+            var expected = await kernels.TryAsync(damaged, Query + ThroughLibvips);
+            expected.Image?.Dispose();
+            Assert.Equal((expected.Failure, expected.Reason), (found.Failure, found.Reason));
+            failures++;
+        }
+        Assert.InRange(failures, 25, 100);
+    }
+
+    private static byte[] Avif(byte[] png, string options) =>
+        Avifenc.Run(png, "a.png", "a.avif", $"-s 10 --min 4 --max 4 {options} a.png a.avif".Split(' '));
+
+    private async Task AssertMatchesAsync(byte[] source, bool isFast)
+    {
+        var found = await kernels.RasterAsync(source, Query);
+
+        // Trimming also changes how libvips scales deep images, which the exact comparison would notice.
+        var expected = await kernels.RasterAsync(source, Query + (isFast ? ThroughLibvips : "&color=keep"));
+        Assert.Equal(isFast, !expected.Rgba.SequenceEqual(found.Rgba));
+        Assert.Null(ImageComparison.FindMismatch(expected, found, new Tolerance(1.5, 3, 4)));
+    }
+}
