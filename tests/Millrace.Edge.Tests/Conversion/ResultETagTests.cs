@@ -37,6 +37,32 @@ public sealed class ResultETagTests
         Assert.All(tags, Assert.NotNull);
     }
 
+    [Fact]
+    public async Task ETag_WhenWorkersProduceDifferentBytes_DiffersButStillValidates()
+    {
+        var conversions = 0;
+        // The fake result is the text of the transform, so each quality stands for another codec version.
+        ConvertImage convert = (request, _) => Task.FromResult(
+            Converters.Success(request with { Transform = request.Transform with { Quality = ++conversions } }));
+        await using var server = await EdgeServer.StartAsync(convert);
+        await using var urls = await Delivery.ImageUrlServer.StartAsync(convert);
+        const string Url = "/unsafe/w:20/bc:1/plain/local:///photo.png";
+
+        foreach (var send in new Func<(string, string), Task<HttpResponseMessage>>[]
+        {
+            header => server.ConvertAsync("?width=20", null, header), header => urls.GetAsync(Url, header),
+        })
+        {
+            var first = (await send(("Accept", "*/*"))).Headers.ETag!;
+            var second = (await send(("Accept", "*/*"))).Headers.ETag!;
+            var revalidated = await send(("If-None-Match", first.Tag));
+
+            Assert.NotEqual(first, second);
+            Assert.Equal((HttpStatusCode.NotModified, first), (revalidated.StatusCode, revalidated.Headers.ETag));
+        }
+        Assert.Equal(4, conversions);
+    }
+
     [Theory]
     [InlineData("{0}", 304)]
     [InlineData("W/{0}", 304)]

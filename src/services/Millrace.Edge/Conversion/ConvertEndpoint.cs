@@ -88,7 +88,8 @@ internal sealed class ConvertEndpoint(
         call.Tag = call.Info is { } info
             ? ResultETag.Compute(upload.SourceHash, info, _options.Build)
             : ResultETag.Compute(upload.SourceHash, call.Transform, _options.Build);
-        if (ResultETag.Matches(context.Request.Headers.IfNoneMatch, call.Tag)) return RespondNotModified(context, call);
+        if (ResultETag.FindEquivalent(context.Request.Headers.IfNoneMatch, call.Tag) is { } held)
+            return RespondNotModified(context, call, held);
         call.Hashes = InfoResponse.ComputeHashes(upload.Source, call.Info);
         var end = await conversion.RunAsync(call, upload, admitted, context.RequestAborted, cancellationToken);
         if (end.Image is not { } image) return end.Problem;
@@ -106,8 +107,9 @@ internal sealed class ConvertEndpoint(
             AuthenticatedCaller.From(context).Caller, call.RequestedLane, bytes, _options.RequestTimeout, out refusal);
     }
 
-    private Problem? RespondNotModified(HttpContext context, ConversionContext call)
+    private Problem? RespondNotModified(HttpContext context, ConversionContext call, string tag)
     {
+        call.Tag = tag;
         if (usage.RecordWithoutImage(call, StatusCodes.Status304NotModified) is { } unrecorded) return unrecorded;
         context.Response.StatusCode = StatusCodes.Status304NotModified;
         SetHeaders(context.Response, call);
@@ -124,6 +126,7 @@ internal sealed class ConvertEndpoint(
             : image.Bytes;
         response.ContentType = call.Info is null ? image.Format.MediaType() : InfoResponse.MediaType;
         response.ContentLength = bytes.Length;
+        if (call.Info is null) call.Tag = ResultETag.WithContent(call.Tag!, bytes.Span);
         if (image.IsDamaged) response.Headers[DamagedHeader] = "true";
         if (image.Warnings.ToText() is { } warnings) response.Headers[WarningHeader] = warnings;
         SetHeaders(response, call);

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Options;
 using Millrace.Core.Purges;
+using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Conversions;
@@ -83,7 +84,8 @@ internal sealed class ImagePipeline(
 
         var (image, failure, timing) = await processor.ConvertAsync(work, upload, header!, abandoned);
         if (image is null) return new ImageResult.Failed(failure!, header, upload.Source.Length);
-        using var entry = new CacheEntry(image, representation.ETag, upload.Source.Length, known!, results.Build);
+        var etag = ResultETag.WithContent(representation.ETag, image.Bytes.Span);
+        using var entry = new CacheEntry(image, etag, upload.Source.Length, known!, results.Build);
         if (work.Request.UsesCache) cache.Store(attempt.Lease, entry);
         return results.FromConversion(work.Request, entry, attempt.Status, upload.Source, timing);
     }

@@ -24,10 +24,12 @@ internal sealed class ImageResponder(
         return shared.Result switch
         {
             ImageResult.Ready ready when conditions.Match(ready.Representation) =>
-                Task.FromResult(SendNotModified(response, ready.Representation, ready.Status)),
+                Task.FromResult(SendNotModified(response, ready.Representation, ready.Status,
+                    conditions.FindTag(ready.Representation) ?? ready.Representation.ETag)),
             ImageResult.Ready ready => SendAsync(response, ready),
-            ImageResult.NotModified unchanged =>
-                Task.FromResult(SendNotModified(response, unchanged.Representation, unchanged.Status)),
+            // Without a conversion, the complete ETag is known only if the client has sent it.
+            ImageResult.NotModified unchanged => Task.FromResult(SendNotModified(
+                response, unchanged.Representation, unchanged.Status, conditions.FindTag(unchanged.Representation))),
             _ => Task.FromResult<Problem?>(Fail(response, (ImageResult.Failed)shared.Result)),
         };
     }
@@ -38,13 +40,14 @@ internal sealed class ImageResponder(
         return failed.Problem;
     }
 
-    private Problem? SendNotModified(Response response, Representation representation, CacheStatus status)
+    private Problem? SendNotModified(Response response, Representation representation, CacheStatus status, string? tag)
     {
         response.DescribeUsage(representation.Source, representation.SourceBytes);
         if (metering.RecordWithoutImage(response.Usage, StatusCodes.Status304NotModified) is { } problem)
             return problem;
         response.Context.Response.StatusCode = StatusCodes.Status304NotModified;
         SetHeaders(response, representation, status, format: null);
+        response.Context.Response.Headers.ETag = tag;
         metrics.Unchanged();
         return null;
     }

@@ -25,8 +25,12 @@ internal readonly record struct Preconditions(StringValues IfNoneMatch, DateTime
     public static bool HasModificationTime(ImageRequest request) =>
         !request.Url.DependsOnSettings && request.Watermark is null && !request.IsFallback;
 
+    /// <summary>Returns the ETag of the client's copy of the representation, or null if it has sent none.</summary>
+    public string? FindTag(Representation representation) =>
+        ResultETag.FindEquivalent(IfNoneMatch, representation.ETag);
+
     /// <summary>Returns whether the client already has the representation.</summary>
     public bool Match(Representation representation) => IfNoneMatch.Count > 0
-        ? ResultETag.Matches(IfNoneMatch, representation.ETag)
+        ? FindTag(representation) is not null
         : representation.Version.ModifiedAt?.ToUnixTimeSeconds() <= IfModifiedSince?.ToUnixTimeSeconds();
 }
