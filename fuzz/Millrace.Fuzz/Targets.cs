@@ -117,6 +117,8 @@ internal static class Targets
             Require(
                 shape is null or { Width: > 0, Height: > 0, Orientation: > 0 and < 9 },
                 "the shape is out of range");
+            if (header.Format is ImageFormat.Avif or ImageFormat.Heic && HeifImage.Read(bytes, header) is { } image)
+                Require(image.Tiles.Count % image.Columns == 0, "the tiles do not form a grid");
         }
         else
         {

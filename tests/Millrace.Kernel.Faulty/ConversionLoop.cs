@@ -20,6 +20,8 @@ internal static class ConversionLoop
     {
         var limits = new ImageLimits();
         var converter = new Converter(limits, new FastPathConverter(limits).Convert);
+        if (text.Contains("avif", StringComparison.Ordinal) || Path.GetExtension(path) is ".avif" or ".heic")
+            WarmUp.Run(announce: _ => { });
         var transform = TransformParser.Parse(text).Transform
             ?? throw new ArgumentException($"'{text}' is not a valid transform.");
         var source = File.ReadAllBytes(path);

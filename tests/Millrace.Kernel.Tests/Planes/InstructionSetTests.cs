@@ -4,7 +4,7 @@ using Millrace.Worker.Pool;
 namespace Millrace.Kernel.Tests.Planes;
 
 /// <summary>
-/// Tests that output is identical across instruction sets, because workers with different processors return the same
+/// Tests that output is identical across instruction sets, so that workers with different processors return the same
 /// ETags. Under <c>./dev test</c>, the production kernel is native code without AVX2, and the native test kernel uses
 /// AVX2.
 /// </summary>
@@ -19,7 +19,8 @@ public sealed class InstructionSetTests(Kernels kernels)
         await using var other = await RunningPool.StartAsync(new KernelPoolOptions { Kernels = 1, KernelPath = path });
         foreach (var photo in TestFiles.Photos.Select(TestFiles.Photo))
         {
-            foreach (var transform in (string[])["width=300", "width=701&quality=95", "width=90&format=png"])
+            foreach (var transform in (string[])
+                ["width=300", "width=701&quality=95", "width=90&format=png", "width=250&format=webp"])
             {
                 var outcome = await other.Pool.ConvertAsync(
                     TestKernel.Request(photo, transform), TestContext.Current.CancellationToken);
