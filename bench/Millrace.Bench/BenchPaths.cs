@@ -13,8 +13,6 @@ internal sealed record BenchPaths(string Root)
 
     public string SharpServer => Existing(Path.Combine(Root, "bench", "sharp", "server.mjs"));
 
-    public string IpxServer => Existing(Path.Combine(Root, "bench", "sharp", "ipx.mjs"));
-
     /// <summary>The JIT-compiled kernel, which the build copies next to this program.</summary>
     public static string ManagedKernel =>
         Existing(Path.Combine(AppContext.BaseDirectory, "kernel", "Millrace.Kernel.dll"));

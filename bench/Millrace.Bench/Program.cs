@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Millrace.Bench;
 using Millrace.Bench.Billing;
+using Millrace.Bench.Comparison;
 using Millrace.Bench.Crashes;
 using Millrace.Bench.Decodes;
 using Millrace.Bench.Delivery;

@@ -8,14 +8,16 @@ const [port, optimise, processes = '2', threads = '1', fast = 'true'] = process.
 const handleRequest = async (request, response) => {
   try {
     const query = new URL(request.url, 'http://localhost').searchParams;
-    const [width, quality] = [Number(query.get('width') ?? 300), Number(query.get('quality') ?? 80)];
+    const width = Number(query.get('width') ?? 300);
     const format = query.get('format') ?? 'jpeg';
+    const options = format === 'jpeg' ? { optimiseCoding: optimise === 'true' } : {};
+    for (const name of ['quality', 'effort']) if (query.has(name)) options[name] = Number(query.get(name));
     const chunks = [];
     for await (const chunk of request) chunks.push(chunk);
     const { data } = await sharp(Buffer.concat(chunks))
       .rotate()
-      .resize({ width, fastShrinkOnLoad: fast === 'true' })
-      .toFormat(format, format === 'jpeg' ? { quality, optimiseCoding: optimise === 'true' } : { quality })
+      .resize({ width, withoutEnlargement: true, fastShrinkOnLoad: fast === 'true' })
+      .toFormat(format, options)
       .toBuffer({ resolveWithObject: true });
     response.writeHead(200, { 'Content-Type': `image/${format}`, 'Content-Length': data.length });
     response.end(data);

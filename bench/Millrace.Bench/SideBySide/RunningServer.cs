@@ -41,24 +41,24 @@ internal sealed class RunningServer : IAsyncDisposable
     /// <summary>The URL to which images are posted.</summary>
     public Uri Address { get; }
 
-    /// <summary>Whether the server reads the photos from disk by name instead of receiving them by POST.</summary>
-    public bool HasPhotos { get; private init; }
-
     public int ProcessId => _process.Id;
 
     /// <summary>Starts Millrace, with the corpus available through <c>local:///</c> URLs.</summary>
     /// <param name="query">The transform, as a query string.</param>
     /// <param name="processors">The CPU list to pass to taskset.</param>
+    /// <param name="program">Another build of millrace, or null for the published one.</param>
     public static Task<RunningServer> MillraceAsync(
-        BenchPaths paths, string query, CancellationToken cancellationToken, string processors = "0-1023")
+        BenchPaths paths, string query, CancellationToken cancellationToken, string processors = "0-1023",
+        string? program = null)
     {
         var folder = Directory.CreateTempSubdirectory("millrace-bench-");
         return StartAsync(
             "Millrace", "taskset",
             port =>
             [
-                "--cpu-list", processors, paths.Service, "serve", "--open", "--urls", $"http://127.0.0.1:{port}",
-                "--data", folder.FullName, "--images", Path.GetFullPath(paths.Corpus),
+                "--cpu-list", processors, program ?? paths.Service, "serve", "--open",
+                "--urls", $"http://127.0.0.1:{port}", "--data", folder.FullName,
+                "--images", Path.GetFullPath(paths.Corpus),
             ],
             "/v1/images:convert?" + query, folder, cancellationToken);
     }
@@ -79,18 +79,6 @@ internal sealed class RunningServer : IAsyncDisposable
                 FormatBool(settings.Fast),
             ],
             "/", Directory.CreateTempSubdirectory("millrace-bench-"), cancellationToken);
-
-    /// <summary>Starts ipx, which does not accept uploads and serves the photos by name.</summary>
-    public static Task<RunningServer> IpxAsync(
-        BenchPaths paths, IEnumerable<Photo> photos, int processes, CancellationToken cancellationToken)
-    {
-        var folder = Directory.CreateTempSubdirectory("millrace-bench-");
-        foreach (var photo in photos) File.WriteAllBytes(Path.Combine(folder.FullName, photo.Name), photo.Bytes);
-        return StartAsync(
-            $"ipx, {processes} processes", "node",
-            port => [paths.IpxServer, $"{port}", folder.FullName, $"{processes}"], "/", folder, cancellationToken,
-            hasPhotos: true);
-    }
 
     /// <summary>Starts nginx to serve the given static files.</summary>
     public static Task<RunningServer> NginxAsync(
@@ -144,7 +132,7 @@ internal sealed class RunningServer : IAsyncDisposable
 
     private static async Task<RunningServer> StartAsync(
         string name, string program, Func<int, string[]> arguments, string path, DirectoryInfo folder,
-        CancellationToken cancellationToken, bool hasPhotos = false)
+        CancellationToken cancellationToken)
     {
         var port = FreePort();
         var start = new ProcessStartInfo(program, arguments(port))
@@ -154,7 +142,7 @@ internal sealed class RunningServer : IAsyncDisposable
             RedirectStandardError = true,
         };
         var address = new Uri(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{port}{path}"));
-        var server = new RunningServer(name, Process.Start(start)!, address, folder) { HasPhotos = hasPhotos };
+        var server = new RunningServer(name, Process.Start(start)!, address, folder);
         try
         {
             await server.WaitUntilListeningAsync(port, cancellationToken);
