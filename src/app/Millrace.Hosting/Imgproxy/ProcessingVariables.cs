@@ -81,9 +81,9 @@ internal static class ProcessingVariables
         new("MAX_SRC_FILE_SIZE", Limit("Limits:BytesMax", 1 << 30),
             "Maximum size of a source image, in bytes. Capped at 1 GiB. If the value is 0, Millrace's default "
             + "limit of 32 MiB applies."),
-        new("MAX_RESULT_DIMENSION", Limit("Limits:OutputSideMax", 65_535),
-            "Maximum width and height of a result, in pixels, or 0 for no limit. A larger result is rejected, "
-            + "whereas imgproxy scales it down."),
+        new("MAX_RESULT_DIMENSION", MapResultDimension,
+            "Maximum width and height of a result, in pixels, or 0 for no limit. A larger result is scaled "
+            + "down. A URL that raises the limit with `mrd` is rejected."),
         new("WATERMARK_DATA", Text(Watermark + "Data"), "Default watermark image, encoded in Base64."),
         new("WATERMARK_PATH", Unless("WATERMARK_DATA", Text(Watermark + "Path")),
             "Path of the default watermark image file."),
@@ -107,6 +107,12 @@ internal static class ProcessingVariables
     // imgproxy uses 0 for "no limit", which leaves Millrace's default limit in place.
     private static VariableMap Limit(string key, long max, long factor = 1) =>
         (value, _) => ParseNumber(value, max, factor) is > 0 and var limit ? [(key, Format(limit))] : [];
+
+    // The hard limit allows for one pixel of rounding.
+    private static IEnumerable<(string, string)> MapResultDimension(string value, Variables all) =>
+        ParseNumber(value, 65_534, 1) is > 0 and var side
+            ? [(Defaults, "mrd:" + Format(side)), ("Limits:OutputSideMax", Format(side + 1))]
+            : [];
 
     // Skips unsupported output formats. URLs that request them are rejected, so they need no quality setting.
     private static IEnumerable<(string, string)> MapQualities(string value, Variables all) =>
