@@ -61,10 +61,12 @@ internal sealed class PlaneScaler : IDisposable
 
     public int Stride { get; }
 
-    /// <summary>Returns whether a scaler's working memory, excluding the output, is within the limit.</summary>
-    public static bool FitsInMemory(Scaling scaling) =>
+    /// <summary>Returns the working memory that a scaler needs in bytes, excluding the output.</summary>
+    public static long GetBufferSize(Scaling scaling) =>
         (ComputeRingRows(scaling.Layout, scaling.Down) + (long)FloatRun.Length)
-        * scaling.Layout.Runs * FloatRun.Length * sizeof(float) <= BufferBytesMax;
+        * scaling.Layout.Runs * FloatRun.Length * sizeof(float);
+
+    public static bool FitsInMemory(Scaling scaling) => GetBufferSize(scaling) <= BufferBytesMax;
 
     /// <summary>
     /// Consumes the MCU row in <see cref="Input"/> and computes every output row whose input is complete.
