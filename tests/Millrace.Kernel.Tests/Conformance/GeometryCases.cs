@@ -54,7 +54,7 @@ internal static class GeometryCases
         new("width=200&enlarge=true", image => Resize(image, "200x")),
         new("width=200&height=50&fit=fill&enlarge=true", image => Resize(image, "200x50!")),
         new("width=30&dpr=2", image => Resize(image, "60x")),
-        new("width=30&density=3", image => Resize(image, "90x")),
+        new("width=20&density=3", image => Resize(image, "60x")),
         new("width=40&zoom=1.5", image => Resize(image, "60x")),
         new("side-limit=70", image => Resize(image, "70x70")),
         new("min-width=180", image => Resize(image, "180x")),
