@@ -142,11 +142,12 @@ class Runtime:
             "--bind", str(self.directory / "data/roots" / container.name), "/", "--proc", "/proc", "--dev", "/dev",
             "--perms", "1777", "--tmpfs", "/dev/shm", "--ro-bind", str(self._hosts_file), "/etc/hosts",
         ]
-        for path in [*self.programs.directories, *(f"/etc/{name}" for name in SYSTEM_FILES)]:
-            words += [*create_parents(path), "--ro-bind-try", path, path]
         for mount in container.mounts:
             words += [*create_parents(mount.target), "--ro-bind" if mount.read_only else "--bind"]
             words += [str(mount.source), mount.target]
+        # These come last, so that a volume at /tmp does not hide a repository in /tmp.
+        for path in [*self.programs.directories, *(f"/etc/{name}" for name in SYSTEM_FILES)]:
+            words += [*create_parents(path), "--ro-bind-try", path, path]
         words += ["--remount-ro", "/"] if container.read_only else []
         user = str(container.user)
         words += ["setpriv", "--reuid", user, "--regid", user, "--clear-groups", "--bounding-set=-all"]
