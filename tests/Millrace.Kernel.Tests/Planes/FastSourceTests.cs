@@ -148,6 +148,19 @@ public sealed class FastSourceTests(Kernels kernels)
         Assert.InRange(failures, 25, 100);
     }
 
+    [Fact]
+    public async Task ThinNoise_AtHighestQuality_FitsTheJpegEncodersBuffer()
+    {
+        var random = new Random(2);
+        var source = Raster.Paint(2, 30_000, (_, _) => new Color(Extreme(), Extreme(), Extreme()));
+
+        var jpeg = await kernels.ConvertAsync(source.Encode(MagickFormat.Png24), "format=jpeg&quality=100&effort=0");
+
+        Assert.Equal((2, 30_000), (jpeg.Width, jpeg.Height));
+
+        byte Extreme() => (byte)(255 * random.Next(2));
+    }
+
     private static byte[] Avif(byte[] png, string options) =>
         Avifenc.Run(png, "a.png", "a.avif", $"-s 10 --min 4 --max 4 {options} a.png a.avif".Split(' '));
 

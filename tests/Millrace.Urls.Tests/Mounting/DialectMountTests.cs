@@ -26,8 +26,27 @@ public sealed class DialectMountTests
     [InlineData("x480", "h:480", true)]
     [InlineData("original", "q:70", true)]
     [InlineData("original", "dpr:8/el:1", false)]
+    [InlineData("300x200", "rs:fill:300:200/dpr:8", false)]
+    [InlineData("600x400", "rs:fill:300:200/dpr:2", true)]
+    [InlineData("640", "w:640/skp:jpg", false)]
     public void Parse_WithAllowedSizes_AcceptsOnlyThose(string size, string options, bool isAllowed) =>
         Assert.Equal(isAllowed, Parse(Imgproxy with { Sizes = [size] }, options) is ParsedImageUrl);
+
+    [Theory]
+    [InlineData("thumbor", "/unsafe/640x0/a.jpg", true)]
+    [InlineData("thumbor", "/unsafe/640xorig/a.jpg", false)]
+    [InlineData("cloudflare", "/cdn-cgi/image/width=640/a.jpg", true)]
+    [InlineData("cloudflare", "/cdn-cgi/image/width=640,fit=scale-up/a.jpg", false)]
+    public void Parse_WithAllowedWidth_RejectsTheSizeOfTheSource(string dialect, string target, bool isAllowed)
+    {
+        var mount = DialectMount.CreateAll([new() { Name = dialect, Sizes = ["640"] }]).Single();
+
+        Assert.Equal(isAllowed, mount.Parse(target, Unsigned, new() { BaseUrl = "local:///" }) is ParsedImageUrl);
+    }
+
+    [Fact]
+    public void Apply_WithOwnKey_RequiresSignaturesOnAnUnsignedServer() => Assert.False(
+        DialectMount.CreateAll([new() { Name = "thumbor", Key = "secret" }]).Single().Apply(Unsigned).AllowsUnsigned);
 
     [Theory]
     [InlineData("q:70", true)]

@@ -29,15 +29,12 @@ internal static class RequestExplanation
 
     private static IEnumerable<UrlPart> ExplainImage(ImageUrl url)
     {
-        var format = url.Negotiable.Count > 0
-            ? $"{JoinNames(url.Negotiable)} if the browser accepts it, else {url.Format?.Name() ?? "the source format"}"
-            : url.Format?.Name() ?? "the source format";
         // Format-specific options can be applied only if the output format is fixed.
         var transform = url is { Negotiable.Count: 0, Format: { } one } ? url.GetTransformFor(one) : url.Transform;
         return
         [
             .. url.IgnoredOptions.Select(ExplainIgnored),
-            new("format", url.IsRaw ? "the unprocessed source" : format),
+            new("format", DescribeFormat(url)),
             .. url.Qualities.Where(_ => url.Transform.Quality is null && transform.Quality is null)
                 .Select(each => new UrlPart("quality", $"{each.Value} for {each.Key.Name()}")),
             .. url.IsRaw ? Array.Empty<UrlPart>() : [new("as POST", $"/v1/images:convert?{transform}")],
@@ -45,6 +42,15 @@ internal static class RequestExplanation
                 ? Array.Empty<UrlPart>()
                 : [new("geometry", "approximate above; the exact size and crop area depend on the source image")],
         ];
+    }
+
+    private static string DescribeFormat(ImageUrl url)
+    {
+        if (url.IsRaw) return "the unprocessed source";
+        var format = url.Format?.Name() ?? "the source format";
+        return url.Negotiable.Count > 0
+            ? $"{JoinNames(url.Negotiable)} if the browser accepts it, else {format}"
+            : format;
     }
 
     private static UrlPart ExplainIgnored(string option) => new(option, "ignored: accepted only for compatibility");

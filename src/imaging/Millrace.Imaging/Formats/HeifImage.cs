@@ -12,6 +12,9 @@ public sealed class HeifImage
     private const int BoxesCap = 1024;
     private const int TilesMax = 1024;
 
+    // The properties are searched and copied once per tile, so their size is limited too.
+    private const int TilePropertyBytesMax = 8 << 20;
+
     private static readonly string[] KnownProperties =
         ["ispe", "pixi", "colr", "pasp", "clli", "hvcC", "av1C", "clap", "irot", "imir"];
 
@@ -56,9 +59,9 @@ public sealed class HeifImage
         return image.ReadGeometry(bytes, properties) && image.ReadColor(properties) ? image : null;
     }
 
-    /// <summary>Returns the data of all items of a four-character type. Null stands for unreadable data.</summary>
-    public IEnumerable<ReadOnlyMemory<byte>?> FindItems(byte[] bytes, ReadOnlySpan<byte> type) =>
-        HeifItems.FindIds(bytes, type).Select(Locations.Find);
+    /// <summary>Returns the data of all items of a four-character type. An item without data is empty.</summary>
+    public List<ReadOnlyMemory<byte>> FindItems(byte[] bytes, ReadOnlySpan<byte> type) =>
+        [.. HeifItems.FindIds(bytes, type).Select(id => Locations.Find(id).GetValueOrDefault())];
 
     private static bool HasAlpha(ReadOnlySpan<byte> bytes) => HeifItems.FindBox(bytes, "iprp"u8) is var properties
         && (properties.IndexOf("auxiliary:alpha"u8) >= 0 || properties.IndexOf(":auxid:1"u8) >= 0);
@@ -67,8 +70,9 @@ public sealed class HeifImage
     private static List<(string Kind, byte[] Body)>? ReadProperties(ReadOnlySpan<byte> bytes, uint item)
     {
         var boxes = HeifItems.FindBox(bytes, "iprp"u8);
-        if (!AvifHeader.TryFind(boxes, "ipco"u8, out var all) || !AvifHeader.TryFind(boxes, "ipma"u8, out var map)
-            || !AvifHeader.Associations.TryFind(map, item, out var associations)) return null;
+        if (!AvifHeader.TryFind(boxes, "ipco"u8, out var all) || !AvifHeader.TryFind(boxes, "ipma"u8, out var map))
+            return null;
+        if (!AvifHeader.Associations.TryFind(map, item, out var associations)) return null;
         var found = new List<(string Kind, byte[] Body)>();
         var walk = new BoxReader(all, BoxesCap);
         for (var index = 1; walk.TryReadNext(out var box); index++)
@@ -84,17 +88,19 @@ public sealed class HeifImage
         var ids = IsGrid ? ReadGrid(bytes, primary) : [primary];
         var (type, configuration) = header.Format == ImageFormat.Avif ? ("av01", "av1C") : ("hvc1", "hvcC");
         if (ids is null || !HeifItems.FindIds(bytes, Encoding.Latin1.GetBytes(type)).IsSupersetOf(ids)) return false;
-        var tiles = new List<HeifTile>();
-        foreach (var id in ids)
-        {
-            var properties = ReadProperties(bytes, id) ?? [];
-            if (properties.Find(one => one.Kind == configuration).Body is not { } body
-                || Locations.Find(id) is not { } data || (id != primary && properties.Exists(IsTransformation)))
-                return false;
-            tiles.Add(new(body, data));
-        }
-        Tiles = tiles;
-        return true;
+        if ((long)ids.Length * HeifItems.FindBox(bytes, "iprp"u8).Length > TilePropertyBytesMax) return false;
+        Tiles = [.. ids.Select(id => ReadTile(bytes, id, configuration)).OfType<HeifTile>()];
+        // A grid without its own color properties has those of its first tile.
+        return Tiles.Count == ids.Length && ReadColor(ReadProperties(bytes, ids[0])!);
+    }
+
+    private HeifTile? ReadTile(byte[] bytes, uint id, string configuration)
+    {
+        var properties = ReadProperties(bytes, id) ?? [];
+        if (IsGrid && properties.Exists(IsTransformation)) return null;
+        return properties.Find(one => one.Kind == configuration).Body is { } body && Locations.Find(id) is { } data
+            ? new(body, data)
+            : null;
     }
 
     // A grid has a version, flags, the rows and columns minus one, and its size in 16-bit or 32-bit fields.

@@ -42,7 +42,9 @@ public sealed class PlanesEncoder
         var (width, height) = (image.Width, image.Height);
         using var tokens = new BlockTokens(CountBlocks(width) * CountBlocks(height) * 2);
         encoder.Quantize(tokens);
-        var bytesMax = Math.Min(((long)width * height * PixelBytesMax) + (64 * Overhead), Array.MaxLength);
+        // The padding of the last blocks is encoded too.
+        var padded = (width + (2L * Side)) * (height + (2 * Side));
+        var bytesMax = Math.Min((padded * PixelBytesMax) + (64 * Overhead), Array.MaxLength);
         var writer = new SequentialWriter(Overhead + (width * height / 2), (int)bytesMax);
         var codes = Enumerable.Range(0, 2 * encoder._steps.Length)
             .Select(i => optimised ? OptimalCodes.Build(tokens.GetFrequencies(i)) : StandardCodes[i]).ToArray();

@@ -30,6 +30,9 @@ public sealed class SampleResizer : IDisposable
 {
     private const int Side = FloatSquare.Side;
 
+    // The filter weights need memory in proportion to the length of a side.
+    private const int SourceSideMax = 65_535;
+
     private readonly SampleLayout _source;
     private readonly PlaneScaler[] _scalers;
     private readonly int _sampling;
@@ -43,6 +46,7 @@ public sealed class SampleResizer : IDisposable
     /// <returns>Null if scaling needs too much memory.</returns>
     public static SampleResizer? Create(SampleLayout source, ScalePlan plan, (int X, int Y) place, int sampling)
     {
+        if (Math.Max(source.Width, source.Height) > SourceSideMax) return null;
         var (across, down) = ScaleAxis.Create((source.Width, source.Height), source.Orientation, plan, place);
         var luma = CreateScaling((1, 1), 1);
         var color = source.IsGray ? luma : CreateScaling(source.Sampling, sampling);

@@ -118,9 +118,9 @@ internal sealed class FastPathConverter(ImageLimits limits)
         PlanarImage planes, ReadOnlyMemory<byte> profile, Transform transform, ImageFormat format)
     {
         var needsProfile = NeedsProfile(profile, planes.IsGray);
-        if (!needsProfile && transform is { BytesMax: null, AutoQuality: null }
-            && PlanarEncoder.Supports(transform, format, planes.IsGray)
-            && PlanarEncoder.Encode(planes, transform, format, GetQuality(transform, format)) is { } direct)
+        var isDirect = !needsProfile && transform is { BytesMax: null, AutoQuality: null }
+            && PlanarEncoder.Supports(transform, format, planes.IsGray);
+        if (isDirect && PlanarEncoder.Encode(planes, transform, format, GetQuality(transform, format)) is { } direct)
             return direct;
         using var image = Image.NewFromMemory(
             planes.ToPixels(), planes.Width, planes.Height, planes.Planes.Count, Enums.BandFormat.Uchar);

@@ -55,8 +55,7 @@ internal sealed unsafe class JxlDecoder : IDisposable
                     if (PixelCount > pixelsMax) throw ImageDecodeException.Damaged("JPEG XL");
                     break;
                 case ColorEncoding:
-                    if (_information[KeepsProfile] == 0) PreferSrgbToProfile(_decoder, _information[ColorChannels] < 3);
-                    _notes = ReadMetadata(bytes);
+                    _notes = SelectColorsAndReadMetadata(bytes);
                     break;
                 case NeedImageBuffer:
                     SetBuffers();
@@ -71,8 +70,9 @@ internal sealed unsafe class JxlDecoder : IDisposable
         }
     }
 
-    private EmbeddedMetadata ReadMetadata(byte[] bytes)
+    private EmbeddedMetadata SelectColorsAndReadMetadata(byte[] bytes)
     {
+        if (_information[KeepsProfile] == 0) PreferSrgbToProfile(_decoder, _information[ColorChannels] < 3);
         var coding = ReadHdrCodePoints(_decoder);
         return new EmbeddedMetadata
         {

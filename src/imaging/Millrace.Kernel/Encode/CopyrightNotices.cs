@@ -11,6 +11,7 @@ namespace Millrace.Kernel.Encode;
 internal static class CopyrightNotices
 {
     private const int BytesMax = 1 << 20;
+    private const int DepthMax = 64;
     private const string PacketStart = "<?xpacket begin=\"\uFEFF\" id=\"W5M0MpCehiHzreSzNTczkc9d\"?>";
     private const string PacketEnd = "<?xpacket end=\"w\"?>";
     private const byte RecordMark = 0x1C;
@@ -55,6 +56,8 @@ internal static class CopyrightNotices
         {
             var settings = new XmlReaderSettings { DtdProcessing = DtdProcessing.Prohibit, XmlResolver = null };
             using var text = new MemoryStream(packet.TrimEnd((byte)0).ToArray());
+            if (IsTooDeep(text, settings)) return null;
+            text.Position = 0;
             using var reader = XmlReader.Create(text, settings);
             var kept = FindNotices(XDocument.Load(reader));
             if (kept.Length == 0) return null;
@@ -66,6 +69,17 @@ internal static class CopyrightNotices
         {
             return null;
         }
+    }
+
+    // Building and copying a tree takes quadratic time and one stack frame per level.
+    private static bool IsTooDeep(Stream text, XmlReaderSettings settings)
+    {
+        using var reader = XmlReader.Create(text, settings);
+        while (reader.Read())
+        {
+            if (reader.Depth > DepthMax) return true;
+        }
+        return false;
     }
 
     private static object[] FindNotices(XDocument document)

@@ -65,8 +65,8 @@ internal static unsafe class De265Decoder
             var count = BinaryPrimitives.ReadUInt16BigEndian(rest[1..]);
             for (rest = rest[3..]; count > 0; count--)
             {
-                if (!BinaryPrimitives.TryReadUInt16BigEndian(rest, out var length)
-                    || !Push(context, ref rest, sizeof(ushort), length)) return false;
+                if (!BinaryPrimitives.TryReadUInt16BigEndian(rest, out var length)) return false;
+                if (!Push(context, ref rest, sizeof(ushort), length)) return false;
             }
         }
         return true;
@@ -76,8 +76,8 @@ internal static unsafe class De265Decoder
     {
         while (!rest.IsEmpty)
         {
-            if (!BinaryPrimitives.TryReadUInt32BigEndian(rest, out var length)
-                || !Push(context, ref rest, sizeof(uint), length)) return false;
+            if (!BinaryPrimitives.TryReadUInt32BigEndian(rest, out var length)) return false;
+            if (!Push(context, ref rest, sizeof(uint), length)) return false;
         }
         return Call("de265_flush_data", context) == 0;
     }

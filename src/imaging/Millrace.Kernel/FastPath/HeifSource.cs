@@ -45,11 +45,13 @@ internal sealed class HeifSource(byte[] bytes, ImageHeader header, HeifImage ima
         return image.Color is not { } color || IsSupported(color) ? new(bytes, header, image) : null;
     }
 
-    public bool MayHaveCopyright() =>
-        image.FindItems(bytes, "Exif"u8).Any(exif =>
-            BoxedExif.Read(exif?.ToArray()) is not { } tiff || ExifCopyright.MayBePresent(tiff))
-        || image.FindItems(bytes, "mime"u8).Any(xmp =>
-            xmp is null || CopyrightNotices.FilterXmp(xmp.Value.Span) is not null);
+    public bool MayHaveCopyright()
+    {
+        var (exif, xmp) = (image.FindItems(bytes, "Exif"u8), image.FindItems(bytes, "mime"u8));
+        return exif.Count + xmp.Count > IPlanarSource.MetadataBlocksMax
+            || exif.Exists(item => BoxedExif.Read(item.ToArray()) is not { } tiff || ExifCopyright.MayBePresent(tiff))
+            || xmp.Exists(item => CopyrightNotices.FilterXmp(item.Span) is not null);
+    }
 
     public PlanarImage? Resize(ScalePlan plan, (int X, int Y) place, int sampling)
     {

@@ -6,6 +6,9 @@ namespace Millrace.Kernel.FastPath;
 /// <summary>An opaque source image that can be downscaled to planes without libvips.</summary>
 internal interface IPlanarSource
 {
+    /// <summary>The number of metadata blocks above which a copyright notice is assumed, to bound the search.</summary>
+    const int MetadataBlocksMax = 8;
+
     /// <summary>The size after orientation is applied.</summary>
     (int Width, int Height) Size { get; }
 

@@ -23,7 +23,8 @@ internal sealed class JpegSource(JpegResizer jpeg) : IPlanarSource
         return JpegResizer.Open(bytes) is { } jpeg ? new(jpeg) : null;
     }
 
-    public bool MayHaveCopyright() => jpeg.Metadata.Any(segment => MayHaveCopyright(segment.Span));
+    public bool MayHaveCopyright() => jpeg.Metadata.Count > IPlanarSource.MetadataBlocksMax
+        || jpeg.Metadata.Any(segment => MayHaveCopyright(segment.Span));
 
     public PlanarImage? Resize(ScalePlan plan, (int X, int Y) place, int sampling) =>
         jpeg.Resize(plan, place, sampling);

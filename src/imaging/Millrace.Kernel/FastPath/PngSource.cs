@@ -88,7 +88,7 @@ internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes
 
     private bool ReadChunk(string kind, Range body)
     {
-        if (kind == "iCCP") return ReadProfile(body);
+        if (kind == "iCCP") return Profile.IsEmpty && _data.Count == 0 && ReadProfile(body);
         if (kind is "tEXt" or "zTXt" or "iTXt")
         {
             // libvips reads XMP from these chunks, and other programs store Exif in a "Raw profile".

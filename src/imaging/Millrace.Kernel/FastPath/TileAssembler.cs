@@ -6,6 +6,9 @@ namespace Millrace.Kernel.FastPath;
 /// <summary>Joins the tiles of an image into rows for a resizer. At most one row of tiles is in memory.</summary>
 internal sealed class TileAssembler(HeifImage image, DecodedTile first, SampleResizer resizer) : IDisposable
 {
+    // Tiles may have four times the pixels of the image, and this many more for a small image.
+    private const int OverhangPixelsMax = 512 * 512;
+
     private readonly Plane[] _bands = image.Columns == 1 ? [] :
         [.. Enumerable.Range(0, CountComponents(first)).Select(component => new Plane(
             Divide(image.Columns * first.Width, first.GetSampling(component).Across),
@@ -15,7 +18,9 @@ internal sealed class TileAssembler(HeifImage image, DecodedTile first, SampleRe
 
     /// <summary>Returns whether tiles of this size cover the image, with no unused row or column of tiles.</summary>
     public static bool Fits(HeifImage image, DecodedTile tile) =>
-        Divide(image.Width, tile.Width) == image.Columns
+        Math.Min(tile.Width, tile.Height) > 0
+        && (long)tile.Width * tile.Height * image.Tiles.Count <= (4L * image.Width * image.Height) + OverhangPixelsMax
+        && Divide(image.Width, tile.Width) == image.Columns
         && Divide(image.Height, tile.Height) * image.Columns == image.Tiles.Count
         // Subsampled chroma must not straddle two tiles.
         && (image.Tiles.Count == 1 || (tile.Width | tile.Height) % 2 == 0);

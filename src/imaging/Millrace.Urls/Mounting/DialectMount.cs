@@ -83,7 +83,8 @@ public sealed class DialectMount
         {
             Pairs = _ownPairs ?? signing.Pairs,
             SignatureLength = Settings.SignatureLength,
-            AllowsUnsigned = signing.AllowsUnsigned || Settings.AllowUnsigned,
+            // A mount with its own key requires signatures even if the rest of the server does not.
+            AllowsUnsigned = Settings.AllowUnsigned || (_ownPairs is null && signing.AllowsUnsigned),
         };
 
     /// <summary>Parses a URL like <see cref="IUrlDialect.Parse"/>, and checks its size and quality.</summary>
@@ -99,14 +100,22 @@ public sealed class DialectMount
     private ImageUrlError? CheckSize(ParsedImageUrl parsed)
     {
         if (!RestrictsSizes) return null;
-        var transform = parsed.Url.IsRaw ? Transform.None : parsed.Url.Transform;
-        var size = parsed.Size ?? new(transform.Width ?? 0, transform.Height ?? 0);
+        var transform = MayReturnSource(parsed.Url) ? Transform.None : parsed.Url.Transform;
+        var size = parsed.Size ?? new(Multiply(transform.Width, transform), Multiply(transform.Height, transform));
         if (!Array.Exists(_sizes, pattern => pattern.Matches(size)))
             return new("size", SizePattern.Format(size), "one of these sizes: " + string.Join(", ", _sizeNames));
         return transform.Padding != default || (parsed.Size is null && IsScaledFurther(transform))
             ? new("size", SizePattern.Format(size), "this size without zoom, padding or minimum dimensions")
             : null;
     }
+
+    // An SVG has no pixel size that the list could protect.
+    private static bool MayReturnSource(ImageUrl url) =>
+        url.IsRaw || url.SkipFormats.Any(format => format != ImageFormat.Svg)
+        || url.Layout is Cloudflare.CloudflareLayout { OnlyEnlarges: true };
+
+    private static int Multiply(int? side, Transform transform) =>
+        (int)Math.Round((side ?? 0) * transform.Density, MidpointRounding.AwayFromZero);
 
     // These options would turn an allowed size into any other.
     private static bool IsScaledFurther(Transform transform) => transform

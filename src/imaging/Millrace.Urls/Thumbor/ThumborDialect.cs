@@ -117,7 +117,10 @@ public sealed class ThumborDialect : IUrlDialect
             MaxAge = draft.MaxAge,
             IgnoredOptions = draft.Ignored,
         };
-        return new ParsedImageUrl(url) { Size = new(Scale(layout.Width), Scale(layout.Height)) };
+        // With "orig", the result can be as large as the source.
+        var isOriginal = layout.Width == ThumborLayout.Original || layout.Height == ThumborLayout.Original;
+        var size = isOriginal ? default : new RequestedSize(Scale(layout.Width), Scale(layout.Height));
+        return new ParsedImageUrl(url) { Size = size };
 
         int Scale(int side) => side > 0 ? Math.Max(1, (int)(side * layout.Proportion)) : 0;
     }

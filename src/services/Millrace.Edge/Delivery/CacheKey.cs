@@ -31,9 +31,9 @@ internal static class CacheKey
         var (buffer, writer, hash) = ThreadScratch ??= Scratch.Create();
         buffer.ResetWrittenCount();
         writer.Reset();
+        var (tenant, sources) = (request.Owner.Caller.Tenant, request.Owner.Sources);
         JsonSerializer.Serialize(
-            writer,
-            new CacheKeyInput(request.Owner.Caller.Tenant, request.Owner.Sources.IsServer, request.Accept, url, info),
+            writer, new CacheKeyInput(tenant, sources.IsServer, request.Accept, url, info, sources.Restriction?.Text),
             CacheKeyJsonContext.Default.CacheKeyInput);
         Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
         hash.AppendData(buffer.WrittenSpan);
@@ -52,7 +52,9 @@ internal static class CacheKey
     }
 }
 
-internal sealed record CacheKeyInput(string Tenant, bool IsServer, string Accept, ImageUrl Url, InfoUrl? Info);
+/// <param name="AllowedSources">The sources of the dialect, which decide whether a redirect is followed.</param>
+internal sealed record CacheKeyInput(
+    string Tenant, bool IsServer, string Accept, ImageUrl Url, InfoUrl? Info, string? AllowedSources);
 
 /// <summary>Writes an object as its text, which must contain all of its values.</summary>
 internal sealed class TextConverter<T> : JsonConverter<T>

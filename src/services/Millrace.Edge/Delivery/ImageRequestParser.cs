@@ -91,7 +91,7 @@ internal sealed class ImageRequestParser(
         return new(owner, url, usesAccept ? NormalizeAccept(headers.Accept.ToString(), url.Negotiable) : "", vary);
     }
 
-    private bool DependsOnHints(string target, OwnerPolicy owner)
+    private static bool DependsOnHints(string target, OwnerPolicy owner)
     {
         return GetTransform(ClientHints.Sample.Apply(owner.Rules)) != GetTransform(owner.Rules);
 

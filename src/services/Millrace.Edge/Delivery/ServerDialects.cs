@@ -1,3 +1,4 @@
+using System.IO.Enumeration;
 using Microsoft.Extensions.Logging;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Dialects;
@@ -37,7 +38,8 @@ public sealed partial class ServerDialects
             return options.Dialects;
         // Like the servers that these dialects replace, a directory is served unsigned until a key is configured.
         var isUnsigned = name != UrlDialects.Default.Name && hasDirectory && options.SigningPairs.Count == 0;
-        return [.. options.Dialects, new DialectSettings { Name = name, AllowUnsigned = isUnsigned }];
+        var entry = new DialectSettings { Name = name };
+        return [.. options.Dialects, isUnsigned ? entry with { AllowUnsigned = true, BaseUrl = DirectoryUrl } : entry];
     }
 
     /// <summary>Returns an error if a dialect accepts unsigned URLs without the required lists, or null.</summary>
@@ -90,8 +92,16 @@ public sealed partial class ServerDialects
     {
         var listed = mount.Settings.Sources;
         if (listed.Count == 0 && !mount.IsUnsigned) return null;
-        if (baseUrl.Length > 0 && !listed.Any(source => source.StartsWith(baseUrl, StringComparison.Ordinal)))
-            listed = [.. listed, baseUrl];
+        var directory = baseUrl.EndsWith('/') ? baseUrl : baseUrl + "/";
+        if (baseUrl.Length > 0 && !listed.Any(source => NamesPart(source, directory))) listed = [.. listed, directory];
         return listed.Count == 0 ? null : new(listed);
+    }
+
+    // Returns whether a source pattern, whose * matches within one segment, lies inside a directory URL.
+    private static bool NamesPart(string source, string directory)
+    {
+        var (patterns, segments) = (source.Split('/'), directory.Split('/')[..^1]);
+        return patterns.Length > segments.Length && segments.Zip(patterns).All(
+            pair => FileSystemName.MatchesSimpleExpression(pair.Second, pair.First) || pair.First == pair.Second);
     }
 }

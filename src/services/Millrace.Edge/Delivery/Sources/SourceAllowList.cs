@@ -19,6 +19,9 @@ public sealed class SourceAllowList(IReadOnlyList<string> allowed, IReadOnlyList
             .Select(text => new SourcePattern(IsWeb(text) ? OutboundUrl.Escape(text) : text)),
     ];
 
+    /// <summary>The allowed prefixes, one per line.</summary>
+    public string Text { get; } = string.Join('\n', allowed);
+
     /// <summary>Whether a URL may be fetched.</summary>
     public bool Allows(Uri url) => IsListed(url.AbsoluteUri);
 
