@@ -5,7 +5,7 @@ Prints one signed URL for each JSON object of libthumbor options.
 import json
 import sys
 
-from libthumbor import CryptoURL  # type: ignore
+from libthumbor import CryptoURL
 
 for request in sys.argv[2:]:
     print(CryptoURL(sys.argv[1]).generate(image_url="photo.png", **json.loads(request)))
