@@ -19,8 +19,8 @@ public sealed partial class InstructionTests(Kernels kernels)
 
     [Theory]
     [InlineData("p10-wine.jpg", "width=300", 40.8)]
-    [InlineData("p01-aitzgorri.jpg", "width=400&format=webp", 75.0)]
-    [InlineData("other/kodak23.png", "width=400&format=webp", 112.3)]
+    [InlineData("p01-aitzgorri.jpg", "width=400&format=webp", 49.2)]
+    [InlineData("other/kodak23.png", "width=400&format=webp", 77.3)]
     public async Task Conversion_ExecutesExpectedInstructionCount(
         string photo, string transform, double millions)
     {

@@ -17,6 +17,8 @@ internal static class SvgDrawings
         ["small viewBox"] = Create("<rect width='.15' height='1' fill='red'/>", Box + " viewBox='0 0 .3 .15'"),
         ["default font size"] = Create("<rect width='3em' height='2em' fill='red'/>"),
         ["background"] = Create("", Box + " viewBox='50 50 1 9' style='background-color: red'"),
+        ["child of root"] = Styled(":root>rect{fill:red}", $"<rect {Box}/>"),
+        ["root font size"] = Styled(":root{font-size:160px}", "<rect width='.3em' height='.2em' fill='red'/>"),
         ["root variable"] = Styled(":root{--a:red}rect{fill:var(--a)}", $"<rect {Box}/>"),
         ["variable in attribute"] = Create($"<g style='--a:red'><rect {Box} fill='var(--a)'/></g>"),
         ["variable fallback"] = Styled("svg{--b:red}", $"<rect {Box} style='fill:var(--a, var(--b))'/>"),

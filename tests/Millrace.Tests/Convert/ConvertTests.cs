@@ -18,7 +18,7 @@ public sealed class ConvertTests : IDisposable
     [InlineData("deep/er/out.png", MagickFormat.Png)]
     [InlineData("out.heic", MagickFormat.Heic)]
     [InlineData("out.jxl", MagickFormat.Jxl)]
-    [InlineData("out.bmp", MagickFormat.Bmp)]
+    [InlineData("out.bmp", MagickFormat.Bmp3)]
     [InlineData("out.ico", MagickFormat.Ico)]
     public async Task File_ToFile_UsesTheFormatOfTheExtension(string output, MagickFormat format)
     {

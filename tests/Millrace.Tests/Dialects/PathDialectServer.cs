@@ -12,7 +12,7 @@ public sealed class PathDialectServer : IAsyncLifetime, IDisposable
 
     private const string Settings = $$"""
         { "Pictures": { "Dialects": [
-          { "Name": "thumbor", "Key": "{{Key}}" },
+          { "Name": "thumbor", "Key": "{{Key}}", "AllowUnsigned": true },
           { "Name": "thumbor", "PathPrefix": "/upright", "RespectOrientation": true, "Sizes": ["100", "60x60"] },
           { "Name": "cloudflare", "Sizes": ["*x*"] }
         ] } }

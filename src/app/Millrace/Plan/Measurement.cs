@@ -37,7 +37,7 @@ internal static class Measurement
         var pool = services.GetRequiredService<KernelPool>();
         await pool.StartAsync(cancellationToken);
         var source = photograph is null
-            ? await ConvertAsync(pool, GenerateTestImage(figures.ImageKb), "format=jpeg&quality=85", cancellationToken)
+            ? await ConvertAsync(pool, GenerateTestImage(figures.ImageKb), "format=jpeg&quality=89", cancellationToken)
             : await File.ReadAllBytesAsync(photograph.FullName, cancellationToken);
         var measured = await MeasureAsync(pool, source, kind.Transform, cancellationToken);
         await pool.StopAsync(CancellationToken.None);

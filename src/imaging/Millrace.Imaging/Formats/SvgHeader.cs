@@ -38,11 +38,9 @@ internal static class SvgHeader
         if (Gzip.Matches(bytes)) bytes = Gzip.Inflate(bytes[..Math.Min(bytes.Length, Window)], Window);
         var start = bytes.IndexOfAnyExcept(" \t\r\n"u8);
         if (start < 0 || !FirstBytes.Contains(bytes[start])) return null;
-        var text = DecodeText(bytes[..Math.Min(bytes.Length, Window)]).TrimStart('\uFEFF').TrimStart();
-        while (SkipPrologItem(text) is { } rest)
-        {
-            text = rest;
-        }
+        var rest = DecodeText(bytes[..Math.Min(bytes.Length, Window)]).AsSpan().TrimStart('\uFEFF').TrimStart();
+        while (MeasurePrologItem(rest) is > 0 and var length) rest = rest[length..].TrimStart();
+        var text = rest.ToString();
         var name = text.IndexOfAny([' ', '\t', '\r', '\n', '/', '>']);
         if (name < 0 || text[0] != '<') return null;
         var local = text[(text[..name].LastIndexOf(':') is > 0 and var colon ? colon + 1 : 1)..name];
@@ -56,19 +54,20 @@ internal static class SvgHeader
         _ => Encoding.UTF8.GetString(window),
     };
 
-    private static string? SkipPrologItem(string text)
+    // Returns 0 if the text does not start with a prolog item, and the whole length if the item does not end.
+    private static int MeasurePrologItem(ReadOnlySpan<char> text)
     {
         foreach (var (start, end) in Prolog)
         {
             if (!text.StartsWith(start, StringComparison.Ordinal)) continue;
             // A document type declaration can contain entity declarations in square brackets.
-            var from = start == "<!" && text.IndexOfAny(['[', '>']) is >= 0 and var first && text[first] == '['
-                ? text.IndexOf(']', first)
+            var from = start == "<!" && text.IndexOfAny('[', '>') is >= 0 and var first && text[first] == '['
+                ? text.IndexOf(']')
                 : 0;
-            var stop = from < 0 ? -1 : text.IndexOf(end, from, StringComparison.Ordinal);
-            return stop < 0 ? "" : text[(stop + end.Length)..].TrimStart();
+            var stop = from < 0 ? -1 : text[from..].IndexOf(end, StringComparison.Ordinal);
+            return stop < 0 ? text.Length : from + stop + end.Length;
         }
-        return null;
+        return 0;
     }
 
     /// <summary>Returns the value of an attribute of the root element, or an empty string if it is missing.</summary>

@@ -14,6 +14,8 @@ public sealed class SvgNormalizer
     // The default of browsers. The default of librsvg is 12.
     private const string FontSize = "16";
 
+    private const string RootMark = "data-millrace-root";
+
     // Roughly the number of characters that applying CSS variables may compare or produce.
     private const long VariableBudget = 20_000_000;
 
@@ -28,6 +30,7 @@ public sealed class SvgNormalizer
         if (!SvgVariables.Apply(root, ref _budget)) document.Warnings |= ImageWarnings.SvgCssVariable;
         document.Warnings |= SvgFeatures.FindUnsupported(root);
         root.Flatten().ForEach(DisableUnsupported);
+        root.Attributes[RootMark] = "";
         root.Attributes.TryAdd("font-size", FontSize);
         var box = SvgSize.ParseViewBox(root.Get("viewBox")) ?? [0, 0, size.Width, size.Height];
         SetSize(root, size, box);
@@ -38,13 +41,30 @@ public sealed class SvgNormalizer
     {
         // This makes an enclosing switch element draw its fallback.
         if (element.Name == "foreignObject") element.Attributes["requiredExtensions"] = "unsupported";
-        if (element.IsImage) return;
-        // librsvg would load such a document without the limits on embedded images. Browsers ignore the reference.
-        foreach (var name in SvgElement.ReferenceAttributes)
+        // librsvg would load other references without the limits on embedded images. Browsers ignore them.
+        foreach (var (name, value) in element.Attributes.ToList())
         {
-            if (DataUrl.Matches(element.Get(name))) element.Attributes.Remove(name);
+            if (name == "style") element.Attributes[name] = RemoveCssReferences(value);
+            else if (!IsLocal(element, name, value)) element.Attributes.Remove(name);
         }
+        if (element.Name != "style") return;
+        // The renderer nests the root in another element, which would match :root instead.
+        var css = RemoveCssReferences(element.Text).Replace(":root", $"[{RootMark}]", StringComparison.Ordinal);
+        element.Children.Clear();
+        element.Children.Add(css);
     }
+
+    private static bool IsLocal(SvgElement element, string name, string value) =>
+        SvgElement.ReferenceAttributes.Contains(name)
+            ? value.AsSpan().TrimStart().StartsWith('#') || (element.IsImage && DataUrl.Matches(value))
+            : !MayHaveReference(value) || CssSanitizer.IsSafe(value);
+
+    private static string RemoveCssReferences(string css) =>
+        MayHaveReference(css) ? CssSanitizer.Sanitize(css, removed: _ => { }) : css;
+
+    // A backslash can spell any letter.
+    private static bool MayHaveReference(string css) =>
+        css.Contains("url(", StringComparison.OrdinalIgnoreCase) || css.AsSpan().ContainsAny('\\', '@');
 
     private static void SetSize(SvgElement root, SvgSize size, double[] box)
     {

@@ -8,6 +8,8 @@ namespace Millrace.Imaging.Svg;
 /// </summary>
 internal sealed class SvgVariables
 {
+    private const long SelectorCost = 32;
+
     private static readonly string[] InheritedPrefixes = ["fill", "stroke", "color", "font", "marker"];
 
     private readonly List<(SvgSelector Selector, CssDeclaration[] Declarations)> _rules = [];
@@ -46,7 +48,8 @@ internal sealed class SvgVariables
     private void AddRule(CssItem rule)
     {
         CssDeclaration[] declarations = [.. CssDeclaration.From(rule.Block!).Where(IsRelevant)];
-        if (declarations.Length == 0) return;
+        // A parsed selector takes much more memory than its text.
+        if (declarations.Length == 0 || (_budget -= SelectorCost * rule.Text.Length) < 0) return;
         foreach (var selector in rule.Text.Split(',').Select(SvgSelector.Parse))
         {
             if (selector is null) _isExact = false;

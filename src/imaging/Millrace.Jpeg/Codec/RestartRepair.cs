@@ -79,7 +79,7 @@ public sealed class RestartRepair
                 return _frame is not null && ScanSkipper.Create(_frame, _tables, body) is { } scan && ReadScan(scan);
             default:
                 // The limits were checked against the first frame header, which may be of another type.
-                return marker >= FirstRestart;
+                return marker > EndOfImage;
         }
     }
 

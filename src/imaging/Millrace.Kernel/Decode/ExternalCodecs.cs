@@ -98,7 +98,7 @@ internal static class ExternalCodecs
                 : throw ImageDecodeException.Damaged(header.Format.Title());
         }
         catch (Exception exception) when (exception is InvalidDataException or ArgumentException or OverflowException
-            or IndexOutOfRangeException or NotSupportedException)
+            or IndexOutOfRangeException or NotSupportedException or IOException)
         {
             // Managed decoders throw these exceptions on malformed input.
             throw ImageDecodeException.Damaged(header.Format.Title());

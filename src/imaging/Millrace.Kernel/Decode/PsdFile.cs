@@ -18,6 +18,8 @@ internal enum PsdColorMode
 /// </summary>
 internal sealed class PsdFile
 {
+    // The limit of the large document format.
+    private const int SideMax = 300_000;
     private const int SignatureBytes = 12;
     private const int ProfileResource = 1039;
     private const int TransparentIndexResource = 1047;
@@ -35,6 +37,7 @@ internal sealed class PsdFile
         Channels = (ushort)reader.ReadInt16();
         Height = reader.ReadInt32();
         Width = reader.ReadInt32();
+        if (Math.Max(Width, Height) > SideMax) throw ImageDecodeException.Damaged("PSD");
         Bits = reader.ReadInt16();
         Colors = (PsdColorMode)reader.ReadInt16();
         Palette = reader.ReadBytes(reader.ReadInt32());

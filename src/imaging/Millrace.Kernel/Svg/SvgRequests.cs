@@ -20,9 +20,14 @@ internal static class SvgRequests
         }
         var (document, failure, reason) = SvgSanitizer.Sanitize(request.Source.ToArray(), limits.BytesMax);
         if (document is null) return ConversionOutcome.From(failure!.Value, reason);
-        var size = document.Size;
+        var (size, bytes) = (document.Size, document.ToBytes());
+        if (bytes.Length > 2L * limits.BytesMax)
+        {
+            return ConversionOutcome.From(
+                ConversionFailure.OutputTooLarge, "The sanitized SVG is too large. Request another format.");
+        }
         var image = new ConvertedImage(
-            document.ToBytes(), ImageFormat.Svg, size.PixelWidth, size.PixelHeight, frames: 1, header, release: null)
+            bytes, ImageFormat.Svg, size.PixelWidth, size.PixelHeight, frames: 1, header, release: null)
         {
             Warnings = document.Warnings,
         };

@@ -9,15 +9,17 @@ internal sealed record CssItem(string Text, List<CssItem>? Block = null);
 
 /// <summary>
 /// Splits a style sheet or a style attribute into items in one pass. Items with an unterminated string or parenthesis
-/// are dropped, and parsing stops at a block that is nested too deeply.
+/// are dropped, and parsing stops at a block that is nested too deeply or after a million items.
 /// </summary>
 internal sealed class CssParser
 {
     private const int DepthMax = 16;
+    private const int ItemsMax = 1_000_000;
 
     private readonly string _text;
     private readonly StringBuilder _item = new();
     private int _at;
+    private int _items;
     private int _parentheses;
     private bool _isMalformed;
 
@@ -29,7 +31,7 @@ internal sealed class CssParser
     {
         List<CssItem> items = [];
         if (depth > DepthMax) _at = _text.Length;
-        while (_at < _text.Length)
+        while (_at < _text.Length && _items++ < ItemsMax)
         {
             var (text, end) = ReadItem();
             var block = end == '{' ? ReadBlock(depth + 1) : null;
