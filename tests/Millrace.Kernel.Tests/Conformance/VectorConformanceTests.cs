@@ -19,7 +19,6 @@ public sealed class VectorConformanceTests(Kernels kernels)
     // poppler's antialiasing is coarse, so its image is drawn larger and then averaged.
     private const int Oversampling = 4;
 
-    private static readonly ExternalTool Chromium = new("chromium", "chromium");
     private static readonly ExternalTool Poppler = new("pdftoppm", "poppler-utils");
     private static readonly int[] Cases = [.. Enumerable.Range(0, VectorCase.All.Count)];
 
@@ -78,13 +77,7 @@ public sealed class VectorConformanceTests(Kernels kernels)
                 """);
         }
         // The spare row makes up for the part of the window that is not the page.
-        var size = FormattableString.Invariant($"{Columns * CellSide},{((Cases.Length / Columns) + 2) * CellSide}");
-        return Raster.From(Chromium.Run(
-            Encoding.UTF8.GetBytes(page.ToString()), "page.html", "page.png",
-            "--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--user-data-dir=profile",
-            "--disable-background-networking", "--host-resolver-rules=MAP * ~NOTFOUND", "--hide-scrollbars",
-            "--disable-lcd-text", "--force-color-profile=srgb", "--default-background-color=00000000",
-            "--window-size=" + size, "--screenshot=page.png", "page.html"));
+        return Browser.TakeScreenshot(page.ToString(), Columns * CellSide, ((Cases.Length / Columns) + 2) * CellSide);
     }
 
     private static Raster DrawWithPoppler(byte[] pdf, VectorCase each)
