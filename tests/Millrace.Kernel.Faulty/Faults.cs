@@ -66,12 +66,14 @@ internal static unsafe partial class Faults
         while (true) Thread.SpinWait(1_000_000);
     }
 
+    // The larger request fails first, so the runtime always has memory left to report the failure.
     private static void ExhaustMemory()
     {
+        const int blockBytes = 16 << 20;
         while (true)
         {
-            var block = (byte*)NativeMemory.Alloc(16 << 20);
-            new Span<byte>(block, 16 << 20).Fill(1);
+            NativeMemory.Free(NativeMemory.Alloc(4 * blockBytes));
+            new Span<byte>(NativeMemory.Alloc(blockBytes), blockBytes).Fill(1);
         }
     }
 
