@@ -9,7 +9,7 @@ namespace Millrace.Kernel.Tests.Conformance;
 /// Tests that Chromium shows the files of Millrace's own encoders as ImageMagick decodes them, for random sizes,
 /// contents and qualities.
 /// </summary>
-[Trait("Length", "slow")]
+[Trait("Length", "long")]
 public sealed class EncoderConformanceTests(Kernels kernels)
 {
     private const int CellSide = 128;

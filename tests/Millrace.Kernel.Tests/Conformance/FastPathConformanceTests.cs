@@ -9,7 +9,7 @@ namespace Millrace.Kernel.Tests.Conformance;
 /// Compares the JPEG fast path with the libvips pipeline. The blocks at the right and bottom edges are padded with
 /// black or with noise, as some cameras do.
 /// </summary>
-[Trait("Length", "slow")]
+[Trait("Length", "long")]
 public sealed class FastPathConformanceTests(Kernels kernels)
 {
     private const int BlockSide = 8;

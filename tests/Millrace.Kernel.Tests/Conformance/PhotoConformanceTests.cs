@@ -4,7 +4,7 @@ using Millrace.Kernel.Tests.Samples;
 namespace Millrace.Kernel.Tests.Conformance;
 
 /// <summary>Compares HEIC, AVIF and JPEG XL input with the decoders of libheif, libavif and libjxl.</summary>
-[Trait("Length", "slow")]
+[Trait("Length", "long")]
 public sealed class PhotoConformanceTests(Kernels kernels)
 {
     private static readonly ExternalTool HeifConvert = new("heif-convert", "libheif-examples");

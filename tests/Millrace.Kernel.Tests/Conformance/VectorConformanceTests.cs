@@ -9,7 +9,7 @@ namespace Millrace.Kernel.Tests.Conformance;
 /// Converts random drawings with every geometric option, and compares SVG with Chromium and PDF with poppler. Each case
 /// uses a different drawing.
 /// </summary>
-[Trait("Length", "slow")]
+[Trait("Length", "long")]
 public sealed class VectorConformanceTests(Kernels kernels)
 {
     // The screenshot is a grid with one cell per case.
