@@ -9,10 +9,18 @@ internal sealed class Table(params string[] headers)
 
     public void Add(params object[] cells) => _rows.Add([.. cells.Select(Text)]);
 
-    public void Print()
+    /// <summary>Prints a row immediately, for a table whose rows take a long time to measure.</summary>
+    public static void PrintRow(object[] cells) => Line([.. cells.Select(Text)]);
+
+    public void PrintHeader()
     {
         Line(headers);
         Line([.. headers.Select(_ => "---")]);
+    }
+
+    public void Print()
+    {
+        PrintHeader();
         _rows.ForEach(Line);
         Console.Out.WriteLine();
     }

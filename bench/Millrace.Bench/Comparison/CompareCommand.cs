@@ -60,12 +60,12 @@ internal static class CompareCommand
             : null;
         if (baseline is not null) await MeasureMemoryAsync([baseline], jobs[0], load, cancellationToken);
         var table = new Table([.. JobComparison.Columns, .. baseline is null ? [] : JobComparison.BaselineColumns]);
+        table.PrintHeader();
         foreach (var job in jobs.Where(job => wanted.Any(part => job.Name.Contains(part, StringComparison.Ordinal))))
         {
             var comparison = new JobComparison(job, new(millrace, sharp, baseline), load);
-            table.Add(await comparison.RunAsync(rounds, seconds, cancellationToken));
+            Table.PrintRow(await comparison.RunAsync(rounds, seconds, cancellationToken));
         }
-        table.Print();
     }
 
     // A separate server prepares the sources, so that large conversions do not affect the memory measurement.
