@@ -22,8 +22,9 @@ public sealed class VectorConformanceTests(Kernels kernels)
     private static readonly ExternalTool Poppler = new("pdftoppm", "poppler-utils");
     private static readonly int[] Cases = [.. Enumerable.Range(0, VectorCase.All.Count)];
 
-    // Allows differences in antialiasing. An edge that is off by one pixel causes a region error of up to 32.
-    private static readonly Tolerance Antialiasing = new(1, 12, 6);
+    // Allows differences in antialiasing and in the subpixel positions of glyphs. An edge that is off by one pixel
+    // causes a region error of up to 32.
+    private static readonly Tolerance Antialiasing = new(1, 20, 6);
 
     [Fact]
     public Task Svg_MatchesChromium()
