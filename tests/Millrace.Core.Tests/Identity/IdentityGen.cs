@@ -30,6 +30,7 @@ internal static class IdentityGen
         from sizes in Gen.Long[1, 1L << 40].Array[2]
         from lanes in Gen.Enum<Lane>().Array[0, 4]
         from seconds in Gen.Long[1, 10_000_000]
+        from stored in Gen.Long[-2, 2]
         select new TenantLimits
         {
             RequestsPerSecond = rate,
@@ -40,6 +41,7 @@ internal static class IdentityGen
             PixelsMax = sizes[1],
             Lanes = lanes,
             Retention = TimeSpan.FromSeconds(seconds),
+            StoredBytesMax = stored < 0 ? null : stored << 40,
         };
 
     private static readonly Gen<TenantEndpoint> Endpoint =

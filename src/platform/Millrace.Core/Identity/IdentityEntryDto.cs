@@ -145,6 +145,8 @@ internal sealed class TenantLimitsDto
 
     public TimeSpan? Retention { get; set; }
 
+    public long? StoredBytesMax { get; set; }
+
     public static TenantLimitsDto From(TenantLimits limits) => new()
     {
         RequestsPerSecond = limits.RequestsPerSecond,
@@ -155,6 +157,7 @@ internal sealed class TenantLimitsDto
         PixelsMax = limits.PixelsMax,
         Lanes = [.. limits.Lanes.Select(lane => (int)lane)],
         Retention = limits.Retention,
+        StoredBytesMax = limits.StoredBytesMax,
     };
 
     public TenantLimits? ToLimits()
@@ -172,6 +175,7 @@ internal sealed class TenantLimitsDto
             PixelsMax = PixelsMax,
             Lanes = [.. Lanes!.Select(lane => (Lane)lane)],
             Retention = Retention!.Value,
+            StoredBytesMax = StoredBytesMax,
         };
     }
 }

@@ -29,6 +29,9 @@ public sealed record LimitOverrides
     /// <summary>Overrides <see cref="TenantLimits.Retention"/>.</summary>
     public TimeSpan? Retention { get; init; }
 
+    /// <summary>Overrides <see cref="TenantLimits.StoredBytesMax"/>.</summary>
+    public long? StoredBytesMax { get; init; }
+
     /// <summary>An instance that overrides nothing.</summary>
     public static LimitOverrides None { get; } = new();
 
@@ -43,5 +46,6 @@ public sealed record LimitOverrides
         PixelsMax = PixelsMax ?? plan.PixelsMax,
         Lanes = Lanes ?? plan.Lanes,
         Retention = Retention ?? plan.Retention,
+        StoredBytesMax = StoredBytesMax ?? plan.StoredBytesMax,
     };
 }

@@ -48,13 +48,19 @@ public static class PlanRules
         if (limits.Burst is < 1 or > RequestsMax) failures.Add($"burst must be between 1 and {RequestsMax}.");
         if (limits.InFlight is < 1 or > InFlightMax) failures.Add($"inFlight must be between 1 and {InFlightMax}.");
         if (limits.JobsOpen is < 1 or > JobsOpenMax) failures.Add($"jobsOpen must be between 1 and {JobsOpenMax}.");
-        if (limits.BytesMax < 1) failures.Add("bytesMax must be at least 1.");
-        if (limits.PixelsMax < 1) failures.Add("pixelsMax must be at least 1.");
+        failures.AddRange(ValidateSizes(limits));
         if (limits.Retention <= TimeSpan.Zero || limits.Retention > RetentionMax)
             failures.Add($"retention must be greater than 0 and at most {RetentionMax.TotalDays} days.");
         if (!AreLanesValid(limits.Lanes))
             failures.Add("lanes must list at least one queue ('interactive', 'heavy' or 'bulk'), without duplicates.");
         return failures;
+    }
+
+    private static IEnumerable<string> ValidateSizes(TenantLimits limits)
+    {
+        if (limits.BytesMax < 1) yield return "bytesMax must be at least 1.";
+        if (limits.PixelsMax < 1) yield return "pixelsMax must be at least 1.";
+        if (limits.StoredBytesMax < 0) yield return "storedBytesMax must be at least 0. Omit it for no limit.";
     }
 
     private static bool AreLanesValid(IReadOnlyList<Lane>? lanes) =>
@@ -68,18 +74,17 @@ public static class PlanRules
         if (!AreTiersValid(charge.Tiers))
         {
             yield return $"charges: {charge.Unit} must have 1 to {TiersMax} tiers with ascending upper bounds. "
-                + $"The last tier must have no upper bound, and prices must be between 0 and {PriceMicrosMax}.";
+                + $"The last tier, and no other, must omit upToUnits. Prices must be between 0 and {PriceMicrosMax}.";
         }
     }
 
     private static bool AreTiersValid(IReadOnlyList<PriceTier>? tiers)
     {
         if (tiers is not { Count: >= 1 and <= TiersMax } || tiers[^1].UpToUnits is not null) return false;
+        if (tiers.Any(tier => tier.PriceMicros is < 0 or > PriceMicrosMax)) return false;
         var before = 0L;
-        foreach (var tier in tiers)
+        foreach (var tier in tiers.SkipLast(1))
         {
-            if (tier.PriceMicros is < 0 or > PriceMicrosMax) return false;
-            if (tier == tiers[^1]) continue;
             if (tier.UpToUnits is not { } end || end <= before) return false;
             before = end;
         }

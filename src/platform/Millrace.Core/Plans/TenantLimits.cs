@@ -36,4 +36,7 @@ public sealed record TenantLimits
 
     /// <summary>How long the source images and results of durable jobs are retained. Must be greater than 0.</summary>
     public required TimeSpan Retention { get; init; }
+
+    /// <summary>The maximum total size of the tenant's stored originals. At least 0. Null means no limit.</summary>
+    public long? StoredBytesMax { get; init; }
 }

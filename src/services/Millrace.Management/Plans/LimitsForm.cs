@@ -34,6 +34,9 @@ internal sealed record LimitsForm
     [Description("Retention period for the source images and results of durable jobs, in seconds. Minimum: 1.")]
     public required long RetentionSeconds { get; init; }
 
+    [Description("Maximum total size of the tenant's stored originals in bytes. Minimum: 0. Omit for no limit.")]
+    public long? StoredBytesMax { get; init; }
+
     public static LimitsForm From(TenantLimits limits) => new()
     {
         RequestsPerSecond = limits.RequestsPerSecond,
@@ -44,6 +47,7 @@ internal sealed record LimitsForm
         PixelsMax = limits.PixelsMax,
         Lanes = [.. limits.Lanes.Select(lane => lane.Name())],
         RetentionSeconds = (long)limits.Retention.TotalSeconds,
+        StoredBytesMax = limits.StoredBytesMax,
     };
 
     /// <summary>
@@ -63,6 +67,7 @@ internal sealed record LimitsForm
             PixelsMax = PixelsMax,
             Lanes = lanes,
             Retention = Seconds.ToTimeSpan(RetentionSeconds),
+            StoredBytesMax = StoredBytesMax,
         };
         return problem ?? Seconds.Check("limits.retentionSeconds", RetentionSeconds);
     }
@@ -95,6 +100,9 @@ internal sealed record OverridesForm
     [Description("Overrides the plan's retention period in seconds. If null, the plan's value applies.")]
     public long? RetentionSeconds { get; init; }
 
+    [Description("Overrides the plan's maximum size of all stored originals. If null, the plan's value applies.")]
+    public long? StoredBytesMax { get; init; }
+
     public static OverridesForm? From(LimitOverrides? overrides) => overrides is null ? null : new()
     {
         RequestsPerSecond = overrides.RequestsPerSecond,
@@ -105,6 +113,7 @@ internal sealed record OverridesForm
         PixelsMax = overrides.PixelsMax,
         Lanes = overrides.Lanes is null ? null : [.. overrides.Lanes.Select(lane => lane.Name())],
         RetentionSeconds = (long?)overrides.Retention?.TotalSeconds,
+        StoredBytesMax = overrides.StoredBytesMax,
     };
 
     /// <summary>
@@ -124,6 +133,7 @@ internal sealed record OverridesForm
             PixelsMax = PixelsMax,
             Lanes = Lanes is null ? null : lanes,
             Retention = RetentionSeconds is { } seconds ? Seconds.ToTimeSpan(seconds) : null,
+            StoredBytesMax = StoredBytesMax,
         };
         return problem
             ?? (RetentionSeconds is { } kept ? Seconds.Check("overrides.retentionSeconds", kept) : null);
