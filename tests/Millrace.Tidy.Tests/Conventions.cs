@@ -15,7 +15,8 @@ internal static class Conventions
     public const string PixelPackages = "NetVips";
 
     /// <summary>The top-level directories that the rules apply to. The dependency rules apply only to src.</summary>
-    public static IReadOnlyList<string> CodeDirectories { get; } = ["src", "tests", "bench", "fuzz", "drills"];
+    public static IReadOnlyList<string> CodeDirectories { get; } =
+        ["src", "clients", "tests", "bench", "fuzz", "drills"];
 
     /// <summary>The names of generated directories, which the rules ignore.</summary>
     public static IReadOnlyList<string> GeneratedDirectories { get; } =

@@ -1,0 +1,40 @@
+using System.Net.Http.Headers;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Millrace.Client;
+
+/// <summary>The JSON bodies of the API. Source generation keeps the client usable in trimmed applications.</summary>
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(Problem))]
+[JsonSerializable(typeof(Job))]
+[JsonSerializable(typeof(JobDto))]
+[JsonSerializable(typeof(UploadDto))]
+[JsonSerializable(typeof(WebhookDto))]
+[JsonSerializable(typeof(OriginalPageDto))]
+[JsonSerializable(typeof(SignUploadDto))]
+[JsonSerializable(typeof(UploadUrl))]
+internal sealed partial class ClientJson : JsonSerializerContext
+{
+    public static HttpRequestMessage CreatePost<T>(string path, T body, JsonTypeInfo<T> type) =>
+        new(HttpMethod.Post, path)
+        {
+            Content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(body, type))
+            {
+                Headers = { ContentType = new MediaTypeHeaderValue("application/json") },
+            },
+        };
+}
+
+internal sealed record JobDto(string Source, Dictionary<string, string> Transforms, string? Webhook, long? KeepSeconds);
+
+internal sealed record UploadDto(string Source);
+
+internal sealed record WebhookDto(string Type, DateTimeOffset Timestamp, JsonElement Data);
+
+internal sealed record OriginalPageDto(IReadOnlyList<Original> Originals, string? Next = null);
+
+internal sealed record SignUploadDto(string Path, long? ExpiresInSeconds, long? BytesMax, bool? Overwrite);
