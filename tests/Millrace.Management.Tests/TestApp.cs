@@ -4,12 +4,14 @@ using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Core.Purges;
+using Millrace.Core.Status;
 using Millrace.Core.Tickets;
 using Millrace.Management.Audit;
 using Millrace.Management.Keys;
 using Millrace.Management.Plans;
 using Millrace.Management.Purges;
 using Millrace.Management.Regions;
+using Millrace.Management.Status;
 using Millrace.Management.Store;
 using Millrace.Management.Tenants;
 
@@ -41,6 +43,12 @@ public sealed class TestApp : IAsyncDisposable
     public IIdentityFeed Feed => _services.GetRequiredService<IIdentityFeed>();
 
     public IPurgeFeed PurgeFeed => _services.GetRequiredService<IPurgeFeed>();
+
+    public IStatusReceiver Status => _services.GetRequiredService<IStatusReceiver>();
+
+    internal OverviewReader Overviews => _services.GetRequiredService<OverviewReader>();
+
+    internal QuarantineRepository Quarantine => _services.GetRequiredService<QuarantineRepository>();
 
     internal PurgeRepository Purges => _services.GetRequiredService<PurgeRepository>();
 

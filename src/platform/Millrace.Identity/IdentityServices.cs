@@ -6,6 +6,7 @@ using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Core.Purges;
 using Millrace.Core.Retries;
+using Millrace.Core.Status;
 using Millrace.Identity.Feed;
 using Millrace.Identity.Following;
 
@@ -54,8 +55,9 @@ public static class IdentityServices
         services.AddSettings<HttpFeedOptions>();
         services.AddSingleton<IValidateOptions<HttpFeedOptions>, HttpFeedConnectionValidator>();
         services.AddSingleton<IIdentityFeed, HttpIdentityFeed>();
-        // A second instance has its own connections, so purges never hold up the replication of keys.
+        // Each instance has its own connections, so purges and reports never hold up the replication of keys.
         services.AddSingleton<IPurgeFeed, HttpIdentityFeed>();
+        services.AddSingleton<IStatusReceiver, HttpIdentityFeed>();
         return services;
     }
 

@@ -23,6 +23,7 @@ using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Regions;
 using Millrace.Edge.Http.Serving;
 using Millrace.Edge.Http.Telemetry;
+using Millrace.Edge.Status;
 using Millrace.Identity;
 using Millrace.Identity.Following;
 using Millrace.Imaging.Conversions;
@@ -105,6 +106,7 @@ public static class EdgeComposition
         var requests = app.Services.GetRequiredService<RequestLog>();
         app.Use(next => context => requests.HandleAsync(context, next));
         RegionHeader.Use(app);
+        StatusComposition.Use(app);
         app.UseWebDefaults(new EdgeResponseClassifier(), ApiReferencePage.Path);
         ImageUrlComposition.Use(app);
     }

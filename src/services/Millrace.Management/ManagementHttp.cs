@@ -13,6 +13,7 @@ using Millrace.Management.Operators;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 using Millrace.Management.Serving;
+using Millrace.Management.Status;
 using Millrace.Management.Store;
 using Millrace.Web.Health;
 using Millrace.Web.OpenApi;
@@ -39,7 +40,7 @@ public static class ManagementHttp
         services.AddSingleton<IValidateOptions<CallerOptions>, CallerSecretFiles>();
         services.AddSingleton<IValidateOptions<OidcOptions>, OidcIssuerValidator>();
         AddAuthenticators(services, seed);
-        services.AddSingleton<FeedEndpoints>().AddSingleton<RegionEndpoints>();
+        services.AddSingleton<FeedEndpoints>().AddSingleton<RegionEndpoints>().AddSingleton<StatusEndpoints>();
         services.AddWebDefaults<ServingOptions>(new ProblemWriter(ProblemKinds.FromStatus));
         services.AddSingleton<ManagementReadiness>();
         services.AddSingleton<ManagementApi>();
@@ -61,6 +62,7 @@ public static class ManagementHttp
         var routes = new RouteTable(app);
         app.Services.GetRequiredService<FeedEndpoints>().Map(routes);
         app.Services.GetRequiredService<RegionEndpoints>().Map(routes);
+        app.Services.GetRequiredService<StatusEndpoints>().Map(routes);
         app.Services.GetRequiredService<ManagementApi>().Map(routes);
         MapHealth(routes, app.Services);
         DescriptionRoutes.Map(routes);

@@ -3,12 +3,14 @@ using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Core.Purges;
+using Millrace.Core.Status;
 using Millrace.Management.Audit;
 using Millrace.Management.Feed;
 using Millrace.Management.Keys;
 using Millrace.Management.Plans;
 using Millrace.Management.Purges;
 using Millrace.Management.Regions;
+using Millrace.Management.Status;
 using Millrace.Management.Store;
 using Millrace.Management.Tenants;
 
@@ -43,6 +45,8 @@ public static class ManagementServices
             provider.GetRequiredService<SecretEncryptor>()));
         services.AddSingleton<IIdentityFeed, DatabaseIdentityFeed>();
         services.AddSingleton<PurgeRepository>().AddSingleton<IPurgeFeed, DatabasePurgeFeed>();
+        services.AddSingleton<IStatusReceiver, DatabaseStatusReceiver>();
+        services.AddSingleton<OverviewReader>().AddSingleton<QuarantineRepository>();
         services.AddSingleton<Housekeeping>();
         services.AddHostedService<DatabaseStartupService>();
         services.AddHostedService(provider => provider.GetRequiredService<Housekeeping>());

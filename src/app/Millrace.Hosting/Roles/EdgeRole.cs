@@ -5,6 +5,7 @@ using Millrace.Edge.Dispatch;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Telemetry;
 using Millrace.Edge.Internal;
+using Millrace.Edge.Status;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Imgproxy;
 using Millrace.Identity;
@@ -32,6 +33,7 @@ internal static class EdgeRole
         builder.Services.AddEdge();
         AddCallers(builder.Services, open);
         builder.Services.AddEdgeDispatch();
+        if (!open) builder.Services.AddEdgeStatusReports();
         DurableJobs.AddToEdge(builder);
         Originals.Add(builder);
         builder.Services.AddEdgeInternal();

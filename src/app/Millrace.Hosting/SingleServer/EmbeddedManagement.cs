@@ -1,5 +1,6 @@
 using Millrace.Core.Identity;
 using Millrace.Core.Purges;
+using Millrace.Core.Status;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Roles;
 using Millrace.Management;
@@ -26,6 +27,9 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
 
     /// <summary>The in-process feed of cache purges for the edge.</summary>
     public IPurgeFeed Purges => Services.GetRequiredService<IPurgeFeed>();
+
+    /// <summary>The in-process receiver of the edge's status reports.</summary>
+    public IStatusReceiver Status => Services.GetRequiredService<IStatusReceiver>();
 
     /// <summary>Opens the database, starts the listener and creates the first tenant if none exists.</summary>
     /// <exception cref="SettingsException">The management settings are invalid.</exception>

@@ -10,6 +10,7 @@ using Millrace.Edge.Dispatch;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Telemetry;
 using Millrace.Edge.Internal;
+using Millrace.Edge.Status;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Imgproxy;
 using Millrace.Hosting.Logging;
@@ -95,6 +96,7 @@ internal static class Server
         services.AddSingleton(management.Feed).AddEdgeIdentity(
             RandomNumberGenerator.GetInt32(int.MaxValue), IdentityRole.Embedded);
         services.AddSingleton(management.Purges);
+        services.AddSingleton(management.Status).AddEdgeStatusReports();
         services.AddHostedService<TenantTableWaiter>();
     }
 

@@ -1,10 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using System.Text.Json;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Purges;
 using Millrace.Core.Retries;
+using Millrace.Core.Status;
 
 namespace Millrace.Identity.Feed;
 
@@ -12,7 +14,7 @@ namespace Millrace.Identity.Feed;
 /// Reads the identity feed from a remote management service using <see cref="IdentityProtocol"/>. Each request goes to
 /// the URL that responded last and fails over to each of the other URLs once. Thread-safe.
 /// </summary>
-public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IDisposable
+public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceiver, IDisposable
 {
     private const int ConnectionsMax = 16;
     private const int HeaderKilobytesMax = 16;
@@ -53,7 +55,7 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IDisposable
         IdentityReader reader, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var answer = await OpenAsync(
-            IdentityProtocol.SnapshotPath + IdentityProtocol.BuildQuery(reader), TimeSpan.Zero, cancellationToken);
+            new(IdentityProtocol.SnapshotPath + IdentityProtocol.BuildQuery(reader)), TimeSpan.Zero, cancellationToken);
         var lines = new LineReader(await answer.Response.Content.ReadAsStreamAsync(cancellationToken));
         var isWhole = false;
         while (!isWhole)
@@ -88,18 +90,28 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IDisposable
             PurgeProtocol.BuildUrl(reader, after, wait), wait, text => PurgeProtocol.Read(text, after),
             cancellationToken);
 
+    public async ValueTask<IReadOnlyList<QuarantineRelease>> ReportAsync(
+        IdentityReader reader, EdgeReport report, CancellationToken cancellationToken) => await CallAsync(
+            new(StatusProtocol.Path + IdentityProtocol.BuildQuery(reader),
+                JsonSerializer.SerializeToUtf8Bytes(report, StatusProtocol.ReportType)),
+            TimeSpan.Zero, text => StatusProtocol.ReadReleases(text), cancellationToken);
+
     public void Dispose() => _http.Dispose();
 
-    private async Task<T> GetAsync<T>(
-        string path, TimeSpan wait, Func<byte[], IdentityParseResult<T>> read, CancellationToken cancellationToken)
+    private Task<T> GetAsync<T>(
+        string path, TimeSpan wait, Func<byte[], IdentityParseResult<T>> read, CancellationToken cancellationToken) =>
+        CallAsync(new(path), wait, read, cancellationToken);
+
+    private async Task<T> CallAsync<T>(
+        FeedRequest call, TimeSpan wait, Func<byte[], IdentityParseResult<T>> read, CancellationToken cancellationToken)
     {
-        using var answer = await OpenAsync(path, wait, cancellationToken);
+        using var answer = await OpenAsync(call, wait, cancellationToken);
         var lines = new LineReader(await answer.Response.Content.ReadAsStreamAsync(cancellationToken));
         return GetValueOrThrow(read(await ReadAsync(lines, answer)), answer.Address);
     }
 
     // Tries the URL that responded last, then each of the others.
-    private async Task<FeedResponse> OpenAsync(string path, TimeSpan wait, CancellationToken cancellationToken)
+    private async Task<FeedResponse> OpenAsync(FeedRequest call, TimeSpan wait, CancellationToken cancellationToken)
     {
         var first = Volatile.Read(ref _addressIndex);
         for (var tries = 1; ; tries++)
@@ -107,7 +119,7 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IDisposable
             var turn = (first + tries - 1) % _addresses.Length;
             try
             {
-                var answer = await OpenAsync(_addresses[turn], path, wait, cancellationToken);
+                var answer = await OpenAsync(_addresses[turn], call, wait, cancellationToken);
                 Volatile.Write(ref _addressIndex, turn);
                 return answer;
             }
@@ -119,12 +131,12 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IDisposable
     }
 
     private async Task<FeedResponse> OpenAsync(
-        Uri address, string path, TimeSpan wait, CancellationToken cancellationToken)
+        Uri address, FeedRequest call, TimeSpan wait, CancellationToken cancellationToken)
     {
         var silence = new InactivityTimeout(wait + _options.SilenceTimeout, _time, cancellationToken);
         try
         {
-            var response = await TranslateErrorsAsync(address, silence, () => SendAsync(address, path, silence.Token));
+            var response = await TranslateErrorsAsync(address, silence, () => SendAsync(address, call, silence.Token));
             return new FeedResponse(response, address, silence);
         }
         catch (Exception exception) when (exception is IdentityFeedException or OperationCanceledException)
@@ -134,13 +146,19 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IDisposable
         }
     }
 
-    private async Task<HttpResponseMessage> SendAsync(Uri address, string path, CancellationToken cancellationToken)
+    private async Task<HttpResponseMessage> SendAsync(
+        Uri address, FeedRequest call, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(address, path))
+        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(address, call.Path))
         {
             Version = HttpVersion.Version11,
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
         };
+        if (call.Body is { } body)
+        {
+            request.Method = HttpMethod.Post;
+            request.Content = new ByteArrayContent(body) { Headers = { ContentType = new("application/json") } };
+        }
         request.Headers.TryAddWithoutValidation("Authorization", _authorization);
         var response = await _http.SendAsync(request, cancellationToken);
         if (response.StatusCode == HttpStatusCode.OK) return response;
@@ -202,6 +220,10 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IDisposable
         return new IdentityFeedException(message, inner);
     }
 }
+
+/// <summary>A request to the management service. It must be safe to repeat.</summary>
+/// <param name="Body">The JSON body of a POST request, or null for a GET request.</param>
+internal readonly record struct FeedRequest(string Path, byte[]? Body = null);
 
 /// <summary>An open HTTP response and its idle timeout.</summary>
 internal sealed class FeedResponse(HttpResponseMessage response, Uri address, InactivityTimeout silence) : IDisposable

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Millrace.Core.Identity;
 using Millrace.Core.Purges;
+using Millrace.Core.Status;
 using Millrace.Management.Callers;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
@@ -11,7 +12,7 @@ namespace Millrace.Management.Edges;
 /// <summary>
 /// Serves the identity feed to edges and webhook senders over HTTP. See <see cref="IdentityProtocol"/>.
 /// </summary>
-internal sealed class FeedEndpoints(IIdentityFeed feed, IPurgeFeed purges)
+internal sealed class FeedEndpoints(IIdentityFeed feed, IPurgeFeed purges, IStatusReceiver status)
 {
     private static readonly byte[] LineEnd = [(byte)'\n'];
 
@@ -23,6 +24,8 @@ internal sealed class FeedEndpoints(IIdentityFeed feed, IPurgeFeed purges)
         Map(routes, IdentityProtocol.KeysPath + "{hash}", FindKeyAsync);
         Map(routes, IdentityProtocol.DigestPath, GetDigestAsync);
         Map(routes, PurgeProtocol.Path, GetPurgesAsync);
+        routes.Map(
+            [HttpMethods.Post], StatusProtocol.Path, AccessPolicy.Cluster, QueryNames.Any, WrapHandler(ReportAsync));
     }
 
     private static void Map(RouteTable routes, string path, Func<HttpContext, IdentityReader, Task> tell) =>
@@ -67,6 +70,19 @@ internal sealed class FeedEndpoints(IIdentityFeed feed, IPurgeFeed purges)
         }
         var page = await purges.GetPurgesAsync(reader, after.Revision, wait, context.RequestAborted);
         await WriteAsync(context, PurgeProtocol.Write(page));
+    }
+
+    private async Task ReportAsync(HttpContext context, IdentityReader reader)
+    {
+        var (report, problem) = await JsonBody.ReadAsync(context, StatusProtocol.ReportType);
+        if (problem is not null || !report!.IsValid())
+        {
+            await ProblemWriter.WriteAsync(
+                context, problem ?? Problem.Create(ProblemKinds.BadRequest, "A value in the report is out of range."));
+            return;
+        }
+        var releases = await status.ReportAsync(reader, report, context.RequestAborted);
+        await WriteAsync(context, StatusProtocol.WriteReleases(releases));
     }
 
     private async Task FindKeyAsync(HttpContext context, IdentityReader reader)

@@ -54,6 +54,11 @@ internal sealed class FeedReaderRegistry(IOptions<StoreOptions> options, TimePro
             name => name, name => regions.Assign(name) == name ? Sum(counts, regions, name) : 0);
     }
 
+    /// <summary>Returns the number of live edges in one region, or of all edges if there are no regions.</summary>
+    public async Task<int> CountInRegionAsync(ManagementDb db, string region, CancellationToken cancellationToken) =>
+        Sum(await ReadCountsAsync(db, time.GetUtcNow(), cancellationToken),
+            await RegionMap.ReadAsync(db, cancellationToken), region);
+
     // Readers are assigned to regions when they are counted, so that a new region record takes effect immediately.
     private static int Sum(List<EdgeCount> counts, RegionMap regions, string? named)
     {

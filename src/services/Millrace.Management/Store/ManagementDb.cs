@@ -33,6 +33,12 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
 
     public DbSet<RegionRow> Regions => Set<RegionRow>();
 
+    public DbSet<EdgeReportRow> EdgeReports => Set<EdgeReportRow>();
+
+    public DbSet<EdgeHourRow> EdgeHours => Set<EdgeHourRow>();
+
+    public DbSet<QuarantineReleaseRow> QuarantineReleases => Set<QuarantineReleaseRow>();
+
     protected override void ConfigureConventions(ModelConfigurationBuilder configurationBuilder) =>
         configurationBuilder.Properties<DateTimeOffset>().HaveConversion<MillisecondsConverter>();
 
@@ -52,6 +58,7 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
         MapTenants(modelBuilder);
         MapKeysAndPlans(modelBuilder);
         MapPurges(modelBuilder);
+        MapStatus(modelBuilder);
         MapAuditReadersAndTokens(modelBuilder);
     }
 
@@ -83,6 +90,15 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
         row.Property(each => each.Tenant).HasMaxLength(NameMax);
         row.HasIndex(each => new { each.Tenant, each.Position });
     });
+
+    private static void MapStatus(ModelBuilder model)
+    {
+        model.Entity<EdgeReportRow>(row => row.ToTable("edge_reports").HasKey(each => new { each.Region, each.Edge }));
+        model.Entity<EdgeHourRow>(row =>
+            row.ToTable("edge_hours").HasKey(each => new { each.Region, each.At, each.Edge }));
+        model.Entity<QuarantineReleaseRow>(row =>
+            row.ToTable("quarantine_releases").HasKey(each => new { each.Region, each.Fingerprint }));
+    }
 
     private static void MapKeysAndPlans(ModelBuilder model)
     {

@@ -100,6 +100,54 @@ namespace Millrace.Management.Store.Migrations.Postgres
                         });
                 });
 
+            modelBuilder.Entity("Millrace.Management.Store.EdgeHourRow", b =>
+                {
+                    b.Property<string>("Region")
+                        .HasColumnType("text");
+
+                    b.Property<long>("At")
+                        .HasColumnType("bigint");
+
+                    b.Property<string>("Edge")
+                        .HasColumnType("text");
+
+                    b.Property<long>("Bad")
+                        .HasColumnType("bigint");
+
+                    b.Property<long>("Good")
+                        .HasColumnType("bigint");
+
+                    b.Property<long>("Shed")
+                        .HasColumnType("bigint");
+
+                    b.HasKey("Region", "At", "Edge");
+
+                    b.ToTable("edge_hours", (string)null);
+                });
+
+            modelBuilder.Entity("Millrace.Management.Store.EdgeReportRow", b =>
+                {
+                    b.Property<string>("Region")
+                        .HasColumnType("text");
+
+                    b.Property<string>("Edge")
+                        .HasColumnType("text");
+
+                    b.Property<bool>("IsFinal")
+                        .HasColumnType("boolean");
+
+                    b.Property<string>("Report")
+                        .IsRequired()
+                        .HasColumnType("text");
+
+                    b.Property<long>("SeenAt")
+                        .HasColumnType("bigint");
+
+                    b.HasKey("Region", "Edge");
+
+                    b.ToTable("edge_reports", (string)null);
+                });
+
             modelBuilder.Entity("Millrace.Management.Store.HostRow", b =>
                 {
                     b.Property<string>("Host")
@@ -253,6 +301,29 @@ namespace Millrace.Management.Store.Migrations.Postgres
                     b.HasIndex("Tenant", "Position");
 
                     b.ToTable("purges", (string)null);
+                });
+
+            modelBuilder.Entity("Millrace.Management.Store.QuarantineReleaseRow", b =>
+                {
+                    b.Property<string>("Region")
+                        .HasColumnType("text");
+
+                    b.Property<string>("Fingerprint")
+                        .HasColumnType("text");
+
+                    b.Property<string>("Actor")
+                        .IsRequired()
+                        .HasColumnType("text");
+
+                    b.Property<long>("ExpiresAt")
+                        .HasColumnType("bigint");
+
+                    b.Property<long>("LastAt")
+                        .HasColumnType("bigint");
+
+                    b.HasKey("Region", "Fingerprint");
+
+                    b.ToTable("quarantine_releases", (string)null);
                 });
 
             modelBuilder.Entity("Millrace.Management.Store.ReaderRow", b =>

@@ -95,6 +95,54 @@ namespace Millrace.Management.Store.Migrations.Sqlite
                         });
                 });
 
+            modelBuilder.Entity("Millrace.Management.Store.EdgeHourRow", b =>
+                {
+                    b.Property<string>("Region")
+                        .HasColumnType("TEXT");
+
+                    b.Property<long>("At")
+                        .HasColumnType("INTEGER");
+
+                    b.Property<string>("Edge")
+                        .HasColumnType("TEXT");
+
+                    b.Property<long>("Bad")
+                        .HasColumnType("INTEGER");
+
+                    b.Property<long>("Good")
+                        .HasColumnType("INTEGER");
+
+                    b.Property<long>("Shed")
+                        .HasColumnType("INTEGER");
+
+                    b.HasKey("Region", "At", "Edge");
+
+                    b.ToTable("edge_hours", (string)null);
+                });
+
+            modelBuilder.Entity("Millrace.Management.Store.EdgeReportRow", b =>
+                {
+                    b.Property<string>("Region")
+                        .HasColumnType("TEXT");
+
+                    b.Property<string>("Edge")
+                        .HasColumnType("TEXT");
+
+                    b.Property<bool>("IsFinal")
+                        .HasColumnType("INTEGER");
+
+                    b.Property<string>("Report")
+                        .IsRequired()
+                        .HasColumnType("TEXT");
+
+                    b.Property<long>("SeenAt")
+                        .HasColumnType("INTEGER");
+
+                    b.HasKey("Region", "Edge");
+
+                    b.ToTable("edge_reports", (string)null);
+                });
+
             modelBuilder.Entity("Millrace.Management.Store.HostRow", b =>
                 {
                     b.Property<string>("Host")
@@ -248,6 +296,29 @@ namespace Millrace.Management.Store.Migrations.Sqlite
                     b.HasIndex("Tenant", "Position");
 
                     b.ToTable("purges", (string)null);
+                });
+
+            modelBuilder.Entity("Millrace.Management.Store.QuarantineReleaseRow", b =>
+                {
+                    b.Property<string>("Region")
+                        .HasColumnType("TEXT");
+
+                    b.Property<string>("Fingerprint")
+                        .HasColumnType("TEXT");
+
+                    b.Property<string>("Actor")
+                        .IsRequired()
+                        .HasColumnType("TEXT");
+
+                    b.Property<long>("ExpiresAt")
+                        .HasColumnType("INTEGER");
+
+                    b.Property<long>("LastAt")
+                        .HasColumnType("INTEGER");
+
+                    b.HasKey("Region", "Fingerprint");
+
+                    b.ToTable("quarantine_releases", (string)null);
                 });
 
             modelBuilder.Entity("Millrace.Management.Store.ReaderRow", b =>

@@ -1,0 +1,56 @@
+using System.Reflection;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Poison;
+using Millrace.Core.Status;
+using Millrace.Core.Tickets;
+using Millrace.Edge.Dispatch;
+
+namespace Millrace.Edge.Status;
+
+/// <summary>Builds a status report from the edge's in-memory state.</summary>
+internal sealed class EdgeReportFactory(
+    TrafficWindow traffic, IJobQueue queue, Fleet fleet, IPoisonLedger ledger, IOptions<DispatchOptions> dispatch,
+    IOptions<StatusOptions> options)
+{
+    private const int WarningsMax = 16;
+
+    private static readonly string Version = typeof(EdgeReportFactory).Assembly
+        .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
+
+    /// <inheritdoc cref="TrafficWindow.Read"/>
+    public EdgeReport Create(DateTimeOffset since)
+    {
+        var cells = queue.Health;
+        var quarantined = ledger.List().Where(entry => entry.IsQuarantined).ToList();
+        return new EdgeReport(
+            dispatch.Value.Name, Version, traffic.StartedAt, options.Value.Interval.TotalSeconds, traffic.Read(since),
+            [.. GetLanes(cells)], [.. fleet.List().Take(EdgeReport.WorkersMax).Select(ToReport)],
+            [.. quarantined.Take(EdgeReport.ItemsMax).Select(ToReport)],
+            [.. GetWarnings(cells, quarantined.Count).Take(WarningsMax)]);
+    }
+
+    // The backlog of an unhealthy cell is unknown.
+    private static IEnumerable<LaneReport> GetLanes(IReadOnlyList<CellHealth> cells) =>
+        from cell in cells
+        where cell.IsHealthy
+        from lane in cell.Lanes
+        group lane by lane.Lane into same
+        select new LaneReport(
+            same.Key.Name(), same.Sum(lane => lane.Depth), same.Max(lane => lane.OldestAge.TotalSeconds));
+
+    private IEnumerable<string> GetWarnings(IReadOnlyList<CellHealth> cells, int quarantined)
+    {
+        if (ledger.LagReason is { } lag) yield return $"The list of quarantined images is out of date: {lag}";
+        if (quarantined > EdgeReport.ItemsMax)
+            yield return $"More than {EdgeReport.ItemsMax} images are quarantined. Only the latest are listed.";
+        foreach (var cell in cells.Where(cell => !cell.IsHealthy))
+            yield return $"Queue cell {cell.Cell} is unavailable: {cell.Reason}";
+    }
+
+    private static WorkerReport ToReport(FleetMember member) =>
+        new(member.Worker.Instance, member.Worker.Name, member.Worker.Kernels, member.IsPassedOver);
+
+    private static QuarantineReport ToReport(PoisonEntry entry) => new(
+        entry.Fingerprint.Text, entry.Strikes, entry.Tenant, entry.Cause.ToString().ToLowerInvariant(), entry.LastAt,
+        entry.ExpiresAt);
+}

@@ -1,0 +1,41 @@
+using Microsoft.AspNetCore.Http;
+using Millrace.Core.Availability;
+using Millrace.Core.Status;
+using Millrace.Edge.Http.Callers;
+using Millrace.Edge.Http.Health;
+
+namespace Millrace.Edge.Status;
+
+/// <summary>Middleware that records the responses that count toward availability.</summary>
+internal sealed class TrafficRecorder(TrafficWindow window, TimeProvider time)
+{
+    private const string InterruptedCode = "interrupted";
+
+    private readonly EdgeResponseClassifier _classifier = new();
+
+    public async Task HandleAsync(HttpContext context, RequestDelegate next)
+    {
+        var (began, hasEnded) = (time.GetTimestamp(), false);
+        try
+        {
+            await next(context);
+            hasEnded = true;
+        }
+        finally
+        {
+            if (_classifier.Classify(context, null, hasEnded) is { } kind and not ResponseKind.Unheard)
+                window.Add(kind, time.GetElapsedTime(began), DescribeError(context, kind));
+        }
+    }
+
+    // The error's detail is omitted, because it can contain text from the client.
+    private ErrorReport? DescribeError(HttpContext context, ResponseKind kind)
+    {
+        var problem = context.Features.Get<Problem>()?.Kind;
+        if (problem is null && kind == ResponseKind.Good) return null;
+        problem ??= new(context.Response.StatusCode, InterruptedCode, "The server did not complete the response", "");
+        return new ErrorReport(
+            problem.Code, problem.Status, problem.Title, 1, time.GetUtcNow(),
+            context.Features.Get<AuthenticatedCaller>()?.Caller.Tenant, context.TraceIdentifier);
+    }
+}

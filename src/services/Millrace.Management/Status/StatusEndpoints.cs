@@ -1,0 +1,68 @@
+using System.Text.Json.Serialization;
+using Microsoft.AspNetCore.Http;
+using Millrace.Management.Callers;
+using Millrace.Management.Operators;
+using Millrace.Management.Responses;
+using Millrace.Management.Routes;
+
+namespace Millrace.Management.Status;
+
+/// <summary>The endpoints <c>/admin/v1/overview</c> and <c>/admin/v1/quarantine</c>.</summary>
+internal sealed class StatusEndpoints(OverviewReader overviews, QuarantineRepository quarantine)
+{
+    public void Map(RouteTable routes)
+    {
+        var map = new OperationMap(routes, "/admin/v1", OverviewJson.Default);
+        var viewer = AccessPolicy.Operator(OperatorRole.Viewer);
+        map.Get("/overview", viewer, new("listRegionOverviews", "Get the status of each region")
+        {
+            Description = "Combines the reports that edges send every 10 seconds by default. An installation without "
+                + "region records has one item.",
+            ResponseType = OverviewJson.Default.PageRegionOverview,
+            IsList = true,
+        }, ListOverviewsAsync);
+        map.Get("/quarantine", viewer, new("listQuarantinedImages", "List quarantined images")
+        {
+            Description = "Returns the latest 100 images of each region, newest first. For a region that has stopped "
+                + "reporting, the images are those of its last report.",
+            ResponseType = OverviewJson.Default.PageQuarantinedImage,
+            IsList = true,
+        }, ListQuarantinedAsync);
+        map.Post("/quarantine/{id}:release", AccessPolicy.Operator(OperatorRole.Operator),
+            new("releaseQuarantinedImage", "Release an image from quarantine")
+            {
+                Description = "Takes effect in each region when one of its edges next reports. The image is "
+                    + "quarantined again if it causes further crashes.",
+                ResponseType = OverviewJson.Default.QuarantinedImage,
+                Status = StatusCodes.Status202Accepted,
+                Problems = [ProblemKinds.ResourceNotFound],
+            }, ReleaseAsync);
+    }
+
+    private async Task<ApiResponse> ListOverviewsAsync(ApiRequest call) => call.ReadPage(out var page) is { } problem
+        ? problem
+        : ApiResponse.Json(
+            Pages.Create(page, await overviews.ReadAsync(call.RequestAborted), each => each.Region ?? ""),
+            OverviewJson.Default.PageRegionOverview);
+
+    private async Task<ApiResponse> ListQuarantinedAsync(ApiRequest call) => call.ReadPage(out var page) is { } problem
+        ? problem
+        : ApiResponse.Json(
+            Pages.Create(page, await quarantine.ListAsync(call.RequestAborted), each => each.Id),
+            OverviewJson.Default.PageQuarantinedImage);
+
+    private async Task<ApiResponse> ReleaseAsync(ApiRequest call)
+    {
+        var outcome = await quarantine.ReleaseAsync(call.Caller.Actor, call.GetRouteValue("id"), call.RequestAborted);
+        return outcome.Error is { } error
+            ? ManagementErrors.ToProblem(error)
+            : ApiResponse.Json(
+                outcome.Value!, OverviewJson.Default.QuarantinedImage, status: StatusCodes.Status202Accepted);
+    }
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true)]
+[JsonSerializable(typeof(Page<RegionOverview>))]
+[JsonSerializable(typeof(Page<QuarantinedImage>))]
+internal sealed partial class OverviewJson : JsonSerializerContext;
