@@ -55,7 +55,7 @@ public sealed class EncoderConformanceTests(Kernels kernels)
         foreach (var index in Cases)
         {
             var query = FormattableString.Invariant($"format={GetFormat(index)}&quality={random.Next(20, 101)}");
-            files[index] = (await kernels.ConvertAsync(Paint(random).Encode(MagickFormat.Png24), query)).Bytes;
+            files[index] = (await kernels.ConvertAsync(Paint(random).Encode(MagickFormat.Bmp3), query)).Bytes;
             page.Append(
                 CultureInfo.InvariantCulture,
                 $"""

@@ -24,7 +24,7 @@ public sealed class AvifOutputTests(Kernels kernels)
             : y < 32 ? new Color(0, 0, 0) : new Color(230, (byte)y, 40));
 
         var avif =
-            await kernels.ConvertAsync(source.Encode(MagickFormat.Png24), "format=avif&subsampling=" + subsampling);
+            await kernels.ConvertAsync(source.Encode(MagickFormat.Bmp3), "format=avif&subsampling=" + subsampling);
 
         var found = Raster.From(Avifdec.Run(avif.Bytes, "a.avif", "a.png", "-u", "nearest", "a.avif", "a.png"));
         Assert.Null(ImageComparison.FindMismatch(source, found, new Tolerance(1.5, 4, 4)));

@@ -28,7 +28,8 @@ public sealed class WebpEncoderTests(Kernels kernels)
         {
             var source = Draw(pattern, width, height, random);
 
-            var found = await kernels.RasterAsync(source.Encode(MagickFormat.Png24), "format=webp&quality=100");
+            // A PNG of these patterns would count as a graphic, which libwebp encodes.
+            var found = await kernels.RasterAsync(source.Encode(MagickFormat.Bmp3), "format=webp&quality=100");
 
             Assert.Equal((width, height), (found.Width, found.Height));
             Assert.InRange(source.Rgba.Zip(found.Rgba, (one, other) => Math.Abs(one - other)).Max(), 0, 6);
@@ -65,6 +66,20 @@ public sealed class WebpEncoderTests(Kernels kernels)
         var found = await kernels.RasterAsync(source.Encode(MagickFormat.Png24), "format=webp");
 
         Assert.InRange(source.Rgba.Zip(found.Rgba, (one, other) => Math.Abs(one - other)).Max(), 0, 2);
+    }
+
+    [Theory]
+    [InlineData("width=200&format=webp")]
+    [InlineData("format=webp")]
+    [InlineData("width=200&format=avif")]
+    public async Task Graphic_IsEncodedByLibvips(string query)
+    {
+        var source = Raster.Paint(403, 301, (x, y) => Gray((x + y) / 4)).Encode(MagickFormat.Png24);
+
+        var found = await kernels.RasterAsync(source, query);
+
+        // Only libvips can record a resolution.
+        Assert.Equal((await kernels.RasterAsync(source, query + "&dpi=72")).Rgba, found.Rgba);
     }
 
     [Fact]

@@ -33,6 +33,15 @@ public static class ContentHeuristics
         return isLossy || bytes.Length * 8L / header.PixelsPerFrame >= BitsMin;
     }
 
+    /// <summary>
+    /// Returns whether the image probably consists of text, flat colors and gradients: a drawing, or a PNG that
+    /// compresses too well to be a photograph.
+    /// </summary>
+    /// <param name="length">The size of the encoded image in bytes.</param>
+    public static bool IsGraphic(int length, ImageHeader header) => header.Format.IsVector()
+        || (header.Format == ImageFormat.Png && header.PixelsPerFrame >= PixelsMin
+            && length * 8L / header.PixelsPerFrame < BitsMin);
+
     private static ReadOnlySpan<byte> Head(ReadOnlySpan<byte> bytes) => bytes[..Math.Min(bytes.Length, HeadBytes)];
 
     /// <summary>Returns false only if the header shows that the image has no transparency.</summary>

@@ -157,6 +157,7 @@ internal sealed class Converter
         WorkingImage picture, ConversionRequest request, ImageHeader header, bool keepsDamaged)
     {
         var transform = request.Transform;
+        picture.IsGraphic = ContentHeuristics.IsGraphic(request.Source.Length, header);
         Effects.Apply(picture, transform);
         var format = Encoder.ChooseBackgroundFormat(picture, transform, transform.GetOutputFormat(header.Format));
         Backdrop.Apply(picture, transform, format);

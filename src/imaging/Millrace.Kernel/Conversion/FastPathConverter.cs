@@ -57,6 +57,7 @@ internal sealed class FastPathConverter(ImageLimits limits)
     public ConvertedImage? Convert(byte[] bytes, ImageHeader header, Transform transform, DecodeCache? shared)
     {
         var format = transform.GetOutputFormat(header.Format);
+        if (ContentHeuristics.IsGraphic(bytes.Length, header) && !PlanarEncoder.SuitsGraphics(format)) return null;
         if (!Supports(transform) || Open(bytes, header, transform, format, shared) is not { } source) return null;
         var plan = Geometry.PlanScale(transform, source.Size.Width, source.Size.Height);
         if (!IsDownscaleWithinLimits(plan, source, format)) return null;

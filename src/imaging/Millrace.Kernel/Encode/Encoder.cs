@@ -63,19 +63,21 @@ internal static class Encoder
         if (format is ImageFormat.Heic or ImageFormat.Bmp or ImageFormat.Ico) picture.Apply(Colors.ToRgb);
         var quality = transform.Quality ?? defaultQuality;
         if (quality is null || transform is { BytesMax: null, AutoQuality: null })
-            return Encode(picture.Image, transform, format, quality);
+            return Encode(picture, transform, format, quality);
         // Decode once, because the quality search encodes several times.
         picture.Materialize();
         return QualitySearch.Encode(
             picture, transform, EncodingDefaults.QualityRange(format), quality.Value,
-            tried => Encode(picture.Image, transform, format, tried));
+            tried => Encode(picture, transform, format, tried));
     }
 
-    private static byte[] Encode(Image image, Transform transform, ImageFormat format, int? quality)
+    private static byte[] Encode(WorkingImage picture, Transform transform, ImageFormat format, int? quality)
     {
+        var image = picture.Image;
         var keep = GetKeepFlags(transform, image);
         var isBare = !keep.HasFlag(Enums.ForeignKeep.Icc) && !SourceMetadata.IsRetained(image, transform.Metadata);
-        if (!isBare || quality is null || !PlanarEncoder.Supports(transform, format, image))
+        var isSuitable = isBare && (!picture.IsGraphic || PlanarEncoder.SuitsGraphics(format));
+        if (!isSuitable || quality is null || !PlanarEncoder.Supports(transform, format, image))
             return EncodeInterleaved(image, transform, format, quality, keep);
         // A streamed source can be read only once, but both encoders may need the pixels.
         using var pixels = image.CopyMemory();

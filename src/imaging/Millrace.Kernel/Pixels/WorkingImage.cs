@@ -26,6 +26,9 @@ internal sealed class WorkingImage(Image image, int frames) : IDisposable
     /// <summary>The dimensions of the source image after orientation is applied.</summary>
     public (int Width, int Height) SourceSize { get; init; }
 
+    /// <summary>Whether the source image is a graphic instead of a photograph, which affects the encoder.</summary>
+    public bool IsGraphic { get; set; }
+
     public int Width => Image.Width;
 
     public int Height => Image.Height / Frames;
