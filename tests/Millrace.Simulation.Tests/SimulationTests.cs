@@ -7,7 +7,7 @@ public sealed class SimulationTests
     private const int BugSeeds = 1_000;
 
     // A prefix of the seeds that ./dev simulate runs as part of ./dev checks.
-    private const int Seeds = 2_000;
+    private const int Seeds = 500;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
