@@ -90,7 +90,7 @@ internal static class Server
     {
         if (management is null)
         {
-            services.AddEdgeOpen();
+            services.AddEdgeOpen().AddEdgeLocalOverview();
             return;
         }
         services.AddSingleton(management.Feed).AddEdgeIdentity(

@@ -11,6 +11,7 @@ using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Api.Usage;
 using Millrace.Edge.Dispatch;
 using Millrace.Edge.Http.Serving;
+using Millrace.Edge.Status;
 
 namespace Millrace.Edge.Internal;
 
@@ -22,7 +23,8 @@ internal sealed partial class InternalServer(
     SessionEndpoint session, SourceEndpoint source, ResultEndpoint result, OperatorEndpoints operators,
     PurgeEndpoint purge, StrikeEndpoint strikes,
     EdgeAddress address, InternalAddresses addresses, IOptions<InternalOptions> options, TimeProvider time,
-    ILoggerFactory logs, ILogger<InternalServer> log, UsageEndpoint? usage = null) : IHostedService, IAsyncDisposable
+    ILoggerFactory logs, ILogger<InternalServer> log, UsageEndpoint? usage = null,
+    LocalOverviewEndpoints? overview = null) : IHostedService, IAsyncDisposable
 {
     private const string Prefix = "/internal/v1/";
 
@@ -91,6 +93,7 @@ internal sealed partial class InternalServer(
         routes.MapGet(Prefix + "dead", (RequestDelegate)operators.ListDeadAsync).AcceptsQuery("limit");
         routes.MapGet(Prefix + "status", (RequestDelegate)operators.StatusAsync);
         routes.MapDelete(Prefix + "pictures", (RequestDelegate)purge.HandleAsync).AcceptsQuery(PurgeEndpoint.Names);
+        overview?.Map(routes);
         if (usage is null) return;
         routes.MapGet(Prefix + "usage", (RequestDelegate)usage.GetForOperatorAsync).AcceptsQuery(
             ["tenant", .. UsageQuery.Names]);

@@ -83,6 +83,6 @@ internal sealed partial class StatusReporter(
     private partial void LogRecovered();
 
     [LoggerMessage(3172, LogLevel.Information,
-        "{Operator} released the image with fingerprint {Fingerprint} through the management service.")]
+        "The image with fingerprint {Fingerprint} was released by {Operator} through the management service.")]
     private partial void LogReleased(string fingerprint, string @operator);
 }

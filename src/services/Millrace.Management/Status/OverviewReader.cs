@@ -13,7 +13,7 @@ internal sealed class OverviewReader(DatabaseConnector database, FeedReaderRegis
     public Task<List<RegionOverview>> ReadAsync(CancellationToken cancellationToken) => database.ReadAsync(async db =>
     {
         var overviews = new List<RegionOverview>();
-        foreach (var region in await RegionReports.ReadAllAsync(db, cancellationToken))
+        foreach (var region in await StoredReports.ReadAllAsync(db, cancellationToken))
         {
             overviews.Add(new OverviewBuilder(region, time.GetUtcNow()).Build(
                 await SumHoursAsync(db, region.Region, cancellationToken),

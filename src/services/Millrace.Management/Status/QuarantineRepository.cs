@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Microsoft.EntityFrameworkCore;
 using Millrace.Core.Status;
 using Millrace.Management.Store;
@@ -34,7 +33,7 @@ internal sealed class QuarantineRepository(ChangeLog changes, DatabaseConnector 
         string actor, string id, CancellationToken cancellationToken)
     {
         var found = (await database.ReadAsync(db => FindAsync(db, cancellationToken)))
-            .FindAll(each => GetId(each.Image) == id);
+            .FindAll(each => QuarantinedImage.GetId(each.Image.Fingerprint) == id);
         if (found.Count == 0) return ManagementError.NotFound("quarantined image");
         return await changes.RunAsync<QuarantinedImage>(actor, async change =>
         {
@@ -59,7 +58,7 @@ internal sealed class QuarantineRepository(ChangeLog changes, DatabaseConnector 
     {
         var now = time.GetUtcNow();
         var images =
-            from region in await RegionReports.ReadAllAsync(db, cancellationToken)
+            from region in await StoredReports.ReadAllAsync(db, cancellationToken)
             from received in region.Reports.Where((each, index) => index == 0 || each.IsCurrent(now))
             from image in received.Report.Quarantined
             where image.ExpiresAt > now
@@ -72,31 +71,12 @@ internal sealed class QuarantineRepository(ChangeLog changes, DatabaseConnector 
         ];
     }
 
-    // Proxies disagree about encoded slashes in paths.
-    private static string GetId(QuarantineReport image) => image.Fingerprint.Replace('/', '-');
-
-    private static QuarantinedImage ToResponse(List<RegionalImage> same, bool isReleasing)
-    {
-        var latest = same[0].Image;
-        return new(
-            GetId(latest), latest.Fingerprint,
-            [.. same.Select(each => each.Region).Where(name => name.Length > 0).Order(StringComparer.Ordinal)],
-            latest.Tenant, latest.Cause, latest.Strikes, latest.LastAt, latest.ExpiresAt, isReleasing);
-    }
+    private static QuarantinedImage ToResponse(List<RegionalImage> same, bool isReleasing) =>
+        QuarantinedImage.From(same[0].Image) with
+        {
+            Regions = [.. same.Select(each => each.Region).Where(name => name != "").Order(StringComparer.Ordinal)],
+            Releasing = isReleasing,
+        };
 
     private sealed record RegionalImage(string Region, QuarantineReport Image);
 }
-
-/// <summary>A quarantined image in a response.</summary>
-internal sealed record QuarantinedImage(
-    [property: Description("The fingerprint with hyphens instead of slashes, for use in URLs.")] string Id,
-    [property: Description("The image's SHA-256 hash, followed by digests of the kernel build and possibly the "
-        + "transform.")] string Fingerprint,
-    [property: Description("Regions that reject the image. Empty if the installation has no region records.")]
-    IReadOnlyList<string> Regions,
-    [property: Description("Tenant whose request caused the latest crash.")] string Tenant,
-    [property: Description("Cause of the latest crash: signal, deadline, memory, protocol or worker.")] string Cause,
-    [property: Description("Number of crashes.")] int Strikes,
-    [property: Description("Time of the latest crash.")] DateTimeOffset LastAt,
-    [property: Description("Time at which the latest crash stops counting.")] DateTimeOffset ExpiresAt,
-    [property: Description("Whether a release is waiting for the edges to apply it.")] bool Releasing);

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
+using Millrace.Core.Status;
 using Millrace.Management.Callers;
 using Millrace.Management.Operators;
 using Millrace.Management.Responses;

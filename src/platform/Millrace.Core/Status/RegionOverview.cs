@@ -1,9 +1,9 @@
 using System.ComponentModel;
 
-namespace Millrace.Management.Status;
+namespace Millrace.Core.Status;
 
 /// <summary>The status of a region in a response. Unknown values are null.</summary>
-internal sealed record RegionOverview
+public sealed record RegionOverview
 {
     [Description("Region name. Null if the installation has no region records.")]
     public required string? Region { get; init; }
@@ -45,7 +45,7 @@ internal sealed record RegionOverview
     public required IReadOnlyList<RegionError> Errors { get; init; }
 }
 
-internal sealed record AvailabilityWindow(
+public sealed record AvailabilityWindow(
     [property: Description("5m, 1h or 30d.")] string Window,
     [property: Description("Successful responses and client errors.")] long Good,
     [property: Description("Failures of the service.")] long Bad,
@@ -53,24 +53,24 @@ internal sealed record AvailabilityWindow(
     [property: Description("good / (good + bad). Null if there were no requests.")] double? Availability,
     [property: Description("Unused fraction of the error budget. Negative if exceeded.")] double? BudgetRemaining);
 
-internal sealed record RegionTraffic(
+public sealed record RegionTraffic(
     [property: Description("Request rate in the last one to two minutes.")] double RequestsPerSecond,
     [property: Description("Median response time in the last 5 minutes. Null if idle.")] double? P50Seconds,
     [property: Description("99th percentile of the same response times.")] double? P99Seconds,
     [property: Description("Requests per minute in the last hour, oldest first.")]
     IReadOnlyList<TrafficMinute> History);
 
-internal sealed record TrafficMinute(
+public sealed record TrafficMinute(
     [property: Description("Start of the minute.")] DateTimeOffset At,
     [property: Description("Number of responses.")] long Requests,
     [property: Description("Responses that were failures of the service or caused by overload.")] long Failed);
 
-internal sealed record RegionLane(
+public sealed record RegionLane(
     [property: Description("Lane name.")] string Lane,
     [property: Description("Number of waiting tickets.")] long Depth,
     [property: Description("Age of the oldest waiting ticket.")] double OldestSeconds);
 
-internal sealed record RegionEdge(
+public sealed record RegionEdge(
     [property: Description("Display name.")] string Name,
     [property: Description("Millrace version.")] string Version,
     [property: Description("Start time of the process.")] DateTimeOffset StartedAt,
@@ -78,12 +78,12 @@ internal sealed record RegionEdge(
     [property: Description("False if the edge has missed three reports.")] bool Reporting,
     [property: Description("Request rate. Null if the edge is not reporting.")] double? RequestsPerSecond);
 
-internal sealed record RegionWorker(
+public sealed record RegionWorker(
     [property: Description("Display name.")] string Name,
     [property: Description("Number of concurrent conversions.")] int Kernels,
     [property: Description("Whether an edge skips this worker in favor of faster ones.")] bool Slow);
 
-internal sealed record RegionError(
+public sealed record RegionError(
     [property: Description("Error code, or 'interrupted' for an incomplete response.")] string Code,
     [property: Description("HTTP status code.")] int Status,
     [property: Description("Title of the error.")] string Reason,

@@ -1,13 +1,12 @@
 using Millrace.Core.Availability;
-using Millrace.Core.Status;
 
-namespace Millrace.Management.Status;
+namespace Millrace.Core.Status;
 
 /// <summary>
 /// Combines the reports of a region's edges. Past responses include those of edges that have stopped, whereas current
 /// values come only from edges that are still reporting.
 /// </summary>
-internal sealed class OverviewBuilder(RegionReports region, DateTimeOffset now)
+public sealed class OverviewBuilder(RegionReports region, DateTimeOffset now)
 {
     private const int ShortWindowMinutes = 5;
 
