@@ -1,0 +1,71 @@
+using System.Globalization;
+using Millrace.Core.Jobs;
+using Millrace.Core.Objects;
+
+namespace Millrace.Core.Originals;
+
+/// <summary>Builds the object store keys of stored originals. Paths never appear in keys.</summary>
+/// <remarks>
+/// <list type="bullet">
+/// <item><c>originals/{tenant}/commits/{number}</c>: an <see cref="IndexCommit"/>.</item>
+/// <item><c>originals/{tenant}/nodes/{commit number}.{commit ID}.{n}</c>: an <see cref="IndexNode"/>, or the history
+/// of stored bytes.</item>
+/// <item><c>originals/{tenant}/contents/{version}</c>: an uploaded file.</item>
+/// <item><c>originals/{tenant}/collected</c>: the number of the last commit whose garbage has been deleted.</item>
+/// <item><c>original-changes/{ID}.{tenant}</c>: announces a write to the sweep, and contains the path.</item>
+/// <item><c>original-tenants/{tenant}</c> and <c>original-erasures/{tenant}</c>: empty objects that list the tenants
+/// that have stored originals, and the tenants that have been erased.</item>
+/// </list>
+/// </remarks>
+internal static class OriginalKeys
+{
+    public const string Changes = "original-changes/";
+    public const string Tenants = "original-tenants/";
+    public const string Erasures = "original-erasures/";
+    public const string Sweeps = "original-sweeps/";
+
+    private const int NumberDigits = 19;
+
+    public static string GetCommitsPrefix(string tenant) => GetPrefix(tenant) + "commits/";
+
+    public static string GetNodesPrefix(string tenant) => GetPrefix(tenant) + "nodes/";
+
+    public static string GetContentsPrefix(string tenant) => GetPrefix(tenant) + "contents/";
+
+    public static ObjectKey Commit(string tenant, long number) =>
+        ObjectKey.Parse(GetCommitsPrefix(tenant) + FormatNumber(number));
+
+    public static ObjectKey Node(string tenant, string name) => ObjectKey.Parse(GetNodesPrefix(tenant) + name);
+
+    public static ObjectKey Content(string tenant, Guid version) =>
+        ObjectKey.Parse($"{GetContentsPrefix(tenant)}{version:N}");
+
+    public static ObjectKey Collected(string tenant) => ObjectKey.Parse(GetPrefix(tenant) + "collected");
+
+    /// <param name="id">A version 7 ID, so that a listing returns the oldest change first.</param>
+    public static ObjectKey Change(string tenant, Guid id) => ObjectKey.Parse($"{Changes}{id:N}.{tenant}");
+
+    /// <summary>Parses the result of <see cref="Change"/>. Returns null for any other key.</summary>
+    public static (string Tenant, Guid Id)? ParseChange(ObjectKey key) =>
+        GetName(key).Split('.') is [var id, { Length: > 0 } tenant] && Guid.TryParseExact(id, "N", out var parsed)
+            ? (tenant, parsed)
+            : null;
+
+    /// <summary>Returns the text that starts the name of every node that a commit has written.</summary>
+    public static string GetNodeNamePrefix(long number, Guid commit) => $"{FormatNumber(number)}.{commit:N}.";
+
+    /// <summary>Formats a number so that keys sort in numeric order.</summary>
+    public static string FormatNumber(long number) =>
+        number.ToString(CultureInfo.InvariantCulture).PadLeft(NumberDigits, '0');
+
+    /// <summary>Returns the number that starts the last segment of a key, or 0 if there is none.</summary>
+    public static long ParseNumber(ObjectKey key) =>
+        long.TryParse(GetName(key).Split('.')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : 0;
+
+    /// <summary>Returns the last segment of a key.</summary>
+    public static string GetName(ObjectKey key) => key.ToString()[(key.ToString().LastIndexOf('/') + 1)..];
+
+    private static string GetPrefix(string tenant) => $"originals/{JobKeys.EncodeTenant(tenant)}/";
+}

@@ -1,0 +1,44 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Unicode;
+
+namespace Millrace.Core.Originals;
+
+/// <summary>Validates the paths of stored originals. Paths are compared exactly, without normalization.</summary>
+public static class OriginalPath
+{
+    /// <summary>The text that precedes the path in a source URL.</summary>
+    public const string SourcePrefix = "original:///";
+
+    /// <summary>The maximum length of a path in UTF-8.</summary>
+    public const int BytesMax = 1_024;
+
+    /// <summary>Returns whether a source URL has the scheme of stored originals. Its path may be invalid.</summary>
+    public static bool IsSource(string? source) => source?.StartsWith("original:", StringComparison.Ordinal) == true;
+
+    /// <summary>Returns the path in a source URL, or null if the URL is not a valid source of an original.</summary>
+    public static string? FromSource(string source) =>
+        source.StartsWith(SourcePrefix, StringComparison.Ordinal)
+        && source[SourcePrefix.Length..] is var path && Check(path) is null
+            ? path
+            : null;
+
+    /// <summary>Returns a sentence that explains why a path is invalid, or null if the path is valid.</summary>
+    public static string? Check(string path)
+    {
+        if (path.Length == 0) return "The path is empty.";
+        var status = Utf8.FromUtf16(path, stackalloc byte[BytesMax], out _, out _, replaceInvalidSequences: false);
+        if (status == OperationStatus.InvalidData) return "The path is not valid Unicode.";
+        if (status != OperationStatus.Done) return $"The path has {Encoding.UTF8.GetByteCount(path)} bytes.";
+        if (path.Any(char.IsControl)) return "The path contains a control character.";
+        if (path.Contains('\\')) return "The path contains a backslash.";
+        return CheckSegments(path.Split('/'));
+    }
+
+    // Browsers and proxies rewrite such segments, so the original could not be addressed reliably.
+    private static string? CheckSegments(string[] segments)
+    {
+        if (segments.Contains("")) return "The path starts or ends with a slash, or has two slashes in a row.";
+        return segments.Any(segment => segment is "." or "..") ? "The path has a '.' or '..' segment." : null;
+    }
+}

@@ -1,0 +1,152 @@
+using Millrace.Core.Objects;
+
+namespace Millrace.Core.Originals;
+
+/// <summary>
+/// Deletes replaced and deleted files, outdated parts of the index, the remains of interrupted writes, and the
+/// originals of erased tenants. An object is never deleted merely because a listing lacks a reference to it. A run can
+/// be interrupted or repeated, and can overlap with runs in other processes. Methods throw
+/// <see cref="ObjectStoreException"/> if the store fails.
+/// </summary>
+public sealed class OriginalSweep
+{
+    /// <summary>The time after which an announced write has certainly been committed or abandoned.</summary>
+    public static readonly TimeSpan WriteDurationMax = TimeSpan.FromMinutes(15);
+
+    private const int BatchSize = 1_000;
+    private const int ConcurrencyMax = 8;
+
+    private readonly IObjectStore _store;
+    private readonly CommitLog _log;
+    private readonly IndexTree _tree;
+    private readonly IndexWriter _writer;
+    private readonly TimeProvider _time;
+
+    internal OriginalSweep(IObjectStore store, CommitLog log, IndexTree tree, IndexWriter writer, TimeProvider time) =>
+        (_store, _log, _tree, _writer, _time) = (store, log, tree, writer, time);
+
+    /// <summary>Returns true to only one of the processes that call this method during the same interval.</summary>
+    public async Task<bool> TryClaimAsync(TimeSpan interval, CancellationToken cancellationToken)
+    {
+        var start = _time.GetUtcNow().UtcTicks / interval.Ticks * interval.Ticks;
+        var key = ObjectKey.Parse(OriginalKeys.Sweeps + OriginalKeys.FormatNumber(start));
+        if (await _store.PutAsync(key, Stream.Null, 0, PutMode.Create, cancellationToken) == PutOutcome.Exists)
+            return false;
+        await DeleteAsync(
+            ListKeysAsync(OriginalKeys.Sweeps, null, cancellationToken).Where(other => other.CompareTo(key) < 0),
+            cancellationToken);
+        return true;
+    }
+
+    /// <summary>Deletes the objects that have not been needed for the given time.</summary>
+    public async Task CollectAsync(TimeSpan keep, CancellationToken cancellationToken)
+    {
+        var before = _time.GetUtcNow() - keep;
+        var changes = _store.ListAsync(OriginalKeys.Changes, null, cancellationToken)
+            .TakeWhile(head => head.ModifiedAt < before - WriteDurationMax)
+            .Select(head => OriginalKeys.ParseChange(head.Key)).Where(change => change is not null)
+            .Select(change => change!.Value);
+        ObjectStoreException? failure = null;
+        await foreach (var batch in changes.Chunk(BatchSize))
+        {
+            var tenants = batch.GroupBy(change => change.Tenant, change => change.Id);
+            await Parallel.ForEachAsync(tenants, Limit(cancellationToken), async (tenant, canceled) =>
+            {
+                try
+                {
+                    await CollectTenantAsync(tenant.Key, tenant, before, canceled);
+                }
+                catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Broken)
+                {
+                    // One tenant's corrupt index must not block the cleanup for the other tenants.
+                    failure = exception;
+                }
+            });
+        }
+        if (failure is not null) throw failure;
+    }
+
+    /// <summary>Lists the tenants that have stored originals and have not been erased.</summary>
+    public IAsyncEnumerable<string> ListTenantsAsync(CancellationToken cancellationToken) =>
+        ListKeysAsync(OriginalKeys.Tenants, null, cancellationToken).Select(OriginalKeys.GetName)
+            .Except(ListKeysAsync(OriginalKeys.Erasures, null, cancellationToken).Select(OriginalKeys.GetName));
+
+    /// <summary>Deletes all of a tenant's files and paths. Only the history of its stored bytes remains.</summary>
+    public async Task EraseAsync(string tenant, CancellationToken cancellationToken)
+    {
+        var commit = await _writer.ClearAsync(tenant);
+        await _log.TruncateAsync(tenant, commit.Number, cancellationToken);
+        var nodes = ListKeysAsync(OriginalKeys.GetNodesPrefix(tenant), null, cancellationToken)
+            .Where(key => OriginalKeys.ParseNumber(key) <= commit.Number)
+            .Where(key => OriginalKeys.GetName(key) != commit.History);
+        var contents = ListKeysAsync(OriginalKeys.GetContentsPrefix(tenant), null, cancellationToken);
+        await DeleteAsync(contents.Concat(nodes), cancellationToken);
+        await _store.PutAsync(
+            ObjectKey.Parse(OriginalKeys.Erasures + tenant), Stream.Null, 0, PutMode.Replace, cancellationToken);
+    }
+
+    private async Task CollectTenantAsync(
+        string tenant, IEnumerable<Guid> changes, DateTimeOffset before, CancellationToken cancellationToken)
+    {
+        int collected;
+        do collected = await CollectCommitsAsync(tenant, before, cancellationToken);
+        while (collected == BatchSize);
+
+        // The garbage of a commit includes its announcements, so the remaining ones belong to failed writes.
+        foreach (var id in changes)
+        {
+            var key = OriginalKeys.Change(tenant, id);
+            if (await _store.ReadJsonAsync(key, IndexJson.Default.String, cancellationToken) is not { } path) continue;
+            var latest = await _log.ReadLatestAsync(tenant, IndexCommit.None, cancellationToken);
+            if ((await _tree.FindAsync(tenant, latest.Root, path, cancellationToken))?.Version != id)
+                await _store.DeleteAsync(OriginalKeys.Content(tenant, id), cancellationToken);
+            await _store.DeleteAsync(key, cancellationToken);
+        }
+    }
+
+    // Returns the number of commits whose garbage was deleted.
+    private async Task<int> CollectCommitsAsync(
+        string tenant, DateTimeOffset before, CancellationToken cancellationToken)
+    {
+        var collected = await _log.ReadCollectedAsync(tenant, cancellationToken);
+        var oldest = await _log.ListAsync(tenant, cancellationToken).FirstOrDefaultAsync(cancellationToken);
+        var first = Math.Max(collected + 1, oldest);
+        List<string> committedNodes = [];
+        while (committedNodes.Count < BatchSize
+            && await _log.ReadAsync(tenant, first + committedNodes.Count, cancellationToken) is { } commit
+            && commit.At < before)
+        {
+            await DeleteAsync(commit.Garbage.Select(ObjectKey.Parse).ToAsyncEnumerable(), cancellationToken);
+            committedNodes.Add(OriginalKeys.GetNodeNamePrefix(commit.Number, commit.Id));
+        }
+        if (committedNodes.Count == 0) return 0;
+        var uncommitted = ListUncommittedNodesAsync(tenant, first, committedNodes, cancellationToken);
+        await DeleteAsync(uncommitted, cancellationToken);
+        await _log.TruncateAsync(tenant, first + committedNodes.Count - 1, cancellationToken);
+        return committedNodes.Count;
+    }
+
+    // A writer leaves nodes behind if it crashes or if another writer commits first.
+    private IAsyncEnumerable<ObjectKey> ListUncommittedNodesAsync(
+        string tenant, long first, List<string> namePrefixes, CancellationToken cancellationToken)
+    {
+        var start = OriginalKeys.Node(tenant, OriginalKeys.FormatNumber(first));
+        return ListKeysAsync(OriginalKeys.GetNodesPrefix(tenant), start, cancellationToken)
+            .Select(key => (Key: key, Index: OriginalKeys.ParseNumber(key) - first))
+            .TakeWhile(node => node.Index < namePrefixes.Count)
+            .Where(node => node.Index >= 0
+                && !OriginalKeys.GetName(node.Key).StartsWith(namePrefixes[(int)node.Index], StringComparison.Ordinal))
+            .Select(node => node.Key);
+    }
+
+    private IAsyncEnumerable<ObjectKey> ListKeysAsync(
+        string prefix, ObjectKey? after, CancellationToken cancellationToken) =>
+        _store.ListAsync(prefix, after, cancellationToken).Select(head => head.Key);
+
+    private Task DeleteAsync(IAsyncEnumerable<ObjectKey> keys, CancellationToken cancellationToken) =>
+        Parallel.ForEachAsync(
+            keys, Limit(cancellationToken), async (key, canceled) => await _store.DeleteAsync(key, canceled));
+
+    private static ParallelOptions Limit(CancellationToken cancellationToken) =>
+        new() { MaxDegreeOfParallelism = ConcurrencyMax, CancellationToken = cancellationToken };
+}

@@ -1,0 +1,42 @@
+using System.Security.Cryptography;
+using System.Text.Json.Serialization;
+
+namespace Millrace.Core.Originals;
+
+/// <summary>One version of an image that a tenant has stored. The property names are stored.</summary>
+/// <param name="Version">The ID of the upload, which also names the object that contains the file.</param>
+/// <param name="Sha256">The hash of the file, in lowercase hexadecimal.</param>
+/// <param name="Format">The API name of the image format, such as <c>jpeg</c>.</param>
+public sealed record StoredOriginal(
+    string Path, Guid Version, long Bytes, string Sha256, string Format, string ContentType, int Width, int Height,
+    DateTimeOffset ModifiedAt)
+{
+    /// <summary>The strong entity tag, including its quotes.</summary>
+    [JsonIgnore] public string ETag => $"\"{Sha256}\"";
+
+    /// <summary>The source URL for image URLs and jobs. The path is not percent-encoded.</summary>
+    [JsonIgnore] public string Source => OriginalPath.SourcePrefix + Path;
+
+    /// <summary>The cache tag of the images that are converted from this version.</summary>
+    [JsonIgnore] public string CacheTag => $"original:{Version:N}";
+}
+
+/// <summary>A probed image to store.</summary>
+/// <param name="Path">A path that passes <see cref="OriginalPath.Check"/>.</param>
+public sealed record OriginalUpload(
+    string Path, ReadOnlyMemory<byte> Content, string Format, string ContentType, int Width, int Height)
+{
+    /// <summary>The SHA-256 hash of the content, or null to compute it.</summary>
+    public byte[]? Hash { get; init; }
+
+    internal StoredOriginal ToOriginal(Guid version, DateTimeOffset now) => new(
+        Path, version, Content.Length, Convert.ToHexStringLower(Hash ?? SHA256.HashData(Content.Span)), Format,
+        ContentType, Width, Height, DateTimeOffset.FromUnixTimeMilliseconds(now.ToUnixTimeMilliseconds()));
+}
+
+/// <summary>A page of a tenant's originals, in ordinal order of their paths.</summary>
+/// <param name="HasMore">Whether more originals with the requested prefix follow.</param>
+/// <param name="StoredBytes">The size of all of the tenant's originals.</param>
+/// <param name="StoredCount">The number of all of the tenant's originals.</param>
+public sealed record OriginalPage(
+    IReadOnlyList<StoredOriginal> Originals, bool HasMore, long StoredBytes, long StoredCount);

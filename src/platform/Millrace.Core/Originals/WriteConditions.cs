@@ -1,0 +1,61 @@
+namespace Millrace.Core.Originals;
+
+/// <summary>The conditions of an upload or a deletion. They are evaluated atomically with the write.</summary>
+public sealed record WriteConditions
+{
+    /// <summary>The list item that matches every existing original.</summary>
+    public const string Any = "*";
+
+    public static WriteConditions None { get; } = new();
+
+    /// <summary>The entity tags of which the current original must have one, or null for no condition.</summary>
+    public IReadOnlyList<string>? IfMatch { get; init; }
+
+    /// <summary>The entity tags that the current original must not have, or null for no condition.</summary>
+    public IReadOnlyList<string>? IfNoneMatch { get; init; }
+
+    /// <summary>
+    /// The limit on the size of all of the tenant's originals, or null for no limit. A write that does not increase
+    /// the size is always allowed.
+    /// </summary>
+    public long? StoredBytesMax { get; init; }
+
+    /// <summary>Returns whether an original exists and has one of the entity tags.</summary>
+    public static bool Matches(IReadOnlyList<string> tags, StoredOriginal? original) =>
+        original is not null && (tags.Contains(Any) || tags.Contains(original.ETag));
+
+    /// <param name="wanted">The new original, or null for a deletion.</param>
+    /// <param name="storedBytes">The size of all of the tenant's originals before the write.</param>
+    internal WriteResult Evaluate(StoredOriginal? current, StoredOriginal? wanted, long storedBytes)
+    {
+        var status = !AreMet(current) ? WriteStatus.PreconditionFailed
+            : wanted is null ? (current is null ? WriteStatus.NotFound : WriteStatus.Written)
+            : Fits(wanted.Bytes - (current?.Bytes ?? 0), storedBytes) ? WriteStatus.Written
+            : WriteStatus.LimitExceeded;
+        return new(status, current, status == WriteStatus.Written ? wanted : current, storedBytes);
+    }
+
+    private bool AreMet(StoredOriginal? current) =>
+        (IfMatch is null || Matches(IfMatch, current)) && (IfNoneMatch is null || !Matches(IfNoneMatch, current));
+
+    private bool Fits(long growth, long storedBytes) =>
+        growth <= 0 || StoredBytesMax is not { } limit || storedBytes + growth <= limit;
+}
+
+/// <summary>The outcome of an upload or a deletion.</summary>
+public enum WriteStatus
+{
+    Written,
+    PreconditionFailed,
+    LimitExceeded,
+
+    /// <summary>There is no original to delete.</summary>
+    NotFound,
+}
+
+/// <summary>The result of an upload or a deletion.</summary>
+/// <param name="Before">The original at the path before the write, or null if there was none.</param>
+/// <param name="After">The original at the path after the write, or null if there is none.</param>
+/// <param name="StoredBytesBefore">The size of all of the tenant's originals before the write.</param>
+public sealed record WriteResult(
+    WriteStatus Status, StoredOriginal? Before, StoredOriginal? After, long StoredBytesBefore);
