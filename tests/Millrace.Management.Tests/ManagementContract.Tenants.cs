@@ -20,6 +20,40 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
+    public async Task SearchTenants_MatchesLiteralTextInAnyCaseAcrossPages()
+    {
+        var app = await OpenWithPlanAsync();
+        string[] names = ["Acme", "The ACME shop", "50% *off*", "a_b [c]?", "x\\y"];
+        var all = AssertSuccess(await app.Tenants.CreateAsync(
+            TestApp.Actor, [.. names.Select(name => new NewTenant(name, Plan))], Token));
+        (string Text, string[] Names)[] searches =
+        [
+            ("aCme", names[..2]), ("%", [names[2]]), ("*", [names[2]]), ("_", [names[3]]), ("[c]?", [names[3]]),
+            ("\\", [names[4]]), ("t", [names[1]]), (all[4].Id[..12], [names[4]]), ("none", []),
+        ];
+
+        foreach (var (text, expected) in searches)
+        {
+            var (filter, found) = (new TenantFilter { Search = text }, new List<TenantView>());
+            while (await app.Tenants.SearchAsync(found.LastOrDefault()?.Id, 1, filter, Token) is [var next])
+                found.Add(next);
+            Assert.Equivalent(expected, found.Select(tenant => tenant.Name), strict: true);
+        }
+    }
+
+    [Fact]
+    public async Task TenantNames_PreferATenantThatIsNotDeleted()
+    {
+        var app = await OpenWithPlanAsync();
+        var (deleted, live) = (await CreateTenantAsync(app), await CreateTenantAsync(app));
+        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, deleted.Id, null, Token));
+
+        var (id, _) = await new Management.Routes.TenantNames(app.Connector).ResolveAsync("Acme", Token);
+
+        Assert.Equal(live.Id, id);
+    }
+
+    [Fact]
     public async Task PlanHistory_IncludesPlanChangesAndDeletedTenants()
     {
         var app = await OpenWithPlanAsync(Time);

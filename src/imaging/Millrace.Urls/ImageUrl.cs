@@ -161,6 +161,10 @@ public sealed record ImageUrl
         return CanonicalTransform.WithFormat(Choices.Apply(encoded, format), format);
     }
 
+    /// <summary>Returns the transform, with the format-specific options if the output format is fixed.</summary>
+    internal Transform GetKnownTransform() =>
+        Negotiable.Count == 0 && Format is { } format ? GetTransformFor(format) : Transform;
+
     /// <summary>Returns the format for <see cref="Transform"/>.</summary>
     internal static OutputFormat ToOutputFormat(ImageFormat? named, bool isNegotiable) =>
         isNegotiable ? OutputFormat.Auto

@@ -81,4 +81,13 @@ public sealed record ImageUrlRules
 
     /// <summary>The replacements applied to each source URL, in order, before the base URL is added.</summary>
     public IReadOnlyList<SourceReplacement> Replacements { get; init; } = [];
+
+    /// <summary>Returns the only server rules that tenants inherit.</summary>
+    public ImageUrlRules GetInheritedRules() => Default with
+    {
+        AutoFormats = AutoFormats,
+        EnforcedFormats = EnforcedFormats,
+        WatermarkOpacity = WatermarkOpacity,
+        AllowsLimits = AllowsLimits,
+    };
 }

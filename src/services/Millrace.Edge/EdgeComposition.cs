@@ -11,6 +11,7 @@ using Millrace.Configuration;
 using Millrace.Core.Availability;
 using Millrace.Core.Identity;
 using Millrace.Edge.Admission;
+using Millrace.Edge.Api.Account;
 using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Api.OpenApi;
 using Millrace.Edge.Api.Usage;
@@ -121,6 +122,7 @@ public static class EdgeComposition
         JobsComposition.Map(routes, services);
         WebhooksComposition.Map(routes, services);
         UsageComposition.Map(routes, services);
+        OpenAccountEndpoints.Map(routes, services);
         var anonymous = routes.MapGroup("").AllowAnonymous();
         anonymous.MapService(ServiceDefinition.Edge, services.GetRequiredService<EdgeStatus>().Write);
         MapHealth(anonymous, services, includesRoot: false);
@@ -164,6 +166,8 @@ public static class EdgeComposition
         document.OpenApiVersion = OpenApiSpecVersion.OpenApi3_1;
         document.AddDocumentTransformer<ApiDescription>();
         document.AddDocumentTransformer<InfoDescription>();
+        document.AddDocumentTransformer<ImageUrlDescription>();
+        document.AddDocumentTransformer<OpenAccountDescription>();
         document.AddDocumentTransformer<ServiceDescription>();
     });
 }

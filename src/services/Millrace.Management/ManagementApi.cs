@@ -1,4 +1,6 @@
 using Millrace.Management.Audit;
+using Millrace.Management.Discovery;
+using Millrace.Management.ImageUrls;
 using Millrace.Management.Keys;
 using Millrace.Management.Operators;
 using Millrace.Management.Plans;
@@ -12,7 +14,8 @@ namespace Millrace.Management;
 /// <summary>Maps the operator and tenant endpoints of the management API.</summary>
 internal sealed class ManagementApi(
     TenantRepository tenants, KeyRepository keys, PlanRepository plans, ExtrasRepository extras, AuditReader audit,
-    PurgeRepository purges, OperatorTokens tokens)
+    PurgeRepository purges, WhoAmIEndpoints identities, UrlEndpoints urls, TimeProvider time,
+    OperatorTokens tokens)
 {
     private readonly TenantEndpoints _tenants = new(tenants, plans);
 
@@ -20,6 +23,7 @@ internal sealed class ManagementApi(
     public void Map(RouteTable routes)
     {
         _tenants.Map(routes);
+        identities.MapOperatorEndpoint(routes);
         MapTenantResources(routes, TenantRoute.Admin);
         new ExtrasEndpoints(extras, tenants).MapOperatorOnly(routes);
         new PlanEndpoints(plans).Map(routes);
@@ -32,12 +36,14 @@ internal sealed class ManagementApi(
     public void MapAccountEndpoints(RouteTable routes)
     {
         _tenants.MapAccountEndpoint(routes);
+        identities.MapAccountEndpoint(routes);
         MapTenantResources(routes, TenantRoute.Account);
     }
 
     private void MapTenantResources(RouteTable routes, TenantRoute at)
     {
-        new KeyEndpoints(keys).Map(routes, at);
+        new KeyEndpoints(keys, time).Map(routes, at);
+        urls.Map(routes, at);
         new PurgeEndpoints(purges).Map(routes, at);
         new SigningPairEndpoints(extras).Map(routes, at);
         new WebhookConfigEndpoints(extras).Map(routes, at);

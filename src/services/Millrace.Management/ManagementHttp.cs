@@ -1,5 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.OpenApi;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -7,7 +9,9 @@ using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Core.Availability;
 using Millrace.Management.Callers;
+using Millrace.Management.Discovery;
 using Millrace.Management.Edges;
+using Millrace.Management.ImageUrls;
 using Millrace.Management.OpenApi;
 using Millrace.Management.Operators;
 using Millrace.Management.Responses;
@@ -41,6 +45,8 @@ public static class ManagementHttp
         services.AddSingleton<IValidateOptions<OidcOptions>, OidcIssuerValidator>();
         AddAuthenticators(services, seed);
         services.AddSingleton<FeedEndpoints>().AddSingleton<RegionEndpoints>().AddSingleton<StatusEndpoints>();
+        services.AddSingleton<PublicUrls>().AddSingleton<WhoAmIEndpoints>().AddSingleton<UrlEndpoints>();
+        services.TryAddSingleton(new Lazy<EdgeUrlSettings>(EdgeUrlSettings.Default));
         services.AddWebDefaults<ServingOptions>(new ProblemWriter(ProblemKinds.FromStatus));
         services.AddSingleton<ManagementReadiness>();
         services.AddSingleton<ManagementApi>();
@@ -84,6 +90,7 @@ public static class ManagementHttp
     /// <param name="management">The service provider of the management host.</param>
     public static WebApplication MapAccount(this WebApplication app, IServiceProvider management)
     {
+        management.GetRequiredService<PublicUrls>().GetLocalUrls = () => app.Urls;
         var gate = management.GetRequiredService<ManagementAuthMiddleware>();
         app.Use(next => context => gate.HandleAsync(context, next));
         var routes = new RouteTable(app);
@@ -91,6 +98,18 @@ public static class ManagementHttp
         DescriptionRoutes.MapDocument(routes, DescriptionRoutes.AccountPath);
         return app;
     }
+
+    /// <summary>
+    /// Adds the endpoints of <see cref="MapAccount"/> to the OpenAPI document of the public host. Call this after
+    /// adding the edge.
+    /// </summary>
+    public static IServiceCollection AddAccountDescription(this IServiceCollection services) =>
+        services.Configure<OpenApiOptions>("v1", options => options.AddDocumentTransformer((document, context, _) =>
+        {
+            var endpoints = context.ApplicationServices.GetRequiredService<EndpointDataSource>().Endpoints;
+            ManagementOpenApiBuilder.AddTo(document, endpoints.OfType<RouteEndpoint>());
+            return Task.CompletedTask;
+        }));
 
     /// <summary>
     /// Opens and migrates the database without starting the server, for commands that only need the database.

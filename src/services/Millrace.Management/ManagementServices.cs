@@ -10,6 +10,7 @@ using Millrace.Management.Keys;
 using Millrace.Management.Plans;
 using Millrace.Management.Purges;
 using Millrace.Management.Regions;
+using Millrace.Management.Routes;
 using Millrace.Management.Status;
 using Millrace.Management.Store;
 using Millrace.Management.Tenants;
@@ -38,6 +39,7 @@ public static class ManagementServices
         services.AddSingleton(
             provider => new KeyRepository(GetChangeLog(provider), GetDatabase(provider), GetOptions(provider)));
         services.AddSingleton(provider => new RegionRepository(GetChangeLog(provider), GetDatabase(provider)));
+        services.AddSingleton(provider => new TenantNames(GetDatabase(provider)));
         services.AddSingleton(provider => new AuditReader(GetDatabase(provider)));
         services.AddSingleton(provider => new PlanHistoryReader(GetDatabase(provider)));
         services.AddSingleton(provider => new ExtrasRepository(

@@ -53,4 +53,7 @@ public enum ManagementErrorCode
 
     /// <summary>The caller's revision of the resource is out of date.</summary>
     Outdated,
+
+    /// <summary>Several resources have the given name.</summary>
+    Ambiguous,
 }

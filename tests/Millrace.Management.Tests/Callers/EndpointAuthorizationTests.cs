@@ -68,7 +68,8 @@ public sealed partial class EndpointAuthorizationTests
         {
             foreach (var stranger in new[] { null, owner, ManagementServer.Owner, revoked.Key, deleted.Key })
                 await AssertRejectedAsync(server, call, stranger, HttpStatusCode.Unauthorized);
-            await AssertRejectedAsync(server, call, narrow.Key, HttpStatusCode.Forbidden);
+            if (call.Path == "/v1/account/whoami") await AssertAuthorizedAsync(server, call, narrow.Key);
+            else await AssertRejectedAsync(server, call, narrow.Key, HttpStatusCode.Forbidden);
             await AssertRejectedAsync(server, call, suspended.Key, HttpStatusCode.Forbidden);
         }
     }

@@ -1,7 +1,10 @@
 using System.Security.Cryptography;
+using Millrace.Edge.Delivery;
 using Millrace.Hosting.Configuration;
+using Millrace.Hosting.Imgproxy;
 using Millrace.Hosting.Logging;
 using Millrace.Management;
+using Millrace.Management.ImageUrls;
 
 namespace Millrace.Hosting.Roles;
 
@@ -22,7 +25,19 @@ internal static class ManagementHost
         builder.WebHost.UseKestrelHttpsConfiguration();
         ConsoleLog.Use(builder.Logging, jsonLog, LogLevel.Information);
         builder.Services.AddManagementStore();
+        builder.Services.AddSingleton(provider =>
+            new Lazy<EdgeUrlSettings>(() => ReadUrlSettings(provider.GetRequiredService<IConfiguration>())));
         builder.Services.AddManagementHttp(RandomNumberGenerator.GetInt32(int.MaxValue));
         return builder;
+    }
+
+    // Management signs URLs that edges verify, so it reads the same settings and variables as an edge.
+    private static EdgeUrlSettings ReadUrlSettings(IConfiguration own)
+    {
+        var builder = new ConfigurationBuilder().AddConfiguration(own);
+        ImgproxyVariables.AddTo(builder);
+        var configuration = builder.Build();
+        var serving = configuration.GetSection(ImageServingOptions.Section).Get<ImageServingOptions>() ?? new();
+        return new(UrlRules.Read(configuration), serving.SignatureSize);
     }
 }

@@ -1,3 +1,4 @@
+using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Core.Purges;
 using Millrace.Core.Status;
@@ -9,18 +10,20 @@ using Millrace.Web;
 namespace Millrace.Hosting.SingleServer;
 
 /// <summary>
-/// Runs the same management service as <c>millrace manage</c> inside the server process. It has its own loopback
-/// listener and accepts the data directory's operator secret. It starts before its consumers and stops after them.
+/// Runs the same management service as <c>millrace manage</c> inside the server process. It has its own listener and
+/// accepts the data directory's operator secret. It starts before its consumers and stops after them.
 /// </summary>
 internal sealed class EmbeddedManagement : IAsyncDisposable
 {
-    private const string Urls = "http://127.0.0.1:0";
     private readonly WebApplication _app;
 
     private EmbeddedManagement(WebApplication app) => _app = app;
 
     /// <summary>The services of the management application.</summary>
     public IServiceProvider Services => _app.Services;
+
+    /// <summary>The URL at which a process on this machine reaches the admin API.</summary>
+    public string Address => GetAddress(_app);
 
     /// <summary>The in-process feed of tenants and keys for the edge.</summary>
     public IIdentityFeed Feed => Services.GetRequiredService<IIdentityFeed>();
@@ -39,7 +42,11 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
         List<string> settings = [];
         if (arguments.SettingsFile is { } file) settings.Add(file.FullName);
         if (File.Exists(folder.SettingsPath)) settings.Add(folder.SettingsPath);
-        var builder = ManagementHost.Compose(Urls, settings, GetDirectorySettings(folder), arguments.JsonLog);
+        var overrides = GetDirectorySettings(folder);
+        if (arguments.AdminUrls is { } urls) overrides[AdminListenerOptions.UrlsSetting] = urls;
+        var builder = ManagementHost.Compose(new AdminListenerOptions().Urls, settings, overrides, arguments.JsonLog);
+        builder.Services.AddSettings<AdminListenerOptions>();
+        if (builder.Configuration[AdminListenerOptions.UrlsSetting] is { } chosen) builder.WebHost.UseUrls(chosen);
         builder.Services.AddSingleton<IHostLifetime, OuterHostLifetime>();
         if (Settings.Validate(builder.Services) is { Count: > 0 } failures)
             throw new SettingsException(failures);
@@ -49,7 +56,7 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
             app.MapManagement();
             await app.StartAsync(cancellationToken);
             await Seeding.RunAsync(app.Services, folder.FirstKey, cancellationToken);
-            folder.WriteManagementUrl(RoleHost.GetListenUrls(app).First());
+            folder.WriteManagementUrl(GetAddress(app));
             return new EmbeddedManagement(app);
         }
         catch
@@ -64,6 +71,8 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
         await _app.StopAsync();
         await _app.DisposeAsync();
     }
+
+    private static string GetAddress(WebApplication app) => Loopback.ToLocalUrl(RoleHost.GetListenUrls(app).First());
 
     private static Dictionary<string, string?> GetDirectorySettings(DataDirectory folder)
     {

@@ -8,6 +8,8 @@ internal sealed record ServeArguments
 {
     public required string Urls { get; init; }
 
+    public string? AdminUrls { get; init; }
+
     public string? MetricsUrls { get; init; }
 
     public required DirectoryInfo Data { get; init; }
@@ -28,5 +30,10 @@ internal sealed record ServeArguments
     public bool JsonLog { get; init; }
 
     /// <summary>Returns an error message if the listen URLs are not allowed; otherwise, null.</summary>
-    public string? Validate() => Loopback.Validate(Urls, Open);
+    public string? Validate() => Loopback.Validate(Urls, Open) ?? (AdminUrls, Open) switch
+    {
+        (null, _) => null,
+        (_, true) => "--admin-urls cannot be combined with --open, which disables the admin API.",
+        ({ } urls, _) => Loopback.Validate(urls, open: false, "--admin-urls"),
+    };
 }

@@ -47,7 +47,8 @@ internal static class Server
             return await RoleHost.RunAsync(
                 builder, app => Map(app, folder, management),
                 (app, address) => GetReadyMessage(address, management, folder.FirstKey)
-                    + ExampleImageUrl.BuildMessage(app.Services, address, arguments),
+                    + ExampleImageUrl.BuildMessage(app.Services, address, arguments)
+                    + (management is null ? "" : $"\nadmin API: {management.Address} (token in '{folder.SecretPath}')"),
                 cancellationToken, management is null ? null : folder.FirstKey);
         });
     }
@@ -95,7 +96,7 @@ internal static class Server
         }
         services.AddSingleton(management.Feed).AddEdgeIdentity(
             RandomNumberGenerator.GetInt32(int.MaxValue), IdentityRole.Embedded);
-        services.AddSingleton(management.Purges);
+        services.AddSingleton(management.Purges).AddAccountDescription();
         services.AddSingleton(management.Status).AddEdgeStatusReports();
         services.AddHostedService<TenantTableWaiter>();
     }

@@ -11,6 +11,12 @@ internal static class ServeCommand
         "Listen URLs for client requests, separated by semicolons. Also configurable with IMGPROXY_BIND.",
         ImgproxyVariables.GetListenUrl() ?? "http://127.0.0.1:8080");
 
+    private static readonly Option<string?> AdminUrls = new("--admin-urls")
+    {
+        Description = "Listen URLs for the admin API, separated by semicolons. Also configurable with Management:Urls. "
+            + "Default: a free loopback port, which is printed at startup.",
+    };
+
     private static readonly Option<string?> MetricsUrls = RoleOptions.MetricsUrls();
 
     private static readonly Option<DirectoryInfo> Data = new("--data")
@@ -46,12 +52,13 @@ internal static class ServeCommand
     {
         var command = new Command("serve", "Runs the complete service in one process, with no external dependencies.")
         {
-            Urls, MetricsUrls, Data, SettingsFile, Open, Images, Dialect, Kernels, Sandbox, Log,
+            Urls, AdminUrls, MetricsUrls, Data, SettingsFile, Open, Images, Dialect, Kernels, Sandbox, Log,
         };
         command.SetAction((parsed, cancellationToken) => Server.RunAsync(
             new ServeArguments
             {
                 Urls = parsed.GetRequiredValue(Urls),
+                AdminUrls = parsed.GetValue(AdminUrls),
                 MetricsUrls = parsed.GetValue(MetricsUrls),
                 Data = parsed.GetRequiredValue(Data),
                 SettingsFile = parsed.GetValue(SettingsFile),

@@ -6,7 +6,7 @@ using Millrace.Hosting.Roles;
 using Millrace.Hosting.SingleServer;
 using Millrace.Imaging.Signing;
 using Millrace.Roles;
-using Millrace.Urls;
+using Millrace.Urls.Inspection;
 using Millrace.Urls.Mounting;
 
 namespace Millrace.Url;
@@ -62,38 +62,57 @@ internal static class UrlCommand
         };
     }
 
-    private static Task<int> RunAsync(ParseResult parsed, Func<UrlCommandContext, int> run) =>
-        RoleHost.GuardAsync(() => Task.FromResult(run(LoadContext(parsed))));
-
-    private static int Sign(UrlCommandContext context)
+    private static Task<int> RunAsync(ParseResult parsed, Func<ConfiguredUrl, int> run) => RoleHost.GuardAsync(() =>
     {
-        var (dialect, target) = (context.Mounted.Dialect, context.Location.Target);
-        if (!dialect.HasSignatures)
-            return RoleHost.Fail($"The dialect {dialect.Name} has no signatures. Use the URL as it is.");
-        if (context.Signing.Pairs.Count == 0) return RoleHost.Fail(NoKeyMessage);
-        if (context.IsImgproxy) target = ImageUrlParts.Split(target, context.Rules).Unsigned;
-        if (context.ParseAsSigned(target) is InvalidUrl invalid) return RoleHost.Fail(invalid.Error.ToString());
-        Console.Out.WriteLine(
-            context.Location.Join(context.PathPrefix, context.Mounted, dialect.Sign(target, context.Signing)));
+        var configuration = LoadSettings(parsed);
+        var location = UrlLocation.Split(parsed.GetRequiredValue(Url), UrlRules.Read(configuration).PathPrefix);
+        return Task.FromResult(run(Configure(parsed, location, configuration)));
+    });
+
+    private static int Sign(ConfiguredUrl url)
+    {
+        if (!url.Mount.Dialect.HasSignatures)
+            return RoleHost.Fail($"The dialect {url.Mount.Dialect.Name} has no signatures. Use the URL as it is.");
+        var result = UrlSigner.Sign(url.Location, url.Owner);
+        if (result is not SigningResult.Done { Url.Signed: true } done)
+            return RoleHost.Fail(result is SigningResult.Invalid invalid ? invalid.Reason : NoKeyMessage);
+        Console.Out.WriteLine(done.Url.Url);
         return ExitCode.Done;
     }
 
-    private static int Check(UrlCommandContext context)
+    private static int Check(ConfiguredUrl url)
     {
-        var lines = DialectExplanation.Explain(context, TimeProvider.System).ToList();
-        var width = Math.Min(lines.Max(line => line.Part.Length), 32);
-        foreach (var line in lines) Console.Out.WriteLine($"{line.Part.PadRight(width)}  {line.Meaning}");
-        return lines.Exists(line => line.IsRefused) ? ExitCode.Failed : ExitCode.Done;
+        UrlPart[] tenant = url.Location.Tenant is { } name
+            ? [new("tenant", $"{name}; its own keys, presets, sources and dialects were not loaded")]
+            : [];
+        return Print(UrlExplanation.Explain(url.Location, url.Owner, TimeProvider.System, tenant));
     }
 
-    private static UrlCommandContext LoadContext(ParseResult parsed)
+    private static int Print(ExplainedUrl explained)
+    {
+        var width = Math.Min(explained.Parts.Max(line => line.Part.Length), 32);
+        foreach (var line in explained.Parts) Console.Out.WriteLine($"{line.Part.PadRight(width)}  {line.Meaning}");
+        return explained.Valid ? ExitCode.Done : ExitCode.Failed;
+    }
+
+    private static ConfigurationManager LoadSettings(ParseResult parsed)
     {
         var configuration = new ConfigurationManager();
         configuration.AddEnvironmentVariables();
         if (GetSettingsPath(parsed) is { } file) Settings.AddFile(configuration, file);
         ImgproxyVariables.AddTo(configuration);
-        var context = UrlCommandContext.Create(parsed.GetRequiredValue(Url), parsed.GetValue(Dialect), configuration);
-        return context with { Signing = context.Signing with { Pairs = GetSigningPairs(parsed, context) } };
+        return configuration;
+    }
+
+    private static ConfiguredUrl Configure(ParseResult parsed, UrlLocation location, IConfiguration configuration)
+    {
+        var url = ConfiguredUrl.Create(location, parsed.GetValue(Dialect), configuration);
+        var dialect = url.Owner.Dialects[0];
+        var signing = url.Mount.Apply(url.Owner.Signing) with { Pairs = GetSigningPairs(parsed, url) };
+
+        // The key on the command line also replaces the dialect's own key.
+        var mount = url.Mount.WithoutKey();
+        return url with { Owner = url.Owner with { Signing = signing, Dialects = [dialect with { Mount = mount }] } };
     }
 
     private static string? GetSettingsPath(ParseResult parsed)
@@ -104,15 +123,16 @@ internal static class UrlCommand
         return File.Exists(file) ? file : null;
     }
 
-    private static IReadOnlyList<UrlSigningPair> GetSigningPairs(ParseResult parsed, UrlCommandContext context)
+    private static IReadOnlyList<UrlSigningPair> GetSigningPairs(ParseResult parsed, ConfiguredUrl url)
     {
+        var isImgproxy = url.Mount.Dialect == UrlDialects.Default;
         var pairs = (parsed.GetValue(Key), parsed.GetValue(Salt)) switch
         {
-            (null, null) => context.Signing.Pairs,
-            ({ } text, null) when !context.IsImgproxy => [DialectMount.CreatePair(text)],
+            (null, null) => url.Mount.Apply(url.Owner.Signing).Pairs,
+            ({ } text, null) when !isImgproxy => [DialectMount.CreatePair(text)],
             var (key, salt) => [new UrlSigningPair("--key", key ?? "", salt ?? "")],
         };
-        return pairs.All(pair => IsHexadecimal(pair.Key) && (!context.IsImgproxy || IsHexadecimal(pair.Salt)))
+        return pairs.All(pair => IsHexadecimal(pair.Key) && (!isImgproxy || IsHexadecimal(pair.Salt)))
             ? pairs
             : throw new InvalidDataException("The key and salt must each be an even number of hexadecimal digits.");
     }

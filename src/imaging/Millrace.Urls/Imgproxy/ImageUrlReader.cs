@@ -18,7 +18,7 @@ public static class ImageUrlReader
     // File names such as photo@2x.jpg are common, and the '@' is then mistaken for a format separator.
     private const string NameHint = ", and encode any '@' in the source URL as %40";
 
-    // The formats for format=auto in a preset. WebP is preferred because it encodes faster.
+    // The formats for f:auto and for format=auto in a preset. WebP is preferred because it encodes faster.
     private static readonly ImageFormat[] Negotiated = [ImageFormat.Webp, ImageFormat.Avif];
 
     /// <summary>Parses a raw request target that has not been percent-decoded.</summary>

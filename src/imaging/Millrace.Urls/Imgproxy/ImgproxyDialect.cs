@@ -34,7 +34,7 @@ public sealed class ImgproxyDialect : IUrlDialect
     }
 
     // If unsigned URLs are allowed and there is no pair, any text can take the place of the signature.
-    private static bool IsAuthorized(SignedPath path, SigningPolicy signing) =>
+    internal static bool IsAuthorized(SignedPath path, SigningPolicy signing) =>
         (signing.AllowsUnsigned && (signing.Pairs.Count == 0 || path.Signature.Span is "unsafe" or "insecure" or "_"))
         || UrlSignature.IsValid(path, signing.Pairs, signing.SignatureSize, signing.Trusted);
 

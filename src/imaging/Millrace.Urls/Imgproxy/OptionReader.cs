@@ -15,7 +15,7 @@ internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
     /// <summary>The maximum nesting depth of presets.</summary>
     public const int DepthMax = 32;
 
-    private const string DefaultPreset = "default";
+    public const string DefaultPreset = "default";
 
     private static readonly string TooMany = $"at most {OptionsMax} options, including the options in presets";
 
@@ -125,7 +125,7 @@ internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
         return refusal;
     }
 
-    private static bool IsQuery(string options) =>
+    public static bool IsQuery(string options) =>
         options.AsSpan().IndexOfAny(':', '=') is var mark and >= 0 && options[mark] == '=';
 
     private static ImageUrlError? ReadQuery(string query, ref UrlDraft draft)

@@ -46,7 +46,7 @@ internal struct UrlDraft()
     /// <summary>Whether to encode in several formats and return the smallest result.</summary>
     public bool IsBest;
 
-    /// <summary>Whether a preset selects the output format from the Accept header.</summary>
+    /// <summary>Whether the URL or a preset selects the output format from the Accept header.</summary>
     public bool IsNegotiated;
 
     // These options are not part of the transform. They are copied to ImageUrl.

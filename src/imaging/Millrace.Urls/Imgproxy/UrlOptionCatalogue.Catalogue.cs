@@ -99,9 +99,11 @@ public static partial class UrlOptionCatalogue
         Create("dpi", [], "an integer from 0 to 65535",
             "Resolution to record in the output metadata, in dots per inch. Default: 0 (the format's default).",
             SetOptionalInteger(ushort.MaxValue, (t, v) => t with { Dpi = v })),
-        Create("format", ["f", "ext"], "jpg, png, webp, avif, gif, tiff, heic, jxl, bmp, ico, svg or best",
-            "Output format. A format suffix on the source URL takes precedence. best returns the smallest result among "
-            + "JPEG, PNG and the formats negotiated through the Accept header. Default: the source format.",
+        Create("format", ["f", "ext"], "jpg, png, webp, avif, gif, tiff, heic, jxl, bmp, ico, svg, auto or best",
+            "Output format. A format suffix on the source URL takes precedence. auto selects WebP or AVIF (or the "
+            + "server's automatic formats) if the Accept header allows it, and the source format otherwise. best "
+            + "returns the smallest result among JPEG, PNG and the formats negotiated through the Accept header. "
+            + "Default: the source format.",
             (ref d, ref a) => ReadFormat(ref d, a.ReadNext()),
             "svg returns an SVG source sanitized, and ignores the processing options."),
         Create("disable_animation", ["da"], BooleanSyntax, "Uses only the first frame of an animation. Default: false.",
@@ -182,8 +184,9 @@ public static partial class UrlOptionCatalogue
     {
         if (name.IsEmpty) return true;
         draft.IsBest = name is "best";
+        draft.IsNegotiated |= name is "auto";
         draft.Format = ImageFormats.ParseResult(name);
-        return draft.IsBest || draft.Format is not null;
+        return name is "best" or "auto" || draft.Format is not null;
     }
 
     private static bool ReadFormatQualities(ref UrlDraft draft, ref OptionArguments arguments)

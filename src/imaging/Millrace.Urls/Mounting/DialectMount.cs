@@ -58,6 +58,9 @@ public sealed class DialectMount
     public static UrlSigningPair CreatePair(string key) =>
         new("key", Convert.ToHexStringLower(Encoding.UTF8.GetBytes(key)), Salt: "");
 
+    /// <summary>Returns this mount without its own key, so that the owner's pairs apply.</summary>
+    public DialectMount WithoutKey() => new(Settings with { Key = null }, Dialect);
+
     /// <summary>Returns whether a request belongs to this mount.</summary>
     /// <param name="host">The lowercase host name, without a port.</param>
     /// <param name="target">The raw request target, without the server's path prefix and the tenant prefix.</param>

@@ -10,11 +10,15 @@ public static class ProblemDescription
     /// <summary>The name of the error response schema.</summary>
     public const string SchemaName = "Problem";
 
-    /// <summary>Adds the error response schema, which lists every error type of the service.</summary>
+    /// <summary>
+    /// Adds the error response schema, which lists every error type of the service. If the document already has the
+    /// schema, the error types are added to its list.
+    /// </summary>
     public static void AddProblemSchema(this OpenApiDocument document, IEnumerable<ProblemKind> kinds)
     {
+        var types = GetListedTypes(document).Union(kinds.Select(kind => kind.Type));
         var schema = Object(
-            ("type", Text("A stable URI that identifies the error type.", kinds.Select(kind => kind.Type))),
+            ("type", Text("A stable URI that identifies the error type.", types)),
             ("title", Text("A human-readable summary of the error type.")),
             ("status", Integer("The HTTP status code.")),
             ("detail", Text("An explanation of this error and how to resolve it.")),
@@ -37,6 +41,11 @@ public static class ProblemDescription
             responses[$"{group.Key}"] = Describe([.. group], document);
         return responses;
     }
+
+    private static IEnumerable<string> GetListedTypes(OpenApiDocument document) =>
+        document.Components?.Schemas?.TryGetValue(SchemaName, out var schema) == true
+            ? schema!.Properties!["type"].Enum!.Select(type => type.GetValue<string>())
+            : [];
 
     private static OpenApiResponse Describe(ProblemKind[] kinds, OpenApiDocument document) => new()
     {

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Globalization;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Http.Callers;
@@ -30,6 +31,9 @@ internal sealed class ConversionContext(TimeProvider time)
 
     /// <summary>The effective image limits: the lower of the tenant's plan limits and the service limits.</summary>
     public required ImageLimits Limits { get; init; }
+
+    /// <summary>The presets that the request can name.</summary>
+    public IReadOnlyDictionary<string, string> Presets { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     /// <summary>The expected lane, based on the request parameters before the image is probed.</summary>
     public Lane RequestedLane =>

@@ -7,6 +7,7 @@ using Millrace.Edge.Http.Telemetry;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Urls;
 
 namespace Millrace.Edge.Conversion;
 
@@ -17,7 +18,8 @@ namespace Millrace.Edge.Conversion;
 /// </summary>
 internal sealed class ConvertEndpoint(
     ConvertErrorHandler errors, BodyReader body, ConversionStage conversion, AdmissionGate gate,
-    EdgeMetrics metrics, ImageLimits limits, RequestMetering usage, IOptions<ConvertOptions> options, TimeProvider time)
+    EdgeMetrics metrics, ImageLimits limits, RequestMetering usage, ImageUrlRules rules,
+    IOptions<ConvertOptions> options, TimeProvider time)
 {
     /// <summary>The path of the convert endpoint.</summary>
     public const string Path = "/v1/images:convert";
@@ -57,6 +59,7 @@ internal sealed class ConvertEndpoint(
             Tenant = known.Caller.Tenant,
             Authenticated = known.Took,
             Limits = PlanErrors.GetEffectiveLimits(limits, known.Caller.Limits),
+            Presets = CallerPresets.Get(known.Caller, rules),
         };
     }
 

@@ -70,7 +70,7 @@ internal static class RequestHead
 
     private static Problem? ReadTransform(string query, ConversionContext call)
     {
-        var parsing = TransformParser.Parse(query);
+        var parsing = PresetParser.Parse(query, call.Presets);
         if (parsing.Transform is null) return WithConnectionClose(ToProblem(parsing.Refusal!));
         call.Transform = parsing.Transform;
         // A raw body cannot contain a watermark image, so the request can be rejected without reading the body.

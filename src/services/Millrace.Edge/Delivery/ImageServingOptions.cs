@@ -4,6 +4,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Dialects;
+using Millrace.Imaging.Signing;
 using Millrace.Urls.Signing;
 
 namespace Millrace.Edge.Delivery;
@@ -126,6 +127,15 @@ public sealed record ImageServingOptions
 
     /// <summary>Returns only the section name, so that the secret is not revealed.</summary>
     public override string ToString() => Section;
+
+    /// <summary>Returns the signatures that the server's own URLs can have.</summary>
+    /// <param name="isOpen">Whether the server runs with <c>--open</c>, which accepts unsigned URLs.</param>
+    public SigningPolicy CreateSigningPolicy(bool isOpen) =>
+        new([.. SigningPairs.Select(pair => new UrlSigningPair("settings", pair.Key, pair.Salt))], SignatureSize)
+        {
+            Trusted = TrustedSignatures,
+            AllowsUnsigned = AllowUnsigned || isOpen,
+        };
 
     internal byte[] ReadFallbackImage() => FallbackData.Length == 0 && FallbackPath.Length > 0
         ? File.ReadAllBytes(FallbackPath)

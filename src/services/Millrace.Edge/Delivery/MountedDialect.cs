@@ -1,5 +1,6 @@
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Urls;
+using Millrace.Urls.Inspection;
 using Millrace.Urls.Mounting;
 
 namespace Millrace.Edge.Delivery;
@@ -10,6 +11,9 @@ namespace Millrace.Edge.Delivery;
 public sealed record MountedDialect(DialectMount Mount, ImageUrlRules Rules, SourceAllowList? Sources = null)
 {
     public IUrlDialect Dialect => Mount.Dialect;
+
+    /// <summary>Returns this dialect in the form that signing and explaining a URL require.</summary>
+    public OwnerDialect ToOwnerDialect() => new(Mount, Rules, source => Sources?.AllowsSource(source) ?? true);
 
     /// <summary>Returns the first dialect that matches a request, or null if there is none.</summary>
     /// <param name="target">The raw request target. The mount's path prefix is removed from it.</param>

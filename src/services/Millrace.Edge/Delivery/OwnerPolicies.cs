@@ -8,7 +8,6 @@ using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Regions;
 using Millrace.Identity.Following;
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Signing;
 using Millrace.Urls;
 using Millrace.Urls.Mounting;
 using Millrace.Urls.Signing;
@@ -31,22 +30,10 @@ internal sealed class OwnerPolicies(
     // A tenant's settings are replaced as a whole when they change, so they can serve as the key.
     private readonly ConditionalWeakTable<TenantExtras, MountedDialect[]> _tenantDialects = [];
 
-    // These are the only server rules that tenants inherit.
-    private readonly ImageUrlRules _tenantRules = ImageUrlRules.Default with
-    {
-        AutoFormats = rules.AutoFormats,
-        EnforcedFormats = rules.EnforcedFormats,
-        WatermarkOpacity = rules.WatermarkOpacity,
-        AllowsLimits = rules.AllowsLimits,
-    };
+    private readonly ImageUrlRules _tenantRules = rules.GetInheritedRules();
 
-    private readonly SigningPolicy _serverSigning = new(
-        [.. options.Value.SigningPairs.Select(pair => new UrlSigningPair("settings", pair.Key, pair.Salt))],
-        options.Value.SignatureSize)
-    {
-        Trusted = options.Value.TrustedSignatures,
-        AllowsUnsigned = options.Value.AllowUnsigned || (identities is null && withoutApi is null),
-    };
+    private readonly SigningPolicy _serverSigning =
+        options.Value.CreateSigningPolicy(isOpen: identities is null && withoutApi is null);
 
     /// <summary>Returns the owner's policy, or null and an error.</summary>
     /// <param name="host">The lowercase host name, without a port.</param>

@@ -7,11 +7,17 @@ namespace Millrace.Management.Callers;
 /// <param name="Role">The minimum role, if the caller must be an operator.</param>
 internal sealed record AccessPolicy(CallerKind Of, OperatorRole Role = default) : IAccessPolicy
 {
+    /// <summary>Whether a tenant's API key is accepted without the <c>account</c> scope.</summary>
+    public bool AcceptsAnyScope { get; private init; }
+
     /// <summary>Allows anonymous access. Used for health checks and API documentation.</summary>
     public static AccessPolicy Everybody { get; } = new(CallerKind.Everybody);
 
     /// <summary>Requires a tenant API key with the <c>account</c> scope.</summary>
     public static AccessPolicy Tenant { get; } = new(CallerKind.Tenant);
+
+    /// <summary>Requires a tenant API key with any scope.</summary>
+    public static AccessPolicy AnyKey { get; } = new(CallerKind.Tenant) { AcceptsAnyScope = true };
 
     /// <summary>Requires a feed credential or the cluster secret, which edges and webhook senders use.</summary>
     public static AccessPolicy Cluster { get; } = new(CallerKind.Cluster);

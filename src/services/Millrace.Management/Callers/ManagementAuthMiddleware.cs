@@ -26,7 +26,7 @@ internal sealed class ManagementAuthMiddleware(
         var reading = access.Of switch
         {
             CallerKind.Operator => await operators.AuthenticateAsync(context, access.Role),
-            CallerKind.Tenant => await tenants.AuthenticateAsync(context),
+            CallerKind.Tenant => await tenants.AuthenticateAsync(context, access),
             _ => await cluster.AuthenticateAsync(context),
         };
         if (reading.Problem is { } problem)

@@ -16,8 +16,8 @@ internal sealed class TenantAuthenticator(IIdentityFeed feed, InvalidKeyLimiter 
     private static Problem MissingKeyProblem =>
         Problem.Create(ProblemKinds.KeyMissing) with { Challenge = Bearer.Realm, ClosesConnection = true };
 
-    /// <summary>Authenticates the API key and checks that the key has the <c>account</c> scope.</summary>
-    public async ValueTask<ManagementAuthResult> AuthenticateAsync(HttpContext context)
+    /// <summary>Authenticates the API key and checks that the key has the scope that the policy requires.</summary>
+    public async ValueTask<ManagementAuthResult> AuthenticateAsync(HttpContext context, AccessPolicy access)
     {
         if (Bearer.GetToken(context.Request) is not { } token)
             return ManagementAuthResult.Failure(MissingKeyProblem);
@@ -25,7 +25,8 @@ internal sealed class TenantAuthenticator(IIdentityFeed feed, InvalidKeyLimiter 
         if (!ApiKeyFormat.IsWellFormed(token) || wrong.IsExhausted(address)) return RejectInvalidKey(context);
         try
         {
-            return Authorize(context, await feed.FindKeyAsync(Self, KeyHash.Compute(token), context.RequestAborted));
+            var found = await feed.FindKeyAsync(Self, KeyHash.Compute(token), context.RequestAborted);
+            return Authorize(context, found, access.AcceptsAnyScope ? KeyScopes.None : KeyScopes.Account);
         }
         catch (IdentityFeedException)
         {
@@ -37,7 +38,7 @@ internal sealed class TenantAuthenticator(IIdentityFeed feed, InvalidKeyLimiter 
         }
     }
 
-    private ManagementAuthResult Authorize(HttpContext context, IReadOnlyList<IdentityEntry> found)
+    private ManagementAuthResult Authorize(HttpContext context, IReadOnlyList<IdentityEntry> found, KeyScopes scope)
     {
         var key = found.OfType<KeyEntry>().FirstOrDefault();
         var tenant = found.OfType<TenantEntry>().FirstOrDefault();
@@ -49,7 +50,7 @@ internal sealed class TenantAuthenticator(IIdentityFeed feed, InvalidKeyLimiter 
             return ManagementAuthResult.Failure(
                 Problem.Create(ProblemKinds.TenantSuspended) with { ClosesConnection = true });
         }
-        return key!.Scopes.HasFlag(KeyScopes.Account)
+        return key!.Scopes.HasFlag(scope)
             ? new(new ManagementCaller { Key = key }, null)
             : ManagementAuthResult.Failure(CreateMissingScopeProblem());
     }

@@ -7,7 +7,7 @@ using Millrace.Management.Routes;
 namespace Millrace.Management.Keys;
 
 /// <summary>The endpoints through which operators and tenants manage API keys.</summary>
-internal sealed class KeyEndpoints(KeyRepository keys)
+internal sealed class KeyEndpoints(KeyRepository keys, TimeProvider time)
 {
     private const int OverlapSecondsMax = 90 * 24 * 60 * 60;
     private const int OverlapSecondsDefault = 24 * 60 * 60;
@@ -68,20 +68,38 @@ internal sealed class KeyEndpoints(KeyRepository keys)
     private async Task<ApiResponse> RotateAsync(ApiRequest call, TenantRoute at)
     {
         if (ReadOverlap(call, out var overlap) is { } bad) return bad;
-        var key = call.GetRouteValue("key");
-        // Check scopes only for this tenant's keys, so that the response reveals nothing about other tenants' keys.
-        var old = (await keys.ListAsync(call.Tenant, call.RequestAborted)).FirstOrDefault(each => each.Id == key);
+        var (old, problem) = await FindAsync(call);
+        if (problem is not null) return problem;
         if (old is not null && ExceedsCallerScopes(call, old.Scopes))
             return Problem.Create(ProblemKinds.ScopeEscalation);
+        var key = old?.Id ?? call.GetRouteValue("key");
         return ToResponse(
             call, at, await keys.RotateAsync(call.Caller.Actor, call.Tenant, key, overlap, call.RequestAborted));
     }
 
     private async Task<ApiResponse> RevokeAsync(ApiRequest call)
     {
+        var (key, problem) = await FindAsync(call);
+        if (problem is not null) return problem;
         var outcome = await keys.RevokeAsync(
-            call.Caller.Actor, call.Tenant, call.GetRouteValue("key"), call.RequestAborted);
+            call.Caller.Actor, call.Tenant, key?.Id ?? call.GetRouteValue("key"), call.RequestAborted);
         return outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.NoContent;
+    }
+
+    // Finds a key by its ID, or by its name among the keys that still work. Only this tenant's keys are searched, so
+    // the response reveals nothing about other tenants' keys.
+    private async Task<(KeyView? Key, Problem? Problem)> FindAsync(ApiRequest call)
+    {
+        var text = call.GetRouteValue("key");
+        var all = await keys.ListAsync(call.Tenant, call.RequestAborted);
+        if (all.FirstOrDefault(key => key.Id == text) is { } exact) return (exact, null);
+        string[] names = [text, ResourceNames.RestoreSlashes(text)];
+        var now = time.GetUtcNow();
+        var named = all.Where(key => names.Contains(key.Name) && key.RevokedAt is null && !(key.ExpiresAt <= now))
+            .ToList();
+        return named.Count > 1
+            ? (null, ManagementErrors.ToProblem(ResourceNames.Ambiguous("keys", text, named.ConvertAll(key => key.Id))))
+            : (named.FirstOrDefault(), null);
     }
 
     private static bool ExceedsCallerScopes(ApiRequest call, KeyScopes scopes) =>

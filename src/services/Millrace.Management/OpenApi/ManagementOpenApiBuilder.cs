@@ -1,12 +1,8 @@
-using System.ComponentModel;
-using System.Text.Json.Nodes;
-using System.Text.Json.Schema;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.OpenApi;
-using Microsoft.OpenApi.Reader;
 using Millrace.Management.Callers;
 using Millrace.Management.Operators;
 using Millrace.Management.Responses;
@@ -22,10 +18,14 @@ namespace Millrace.Management.OpenApi;
 /// </summary>
 internal sealed partial class ManagementOpenApiBuilder
 {
-    private static readonly JsonSchemaExporterOptions Export = new()
+    private const string OperatorScheme = "operator";
+    private const string KeyScheme = "key";
+
+    /// <summary>The descriptions of the path parameters that accept a name instead of an ID.</summary>
+    private static readonly Dictionary<string, string> PathDescriptions = new(StringComparer.Ordinal)
     {
-        TreatNullObliviousAsNonNullable = true,
-        TransformSchemaNode = Describe,
+        ["tenant"] = "Tenant ID or name.",
+        ["key"] = "Key ID, or the name of a key that is neither revoked nor expired.",
     };
 
     /// <summary>The authentication and authorization errors for each kind of caller.</summary>
@@ -40,12 +40,14 @@ internal sealed partial class ManagementOpenApiBuilder
     };
 
     private readonly OpenApiDocument _document;
-    private readonly OpenApiSecurityRequirement _operatorToken;
-    private readonly OpenApiSecurityRequirement _tenantKey;
 
-    private ManagementOpenApiBuilder(PathString root)
+    private ManagementOpenApiBuilder(OpenApiDocument document) => _document = document;
+
+    /// <summary>Builds the document for the given endpoints.</summary>
+    /// <param name="root">The path base that a reverse proxy strips from requests.</param>
+    public static OpenApiDocument Build(IEnumerable<RouteEndpoint> endpoints, PathString root)
     {
-        _document = new()
+        var document = new OpenApiDocument
         {
             Info = new()
             {
@@ -57,29 +59,29 @@ internal sealed partial class ManagementOpenApiBuilder
             },
             Servers = [new() { Url = root.HasValue ? root.Value : "/" }],
         };
-        _document.AddProblemSchema(ProblemKinds.All);
-        _operatorToken = _document.AddBearerScheme(
-            "operator", "An operator token, or a JWT from the configured OIDC issuer.");
-        _tenantKey = _document.AddBearerScheme("key", "A tenant's API key.");
+        document.AddBearerScheme(OperatorScheme, "An operator token, or a JWT from the configured OIDC issuer.");
+        document.AddBearerScheme(KeyScheme, "A tenant's API key.");
+        AddTo(document, endpoints);
+        return document;
     }
 
-    /// <summary>Builds the document for the given endpoints.</summary>
-    /// <param name="root">The path base that a reverse proxy strips from requests.</param>
-    public static OpenApiDocument Build(IEnumerable<RouteEndpoint> endpoints, PathString root)
+    /// <summary>Adds the management operations among the endpoints to a document that has their schemes.</summary>
+    public static void AddTo(OpenApiDocument document, IEnumerable<RouteEndpoint> endpoints)
     {
-        var builder = new ManagementOpenApiBuilder(root);
+        document.AddProblemSchema(ProblemKinds.All);
+        var builder = new ManagementOpenApiBuilder(document);
         foreach (var endpoint in endpoints)
         {
             if (endpoint.Metadata.GetMetadata<MappedOperation>() is { } mapped)
                 builder.Add(endpoint.RoutePattern.RawText!, mapped, endpoint.Metadata.GetMetadata<AccessPolicy>()!);
         }
-        return builder._document;
     }
 
     private void Add(string path, MappedOperation mapped, AccessPolicy access)
     {
         var operation = mapped.Operation;
         var isTenant = access.Of == CallerKind.Tenant;
+        var scheme = new OpenApiSecuritySchemeReference(isTenant ? KeyScheme : OperatorScheme, _document);
         _document.AddOperation(path, HttpMethod.Parse(mapped.Verb), new OpenApiOperation
         {
             OperationId = operation.Name,
@@ -87,20 +89,24 @@ internal sealed partial class ManagementOpenApiBuilder
             Description = DescribeAccess(access)
                 + (operation.Description.Length > 0 ? "\n\n" + operation.Description : ""),
             Tags = new HashSet<OpenApiTagReference> { new(isTenant ? "account" : path.Split('/')[3], _document) },
-            Security = [isTenant ? _tenantKey : _operatorToken],
+            Security = [new() { [scheme] = [] }],
             Parameters = [.. BuildParameters(path, operation)],
             RequestBody = mapped.Body is null ? null : BuildRequestBody(mapped.Body),
-            Responses = BuildResponses(mapped, access),
+            Responses = BuildResponses(path, mapped, access),
         });
     }
 
-    private static string DescribeAccess(AccessPolicy access) => access.Of == CallerKind.Tenant
-        ? "Requires an API key with the `account` scope."
-        : $"Requires at least the `{access.Role.Name()}` role.";
+    private static string DescribeAccess(AccessPolicy access) => access switch
+    {
+        { AcceptsAnyScope: true } => "Requires an API key with any scope.",
+        { Of: CallerKind.Tenant } => "Requires an API key with the `account` scope.",
+        _ => $"Requires at least the `{access.Role.Name()}` role.",
+    };
 
     private static IEnumerable<OpenApiParameter> BuildParameters(string path, Operation operation)
     {
-        foreach (Match part in PathPart().Matches(path)) yield return Schemas.InPath(part.Groups[1].Value, "");
+        foreach (var name in PathPart().Matches(path).Select(part => part.Groups[1].Value))
+            yield return Schemas.InPath(name, PathDescriptions.GetValueOrDefault(name, ""));
         if (operation.IsList)
         {
             yield return Schemas.Query("after", "The `next` value of the previous page. Omit for the first page.");
@@ -109,18 +115,21 @@ internal sealed partial class ManagementOpenApiBuilder
         }
         foreach (var (name, description) in operation.Query) yield return Schemas.Query(name, description);
         if (operation.RequiresIfMatch)
-            yield return Schemas.Header("If-Match", "The current ETag of the resource.", isRequired: true);
+            yield return Schemas.Header("If-Match", "The resource's ETag, or * for any version.", isRequired: true);
     }
 
     private OpenApiRequestBody BuildRequestBody(JsonTypeInfo type) =>
-        new() { Required = true, Content = Schemas.JsonContent(AddSchema(type)) };
+        new() { Required = true, Content = Schemas.JsonContent(_document.AddSchema(type)) };
 
-    private OpenApiResponses BuildResponses(MappedOperation mapped, AccessPolicy access)
+    private OpenApiResponses BuildResponses(string path, MappedOperation mapped, AccessPolicy access)
     {
         var success = new OpenApiResponse { Description = "Success." };
-        if (mapped.Operation.ResponseType is { } type) success.Content = Schemas.JsonContent(AddSchema(type));
+        if (mapped.Operation.ResponseType is { } type) success.Content = Schemas.JsonContent(_document.AddSchema(type));
+        var problems = GetProblems(mapped, access);
+        if (PathDescriptions.Keys.Any(name => path.Contains($"{{{name}}}", StringComparison.Ordinal)))
+            problems = [.. problems, ProblemKinds.ResourceNotFound, ProblemKinds.NameAmbiguous];
         return new OpenApiResponses { [$"{mapped.Operation.Status}"] = success }
-            .WithProblems(_document, GetProblems(mapped, access).Distinct().OrderBy(kind => kind.Status));
+            .WithProblems(_document, problems.Distinct().OrderBy(kind => kind.Status));
     }
 
     private static IEnumerable<ProblemKind> GetProblems(MappedOperation mapped, AccessPolicy access) =>
@@ -137,28 +146,6 @@ internal sealed partial class ManagementOpenApiBuilder
             ? [ProblemKinds.PreconditionFailed, ProblemKinds.MatchRequired]
             : Array.Empty<ProblemKind>(),
     ];
-
-    private OpenApiSchemaReference AddSchema(JsonTypeInfo type)
-    {
-        var json = type.GetJsonSchemaAsNode(Export).ToJsonString();
-        var schema = OpenApiModelFactory.Parse<OpenApiSchema>(
-            json, OpenApiSpecVersion.OpenApi3_1, _document, out _, OpenApiConstants.Json);
-        return _document.AddSchema(GetSchemaName(type.Type), schema!);
-    }
-
-    private static string GetSchemaName(Type type) => type.IsGenericType
-        ? string.Concat(type.GetGenericArguments().Select(GetSchemaName)) + type.Name.Split('`')[0]
-        : type.Name;
-
-    // Copies a property's Description attribute into its schema.
-    private static JsonNode Describe(JsonSchemaExporterContext context, JsonNode schema)
-    {
-        var words = context.PropertyInfo?.AttributeProvider?
-            .GetCustomAttributes(typeof(DescriptionAttribute), inherit: false).OfType<DescriptionAttribute>()
-            .FirstOrDefault();
-        if (words is not null && schema is JsonObject described) described["description"] = words.Description;
-        return schema;
-    }
 
     [GeneratedRegex(@"\{([a-z]+)\}")]
     private static partial Regex PathPart();

@@ -53,10 +53,10 @@ internal sealed class PlanEndpoints(PlanRepository plans)
         if (body.Parse(out var terms) is { } bad) return bad;
         var plan = call.GetRouteValue("plan");
         var isThere = (await plans.FindAsync(plan, call.RequestAborted)).Error is null;
-        var version = 0L;
+        long? version = null;
         if (isThere && call.ReadIfMatch(out version) is { } problem) return problem;
         return ToResponse(await plans.PutAsync(
-            call.Caller.Actor, plan, terms, isThere ? version : null, call.RequestAborted));
+            call.Caller.Actor, plan, terms, version, call.RequestAborted));
     }
 
     private async Task<ApiResponse> ListVersionsAsync(ApiRequest call)

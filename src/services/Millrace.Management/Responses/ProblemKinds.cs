@@ -55,6 +55,12 @@ internal static class ProblemKinds
     public static ProblemKind NameTaken { get; } = new(409, "name-taken",
         "Name already in use", "Choose a different name, or update the existing resource.");
 
+    public static ProblemKind NameAmbiguous { get; } = new(409, "name-ambiguous",
+        "Ambiguous name", "Use the ID instead of the name.");
+
+    public static ProblemKind SigningPairMissing { get; } = new(409, "signing-pair-missing",
+        "The tenant has no signing pair", "Create a signing pair, and send the request again.");
+
     public static ProblemKind InUse { get; } = new(409, "in-use",
         "Resource in use", "Remove all references to the resource first.");
 
@@ -101,7 +107,7 @@ internal static class ProblemKinds
     [
         BadField, BadRequest, TokenMissing, TokenUnknown, KeyMissing, KeyUnknown, SecretUnknown, RoleMissing,
         ScopeMissing, ScopeEscalation, TenantSuspended, RegionMismatch, NotFound, ResourceNotFound, MethodNotAllowed,
-        BodyTooSlow, NameTaken,
+        BodyTooSlow, NameTaken, NameAmbiguous, SigningPairMissing,
         InUse, InvalidState, PreconditionFailed, TooManyBytes, UriTooLong, UnsupportedMediaType, LimitReached,
         MatchRequired,
         TooManyWrongKeys, TooManyPurges, HeadersTooLarge, InternalError, DatabaseUnavailable,

@@ -23,9 +23,12 @@ internal sealed class ApiRequest(HttpContext context)
     public CancellationToken RequestAborted => context.RequestAborted;
 
     /// <summary>
-    /// The ID of the target tenant: the API key's own tenant, or the tenant in the URL for an operator.
+    /// The ID of the target tenant: the API key's own tenant, or the tenant that the URL names for an operator.
     /// </summary>
     public string Tenant => Caller.Key?.Tenant ?? GetRouteValue("tenant");
+
+    /// <summary>The underlying HTTP request.</summary>
+    public HttpRequest Http => context.Request;
 
     /// <summary>Returns a route parameter.</summary>
     public string GetRouteValue(string name) => (string)context.Request.RouteValues[name]!;
@@ -53,14 +56,15 @@ internal sealed class ApiRequest(HttpContext context)
     /// <summary>
     /// Reads the expected revision from the If-Match header. Returns an error if the header is missing or invalid.
     /// </summary>
-    public Problem? ReadIfMatch(out long version)
+    /// <param name="version">The expected revision, or null for <c>*</c>, which matches every revision.</param>
+    public Problem? ReadIfMatch(out long? version)
     {
-        version = 0;
+        version = null;
         var header = context.Request.Headers.IfMatch.ToString();
+        if (header == "*") return null;
         if (header.Length == 0) return Problem.Create(ProblemKinds.MatchRequired);
-        return VersionTag.Parse(header) is { } read && (version = read) >= 0
-            ? null
-            : Problem.Create(ProblemKinds.PreconditionFailed);
+        version = VersionTag.Parse(header);
+        return version is null ? Problem.Create(ProblemKinds.PreconditionFailed) : null;
     }
 }
 

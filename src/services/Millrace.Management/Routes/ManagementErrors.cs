@@ -12,6 +12,7 @@ internal static class ManagementErrors
         ManagementErrorCode.Conflict => Problem.Create(ProblemKinds.InvalidState, refusal.Message),
         ManagementErrorCode.Limit => Problem.Create(ProblemKinds.LimitReached, refusal.Message),
         ManagementErrorCode.Outdated => Problem.Create(ProblemKinds.PreconditionFailed),
+        ManagementErrorCode.Ambiguous => Problem.Create(ProblemKinds.NameAmbiguous, refusal.Message),
         _ => throw new ArgumentOutOfRangeException(nameof(refusal), refusal.Code, "Unknown error code."),
     };
 }

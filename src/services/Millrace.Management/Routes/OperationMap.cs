@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Millrace.Management.Callers;
 using Millrace.Management.Responses;
 
@@ -64,11 +65,25 @@ internal sealed class OperationMap(RouteTable routes, string prefix, JsonSeriali
         string verb, string path, AccessPolicy access, Operation operation, JsonTypeInfo? body,
         Func<HttpContext, Task<ApiResponse>> handle)
     {
-        RequestDelegate serve = async context => await (await handle(context)).WriteAsync(context);
+        RequestDelegate serve = async context =>
+        {
+            var response = await ResolveTenantAsync(context) is { } problem ? problem : await handle(context);
+            await response.WriteAsync(context);
+        };
         // HTTP requires HEAD support wherever GET is supported.
         string[] verbs = verb == HttpMethods.Get ? [verb, HttpMethods.Head] : [verb];
         routes.Map(verbs, prefix + path, access, QueryNames.Create(operation.QueryNames), serve)
             .WithMetadata(new MappedOperation(verb, operation, body))
             .WithDisplayName($"{verb} {prefix}{path}");
+    }
+
+    // Replaces a tenant name in the route with the tenant's ID, so that handlers see only IDs.
+    private static async Task<Problem?> ResolveTenantAsync(HttpContext context)
+    {
+        if (context.Request.RouteValues["tenant"] is not string text) return null;
+        var (id, error) = await context.RequestServices.GetRequiredService<TenantNames>()
+            .ResolveAsync(text, context.RequestAborted);
+        context.Request.RouteValues["tenant"] = id;
+        return error is null ? null : ManagementErrors.ToProblem(error);
     }
 }

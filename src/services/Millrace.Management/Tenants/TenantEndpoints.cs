@@ -13,6 +13,7 @@ namespace Millrace.Management.Tenants;
 internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository plans)
 {
     private const string Prefix = "/admin/v1/tenants";
+    private const int FilterLengthMax = 253;
 
     private static readonly AccessPolicy Viewer = AccessPolicy.Operator(OperatorRole.Viewer);
     private static readonly AccessPolicy Operator = AccessPolicy.Operator(OperatorRole.Operator);
@@ -26,7 +27,12 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
         {
             ResponseType = TenantJson.Default.PageTenantForm,
             IsList = true,
-            Query = new Dictionary<string, string> { ["state"] = "Filters by state: active, suspended or deleted." },
+            Query = new Dictionary<string, string>
+            {
+                ["state"] = "Filters by state: active, suspended or deleted.",
+                ["search"] = "Filters by text that the name contains, in any case, or with which the ID starts.",
+                ["host"] = "Filters by host name.",
+            },
         }, ListAsync);
         map.Post<TenantBody>("", Operator, new("createTenant", "Create a tenant")
         {
@@ -96,12 +102,25 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
             if (state is null)
                 return FieldProblem.Invalid("state", "the state is unknown", "active, suspended or deleted");
         }
-        var items = await tenants.ListAsync(page.After, page.Limit, state, call.RequestAborted);
+        if ((CheckText(call, "search") ?? CheckText(call, "host")) is { } invalid) return invalid;
+        var filter = new TenantFilter
+        {
+            State = state,
+            Search = call.GetQueryValue("search")?.Trim(),
+            Host = call.GetQueryValue("host"),
+        };
+        var items = await tenants.SearchAsync(page.After, page.Limit, filter, call.RequestAborted);
         // If a full page is the last one, the next page is empty.
         var next = items.Count == page.Limit ? items[^1].Id : null;
         return ApiResponse.Json(
             new Page<TenantForm>([.. items.Select(TenantForm.From)], next), TenantJson.Default.PageTenantForm);
     }
+
+    private static Problem? CheckText(ApiRequest call, string name) =>
+        PlainText.IsValid(call.GetQueryValue(name) ?? "", FilterLengthMax)
+            ? null
+            : FieldProblem.Invalid(
+                name, "the value is too long or has control characters", $"at most {FilterLengthMax} characters");
 
     private async Task<ApiResponse> CreateAsync(ApiRequest call, TenantBody body)
     {

@@ -92,14 +92,18 @@ public sealed class TenantRepository
     /// <param name="after">The last ID of the previous page, or null for the first page.</param>
     /// <param name="limit">The page size, from 1 to <see cref="PageMax"/>.</param>
     /// <param name="state">The state to filter by, or null for all states.</param>
-    public async Task<IReadOnlyList<TenantView>> ListAsync(
-        string? after, int limit, TenantState? state, CancellationToken cancellationToken)
+    public Task<IReadOnlyList<TenantView>> ListAsync(
+        string? after, int limit, TenantState? state, CancellationToken cancellationToken) =>
+        SearchAsync(after, limit, new TenantFilter { State = state }, cancellationToken);
+
+    /// <summary>Lists the tenants that match a filter, like <see cref="ListAsync"/>.</summary>
+    public async Task<IReadOnlyList<TenantView>> SearchAsync(
+        string? after, int limit, TenantFilter filter, CancellationToken cancellationToken)
     {
         var page = await _database.ReadAsync(db =>
         {
-            var rows = db.Tenants.AsNoTracking().Where(row => !row.IsRemoved);
+            var rows = filter.Apply(db);
             if (after is not null) rows = rows.Where(row => string.Compare(row.Id, after) > 0);
-            if (state is { } wanted) rows = rows.Where(row => row.State == wanted);
             return rows.OrderBy(row => row.Id).Take(Math.Clamp(limit, 1, PageMax)).ToListAsync(cancellationToken);
         });
         return [.. page.Select(ToView)];
@@ -151,7 +155,7 @@ public sealed class TenantRepository
             },
             cancellationToken);
 
-    private static string NewId() => "t-" + RandomNumberGenerator.GetString(IdAlphabet, IdLength);
+    private static string NewId() => TenantFilter.IdPrefix + RandomNumberGenerator.GetString(IdAlphabet, IdLength);
 
     private static async Task<Outcome<IReadOnlyList<TenantView>>> CreateAsync(
         Change change, IReadOnlyList<NewTenant> tenants)

@@ -31,7 +31,10 @@ public sealed class HeaderTests
     [InlineData("\"8f14e45f\"", "8f14e45f")]
     [InlineData("\" a \"", " a ")]
     [InlineData("\"a\\\"b\\\\\"", "a\"b\\")]
-    [InlineData("8f14e45f", null)]
+    [InlineData("8f14e45f", "8f14e45f")]
+    [InlineData("", null)]
+    [InlineData("a\"", null)]
+    [InlineData("ü", null)]
     [InlineData("\"\"", null)]
     [InlineData("\"a", null)]
     [InlineData("\"a\"b\"", null)]
@@ -39,7 +42,7 @@ public sealed class HeaderTests
     [InlineData("\"a\\n\"", null)]
     [InlineData("\"ü\"", null)]
     [InlineData("\"a\";x=1", null)]
-    public void IdempotencyKey_AcceptsOnlyQuotedStrings(string text, string? key) =>
+    public void IdempotencyKey_AcceptsQuotedAndBareStrings(string text, string? key) =>
         Assert.Equal(key, IdempotencyKey.Unquote(text));
 
     [Fact]

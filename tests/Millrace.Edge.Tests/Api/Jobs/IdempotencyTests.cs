@@ -52,7 +52,19 @@ public sealed class IdempotencyTests
     {
         await using var server = await JobServer.StartAsync();
 
-        await (await server.SubmitAsync(headers: ("Idempotency-Key", "bare"))).ProblemAsync(400, "bad-idempotency-key");
+        await (await server.SubmitAsync(headers: ("Idempotency-Key", "\"a"))).ProblemAsync(400, "bad-idempotency-key");
+    }
+
+    [Fact]
+    public async Task Post_WithAndWithoutQuotes_ReturnsTheSameJob()
+    {
+        await using var server = await JobServer.StartAsync();
+
+        var quoted = await server.SubmitAsync(headers: ("Idempotency-Key", "\"order-1\""));
+        var bare = await server.SubmitAsync(headers: ("Idempotency-Key", "order-1"));
+
+        Assert.NotNull(bare.Headers.Location);
+        Assert.Equal(quoted.Headers.Location, bare.Headers.Location);
     }
 
     [Fact]

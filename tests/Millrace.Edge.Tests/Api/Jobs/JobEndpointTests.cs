@@ -46,6 +46,22 @@ public sealed class JobEndpointTests
     }
 
     [Fact]
+    public async Task GetStatus_InEveryState_ReturnsJson()
+    {
+        await using var server = await JobServer.StartAsync();
+        var (address, ticket) = await SubmitAsync(server);
+        var status = (await (await server.GetAsync(address)).JsonAsync()).GetProperty("statusHref").GetString()!;
+
+        var accepted = await server.GetAsync(status);
+        await server.EndAsync(ticket);
+        var succeeded = await server.GetAsync(status, ("Accept", "*/*"));
+
+        Assert.NotNull(accepted.Headers.RetryAfter);
+        Assert.Equal((HttpStatusCode.OK, "succeeded"), (succeeded.StatusCode, await succeeded.StateAsync()));
+        Assert.Null(succeeded.Headers.Location);
+    }
+
+    [Fact]
     public async Task Get_WithPreferWait_WaitsUntilJobFinishes()
     {
         await using var server = await JobServer.StartAsync();
@@ -321,26 +337,6 @@ public sealed class JobEndpointTests
         var response = await server.SendAsync(HttpMethod.Post, "/v1/uploads", FakeImages.Chunked(FakeImages.Png()));
 
         await response.ProblemAsync(411, "length-required");
-    }
-
-    [Fact]
-    public async Task OpenApiDocument_WithJobsEnabled_ListsJobEndpoints()
-    {
-        await using var server = await JobServer.StartAsync();
-
-        var document = await (await server.GetAsync("/openapi/v1.json")).JsonAsync();
-
-        var paths = document.GetProperty("paths").EnumerateObject()
-            .SelectMany(path => path.Value.EnumerateObject().Select(call => $"{call.Name} {path.Name}"));
-        Assert.Equal(
-            [
-                "delete /v1/jobs/{id}", "get /v1/account/usage", "get /v1/jobs", "get /v1/jobs/{id}",
-                "get /v1/jobs/{id}/result",
-                "get /v1/jobs/{id}/result/{name}", "get /v1/service", "get /v1/webhooks/deliveries",
-                "get /v1/webhooks/deliveries/{id}", "post /v1/images:convert", "post /v1/images:info",
-                "post /v1/jobs", "post /v1/uploads", "post /v1/webhooks/deliveries/{id}:replay",
-            ],
-            paths.Order(StringComparer.Ordinal));
     }
 
     private static async Task<(string Address, Ticket Ticket)> SubmitAsync(

@@ -17,7 +17,7 @@ public sealed class DescriptionTests
 
         var named = operation.GetProperty("parameters").EnumerateArray()
             .Where(p => p.GetProperty("in").GetString() == "query").Select(p => p.GetProperty("name").GetString());
-        Assert.Equal(TransformParameters.All.Select(p => p.Name), named);
+        Assert.Equal(TransformParameters.All.Select(p => p.Name).Append("preset"), named);
     }
 
     [Fact]

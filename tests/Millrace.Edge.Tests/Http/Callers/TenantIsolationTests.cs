@@ -30,6 +30,8 @@ public sealed class TenantIsolationTests
         new("HEAD", "/v1/jobs", KeyScopes.Jobs, _ => "/v1/jobs"),
         new("GET", AnyJob, KeyScopes.Jobs, server => "/v1/jobs/" + server.Job, IsOwned: true),
         new("HEAD", AnyJob, KeyScopes.Jobs, server => "/v1/jobs/" + server.Job, IsOwned: true),
+        new("GET", AnyJob + "/status", KeyScopes.Jobs, server => $"/v1/jobs/{server.Job}/status", IsOwned: true),
+        new("HEAD", AnyJob + "/status", KeyScopes.Jobs, server => $"/v1/jobs/{server.Job}/status", IsOwned: true),
         new("DELETE", AnyJob, KeyScopes.Jobs, server => "/v1/jobs/" + server.Job, IsOwned: true),
         new("GET", AnyJob + "/result", KeyScopes.Jobs, server => $"/v1/jobs/{server.Job}/result", IsOwned: true),
         new("HEAD", AnyJob + "/result", KeyScopes.Jobs, server => $"/v1/jobs/{server.Job}/result", IsOwned: true),

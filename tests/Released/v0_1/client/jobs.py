@@ -149,9 +149,10 @@ def check_jobs(api: Api, receiver: Receiver) -> None:
         "the same key with a different payload is rejected",
         api("POST", "/v1/jobs?width=22", PHOTO, idempotency).error_code == "idempotency-mismatch",
     )
+    # Release 0.1 also rejected a key without quotes. That was wrong, because most HTTP clients send the key that way.
     check(
-        "a key without quotes is rejected",
-        api("POST", "/v1/jobs?width=22", PHOTO, {"Idempotency-Key": "a"}).error_code == "bad-idempotency-key",
+        "a malformed key is rejected",
+        api("POST", "/v1/jobs?width=22", PHOTO, {"Idempotency-Key": '"a'}).error_code == "bad-idempotency-key",
     )
 
     ids: List[str] = []

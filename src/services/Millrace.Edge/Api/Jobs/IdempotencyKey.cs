@@ -5,7 +5,8 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// Parses the <c>Idempotency-Key</c> header, whose value is a quoted structured field string (RFC 9651).
+/// Parses the <c>Idempotency-Key</c> header, whose value is a quoted structured field string (RFC 9651). Most clients
+/// omit the quotes, so a bare value is accepted as the same key.
 /// </summary>
 internal static class IdempotencyKey
 {
@@ -28,7 +29,15 @@ internal static class IdempotencyKey
     internal static string? Unquote(string text)
     {
         var quoted = text.Trim(' ');
-        if (quoted.Length < 3 || quoted[0] != '"' || quoted[^1] != '"') return null;
+        if (!quoted.StartsWith('"')) return IsBareKey(quoted) ? quoted : null;
+        return quoted.Length >= 3 && quoted[^1] == '"' ? Unescape(quoted) : null;
+    }
+
+    private static bool IsBareKey(string text) =>
+        text.Length is > 0 and <= LengthMax && text.All(letter => letter is >= ' ' and <= '~' and not '"');
+
+    private static string? Unescape(string quoted)
+    {
         var key = new StringBuilder();
         for (var i = 1; i < quoted.Length - 1; i++)
         {

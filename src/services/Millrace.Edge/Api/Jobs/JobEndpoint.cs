@@ -9,8 +9,8 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// Handles <c>GET /v1/jobs</c>, <c>GET /v1/jobs/{id}</c> and <c>DELETE /v1/jobs/{id}</c>. Jobs of other tenants are
-/// reported as not found.
+/// Handles <c>GET /v1/jobs</c>, <c>GET /v1/jobs/{id}</c>, <c>GET /v1/jobs/{id}/status</c> and
+/// <c>DELETE /v1/jobs/{id}</c>. Jobs of other tenants are reported as not found.
 /// </summary>
 internal sealed partial class JobEndpoint(
     JobErrorHandler errors, JobViewReader views, JobList list, JobRepository objects, IJobQueue queue,
@@ -24,7 +24,12 @@ internal sealed partial class JobEndpoint(
     /// Returns a job. If the job succeeded with a single result and the client does not request JSON, redirects to that
     /// result.
     /// </summary>
-    public Task GetAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Look, HandleGetAsync);
+    public Task GetAsync(HttpContext context) =>
+        errors.HandleAsync(context, JobCall.Look, http => HandleGetAsync(http, mayRedirect: true));
+
+    /// <summary>Returns a job as JSON, whatever its state and the Accept header.</summary>
+    public Task GetStatusAsync(HttpContext context) =>
+        errors.HandleAsync(context, JobCall.Look, http => HandleGetAsync(http, mayRedirect: false));
 
     /// <summary>Returns the tenant's jobs, newest first.</summary>
     public Task ListAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Look, HandleListAsync);
@@ -32,7 +37,7 @@ internal sealed partial class JobEndpoint(
     /// <summary>Cancels a job that no worker has started.</summary>
     public Task CancelAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Cancel, HandleCancelAsync);
 
-    private async Task<Problem?> HandleGetAsync(HttpContext context)
+    private async Task<Problem?> HandleGetAsync(HttpContext context, bool mayRedirect)
     {
         var (view, problem) = await FindAsync(context);
         if (view is null) return problem;
@@ -42,16 +47,17 @@ internal sealed partial class JobEndpoint(
             if (!view.State.IsFinal()) view = await views.WaitAsync(view.Record, wait, context.RequestAborted);
             context.Response.Headers[PreferHeader.Applied] = "wait=" + JobResponse.FormatSeconds(wait);
         }
-        await SendAsync(context, view);
+        await SendAsync(context, view, mayRedirect);
         return null;
     }
 
-    private static Task SendAsync(HttpContext context, JobView view)
+    private static Task SendAsync(HttpContext context, JobView view, bool mayRedirect)
     {
         var (headers, root) = (context.Response.Headers, context.Request.PathBase);
-        headers.Vary = "Accept";
+        if (mayRedirect) headers.Vary = "Accept";
         if (!view.State.IsFinal()) RateHeaders.SetRetryAfter(headers, NextPoll);
-        var leadsOn = view is { State: JobState.Succeeded, Record.Transforms.Count: 1 } && !WantsJson(context.Request);
+        var leadsOn = mayRedirect && view is { State: JobState.Succeeded, Record.Transforms.Count: 1 }
+            && !WantsJson(context.Request);
         if (leadsOn) headers.Location = JobResponse.GetUrl(root, view.Record, view.Record.Transforms[0].Name);
         return JobResponse.WriteAsync(
             context, view, leadsOn ? StatusCodes.Status303SeeOther : StatusCodes.Status200OK);

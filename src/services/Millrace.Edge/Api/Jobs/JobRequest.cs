@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Transforms;
+using Millrace.Urls.Imgproxy;
 
 namespace Millrace.Edge.Api.Jobs;
 
@@ -23,7 +24,7 @@ internal sealed record JobRequest(
     public const string WebhookField = "webhook";
 
     private static readonly string[] Parameters =
-        [WebhookField, KeepField, .. TransformParameters.All.Select(parameter => parameter.Name)];
+        [WebhookField, KeepField, PresetParser.Parameter, .. TransformParameters.All.Select(each => each.Name)];
 
     /// <summary>Creates the error for an invalid field.</summary>
     public static Problem InvalidField(string field, string found, string allowed) =>

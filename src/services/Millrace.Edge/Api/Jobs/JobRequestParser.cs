@@ -3,6 +3,7 @@ using Millrace.Core.Jobs;
 using Millrace.Edge.Conversion;
 using Millrace.Imaging.Text;
 using Millrace.Imaging.Transforms;
+using Millrace.Urls.Imgproxy;
 
 namespace Millrace.Edge.Api.Jobs;
 
@@ -20,14 +21,16 @@ internal static class JobRequestParser
         "a query string such as \"width=300&format=webp\", or a JSON object with the same parameters";
 
     /// <summary>Parses a UTF-8 request body.</summary>
+    /// <param name="presets">The presets that a transform can name.</param>
     /// <param name="problem">The error, or null if the body is valid.</param>
     /// <returns>The request, or null if the body is invalid.</returns>
-    public static JobRequest? Read(ReadOnlyMemory<byte> text, out Problem? problem)
+    public static JobRequest? Read(
+        ReadOnlyMemory<byte> text, IReadOnlyDictionary<string, string> presets, out Problem? problem)
     {
         try
         {
             using var document = JsonDocument.Parse(text, new JsonDocumentOptions { MaxDepth = 4 });
-            return Read(document.RootElement, out problem);
+            return Read(document.RootElement, new Draft(presets), out problem);
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
@@ -37,13 +40,12 @@ internal static class JobRequestParser
         }
     }
 
-    private static JobRequest? Read(JsonElement root, out Problem? problem)
+    private static JobRequest? Read(JsonElement root, Draft draft, out Problem? problem)
     {
         problem = root.ValueKind == JsonValueKind.Object
             ? null
             : JobRequest.InvalidField("body", "the value must be a JSON object", "an object with " + Allowed);
         if (problem is not null) return null;
-        var draft = new Draft();
         foreach (var field in root.EnumerateObject())
         {
             problem = draft.ReadField(field);
@@ -54,7 +56,7 @@ internal static class JobRequestParser
     }
 
     /// <summary>Accumulates the fields of a job request during parsing.</summary>
-    private sealed class Draft
+    private sealed class Draft(IReadOnlyDictionary<string, string> presets)
     {
         private readonly List<(string Name, Transform Transform)> _transforms = [];
         private readonly HashSet<string> _taken = new(StringComparer.Ordinal);
@@ -144,20 +146,20 @@ internal static class JobRequestParser
             return null;
         }
 
-        private static TransformParseResult? Parse(JsonElement value) => value.ValueKind switch
+        private TransformParseResult? Parse(JsonElement value) => value.ValueKind switch
         {
-            JsonValueKind.String => TransformParser.Parse(value.GetString()!),
+            JsonValueKind.String => PresetParser.Parse(value.GetString()!, presets),
             JsonValueKind.Object when value.EnumerateObject().All(field => IsScalar(field.Value)) =>
-                TransformParser.Parse(value.EnumerateObject().Select(
-                    field => new KeyValuePair<string, string>(field.Name, GetScalarText(field.Value)))),
+                PresetParser.Parse([.. value.EnumerateObject().Select(ToParameter)], presets),
             _ => null,
         };
 
         private static bool IsScalar(JsonElement value) =>
             value.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array or JsonValueKind.Null);
 
-        private static string GetScalarText(JsonElement value) =>
-            value.ValueKind == JsonValueKind.String ? value.GetString()! : value.GetRawText();
+        private static KeyValuePair<string, string> ToParameter(JsonProperty field) => new(
+            field.Name,
+            field.Value.ValueKind == JsonValueKind.String ? field.Value.GetString()! : field.Value.GetRawText());
 
         private static string Shorten(string name) => name.Length <= 40 ? name : name[..40];
     }

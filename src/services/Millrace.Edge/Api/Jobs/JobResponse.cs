@@ -74,6 +74,7 @@ internal static class JobResponse
         writer.WriteString("state", view.State.Name());
         if (links.Region is { } region) writer.WriteString("region", region.Name);
         links.Write(writer, GetUrl(default, record.Id));
+        writer.WriteString("statusHref", GetUrl(links.Root, record.Id) + "/status");
         writer.WriteString("acceptedAt", record.AcceptedAt);
         writer.WriteString("expiresAt", record.ExpiresAt);
         if (outcome is not null)

@@ -65,6 +65,7 @@ public static class JobsComposition
         jobs.MapPost(JobResponse.Path, submit.HandleAsync).ValidatesOwnQuery();
         jobs.MapMethods(JobResponse.Path, reading, job.ListAsync).AcceptsQuery("limit", "cursor");
         jobs.MapMethods(JobResponse.Path + "/{id}", reading, job.GetAsync);
+        jobs.MapMethods(JobResponse.Path + "/{id}/status", reading, job.GetStatusAsync);
         jobs.MapDelete(JobResponse.Path + "/{id}", job.CancelAsync);
         jobs.MapMethods(JobResponse.Path + "/{id}/result", reading, result.HandleAsync);
         jobs.MapMethods(JobResponse.Path + "/{id}/result/{name}", reading, result.HandleAsync);

@@ -21,6 +21,7 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
         document.AddOperation(JobResponse.Path, HttpMethod.Post, DescribeSubmit(document));
         document.AddOperation(JobResponse.Path, HttpMethod.Get, DescribeList(document));
         document.AddOperation(JobResponse.Path + "/{id}", HttpMethod.Get, DescribeGet(document));
+        document.AddOperation(JobResponse.Path + "/{id}/status", HttpMethod.Get, DescribeStatus(document));
         document.AddOperation(JobResponse.Path + "/{id}", HttpMethod.Delete, DescribeCancel(document));
         document.AddOperation(
             JobResponse.Path + "/{id}/result", HttpMethod.Get, DescribeResult(document, isNamed: false));
@@ -48,8 +49,8 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
         {
             OperationId = "submitJob",
             Summary = "Submit a durable conversion job",
-            Description = "A 202 response guarantees that the job is processed even if a machine fails. Poll the URL "
-                + "in the Location header or use a webhook to get the outcome. Send either the image as the body with "
+            Description = "A 202 response guarantees that the job is processed even if a machine fails. Poll the "
+                + "job's status URL or use a webhook to get the outcome. Send either the image as the body with "
                 + "the transform in the query string, or a JSON body with a source and one or more transforms.",
             Tags = new HashSet<OpenApiTagReference>(),
             Parameters =
@@ -65,25 +66,35 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
                 Required = true,
                 Content = new Dictionary<string, OpenApiMediaType>(convert.RequestBody!.Content!)
                 {
-                    ["application/json"] = new OpenApiMediaType { Schema = DescribeRequest() },
+                    ["application/json"] = new OpenApiMediaType { Schema = DescribeRequest(document) },
                 },
             },
             Responses = DescribeResponses(document, [400, 403, 404, 408, 409, 413, 415, 422, 503],
                 ("200", Job(document,
                     "The job finished within the requested wait time, or the idempotency key matches a finished job.")),
-                ("202", Job(document, "The job was accepted. Poll the Location URL after the Retry-After delay."))),
+                ("202", Job(document, "The job was accepted. Poll its status URL after the Retry-After delay."))),
         };
     }
 
-    private static OpenApiSchema DescribeRequest() => Object(
+    private static OpenApiSchemaReference DescribeRequest(OpenApiDocument document)
+    {
+        var transform = document.AddSchema("Transform", new OpenApiSchema
+        {
+            Description = "A transform, as a JSON object or as a query string such as width=300&format=webp.",
+            OneOf = [document.AddSchema("TransformParameters", ApiDescription.DescribeTransformObject()), Text()],
+        });
+        return document.AddSchema("JobRequest", DescribeRequest(transform));
+    }
+
+    private static OpenApiSchema DescribeRequest(IOpenApiSchema transform) => Object(
         ("source", Text("The source image: upload:ID from an earlier upload, s3://bucket/key, or an allowed URL.")),
-        ("transform", Text("The transform, as a query string or a JSON object. Cannot be combined with 'transforms'.")),
+        ("transform", transform),
         ("transforms", new OpenApiSchema
         {
             Type = JsonSchemaType.Object,
             Description = $"Up to {JobRecord.TransformsMax} transforms, keyed by name. Each name consists of "
-                + $"{JobTransform.NameAllowed}.",
-            AdditionalProperties = Text("A transform in the same format as the transform field."),
+                + $"{JobTransform.NameAllowed}. Cannot be combined with 'transform'.",
+            AdditionalProperties = transform,
         }),
         (JobRequest.WebhookField, Text("The URL or endpoint name to notify when the job finishes.")),
         (JobRequest.KeepField, Integer("Retention period of the source image and results, in seconds.")))
@@ -91,7 +102,7 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
 
     private static IEnumerable<IOpenApiParameter> SubmitHeaders() =>
     [
-        Header(IdempotencyKey.Name, "A unique key in double quotes. For 24 hours, requests with the same key and "
+        Header(IdempotencyKey.Name, "A unique key, such as a UUID. For 24 hours, requests with the same key and "
             + "payload return the same job. Each region has its own keys."),
         Header("Prefer", "Set to wait=N to wait up to N seconds for the job to finish."),
     ];
@@ -115,7 +126,8 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
     private static OpenApiOperation DescribeGet(OpenApiDocument document) => new()
     {
         OperationId = "getJob",
-        Summary = "Get a job",
+        Summary = "Get a job, or a redirect to its result",
+        Description = "To poll a job from a client that follows redirects, use getJobStatus instead.",
         Tags = new HashSet<OpenApiTagReference>(),
         Parameters =
         [
@@ -126,6 +138,17 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
             ("200", Job(document, "The job.")),
             ("303", Job(document, "Redirects to the result if the job succeeded with a single result and the Accept "
                 + "header does not include application/json."))),
+    };
+
+    private static OpenApiOperation DescribeStatus(OpenApiDocument document) => new()
+    {
+        OperationId = "getJobStatus",
+        Summary = "Get a job",
+        Description = "Returns the job as JSON in every state. Until the job has finished, the Retry-After header "
+            + "contains the delay before the next poll.",
+        Tags = new HashSet<OpenApiTagReference>(),
+        Parameters = DescribeGet(document).Parameters,
+        Responses = DescribeResponses(document, [404, 503], ("200", Job(document, "The job."))),
     };
 
     private static OpenApiOperation DescribeCancel(OpenApiDocument document) => new()
@@ -183,6 +206,7 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
         ("region", Text("The region that stores the job. Omitted if the installation has no region records.")),
         ("href", Text("The URL path of the job.")),
         ("url", Text("The absolute URL of the job. Included together with 'region'.")),
+        ("statusHref", Text("The URL path that returns the job as JSON in every state.")),
         ("acceptedAt", Time()),
         ("expiresAt", Time("The time until which the source image and results are retained.")),
         ("finishedAt", Time("The time at which the job finished. Omitted until the job has finished.")),

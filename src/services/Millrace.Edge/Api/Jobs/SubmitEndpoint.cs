@@ -10,6 +10,7 @@ using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Formats;
 using Millrace.Outbound;
+using Millrace.Urls;
 
 namespace Millrace.Edge.Api.Jobs;
 
@@ -21,7 +22,7 @@ namespace Millrace.Edge.Api.Jobs;
 internal sealed class SubmitEndpoint(
     JobErrorHandler errors, BodyReader body, JobSourceReader sources, JobDraftFactory drafts, TruncationCheck cut,
     JobAcceptance acceptance, JobViewReader views, WebhookDestinations destinations, AdmissionGate gate,
-    OpenJobLimiter open,
+    OpenJobLimiter open, ImageUrlRules rules,
     ImageLimits limits, IOptions<ConvertOptions> convert, IOptions<JobsOptions> options, TimeProvider time)
 {
     private const string Json = "application/json";
@@ -50,6 +51,7 @@ internal sealed class SubmitEndpoint(
         {
             Tenant = asked.Tenant,
             Limits = PlanErrors.GetEffectiveLimits(limits, caller.Limits),
+            Presets = CallerPresets.Get(caller, rules),
         };
         if (ParseHead(context.Request, call, asked, out var requested) is { } bad) return (default, bad);
         if (await open.CheckAsync(caller, context.RequestAborted) is { } tooMany) return (default, tooMany);
@@ -108,7 +110,8 @@ internal sealed class SubmitEndpoint(
     {
         var (text, problem) = await JsonBody.ReadAsync(context, body, deadline.Token);
         if (problem is not null) return (new(null, admitted.GetEffectiveError(problem)), null);
-        var requested = JobRequestParser.Read(text, out problem);
+        var presets = CallerPresets.Get(AuthenticatedCaller.From(context).Caller, rules);
+        var requested = JobRequestParser.Read(text, presets, out problem);
         problem ??= CheckWebhook(asked, requested!.Webhook) ?? JobRequest.Check(
             requested.Keep, options.Value.KeepMin, asked.KeepMax);
         if (problem is not null) return (new(null, problem), null);

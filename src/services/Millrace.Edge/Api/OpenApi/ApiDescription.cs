@@ -7,6 +7,7 @@ using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
+using Millrace.Urls.Imgproxy;
 using Millrace.Web.OpenApi;
 
 namespace Millrace.Edge.Api.OpenApi;
@@ -18,6 +19,9 @@ namespace Millrace.Edge.Api.OpenApi;
 /// </summary>
 internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTransformer
 {
+    private const string PresetDescription =
+        "Comma-separated names of the tenant's presets, which are applied in order. Other parameters override them.";
+
     /// <summary>The errors that the convert endpoint never returns.</summary>
     private static readonly ProblemKind[] ExcludedProblems =
         [
@@ -61,6 +65,20 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
     public static IEnumerable<ProblemKind> GetProblems(params int[] statuses) =>
         statuses.SelectMany(status => ProblemKinds.All.Where(kind => kind.Status == status));
 
+    /// <summary>Returns the schema of a JSON object whose properties are transform parameters.</summary>
+    public static OpenApiSchema DescribeTransformObject() => Schemas.Object(
+    [
+        .. TransformParameters.All.Select(parameter => (parameter.Name, (IOpenApiSchema)DescribeProperty(parameter))),
+        (PresetParser.Parameter, Schemas.Text(PresetDescription)),
+    ]);
+
+    private static OpenApiSchema DescribeProperty(TransformParameter parameter)
+    {
+        var schema = CreateSchema(parameter);
+        schema.Description = Describe(parameter).Description;
+        return schema;
+    }
+
     private static OpenApiOperation DescribeConvert(OpenApiDocument document) => new()
     {
         OperationId = "convertImage",
@@ -68,7 +86,11 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
         Description = "Resizes, crops or re-encodes the image in the request body and returns the result. Without "
             + "parameters, the image is auto-oriented, stripped of metadata and returned in its source format.",
         Tags = new HashSet<OpenApiTagReference>(),
-        Parameters = [.. TransformParameters.All.Select(Describe), .. DescribeHeaders()],
+        Parameters =
+        [
+            .. TransformParameters.All.Select(Describe), Schemas.Query(PresetParser.Parameter, PresetDescription),
+            .. DescribeHeaders(),
+        ],
         RequestBody = DescribeBody(),
         Responses = DescribeResponses(document),
     };

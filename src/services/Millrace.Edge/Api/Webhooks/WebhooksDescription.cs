@@ -7,7 +7,7 @@ using static Millrace.Web.OpenApi.Schemas;
 
 namespace Millrace.Edge.Api.Webhooks;
 
-/// <summary>Adds the delivery log to the OpenAPI document.</summary>
+/// <summary>Adds the delivery log and the webhook payload to the OpenAPI document.</summary>
 internal sealed class WebhooksDescription : IOpenApiDocumentTransformer
 {
     private const string DeliverySchema = "Delivery";
@@ -25,6 +25,7 @@ internal sealed class WebhooksDescription : IOpenApiDocumentTransformer
         Add(document, "/{id}:replay", HttpMethod.Post, "replayDelivery",
             "Resend a message with the same webhook-id", 202, delivery,
             [InPath("id", "The job ID.")]);
+        WebhookPayloadDescription.AddTo(document);
         return Task.CompletedTask;
     }
 

@@ -40,7 +40,7 @@ public static class ProblemKinds
 
     public static ProblemKind BadIdempotencyKey { get; } = new(400, "bad-idempotency-key",
         "The idempotency key is invalid",
-        "Send 1 to 255 printable ASCII characters in double quotes, for example Idempotency-Key: \"8f14e45f\".");
+        "Send 1 to 255 printable ASCII characters, for example Idempotency-Key: 8f14e45f.");
 
     public static ProblemKind KeyMissing { get; } = new(401, "key-missing",
         "The API key is missing", "Send your API key in the Authorization header, as in Authorization: Bearer mr_KEY.");

@@ -1,14 +1,13 @@
 using Millrace.Imaging.Formats;
-using Millrace.Urls;
 
-namespace Millrace.Url;
+namespace Millrace.Urls.Inspection;
 
 /// <summary>Explains the request that an image URL in any dialect makes.</summary>
 internal static class RequestExplanation
 {
     /// <summary>Returns the source, the ignored options and the output, or the error.</summary>
-    public static IEnumerable<UrlPart> Explain(string target, UrlCommandContext context, TimeProvider time) =>
-        context.ParseAsSigned(target) switch
+    public static IEnumerable<UrlPart> Explain(UrlContext context, TimeProvider time) =>
+        context.ParseAsSigned() switch
         {
             ParsedImageUrl { Url: var url } =>
                 [ExplainSource(url.Source, context), .. ExplainExpiry(url.ExpiresAt, time), .. ExplainImage(url)],
@@ -19,18 +18,17 @@ internal static class RequestExplanation
                 new("tells", url.Report is null ? $"{url.Parts}" : "the sizes of the source and the result, as JSON"),
             ],
             InvalidUrl invalid => [ExplainError(invalid.Error)],
-            _ => [new("path", "rejected: the URL has no source after its signature", IsRefused: true)],
+            _ => [new("path", "rejected: the URL has no source after its signature", Rejected: true)],
         };
 
-    private static UrlPart ExplainSource(string source, UrlCommandContext context) =>
-        context.Mounted.Sources?.AllowsSource(source) == false
-            ? new("source", $"rejected: {source} is not in the dialect's allowed sources", IsRefused: true)
-            : new("source", source);
+    private static UrlPart ExplainSource(string source, UrlContext context) =>
+        context.Mounted.AllowsSource(source)
+            ? new("source", source)
+            : new("source", $"rejected: {source} is not in the allowed sources", Rejected: true);
 
     private static IEnumerable<UrlPart> ExplainImage(ImageUrl url)
     {
-        // Format-specific options can be applied only if the output format is fixed.
-        var transform = url is { Negotiable.Count: 0, Format: { } one } ? url.GetTransformFor(one) : url.Transform;
+        var transform = url.GetKnownTransform();
         return
         [
             .. url.IgnoredOptions.Select(ExplainIgnored),

@@ -1,10 +1,9 @@
-using Millrace.Urls;
 using Millrace.Urls.Imgproxy;
 using Millrace.Urls.Signing;
 
-namespace Millrace.Url;
+namespace Millrace.Urls.Inspection;
 
-/// <summary>The parts of an imgproxy URL entered on the command line.</summary>
+/// <summary>The parts of an imgproxy URL that a user entered.</summary>
 /// <param name="Info"><c>/info</c> if the URL requests image metadata; otherwise, empty.</param>
 /// <param name="Signature">The signature, or null if the URL has none.</param>
 /// <param name="Path">The part of the path that is signed.</param>
@@ -26,7 +25,7 @@ internal sealed record ImageUrlParts(string Info, string? Signature, string Path
     }
 
     /// <summary>The target with a placeholder for the signature.</summary>
-    public string Unsigned => $"{Info}/-{Path}";
+    public string Unsigned => $"{Info}/unsafe{Path}";
 
     /// <summary>
     /// Returns the error that the server would report for the URL, ignoring the signature, or null if the URL is valid.

@@ -1,0 +1,39 @@
+using Millrace.Urls.Mounting;
+using Millrace.Urls.Signing;
+
+namespace Millrace.Urls.Inspection;
+
+/// <summary>A URL with the dialect, rules and keys that the server would use for it.</summary>
+/// <param name="Location">The URL, whose target excludes the dialect's path prefix.</param>
+internal sealed record UrlContext(UrlLocation Location, UrlOwner Owner, OwnerDialect Mounted)
+{
+    private static readonly SigningPolicy SampleSigning = new([new("sample", "00", "00")], UrlSignature.BytesMax);
+
+    public IUrlDialect Dialect => Mounted.Mount.Dialect;
+
+    public ImageUrlRules Rules => Mounted.Rules;
+
+    public SigningPolicy Signing => Mounted.Mount.Apply(Owner.Signing);
+
+    public bool MayLackKeys => Owner.MayLackKeys;
+
+    public bool IsImgproxy => Dialect == UrlDialects.Default;
+
+    /// <summary>The target with a placeholder where an imgproxy URL has, or lacks, its signature.</summary>
+    public string UnsignedTarget => IsImgproxy ? ImageUrlParts.Split(Location.Target, Rules).Unsigned : Location.Target;
+
+    /// <summary>Parses the URL as the server would if its signature were valid.</summary>
+    public UrlParseResult ParseAsSigned()
+    {
+        var signing = SampleSigning with { SignatureLength = Signing.SignatureLength };
+        return Mounted.Mount.Parse(Dialect.Sign(UnsignedTarget, signing), signing, Rules);
+    }
+
+    /// <summary>Returns the complete path for a target.</summary>
+    public string GetPath(string target) =>
+        $"{Owner.PathPrefix}{(Location.Tenant is { } tenant ? "/t/" + tenant : "")}{Mounted.Mount.PathPrefix}{target}";
+
+    public UrlPart ExplainMissingSignature() => MayLackKeys
+        ? new("signature", "none; add one with 'millrace url sign'")
+        : new("signature", "rejected: the URL has no signature; sign it first", Rejected: true);
+}

@@ -1,0 +1,46 @@
+using Millrace.Urls.Signing;
+
+namespace Millrace.Urls.Inspection;
+
+/// <summary>Explains an image URL in any dialect.</summary>
+public static class UrlExplanation
+{
+    /// <summary>Explains the URL's dialect and signature, followed by the resulting request.</summary>
+    /// <param name="location">The URL.</param>
+    /// <param name="owner">The server or tenant that serves the URL.</param>
+    /// <param name="first">The parts that precede the others, such as the tenant.</param>
+    public static ExplainedUrl Explain(
+        UrlLocation location, UrlOwner owner, TimeProvider time, params IEnumerable<UrlPart> first)
+    {
+        if (owner.Find(location) is not { } context)
+            return new([.. first, new("path", "rejected: " + owner.DescribeMismatch(), Rejected: true)]);
+        var parts = context.IsImgproxy
+            ? ImgproxyExplanation.Explain(ImageUrlParts.Split(context.Location.Target, context.Rules), context, time)
+            : [new("dialect", context.Dialect.Name), ExplainSignature(context),
+                .. RequestExplanation.Explain(context, time)];
+        var explained = new ExplainedUrl([.. first, .. parts]);
+        return context.ParseAsSigned() switch
+        {
+            ParsedImageUrl { Url: var url } =>
+                explained with { Source = url.Source, Transform = url.GetKnownTransform().ToString() },
+            ParsedInfoUrl { Url: var url } => explained with { Source = url.Source },
+            _ => explained,
+        };
+    }
+
+    private static UrlPart ExplainSignature(UrlContext context)
+    {
+        if (!context.Dialect.HasSignatures) return new("signature", "none; this dialect has no signatures");
+        var signing = context.Signing;
+        if (context.MayLackKeys && signing.Pairs.Count == 0)
+            return new("signature", "not checked: no key is configured; use --key");
+        if (IsAccepted(signing with { AllowsUnsigned = false })) return new("signature", "valid");
+        if (!context.MayLackKeys && IsAccepted(signing)) return new("signature", "none; unsigned URLs are allowed");
+        return IsAccepted(signing with { AllowsUnsigned = true })
+            ? context.ExplainMissingSignature()
+            : new("signature", "invalid: it does not match any configured key", Rejected: true);
+
+        bool IsAccepted(SigningPolicy policy) =>
+            context.Dialect.Parse(context.Location.Target, policy, context.Rules) is not InvalidSignature;
+    }
+}

@@ -1,0 +1,127 @@
+using System.Globalization;
+using Millrace.Imaging.Transforms;
+using Millrace.Urls.Imgproxy;
+using Millrace.Urls.Mounting;
+
+namespace Millrace.Urls.Inspection;
+
+/// <summary>Builds and signs image URLs. A URL that the server would reject is not signed.</summary>
+public static class UrlSigner
+{
+    /// <summary>Returns the URL that a request describes, before it is signed.</summary>
+    /// <param name="publicUrl">The server's public URL, or null if it is unknown.</param>
+    /// <param name="error">The reason that the request is invalid, or null.</param>
+    public static UrlLocation? Locate(SignUrlRequest request, UrlOwner owner, string? publicUrl, out string? error)
+    {
+        error = Check(request);
+        if (error is not null) return null;
+        var baseUrl = request.BaseUrl ?? publicUrl;
+        var origin = UrlLocation.GetOrigin(baseUrl, owner.PathPrefix);
+        if (request.Url is null) return Build(request, owner, new(origin, null, ""), out error);
+        var given = UrlLocation.Split(request.Url, owner.PathPrefix, baseUrl);
+        return given.Origin.Length > 0 && request.BaseUrl is null ? given : given with { Origin = origin };
+    }
+
+    /// <summary>Signs a URL. Without a key, the URL is returned unsigned if the owner accepts it that way.</summary>
+    public static SigningResult Sign(UrlLocation location, UrlOwner owner)
+    {
+        if (owner.Find(location) is not { } context) return new SigningResult.Invalid(owner.DescribeMismatch());
+        var (signing, target) = (context.Signing, context.UnsignedTarget);
+        var pair = context.Dialect.HasSignatures && signing.Pairs.Count > 0 ? signing.Pairs[0] : null;
+        if (Check(context) is { } error) return new SigningResult.Invalid(error);
+        if (pair is null && context.Dialect.HasSignatures && !signing.AllowsUnsigned) return new SigningResult.NoKey();
+        var path = context.GetPath(pair is null ? target : context.Dialect.Sign(target, signing));
+        return new SigningResult.Done(new(location.Origin + path, path, pair is not null) { Pair = pair?.Id });
+    }
+
+    private static string? Check(UrlContext context) => context.ParseAsSigned() switch
+    {
+        ParsedImageUrl image => CheckSource(image.Url.Source, context),
+        ParsedInfoUrl info => CheckSource(info.Url.Source, context),
+        InvalidUrl invalid => invalid.Error.ToString(),
+        _ => "The URL has no source after its signature.",
+    };
+
+    private static string? CheckSource(string source, UrlContext context) => context.Mounted.AllowsSource(source)
+        ? null
+        : $"The source '{source}' is not in the allowed sources. Add it there, or use another source.";
+
+    private static string? Check(SignUrlRequest request) => request switch
+    {
+        { Url: null, Source: null } => "Specify either 'source' or 'url'.",
+        { Url: not null } and not { Source: null, Transform: null, Options: null, ExpiresAt: null } =>
+            "'url' cannot be combined with 'source', 'transform', 'options' or 'expiresAt'.",
+        { BaseUrl: { } text } when !IsBaseUrl(text) =>
+            "'baseUrl' must be an HTTP or HTTPS URL without a query, such as https://img.example.com.",
+        _ => null,
+    };
+
+    private static bool IsBaseUrl(string text) => IsPathText(text)
+        && Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https";
+
+    // Clients would encode or remove the other characters, which would invalidate the signature.
+    private static bool IsPathText(string text) => text.All(letter =>
+        char.IsAsciiLetterOrDigit(letter) || "-._~!$&'()*+,;=:@%/[]".Contains(letter, StringComparison.Ordinal));
+
+    private static UrlLocation? Build(SignUrlRequest request, UrlOwner owner, UrlLocation at, out string? error)
+    {
+        var found = owner.Dialects.FirstOrDefault(each => each.Mount.Dialect == UrlDialects.Default
+            && each.Mount.Matches(at.Host, each.Mount.PathPrefix + "/"));
+        if (found is null)
+        {
+            error = "No imgproxy URLs are served at this host name. Pass a URL of a served dialect as 'url'.";
+            return null;
+        }
+        List<string> options = [];
+        error = AddTransform(request.Transform ?? "", options)
+            ?? AddOptions(request.Options ?? "", found.Rules, options);
+        if (error is not null) return null;
+        if (request.ExpiresAt is { } end)
+            options.Add("exp:" + end.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture));
+        var path = string.Concat(options.Select(option => option + "/"))
+            .Replace(":", found.Rules.ArgumentSeparator, StringComparison.Ordinal);
+        return at with { Target = $"{found.Mount.PathPrefix}/unsafe/{path}plain/{EscapeSource(request.Source!)}" };
+    }
+
+    private static string? AddTransform(string query, List<string> options)
+    {
+        var (transform, refusal) = TransformParser.Parse(query);
+        if (transform is null) return refusal!.ToString();
+        var written = UrlOptionWriter.Write(transform);
+        options.AddRange(written.Options);
+        return written.Unsupported.Count == 0
+            ? null
+            : $"Image URLs have no option for these parameters: {string.Join(", ", written.Unsupported)}. Save the "
+                + "transform as a preset, and pass pr:NAME as 'options'.";
+    }
+
+    private static string? AddOptions(string text, ImageUrlRules rules, List<string> options)
+    {
+        var given = text.Replace(rules.ArgumentSeparator, ":", StringComparison.Ordinal)
+            .Split('/', StringSplitOptions.RemoveEmptyEntries);
+        options.AddRange(given);
+        // A segment without a colon would be read as the start of the source.
+        return given.All(option => IsPathText(option) && (rules.OnlyPresets || option.Contains(':')))
+            ? null
+            : "'options' must be percent-encoded URL options separated by slashes, such as rs:fill:300:200/q:70.";
+    }
+
+    // Slashes stay readable, unless a client would remove a dot segment between them.
+    private static string EscapeSource(string source) => source.Split('/').Any(segment => segment is "." or "..")
+        ? Uri.EscapeDataString(source)
+        : Uri.EscapeDataString(source).Replace("%2F", "/", StringComparison.Ordinal)
+            .Replace("%3A", ":", StringComparison.Ordinal);
+}
+
+/// <summary>The result of <see cref="UrlSigner.Sign"/>.</summary>
+public abstract record SigningResult
+{
+    /// <summary>The URL is ready for use.</summary>
+    public sealed record Done(SignedUrl Url) : SigningResult;
+
+    /// <summary>The server would reject the URL even with a valid signature.</summary>
+    public sealed record Invalid(string Reason) : SigningResult;
+
+    /// <summary>The URL requires a signature, but its owner has no key.</summary>
+    public sealed record NoKey : SigningResult;
+}

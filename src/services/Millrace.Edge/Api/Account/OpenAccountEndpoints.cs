@@ -1,0 +1,135 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
+using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Conversion;
+using Millrace.Edge.Delivery;
+using Millrace.Edge.Http.Callers;
+using Millrace.Edge.Http.Problems;
+using Millrace.Urls;
+using Millrace.Urls.Inspection;
+
+namespace Millrace.Edge.Api.Account;
+
+/// <summary>
+/// The account endpoints of a server without API keys, which identify the caller and sign and explain the server's own
+/// URLs. With API keys, the management service provides the same endpoints for each tenant.
+/// </summary>
+internal sealed class OpenAccountEndpoints(
+    ServerDialects dialects, ImageUrlRules rules, IOptions<ImageServingOptions> options, BodyReader body,
+    IOptions<ConvertOptions> convert, TimeProvider time)
+{
+    public const string WhoAmIPath = "/v1/account/whoami";
+    public const string SignPath = "/v1/account/urls:sign";
+    public const string ExplainPath = "/v1/account/urls:explain";
+
+    private static readonly KeyScopes[] Scopes =
+        [KeyScopes.Convert, KeyScopes.Jobs, KeyScopes.Usage, KeyScopes.Account];
+
+    private readonly UrlOwner _owner = new(
+        rules.PathPrefix, options.Value.CreateSigningPolicy(isOpen: true),
+        [.. dialects.All.Select(dialect => dialect.ToOwnerDialect())]);
+
+    /// <summary>Maps the endpoints if API keys are disabled.</summary>
+    public static void Map(IEndpointRouteBuilder routes, IServiceProvider services)
+    {
+        if (services.GetService<ICallerSource>() is not OpenCallerSource) return;
+        var endpoints = ActivatorUtilities.CreateInstance<OpenAccountEndpoints>(services);
+        var account = routes.MapGroup("").Requires(KeyScopes.Account);
+        account.MapMethods(WhoAmIPath, [HttpMethods.Get, HttpMethods.Head], WhoAmIAsync);
+        account.MapPost(SignPath, endpoints.SignAsync);
+        account.MapPost(ExplainPath, endpoints.ExplainAsync);
+    }
+
+    private static Task WhoAmIAsync(HttpContext context) => JobResponse.SendAsync(
+        context, StatusCodes.Status200OK, writer =>
+        {
+            var tenant = AuthenticatedCaller.From(context).Caller.Tenant;
+            writer.WriteStartObject();
+            writer.WriteString("tenant", tenant);
+            writer.WriteString("name", tenant);
+            writer.WriteBoolean("open", true);
+            WriteList(writer, "scopes", Scopes.Select(scope => scope.Name()));
+            writer.WriteString("publicUrl", GetPublicUrl(context.Request));
+            WriteList(writer, "regions", []);
+            WriteList(writer, "hosts", []);
+            writer.WriteEndObject();
+        });
+
+    private static void WriteList(Utf8JsonWriter writer, string name, IEnumerable<string> items)
+    {
+        writer.WriteStartArray(name);
+        foreach (var item in items) writer.WriteStringValue(item);
+        writer.WriteEndArray();
+    }
+
+    private static string GetPublicUrl(HttpRequest request) => $"{request.Scheme}://{request.Host}{request.PathBase}";
+
+    private async Task SignAsync(HttpContext context)
+    {
+        if (await ReadAsync(context, InspectionJson.Default.SignUrlRequest) is not { } request) return;
+        var tenant = AuthenticatedCaller.From(context).Caller.Tenant;
+        var prefix = tenant == TenantHeader.Default ? null : tenant;
+        var result = UrlSigner.Locate(request, _owner, GetPublicUrl(context.Request), out var error) is { } location
+            ? UrlSigner.Sign(location with { Tenant = location.Tenant ?? prefix }, _owner)
+            : new SigningResult.Invalid(error!);
+        await (result switch
+        {
+            SigningResult.Done done => SendAsync(context, done.Url, InspectionJson.Default.SignedUrl),
+            SigningResult.Invalid invalid => RejectAsync(context, invalid.Reason),
+            _ => throw new InvalidOperationException("A server without API keys accepts unsigned URLs."),
+        });
+    }
+
+    private async Task ExplainAsync(HttpContext context)
+    {
+        if (await ReadAsync(context, InspectionJson.Default.ExplainUrlRequest) is not { } request) return;
+        var location = UrlLocation.Split(request.Url, _owner.PathPrefix, GetPublicUrl(context.Request));
+        UrlPart[] tenant = location.Tenant switch
+        {
+            null => [],
+            var name when IdentityNames.IsValid(name) => [new("tenant", name)],
+            _ => [new("tenant", "rejected: use 1 to 64 characters from a-z, 0-9 and '-'", Rejected: true)],
+        };
+        await SendAsync(
+            context, UrlExplanation.Explain(location, _owner, time, tenant), InspectionJson.Default.ExplainedUrl);
+    }
+
+    // Returns null after responding with an error.
+    private async Task<T?> ReadAsync<T>(HttpContext context, JsonTypeInfo<T> type)
+        where T : class
+    {
+        using var timeout = new CancellationTokenSource(convert.Value.BodyTimeout, time);
+        var (text, problem) = await JsonBody.ReadAsync(context, body, timeout.Token);
+        if (problem is null && Parse(text.Span, type) is { } request) return request;
+        var fields = string.Join(", ", type.Properties.Select(property => property.Name));
+        await (problem is null
+            ? RejectAsync(context, $"The body must be a JSON object with only these string fields: {fields}.")
+            : ProblemWriter.WriteAsync(context, problem));
+        return null;
+    }
+
+    private static T? Parse<T>(ReadOnlySpan<byte> text, JsonTypeInfo<T> type)
+        where T : class
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(text, type);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private static Task RejectAsync(HttpContext context, string reason) =>
+        ProblemWriter.WriteAsync(context, new Problem(ProblemKinds.BadParameter, reason));
+
+    private static Task SendAsync<T>(HttpContext context, T value, JsonTypeInfo<T> type) => JobResponse.SendAsync(
+        context, StatusCodes.Status200OK, writer => JsonSerializer.Serialize(writer, value, type));
+}

@@ -1,0 +1,65 @@
+using Microsoft.OpenApi;
+using Millrace.Core.Webhooks;
+using Millrace.Web.OpenApi;
+using static Millrace.Web.OpenApi.Schemas;
+
+namespace Millrace.Edge.Api.Webhooks;
+
+/// <summary>Describes the request that a webhook endpoint receives. See <see cref="WebhookBody"/>.</summary>
+internal static class WebhookPayloadDescription
+{
+    public static void AddTo(OpenApiDocument document)
+    {
+        var item = new OpenApiPathItem();
+        item.AddOperation(HttpMethod.Post, new OpenApiOperation
+        {
+            OperationId = "jobFinished",
+            Summary = "A job has finished",
+            Description = "Sent to the job's webhook, and signed as the Standard Webhooks specification defines. A "
+                + "message can arrive more than once.",
+            Security = [],
+            Parameters =
+            [
+                Header("webhook-id", "The message ID, which is the same for every attempt.", isRequired: true),
+                Header("webhook-timestamp", "The time of this attempt, in Unix seconds.", isRequired: true),
+                Header("webhook-signature", "One or two space-separated signatures. Each is `v1,` followed by the "
+                    + "HMAC-SHA256 of ID.TIMESTAMP.BODY in Base64.", isRequired: true),
+            ],
+            RequestBody = new OpenApiRequestBody
+            {
+                Required = true,
+                Content = JsonContent(document.AddSchema("WebhookEvent", DescribeEvent())),
+            },
+            Responses = new() { ["2XX"] = new OpenApiResponse { Description = "The endpoint accepted the message." } },
+        });
+        document.Webhooks = new Dictionary<string, IOpenApiPathItem> { ["jobFinished"] = item };
+    }
+
+    private static OpenApiSchema DescribeEvent() => Object(
+        ("type", Text("The event type.", WebhookEvents.All.Select(each => each.ToTypeName()))),
+        ("timestamp", Time("The time at which the job finished.")),
+        ("data", DescribeJob())).WithRequired("type", "timestamp", "data");
+
+    private static OpenApiSchema DescribeJob() => Object(
+        ("id", Text("The job ID.")),
+        ("acceptedAt", Time()),
+        ("finishedAt", Time()),
+        ("expiresAt", Time("The time until which the results are retained.")),
+        ("attempts", Integer("The number of times the job was started.")),
+        ("state", Text("Included only if the job expired before it was processed.", "expired")),
+        ("transforms", List(DescribeTransform(), "The result or the error of each transform.")))
+            .WithRequired("id", "acceptedAt", "finishedAt", "expiresAt", "attempts", "transforms");
+
+    private static OpenApiSchema DescribeTransform() => Object(
+        ("name", Text("The transform name.")),
+        ("result", DescribeResult()),
+        ("problem", Object(("type", Text("A stable URI that identifies the error type.")), ("detail", Text()))))
+            .WithRequired("name");
+
+    private static OpenApiSchema DescribeResult() => Object(
+        ("mediaType", Text()), ("bytes", Integer()), ("sha256", Text()), ("width", Integer()), ("height", Integer()),
+        ("frames", Integer()),
+        ("damaged", Flag("True if the source image had missing or corrupt pixel data.")),
+        ("warnings", Text("Comma-separated codes of the source features that are missing from the result.")))
+            .WithRequired("mediaType", "bytes", "sha256", "width", "height", "frames");
+}

@@ -1,0 +1,72 @@
+using Millrace.Imaging.Formats;
+using Millrace.Urls.Imgproxy;
+using Millrace.Urls.Inspection;
+using Millrace.Urls.Mounting;
+using Millrace.Urls.Signing;
+
+namespace Millrace.Urls.Tests.Inspection;
+
+public sealed class UrlInspectionTests
+{
+    private static readonly SigningPolicy Signing = new([new("one", "aa", "bb")], UrlSignature.BytesMax);
+
+    private static readonly UrlOwner Owner = new("/img", Signing,
+    [
+        .. DialectMount.CreateAll(
+        [
+            new() { Name = "imgproxy" }, new() { Name = "thumbor", PathPrefix = "/th" },
+            new() { Name = "cloudflare", BaseUrl = "https://a.example/" },
+            new() { Name = "nextjs", BaseUrl = "https://a.example/" },
+        ]).Select(mount => new OwnerDialect(mount, mount.Apply(ImageUrlRules.Default), _ => true)),
+    ]);
+
+    [Theory]
+    [InlineData("original:///a b/100%@2x+é?.jpg", "https://a.example", "https://a.example/img/")]
+    [InlineData("https://a.example/x/../y.jpg?q=1#z", "https://a.example/img/", "https://a.example/img/")]
+    [InlineData("s3://b/k", "http://img/proxy", "http://img/proxy/img/")]
+    public void Sign_ASource_GivesAUrlThatAClientDoesNotChange(string source, string baseUrl, string start)
+    {
+        var location = UrlSigner.Locate(new() { Source = source, Transform = "width=5" }, Owner, baseUrl, out _);
+
+        var url = Assert.IsType<SigningResult.Done>(UrlSigner.Sign(location!, Owner)).Url.Url;
+
+        var explained = Explain(new Uri(url).AbsoluteUri, baseUrl);
+        Assert.StartsWith(start, url, StringComparison.Ordinal);
+        Assert.Equal((true, source), (explained.Valid, explained.Source));
+    }
+
+    [Fact]
+    public void SignAndExplain_WithRandomUrls_NeverThrowAndAgree()
+    {
+        string[] pieces =
+        [
+            "/", "/", "/", "/img", "/t/", "/th/", "/info", "/plain/", "/unsafe", "https://a.example", "w:5", "pr:", ":",
+            "/cdn-cgi/image/", "/_next/image?url=", "&w=640&q=75", "width=5", "5x5", "%", "%3A", "@", "#", "?", " ",
+            "é",
+        ];
+        var random = new Random(7);
+        for (var i = 0; i < 5_000; i++)
+        {
+            var text = string.Concat(random.GetItems(pieces, random.Next(9)));
+
+            Assert.NotEmpty(Explain(text, null).Parts);
+            if (UrlSigner.Sign(UrlLocation.Split(text, Owner.PathPrefix), Owner) is SigningResult.Done done)
+                Assert.True(Explain(done.Url.Url, null).Valid, $"{text} -> {done.Url.Url}");
+        }
+    }
+
+    [Theory]
+    [InlineData("/x/f:png/f:auto/plain/local:///a", "image/webp", ImageFormat.Webp)]
+    [InlineData("/x/format:auto/plain/local:///a", "image/avif", ImageFormat.Avif)]
+    [InlineData("/x/plain/local:///a@auto", "*/*", ImageFormat.Jpeg)]
+    [InlineData("/x/f:auto/f:png/plain/local:///a", "image/webp", ImageFormat.Png)]
+    public void FormatAuto_FollowsTheAcceptHeader(string target, string accept, ImageFormat expected)
+    {
+        var url = ImageUrlReader.Read(target, ImageUrlRules.Default).Url;
+
+        Assert.Equal(expected, url?.ChooseFormat(accept, ImageFormat.Jpeg, isAnimated: false));
+    }
+
+    private static ExplainedUrl Explain(string url, string? baseUrl) =>
+        UrlExplanation.Explain(UrlLocation.Split(url, Owner.PathPrefix, baseUrl), Owner, TimeProvider.System);
+}
