@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Core.Identity;
+using Millrace.Core.Originals;
 using Millrace.Core.Purges;
 using Millrace.Core.Retries;
 using Millrace.Core.Status;
@@ -57,6 +58,7 @@ public static class IdentityServices
         services.AddSingleton<IIdentityFeed, HttpIdentityFeed>();
         // Each instance has its own connections, so purges and reports never hold up the replication of keys.
         services.AddSingleton<IPurgeFeed, HttpIdentityFeed>();
+        services.AddSingleton<IOriginalsFeed, HttpIdentityFeed>();
         services.AddSingleton<IStatusReceiver, HttpIdentityFeed>();
         return services;
     }

@@ -14,6 +14,7 @@ using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Account;
 using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Api.OpenApi;
+using Millrace.Edge.Api.Originals;
 using Millrace.Edge.Api.Usage;
 using Millrace.Edge.Api.Webhooks;
 using Millrace.Edge.Conversion;
@@ -109,6 +110,7 @@ public static class EdgeComposition
         RegionHeader.Use(app);
         StatusComposition.Use(app);
         app.UseWebDefaults(new EdgeResponseClassifier(), ApiReferencePage.Path);
+        OriginalsComposition.UseUploadCors(app);
         ImageUrlComposition.Use(app);
     }
 
@@ -121,6 +123,7 @@ public static class EdgeComposition
             .Requires(KeyScopes.Convert).ValidatesOwnQuery();
         JobsComposition.Map(routes, services);
         WebhooksComposition.Map(routes, services);
+        OriginalsComposition.Map(routes, services);
         UsageComposition.Map(routes, services);
         OpenAccountEndpoints.Map(routes, services);
         var anonymous = routes.MapGroup("").AllowAnonymous();

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Core.Identity;
+using Millrace.Core.Originals;
 using Millrace.Core.Purges;
 using Millrace.Core.Status;
 using Millrace.Management.Audit;
@@ -47,6 +48,7 @@ public static class ManagementServices
             provider.GetRequiredService<SecretEncryptor>()));
         services.AddSingleton<IIdentityFeed, DatabaseIdentityFeed>();
         services.AddSingleton<PurgeRepository>().AddSingleton<IPurgeFeed, DatabasePurgeFeed>();
+        services.AddSingleton<IOriginalsFeed, DatabaseOriginalsFeed>();
         services.AddSingleton<IStatusReceiver, DatabaseStatusReceiver>();
         services.AddSingleton<OverviewReader>().AddSingleton<QuarantineRepository>();
         services.AddSingleton<Housekeeping>();

@@ -1,7 +1,9 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Purges;
 using Millrace.Identity.Feed;
+using Millrace.Management.Tenants;
 
 namespace Millrace.Management.Tests.Purges;
 
@@ -10,10 +12,15 @@ public sealed class PurgeEndpointsTests : IAsyncLifetime
 {
     private const string Own = "/v1/account/purges";
 
+    private static readonly IdentityReader Edge = new("edge-1", IdentityRole.Edge);
+
     private ManagementServer _server = null!;
 
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
     public async ValueTask InitializeAsync() =>
-        _server = await ManagementServer.StartAsync(settings: ("Management:Store:PurgesPerMinute", "1"));
+        _server = await ManagementServer.StartAsync(
+            settings: [("Management:Store:PurgesPerMinute", "1"), ("Management:Store:DeletionGrace", "00:00:00")]);
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
@@ -54,11 +61,46 @@ public sealed class PurgeEndpointsTests : IAsyncLifetime
         Assert.Empty(await ReadFeedAsync());
     }
 
+    [Fact]
+    public async Task PurgeOfAnOriginal_ByAnEdge_ReachesTheFeedWithoutARateLimit()
+    {
+        const string source = "original:///a b&c%é.jpg";
+        var tenant = (await _server.CreateTenantAsync("a")).Tenant;
+        using var feed = Connect();
+
+        await feed.PurgeAsync(Edge, tenant, source, "1", Cancel);
+        await feed.PurgeAsync(Edge, tenant, source, "2", Cancel);
+        await Assert.ThrowsAsync<IdentityFeedException>(
+            async () => await feed.PurgeAsync(Edge, tenant, "https://example.com/a.jpg", "3", Cancel));
+
+        Assert.Equal(
+            [$"{PurgeScope.Create(tenant, source, "1")}", $"{PurgeScope.Create(tenant, source, "2")}"],
+            (await ReadFeedAsync()).Select(purge => $"{purge.Scope}"));
+    }
+
+    [Fact]
+    public async Task IsErased_IsTrueOnlyAfterADeletedTenantHasBeenPurged()
+    {
+        var tenant = (await _server.CreateTenantAsync("a")).Tenant;
+        using var feed = Connect();
+        await _server.SendJsonAsync(HttpMethod.Delete, $"/admin/v1/tenants/{tenant}");
+        Assert.False(await feed.IsErasedAsync(Edge, tenant, Cancel));
+
+        await _server.App.Services.GetRequiredService<TenantRepository>().PurgeAsync("tests", Cancel);
+
+        Assert.True(await feed.IsErasedAsync(Edge, tenant, Cancel));
+        Assert.False(await feed.IsErasedAsync(Edge, "unknown", Cancel));
+    }
+
     private async Task<IReadOnlyList<CachePurge>> ReadFeedAsync()
     {
+        using var feed = Connect();
+        return (await feed.GetPurgesAsync(Edge, 0, TimeSpan.Zero, Cancel)).Purges;
+    }
+
+    private HttpIdentityFeed Connect()
+    {
         var options = new HttpFeedOptions { Addresses = [_server.Address.ToString()], SecretFile = _server.SecretFile };
-        using var feed = new HttpIdentityFeed(Options.Create(options), TimeProvider.System);
-        var reader = new IdentityReader("edge-1", IdentityRole.Edge);
-        return (await feed.GetPurgesAsync(reader, 0, TimeSpan.Zero, TestContext.Current.CancellationToken)).Purges;
+        return new(Options.Create(options), TimeProvider.System);
     }
 }

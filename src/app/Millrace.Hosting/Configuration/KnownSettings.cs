@@ -18,11 +18,12 @@ internal static class KnownSettings
     /// <summary>The placeholder for a list index in a key.</summary>
     public const string IndexPlaceholder = "#";
 
-    // The archive has its own object store, whose settings use the same options records as the main store.
+    // The archive and the shared originals have their own stores, which use the same options records as the main one.
     private static readonly (string Section, Type Options)[] Sections =
     [
         .. OptionsDiscovery.FindAll(),
         ("Archive:Store:Files", typeof(FileObjectStoreOptions)), ("Archive:Store:S3", typeof(S3ObjectStoreOptions)),
+        ("Storage:Originals:S3", typeof(S3ObjectStoreOptions)),
     ];
 
     // Settings that are read directly, because they determine which options classes are registered.

@@ -1,5 +1,6 @@
 using Millrace.Core.Objects;
 using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Originals;
 using Millrace.Edge.Api.Webhooks;
 using Millrace.Edge.Dispatch;
 using Millrace.Worker;
@@ -13,7 +14,8 @@ internal static class DurableJobs
     public static void AddToEdge(WebApplicationBuilder builder)
     {
         if (!ObjectStores.Add(builder)) return;
-        builder.Services.AddEdgeJobs().AddEdgeWebhooks();
+        builder.Services.AddEdgeJobs().AddEdgeWebhooks().AddEdgeOriginals();
+        SharedOriginals.Add(builder.Services, builder.Configuration);
         AddStoreIdentity(builder.Services);
         builder.Services.AddWorkerStores();
     }

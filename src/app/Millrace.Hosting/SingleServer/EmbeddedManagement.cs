@@ -1,5 +1,6 @@
 using Millrace.Configuration;
 using Millrace.Core.Identity;
+using Millrace.Core.Originals;
 using Millrace.Core.Purges;
 using Millrace.Core.Status;
 using Millrace.Hosting.Configuration;
@@ -30,6 +31,9 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
 
     /// <summary>The in-process feed of cache purges for the edge.</summary>
     public IPurgeFeed Purges => Services.GetRequiredService<IPurgeFeed>();
+
+    /// <summary>The in-process endpoint for the edge's requests about stored originals.</summary>
+    public IOriginalsFeed Originals => Services.GetRequiredService<IOriginalsFeed>();
 
     /// <summary>The in-process receiver of the edge's status reports.</summary>
     public IStatusReceiver Status => Services.GetRequiredService<IStatusReceiver>();

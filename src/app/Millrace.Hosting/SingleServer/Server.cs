@@ -5,6 +5,7 @@ using Millrace.Core.Identity;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Edge;
 using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Originals;
 using Millrace.Edge.Api.Webhooks;
 using Millrace.Edge.Dispatch;
 using Millrace.Edge.Http.Callers;
@@ -79,7 +80,8 @@ internal static class Server
         builder.Services.AddEdge();
         AddCallers(builder.Services, management);
         builder.Services.AddEdgeDispatch();
-        builder.Services.AddEdgeJobs().AddEdgeWebhooks();
+        builder.Services.AddEdgeJobs().AddEdgeWebhooks().AddEdgeOriginals();
+        SharedOriginals.Add(builder.Services, builder.Configuration);
         builder.Services.AddWebhookSender(RandomNumberGenerator.GetInt32(int.MaxValue));
         builder.Services.AddInProcessLink(provider => provider.GetRequiredService<Func<WorkerIdentity>>()());
         builder.Services.AddEdgeInternal();
@@ -96,7 +98,7 @@ internal static class Server
         }
         services.AddSingleton(management.Feed).AddEdgeIdentity(
             RandomNumberGenerator.GetInt32(int.MaxValue), IdentityRole.Embedded);
-        services.AddSingleton(management.Purges).AddAccountDescription();
+        services.AddSingleton(management.Purges).AddSingleton(management.Originals).AddAccountDescription();
         services.AddSingleton(management.Status).AddEdgeStatusReports();
         services.AddHostedService<TenantTableWaiter>();
     }

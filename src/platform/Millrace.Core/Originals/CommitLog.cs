@@ -15,7 +15,7 @@ internal sealed class CommitLog(IObjectStore store)
     public async Task<IndexCommit> ReadLatestAsync(
         string tenant, IndexCommit known, CancellationToken cancellationToken)
     {
-        var start = known.Number;
+        var start = known.Number > 0 ? known.Number : await ReadCollectedAsync(tenant, cancellationToken);
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
             var last = await FindLastAsync(tenant, start, cancellationToken);

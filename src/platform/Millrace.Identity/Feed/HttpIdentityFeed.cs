@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
+using Millrace.Core.Originals;
 using Millrace.Core.Purges;
 using Millrace.Core.Retries;
 using Millrace.Core.Status;
@@ -14,7 +15,7 @@ namespace Millrace.Identity.Feed;
 /// Reads the identity feed from a remote management service using <see cref="IdentityProtocol"/>. Each request goes to
 /// the URL that responded last and fails over to each of the other URLs once. Thread-safe.
 /// </summary>
-public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceiver, IDisposable
+public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceiver, IOriginalsFeed, IDisposable
 {
     private const int ConnectionsMax = 16;
     private const int HeaderKilobytesMax = 16;
@@ -95,6 +96,18 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
             new(StatusProtocol.Path + IdentityProtocol.BuildQuery(reader),
                 JsonSerializer.SerializeToUtf8Bytes(report, StatusProtocol.ReportType)),
             TimeSpan.Zero, text => StatusProtocol.ReadReleases(text), cancellationToken);
+
+    public async ValueTask PurgeAsync(
+        IdentityReader reader, string tenant, string source, string tag, CancellationToken cancellationToken)
+    {
+        var call = new FeedRequest(OriginalsProtocol.BuildPurgeUrl(reader, tenant, source, tag), []);
+        (await OpenAsync(call, TimeSpan.Zero, cancellationToken)).Dispose();
+    }
+
+    public async ValueTask<bool> IsErasedAsync(
+        IdentityReader reader, string tenant, CancellationToken cancellationToken) => await GetAsync<bool>(
+            OriginalsProtocol.BuildErasedUrl(reader, tenant), TimeSpan.Zero,
+            text => new(OriginalsProtocol.Read(text), ""), cancellationToken);
 
     public void Dispose() => _http.Dispose();
 

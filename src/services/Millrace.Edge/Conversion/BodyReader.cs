@@ -17,14 +17,16 @@ internal sealed class BodyReader(ImageLimits limits, EdgeMetrics metrics, IOptio
     /// <param name="cancellationToken">
     /// Canceled when the body timeout expires, the request is shed, or the client disconnects.
     /// </param>
+    /// <param name="bytesMax">A limit on the size of the image, in addition to that of the admission grant.</param>
     /// <exception cref="OperationCanceledException">The client disconnected.</exception>
     public async Task<UploadReadResult> ReadAsync(
-        HttpContext context, MediaKind media, AdmissionPermit admitted, CancellationToken cancellationToken)
+        HttpContext context, MediaKind media, AdmissionPermit admitted, CancellationToken cancellationToken,
+        long bytesMax = long.MaxValue)
     {
         using var span = EdgeActivities.StartRead();
         try
         {
-            using var form = new UploadReader(admitted.Limits.BytesMax, admitted);
+            using var form = new UploadReader(Math.Min(bytesMax, admitted.Limits.BytesMax), admitted);
             var problem = media == MediaKind.Multipart
                 ? await form.ReadPartsAsync(context.Request, cancellationToken)
                 : await form.ReadRawAsync(context.Request, cancellationToken);

@@ -32,9 +32,10 @@ internal static class CacheKey
         buffer.ResetWrittenCount();
         writer.Reset();
         var (tenant, sources) = (request.Owner.Caller.Tenant, request.Owner.Sources);
-        JsonSerializer.Serialize(
-            writer, new CacheKeyInput(tenant, sources.IsServer, request.Accept, url, info, sources.Restriction?.Text),
-            CacheKeyJsonContext.Default.CacheKeyInput);
+        var input = new CacheKeyInput(
+            tenant, sources.IsServer, request.Accept, url, info, sources.Restriction?.Text,
+            request.Original?.Stored.Version);
+        JsonSerializer.Serialize(writer, input, CacheKeyJsonContext.Default.CacheKeyInput);
         Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
         hash.AppendData(buffer.WrittenSpan);
         hash.GetHashAndReset(digest);
@@ -53,8 +54,9 @@ internal static class CacheKey
 }
 
 /// <param name="AllowedSources">The sources of the dialect, which decide whether a redirect is followed.</param>
+/// <param name="Original">The version of the source if it is a stored original.</param>
 internal sealed record CacheKeyInput(
-    string Tenant, bool IsServer, string Accept, ImageUrl Url, InfoUrl? Info, string? AllowedSources);
+    string Tenant, bool IsServer, string Accept, ImageUrl Url, InfoUrl? Info, string? AllowedSources, Guid? Original);
 
 /// <summary>Writes an object as its text, which must contain all of its values.</summary>
 internal sealed class TextConverter<T> : JsonConverter<T>

@@ -18,13 +18,16 @@ internal sealed record ImageRequest(OwnerPolicy Owner, ImageUrl Url, string Acce
     /// <summary>The watermark image, or null if there is none or it has not been loaded yet.</summary>
     public CachedWatermark? Watermark { get; init; }
 
+    /// <summary>The version of the source, or null if it is not a stored original or has not been resolved.</summary>
+    public ResolvedOriginal? Original { get; init; }
+
     /// <summary>Whether <see cref="Url"/> refers to a fallback image instead of the requested source.</summary>
     public bool IsFallback { get; init; }
 
     /// <summary>The status of a complete response. Only a fallback image can have a status other than 200.</summary>
     public int Status { get; init; } = 200;
 
-    public SourceRequest Source => Owner.CreateSourceRequest(Url.Source);
+    public SourceRequest Source => new(Owner.Caller.Tenant, Url.Source, Owner.Sources) { Original = Original };
 
     public bool UsesCache => !Url.BypassesCache && !Url.IsRaw;
 
@@ -55,7 +58,9 @@ internal sealed record ImageRequest(OwnerPolicy Owner, ImageUrl Url, string Acce
         return this with { Owner = owner, Url = GetFallbackUrl(source), IsFallback = true };
     }
 
-    public CacheLabels GetLabels() => CacheLabels.Create(Owner.Caller.Tenant, Url.Source, Url.CacheTags);
+    public CacheLabels GetLabels() => CacheLabels.Create(
+        Owner.Caller.Tenant, Url.Source,
+        Original is null ? Url.CacheTags : [.. Url.CacheTags, Original.Stored.CacheTag]);
 
     /// <summary>Returns the final transform for a source image.</summary>
     public Transform ResolveTransform(ImageHeader source) =>

@@ -16,7 +16,7 @@ namespace Millrace.Edge.Delivery;
 /// </summary>
 internal sealed class ImageUrlHandler(
     ImageRequestParser parser, RateGate rates, ConvertErrorHandler errors, ImageSources sources,
-    WatermarkResolver watermarks, ImagePipeline pipeline, SingleFlight flights,
+    OriginalResolver originals, WatermarkResolver watermarks, ImagePipeline pipeline, SingleFlight flights,
     CacheRefresher refresher, ImageResponder responder, ImageUrlSecret secret, IOptions<ImageServingOptions> options,
     TimeProvider time)
 {
@@ -79,10 +79,10 @@ internal sealed class ImageUrlHandler(
     {
         // Sources are authorized before the lookup, because the policy may have changed since a result was cached.
         if (!sources.IsSourceAllowed(parsed.Request.Source)) return SourceProblems.NotAllowed();
-        var (request, watermarkProblem) = await watermarks.ResolveAsync(parsed.Request, context.RequestAborted);
-        if (watermarkProblem is not null) return watermarkProblem;
+        var (request, problem) = await ResolveAsync(parsed.Request, context.RequestAborted);
+        if (problem is not null) return problem;
 
-        var key = request.Watermark is null ? parsed.Key : CacheKey.Compute(request);
+        var key = request is { Watermark: null, Original: null } ? parsed.Key : CacheKey.Compute(request);
         var conditions = request.Status == StatusCodes.Status200OK
             ? Preconditions.From(context.Request.Headers, request)
             : default;
@@ -93,5 +93,16 @@ internal sealed class ImageUrlHandler(
 
         if (shared.Result is ImageResult.Ready { Status: CacheStatus.Stale }) refresher.Start(request, key);
         return await responder.RespondAsync(context, usage, request, conditions, shared);
+    }
+
+    // Adds the parts of the cache key that the URL does not contain.
+    private async ValueTask<(ImageRequest Request, Problem? Problem)> ResolveAsync(
+        ImageRequest request, CancellationToken cancellationToken)
+    {
+        var (original, problem) = await originals.ResolveAsync(
+            request.Owner.Caller, request.Url.Source, cancellationToken);
+        if (problem is not null) return (request, problem);
+        if (original is not null) request = request with { Original = original };
+        return await watermarks.ResolveAsync(request, cancellationToken);
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Formats;
@@ -14,8 +15,8 @@ namespace Millrace.Edge.Delivery;
 /// Concurrent requests for one watermark share a fetch. Thread-safe.
 /// </summary>
 internal sealed partial class WatermarkResolver(
-    ImageSources sources, ImageCache cache, IOptions<WatermarkOptions> options, IOptions<ImageCacheOptions> caching,
-    ImageLimits limits, TimeProvider time, ILogger<WatermarkResolver> logger)
+    ImageSources sources, OriginalResolver originals, ImageCache cache, IOptions<WatermarkOptions> options,
+    IOptions<ImageCacheOptions> caching, ImageLimits limits, TimeProvider time, ILogger<WatermarkResolver> logger)
 {
     /// <summary>The time for which a watermark is used without revalidating its source.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(1);
@@ -35,7 +36,7 @@ internal sealed partial class WatermarkResolver(
         var url = request.Url;
         if (url.IsRaw || url.Transform.Watermark is not { IsText: false } placement) return (request, null);
         var (watermark, problem) = GetSource(request) is { } source
-            ? await FindAsync(source, url.CacheBuster ?? "", cancellationToken)
+            ? await FindAsync(request.Owner.Caller, source, url.CacheBuster ?? "", cancellationToken)
             : new Outcome(_configured.Value, null);
         if (problem is not null) return (request, problem);
         if (watermark is null) return (RemoveWatermark(request), null);
@@ -73,10 +74,17 @@ internal sealed partial class WatermarkResolver(
         : options.Value.Source.Length > 0 ? new(request.Owner.Caller.Tenant, options.Value.Source, SourcePolicy.Server)
         : null;
 
-    private async Task<Outcome> FindAsync(SourceRequest source, string cacheBuster, CancellationToken cancellationToken)
+    private async Task<Outcome> FindAsync(
+        Caller owner, SourceRequest source, string cacheBuster, CancellationToken cancellationToken)
     {
         if (!sources.IsSourceAllowed(source)) return new(null, SourceProblems.NotAllowed());
-        var key = new WatermarkKey(source.Tenant, source.Policy.IsServer, source.Source, cacheBuster);
+        var (original, problem) = await originals.ResolveAsync(owner, source.Source, cancellationToken);
+        if (problem is not null) return new(null, problem);
+        source = source with { Original = original };
+        var key = new WatermarkKey(source.Tenant, source.Policy.IsServer, source.Source, cacheBuster)
+        {
+            Version = original?.Stored.Version,
+        };
         if (cache.Watermarks.Find(key) is { } cached && time.GetElapsedTime(cached.CheckedAt) < Lifetime)
             return new(cached, null);
         // A purge by tag does not name the watermark, so any tag matches it.

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Millrace.Core.Identity;
+using Millrace.Core.Originals;
 using Millrace.Core.Purges;
 using Millrace.Core.Status;
 using Millrace.Management.Callers;
@@ -12,7 +13,8 @@ namespace Millrace.Management.Edges;
 /// <summary>
 /// Serves the identity feed to edges and webhook senders over HTTP. See <see cref="IdentityProtocol"/>.
 /// </summary>
-internal sealed class FeedEndpoints(IIdentityFeed feed, IPurgeFeed purges, IStatusReceiver status)
+internal sealed class FeedEndpoints(
+    IIdentityFeed feed, IPurgeFeed purges, IStatusReceiver status, IOriginalsFeed originals)
 {
     private static readonly byte[] LineEnd = [(byte)'\n'];
 
@@ -24,6 +26,10 @@ internal sealed class FeedEndpoints(IIdentityFeed feed, IPurgeFeed purges, IStat
         Map(routes, IdentityProtocol.KeysPath + "{hash}", FindKeyAsync);
         Map(routes, IdentityProtocol.DigestPath, GetDigestAsync);
         Map(routes, PurgeProtocol.Path, GetPurgesAsync);
+        Map(routes, OriginalsProtocol.ErasedPath, IsErasedAsync);
+        routes.Map(
+            [HttpMethods.Post], OriginalsProtocol.PurgePath, AccessPolicy.Cluster, QueryNames.Any,
+            WrapHandler(PurgeOriginalAsync));
         routes.Map(
             [HttpMethods.Post], StatusProtocol.Path, AccessPolicy.Cluster, QueryNames.Any, WrapHandler(ReportAsync));
     }
@@ -83,6 +89,30 @@ internal sealed class FeedEndpoints(IIdentityFeed feed, IPurgeFeed purges, IStat
         }
         var releases = await status.ReportAsync(reader, report, context.RequestAborted);
         await WriteAsync(context, StatusProtocol.WriteReleases(releases));
+    }
+
+    private async Task IsErasedAsync(HttpContext context, IdentityReader reader)
+    {
+        var tenant = context.Request.Query[OriginalsProtocol.Tenant].ToString();
+        var isErased = IdentityNames.IsValid(tenant)
+            && await originals.IsErasedAsync(reader, tenant, context.RequestAborted);
+        await WriteAsync(context, OriginalsProtocol.Write(isErased));
+    }
+
+    // A feed credential can purge only one version of one original per request.
+    private async Task PurgeOriginalAsync(HttpContext context, IdentityReader reader)
+    {
+        var (tenant, source, tag) =
+            (Text(OriginalsProtocol.Tenant), Text(OriginalsProtocol.Source), Text(OriginalsProtocol.Tag));
+        if (!IdentityNames.IsValid(tenant) || OriginalPath.FromSource(source) is null || tag.Length == 0)
+        {
+            await RejectAsync(context, "The 'tenant', 'source' or 'tag' parameter is missing or invalid.");
+            return;
+        }
+        await originals.PurgeAsync(reader, tenant, source, tag, context.RequestAborted);
+        await WriteAsync(context, OriginalsProtocol.Write(true));
+
+        string Text(string name) => context.Request.Query[name].ToString();
     }
 
     private async Task FindKeyAsync(HttpContext context, IdentityReader reader)

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using Microsoft.EntityFrameworkCore;
 using Millrace.Core.Identity;
+using Millrace.Core.Originals;
 using Millrace.Core.Outbound;
 using Millrace.Core.Webhooks;
 using Millrace.Imaging.Signing;
@@ -175,6 +176,7 @@ public sealed class ExtrasRepository
     private static string? CheckFallbackImage(TenantExtras extras)
     {
         if (extras.Pictures?.Fallback is not { } fallback) return null;
+        if (OriginalPath.FromSource(fallback) is not null) return null;
         if (OriginalDirectories.Find(extras.Originals, fallback) is not null) return null;
         var verdict = OutboundUrl.Check(fallback, SyntaxOnlyRules);
         if (verdict.Refusal is { } refusal) return $"The fallback image URL is invalid. {refusal.GetMessage()}";

@@ -1,4 +1,5 @@
 using Millrace.Core.Identity;
+using Millrace.Core.Originals;
 using Millrace.Urls.Mounting;
 
 namespace Millrace.Management.Tenants;
@@ -26,9 +27,10 @@ internal static class TenantDialectCheck
     /// can always be revoked.
     /// </summary>
     public static string? CheckSources(TenantExtras extras) =>
-        extras is { Sources.Count: 0, Originals: null or [] } && GetUnsigned(extras).FirstOrDefault() is { } mount
+        extras is { Sources.Count: 0, Originals: null or [] }
+        && GetUnsigned(extras).FirstOrDefault(each => !OriginalPath.IsSource(each.Settings.BaseUrl)) is { } mount
             ? $"The dialect {mount.Dialect.Name} accepts unsigned URLs, so it requires allowed sources. Set the "
-                + "tenant's sources first."
+                + "tenant's sources first, or set the dialect's base URL to original:///."
             : null;
 
     private static IEnumerable<DialectMount> GetUnsigned(TenantExtras extras) => extras.Dialects is [_, ..] dialects

@@ -13,6 +13,7 @@ using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
 using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Originals;
 using Millrace.Edge.Api.Usage;
 using Millrace.Edge.Api.Webhooks;
 using Millrace.Edge.Dispatch;
@@ -86,6 +87,7 @@ internal sealed class JobServer : IAsyncDisposable
         builder.Services.AddSingleton<IUsageRecorder>(new UsageList());
         builder.Services.AddSingleton<IUsageLedger>(parts.Usage).AddSingleton<IUsageRows>(parts.Usage);
         builder.Services.AddEdge().AddEdgeDispatch().AddEdgeInternal().AddEdgeJobs().AddEdgeWebhooks().AddEdgeUsage();
+        builder.Services.AddEdgeOriginals();
         if (parts.Feed is null) builder.Services.AddEdgeOpen();
         else AddKeys(builder.Services, parts.Feed);
         parts.Services?.Invoke(builder.Services);

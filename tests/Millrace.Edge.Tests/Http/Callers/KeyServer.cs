@@ -26,6 +26,9 @@ internal sealed class KeyServer : IAsyncDisposable
 
     public const string Tenant = "tenant-a";
 
+    /// <summary>The path of an original that belongs to <see cref="Tenant"/>.</summary>
+    public const string Original = "original-of-a.png";
+
     private KeyServer(JobServer server, MemoryFeed feed) => (Server, Feed) = (server, feed);
 
     public JobServer Server { get; }
@@ -61,7 +64,7 @@ internal sealed class KeyServer : IAsyncDisposable
         return keys;
     }
 
-    /// <summary>Creates a job, an upload and a webhook delivery for <see cref="Tenant"/>.</summary>
+    /// <summary>Creates a job, an upload, an original and a webhook delivery for <see cref="Tenant"/>.</summary>
     public async Task FillAsync()
     {
         using var accepted = await SendAsync(HttpMethod.Post, "/v1/jobs?width=20&format=webp", Own, FakeImages.Body());
@@ -72,6 +75,8 @@ internal sealed class KeyServer : IAsyncDisposable
         await Server.EndAsync(ticket);
         using var uploaded = await SendAsync(HttpMethod.Post, "/v1/uploads", Own, FakeImages.Body());
         Upload = (await uploaded.JsonAsync()).GetProperty("id").GetString()!;
+        using var stored = await SendAsync(HttpMethod.Put, "/v1/originals/" + Original, Own, FakeImages.Body());
+        Assert.Equal(HttpStatusCode.Created, stored.StatusCode);
         Delivery = await StoreDeliveryAsync();
     }
 

@@ -16,6 +16,8 @@ namespace Millrace.Edge.Tests.Http.Callers;
 public sealed class TenantIsolationTests
 {
     private const string AnyJob = "/v1/jobs/{id}";
+    private const string AnyOriginal = "/v1/originals/{**path}";
+    private const string SignUpload = "/v1/originals:sign-upload";
 
     // To the edge's public API, an operator is a caller whose bearer token is not an API key.
     private const string Operator = "Bearer a-secret-of-the-whole-cluster";
@@ -43,6 +45,13 @@ public sealed class TenantIsolationTests
         new("GET", "/v1/webhooks/deliveries/{id}", KeyScopes.Jobs, Delivery, IsOwned: true),
         new("HEAD", "/v1/webhooks/deliveries/{id}", KeyScopes.Jobs, Delivery, IsOwned: true),
         new("POST", "/v1/webhooks/deliveries/{id}", KeyScopes.Jobs, Replay, IsOwned: true),
+        new("GET", "/v1/originals", KeyScopes.Jobs, _ => "/v1/originals"),
+        new("HEAD", "/v1/originals", KeyScopes.Jobs, _ => "/v1/originals"),
+        new("GET", AnyOriginal, KeyScopes.Jobs, _ => "/v1/originals/" + KeyServer.Original, IsOwned: true),
+        new("HEAD", AnyOriginal, KeyScopes.Jobs, _ => "/v1/originals/" + KeyServer.Original, IsOwned: true),
+        new("DELETE", AnyOriginal, KeyScopes.Jobs, _ => "/v1/originals/" + KeyServer.Original, IsOwned: true),
+        new("PUT", AnyOriginal, KeyScopes.Jobs, _ => "/v1/originals/new.png"),
+        new("POST", SignUpload, KeyScopes.Jobs, _ => SignUpload),
         new("GET", "/v1/account/usage", KeyScopes.Usage, _ => "/v1/account/usage"),
     ];
 
@@ -61,6 +70,8 @@ public sealed class TenantIsolationTests
 
         IEnumerable<(string, string, KeyScopes?)> expected =
             Calls.Select(call => (call.Verb, call.Route, (KeyScopes?)call.Scope));
+        // A signed upload has a token instead of a key. SignedUploadTests covers its isolation.
+        expected = expected.Append(("PUT", "/v1/signed-uploads", null));
         Assert.Equal(expected.Append(("GET", "/v1/service", null)).Order(), mapped.Order());
     }
 
@@ -169,6 +180,20 @@ public sealed class TenantIsolationTests
     }
 
     [Fact]
+    public async Task Put_AtThePathOfAnotherTenantsOriginal_DoesNotReplaceIt()
+    {
+        await using var server = await KeyServer.StartAsync();
+        await server.FillAsync();
+        const string url = "/v1/originals/" + KeyServer.Original;
+
+        using var other = await server.SendAsync(
+            HttpMethod.Put, url, KeyServer.Other, FakeImages.Body(FakeImages.Png(bytes: 300)));
+        using var own = await server.SendAsync(HttpMethod.Get, url, KeyServer.Own);
+
+        Assert.Equal((HttpStatusCode.Created, 200), (other.StatusCode, own.Content.Headers.ContentLength));
+    }
+
+    [Fact]
     public async Task Call_WithTenantHeader_StillUsesKeysTenant()
     {
         await using var server = await KeyServer.StartAsync();
@@ -184,15 +209,18 @@ public sealed class TenantIsolationTests
     private static Task<HttpResponseMessage> SendAsync(KeyServer server, Call call, object? caller)
     {
         var authorization = caller is int key ? "Bearer " + Accounts.KeyText(key) : (string?)caller;
-        var body = call is { Verb: "POST", IsOwned: false } ? FakeImages.Body() : null;
+        var body = call.Route == SignUpload ? Json("""{"path": "new.png"}""")
+            : call is { Verb: "POST" or "PUT", IsOwned: false } ? FakeImages.Body()
+            : null;
         return server.SendAsync(new HttpMethod(call.Verb), call.Address(server), authorization, body);
     }
 
     private static async Task AssertNoLeakAsync(KeyServer server, HttpResponseMessage answer)
     {
         var heard = answer + await answer.TextAsync();
-        foreach (var secret in new[] { server.Job, server.Upload, server.Delivery, KeyServer.Tenant, "msg_of_a" })
-            Assert.DoesNotContain(secret, heard, StringComparison.Ordinal);
+        string[] secrets =
+            [server.Job, server.Upload, server.Delivery, KeyServer.Original, KeyServer.Tenant, "msg_of_a"];
+        foreach (var secret in secrets) Assert.DoesNotContain(secret, heard, StringComparison.Ordinal);
     }
 
     private static StringContent Json(string text) => new(text, new MediaTypeHeaderValue("application/json"));

@@ -48,7 +48,8 @@ internal sealed partial class JobErrorHandler(
 
     private Task RejectAsync(HttpContext context, Problem problem)
     {
-        problem = PlanErrors.WithPlanLimit(problem, limits, AuthenticatedCaller.From(context).Caller.Limits);
+        // A signed upload has no caller until its token has been verified.
+        problem = PlanErrors.WithPlanLimit(problem, limits, context.Features.Get<AuthenticatedCaller>()?.Caller.Limits);
         LogRefused(problem.Kind.Code, context.TraceIdentifier);
         return ProblemWriter.WriteAsync(context, problem);
     }

@@ -24,6 +24,9 @@ internal enum JobCall
 
     /// <summary>Get the delivery status of a job's webhook.</summary>
     Webhooks,
+
+    /// <summary>Any request for stored originals.</summary>
+    Originals,
 }
 
 /// <summary>The edge's metrics for durable jobs, in the <c>Millrace.Edge</c> meter.</summary>

@@ -23,8 +23,14 @@ internal sealed record JobRequest(
     /// <summary>The name of the JSON field and query parameter for the webhook.</summary>
     public const string WebhookField = "webhook";
 
+    /// <summary>The name of the JSON field for the location of the watermark image.</summary>
+    public const string WatermarkField = "watermarkSource";
+
     private static readonly string[] Parameters =
         [WebhookField, KeepField, PresetParser.Parameter, .. TransformParameters.All.Select(each => each.Name)];
+
+    /// <summary>The stored original that the transforms use as their watermark image, or null for none.</summary>
+    public string? WatermarkSource { get; init; }
 
     /// <summary>Creates the error for an invalid field.</summary>
     public static Problem InvalidField(string field, string found, string allowed) =>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Millrace.Core.Jobs;
+using Millrace.Core.Originals;
 using Millrace.Edge.Conversion;
 using Millrace.Imaging.Text;
 using Millrace.Imaging.Transforms;
@@ -13,9 +14,9 @@ namespace Millrace.Edge.Api.Jobs;
 /// </summary>
 internal static class JobRequestParser
 {
-    private const string Allowed = "source, transform or transforms, webhook, keepSeconds";
+    private const string Allowed = "source, transform or transforms, watermarkSource, webhook, keepSeconds";
     private static readonly string[] Fields =
-        ["source", "transform", "transforms", JobRequest.WebhookField, JobRequest.KeepField];
+        ["source", "transform", "transforms", JobRequest.WatermarkField, JobRequest.WebhookField, JobRequest.KeepField];
 
     private const string TransformAllowed =
         "a query string such as \"width=300&format=webp\", or a JSON object with the same parameters";
@@ -61,6 +62,7 @@ internal static class JobRequestParser
         private readonly List<(string Name, Transform Transform)> _transforms = [];
         private readonly HashSet<string> _taken = new(StringComparer.Ordinal);
         private string? _source;
+        private string? _watermark;
         private string? _webhook;
         private TimeSpan? _keep;
 
@@ -71,6 +73,7 @@ internal static class JobRequestParser
             return field.Name switch
             {
                 "source" => ReadString(field, out _source),
+                JobRequest.WatermarkField => ReadWatermark(field),
                 JobRequest.WebhookField => ReadString(field, out _webhook),
                 JobRequest.KeepField => ReadRetention(field),
                 "transform" => ReadTransform(field.Name, JobTransform.DefaultName, field.Value),
@@ -86,7 +89,7 @@ internal static class JobRequestParser
             if (_source is null)
             {
                 return JobRequest.InvalidField(
-                    "source", "the field is required", "upload:ID, s3://bucket/key or a URL");
+                    "source", "the field is required", "original:///PATH, upload:ID, s3://bucket/key or a URL");
             }
             if (_taken.Contains("transform") == _taken.Contains("transforms"))
             {
@@ -96,7 +99,12 @@ internal static class JobRequestParser
             return null;
         }
 
-        public JobRequest ToRequest() => new(_transforms, _source, _webhook, _keep);
+        public JobRequest ToRequest() => new(_transforms, _source, _webhook, _keep) { WatermarkSource = _watermark };
+
+        private Problem? ReadWatermark(JsonProperty field) => ReadString(field, out _watermark)
+            ?? (OriginalPath.IsSource(_watermark)
+                ? null
+                : JobRequest.InvalidField(field.Name, "the watermark must be a stored original", "original:///PATH"));
 
         private static Problem? ReadString(JsonProperty field, out string? text)
         {

@@ -1,6 +1,9 @@
+using System.Security.Cryptography;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
+using Millrace.Core.Originals;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
@@ -11,7 +14,8 @@ namespace Millrace.Edge.Api.Jobs;
 /// Reads a source image that a job request references instead of including. The image is copied into the job, so later
 /// changes to the original cannot affect an accepted job.
 /// </summary>
-internal sealed class JobSourceReader(IObjectStore store, JobSourceFetcher fetching, IOptions<JobsOptions> options)
+internal sealed class JobSourceReader(
+    IObjectStore store, JobSourceFetcher fetching, IOptions<JobsOptions> options, OriginalLibraries? originals = null)
 {
     private const string UploadScheme = "upload:";
     private const string BucketScheme = "s3://";
@@ -22,9 +26,16 @@ internal sealed class JobSourceReader(IObjectStore store, JobSourceFetcher fetch
             || source.StartsWith("https:", StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Resolves a source reference. Returns an error if the reference is invalid or not allowed.</summary>
-    public Problem? Resolve(string tenant, string source, out JobSourceReference named)
+    public Problem? Resolve(in Caller caller, string source, out JobSourceReference named)
     {
         named = default;
+        var tenant = caller.Tenant;
+        if (OriginalPath.IsSource(source) && originals is not null)
+        {
+            if (OriginalPath.FromSource(source) is not { } path) return NotFound();
+            named = new(tenant, default, null) { Original = (originals.Select(caller), path) };
+            return null;
+        }
         if (source.StartsWith(UploadScheme, StringComparison.Ordinal))
         {
             if (!Guid.TryParse(source.AsSpan(UploadScheme.Length), out var id)) return NotFound();
@@ -57,10 +68,34 @@ internal sealed class JobSourceReader(IObjectStore store, JobSourceFetcher fetch
         JobSourceReference named, AdmissionPermit admitted, CancellationToken cancellationToken)
     {
         if (named.Url is { } url) return await fetching.ReadAsync(named.Tenant, url, admitted, cancellationToken);
-        await using var found = await store.GetAsync(named.Key, range: null, cancellationToken);
+        await using var found = await OpenAsync(named, cancellationToken);
         return found is null
             ? new(null, NotFound())
             : await ImageStreamReader.ReadAsync(found.Content, found.Head.Length, admitted, cancellationToken);
+    }
+
+    /// <summary>Adds a stored watermark to a source image. Returns an error if the watermark cannot be read.</summary>
+    /// <exception cref="IOException">An object store operation failed.</exception>
+    public async Task<Problem?> AttachWatermarkAsync(
+        Caller caller, string source, Upload image, AdmissionPermit admitted, CancellationToken cancellationToken)
+    {
+        var problem = Resolve(caller, source, out var named);
+        await using var found = problem is null ? await OpenAsync(named, cancellationToken) : null;
+        if (found is null) return (problem ?? NotFound()) with { Parameter = JobRequest.WatermarkField };
+        if (found.Head.Length > admitted.Limits.BytesMax) return HashedBuffer.TooManyBytes(admitted.Limits.BytesMax);
+        if (admitted.Reserve(image.Source.Length + found.Head.Length) is { } full) return full;
+        var bytes = new byte[found.Head.Length];
+        await found.Content.ReadExactlyAsync(bytes, cancellationToken);
+        image.AttachWatermark(bytes, SHA256.HashData(bytes));
+        return null;
+    }
+
+    private async Task<StoredObject?> OpenAsync(JobSourceReference named, CancellationToken cancellationToken)
+    {
+        if (named.Original is not var (library, path)) return await store.GetAsync(named.Key, null, cancellationToken);
+        return await library.FindAsync(named.Tenant, path, cancellationToken) is { } original
+            ? await library.OpenAsync(named.Tenant, original, null, cancellationToken)
+            : null;
     }
 
     private Problem? FindInBucket(string tenant, string source, out ObjectKey key)
@@ -80,8 +115,9 @@ internal sealed class JobSourceReader(IObjectStore store, JobSourceFetcher fetch
     }
 
     private string DescribeAllowedSources(string tenant) => options.Value.SourceBucket is { Length: > 0 } bucket
-        ? $"upload:ID, {BucketScheme}{bucket}/{JobKeys.GetSourcesPrefix(tenant)}… or the URL of an allowed source"
-        : "upload:ID or the URL of an allowed source";
+        ? $"original:///PATH, upload:ID, {BucketScheme}{bucket}/{JobKeys.GetSourcesPrefix(tenant)}… or the URL of an "
+            + "allowed source"
+        : "original:///PATH, upload:ID or the URL of an allowed source";
 
     private static Problem NotFound() => Problem.Create(ProblemKinds.SourceNotFound);
 }
@@ -89,4 +125,8 @@ internal sealed class JobSourceReader(IObjectStore store, JobSourceFetcher fetch
 /// <summary>A resolved reference to a job's source image.</summary>
 /// <param name="Key">The object store key. Not used for a URL.</param>
 /// <param name="Url">The URL, or null if the image is in the object store.</param>
-internal readonly record struct JobSourceReference(string Tenant, ObjectKey Key, string? Url);
+internal readonly record struct JobSourceReference(string Tenant, ObjectKey Key, string? Url)
+{
+    /// <summary>The location of a stored original, which takes the place of <see cref="Key"/>.</summary>
+    public (OriginalLibrary Library, string Path)? Original { get; init; }
+}

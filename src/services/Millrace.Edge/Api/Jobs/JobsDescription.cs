@@ -87,7 +87,8 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
     }
 
     private static OpenApiSchema DescribeRequest(IOpenApiSchema transform) => Object(
-        ("source", Text("The source image: upload:ID from an earlier upload, s3://bucket/key, or an allowed URL.")),
+        ("source", Text("The source image: original:///PATH, upload:ID, s3://bucket/key, or an allowed URL.")),
+        (JobRequest.WatermarkField, Text("The image for transforms that have watermark=upload, as original:///PATH.")),
         ("transform", transform),
         ("transforms", new OpenApiSchema
         {

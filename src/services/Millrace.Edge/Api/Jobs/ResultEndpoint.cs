@@ -74,32 +74,14 @@ internal sealed class ResultEndpoint(JobErrorHandler errors, JobViewReader views
         var response = context.Response;
         if (HttpMethods.IsHead(context.Request.Method))
         {
-            SetContentHeaders(response, result, range);
+            range.SetContentHeaders(response, result.Format.MediaType(), result.Bytes);
             return null;
         }
         await using var found = await store.GetAsync(result.Key, range.Bytes, context.RequestAborted);
         if (found is null) return Problem.Create(ProblemKinds.JobExpired);
-        SetContentHeaders(response, result, range);
-        try
-        {
-            await found.Content.CopyToAsync(response.Body, context.RequestAborted);
-        }
-        catch (ObjectStoreException) when (response.HasStarted)
-        {
-            // The response has started, so aborting the connection is the only way to signal that it is incomplete.
-            context.Abort();
-        }
+        range.SetContentHeaders(response, result.Format.MediaType(), result.Bytes);
+        await StoredBody.CopyAsync(context, found);
         return null;
-    }
-
-    private static void SetContentHeaders(HttpResponse response, JobResult result, RequestedRange range)
-    {
-        response.ContentType = result.Format.MediaType();
-        response.ContentLength = range.Bytes?.Length ?? result.Bytes;
-        if (range.Bytes is not { } bytes) return;
-        response.StatusCode = StatusCodes.Status206PartialContent;
-        response.Headers.ContentRange = new ContentRangeHeaderValue(
-            bytes.Offset, bytes.Offset + bytes.Length!.Value - 1, result.Bytes).ToString();
     }
 
     private void SetHeaders(HttpResponse response, JobView view, JobResult result)

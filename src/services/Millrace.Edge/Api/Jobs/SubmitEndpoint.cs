@@ -115,18 +115,25 @@ internal sealed class SubmitEndpoint(
         problem ??= CheckWebhook(asked, requested!.Webhook) ?? JobRequest.Check(
             requested.Keep, options.Value.KeepMin, asked.KeepMax);
         if (problem is not null) return (new(null, problem), null);
-        problem = sources.Resolve(asked.Tenant, requested!.Source!, out var named);
+        problem = sources.Resolve(AuthenticatedCaller.From(context).Caller, requested!.Source!, out var named);
         if (problem is not null) return (new(null, problem), null);
         deadline.Restart(sources.GetTimeout(named) ?? options.Value.AcceptTimeout);
-        return (await ReadNamedAsync(context, named, admitted, deadline.Token), requested);
+        return (await ReadNamedAsync(context, named, requested, admitted, deadline.Token), requested);
     }
 
     private async Task<UploadReadResult> ReadNamedAsync(
-        HttpContext context, JobSourceReference named, AdmissionPermit admitted, CancellationToken cancellationToken)
+        HttpContext context, JobSourceReference named, JobRequest requested, AdmissionPermit admitted,
+        CancellationToken cancellationToken)
     {
         try
         {
-            return await sources.ReadAsync(named, admitted, cancellationToken);
+            var reading = await sources.ReadAsync(named, admitted, cancellationToken);
+            if (reading.Upload is not { } image || requested.WatermarkSource is not { } watermark) return reading;
+            var caller = AuthenticatedCaller.From(context).Caller;
+            var problem = await sources.AttachWatermarkAsync(caller, watermark, image, admitted, cancellationToken);
+            if (problem is null) return reading;
+            image.Dispose();
+            return new(null, problem);
         }
         catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
         {

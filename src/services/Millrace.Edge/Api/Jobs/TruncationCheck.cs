@@ -8,7 +8,7 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// Detects truncated images before a job is accepted. Some encoders omit the end marker without losing any pixel data,
+/// Detects truncated images before they are stored. Some encoders omit the end marker without losing any pixel data,
 /// which only a decoder can determine. An image without the marker is therefore test-converted to a thumbnail.
 /// </summary>
 internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
@@ -18,13 +18,18 @@ internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
 
     /// <summary>Checks the source image of a draft.</summary>
     /// <returns>An error if the image is truncated, or null if it is complete or the check was inconclusive.</returns>
-    public async Task<Problem?> CheckAsync(JobDraft draft)
+    public async Task<Problem?> CheckAsync(JobDraft draft) =>
+        draft.Transforms.Any(KeepsDamaged) ? null : await CheckAsync(draft.Tenant, draft.Source, draft.Trace);
+
+    /// <summary>Checks an image that has been probed.</summary>
+    /// <returns>An error if the image is truncated, or null if it is complete or the check was inconclusive.</returns>
+    public async Task<Problem?> CheckAsync(string tenant, DraftImage source, string? trace)
     {
-        if (!MayBeTruncated(draft.Source) || draft.Transforms.Any(KeepsDamaged)) return null;
+        if (!MayBeTruncated(source)) return null;
         using var timeout = new CancellationTokenSource(TimeLimit, time);
         try
         {
-            var outcome = await converter.ConvertAsync(CreateOrder(draft), timeout.Token);
+            var outcome = await converter.ConvertAsync(CreateOrder(tenant, source, trace), timeout.Token);
             outcome.Image?.Dispose();
             return outcome.Failure == ConversionFailure.Damaged
                 ? Problem.Create(ProblemKinds.FromFailure(ConversionFailure.Damaged), outcome.Reason)
@@ -36,16 +41,16 @@ internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
         }
     }
 
-    private ConversionOrder CreateOrder(JobDraft draft) => new()
+    private ConversionOrder CreateOrder(string tenant, DraftImage source, string? trace) => new()
     {
         Id = Guid.CreateVersion7(time.GetUtcNow()),
-        Tenant = draft.Tenant,
+        Tenant = tenant,
         // Copy the bytes, because a timed-out conversion may still be reading them while the job is being stored.
-        Request = new ConversionRequest(draft.Source.Bytes.ToArray(), Small),
-        ContentHash = draft.Source.ContentHash,
-        Header = draft.Source.Header,
+        Request = new ConversionRequest(source.Bytes.ToArray(), Small),
+        ContentHash = source.ContentHash,
+        Header = source.Header,
         Remaining = TimeLimit,
-        Trace = draft.Trace,
+        Trace = trace,
     };
 
     private static bool KeepsDamaged(JobTransform transform) =>

@@ -14,9 +14,9 @@ internal sealed class KnownSources(PurgeLog purges)
     private const long BytesMax = 48L << 20;
     private const int RecordBytes = 768;
 
-    private readonly CacheIndex<(string Tenant, string Source), KnownSource> _index = new();
+    private readonly CacheIndex<(string Tenant, string Source, Guid? Version), KnownSource> _index = new();
 
-    public KnownSource? Find(SourceRequest request) => _index.Find((request.Tenant, request.Source));
+    public KnownSource? Find(SourceRequest request) => _index.Find(GetKey(request));
 
     /// <summary>Records the state of a source, unless the lease is revoked.</summary>
     public void Set(SourceRequest request, KnownSource source, CacheLease lease)
@@ -25,11 +25,14 @@ internal sealed class KnownSources(PurgeLog purges)
             + (source.Version.CacheControl?.Length ?? 0)));
         // The record is shared by variants with different tags, so a purge by any tag must remove it.
         var labels = lease.Labels with { Tags = [CacheLabels.AnyTag] };
-        purges.TryCommit(lease, () => _index.Set((request.Tenant, request.Source), source, labels, bytes));
+        purges.TryCommit(lease, () => _index.Set(GetKey(request), source, labels, bytes));
         _index.Trim(BytesMax);
     }
 
     public void Purge(IPurgeFilter filter) => _index.Purge(filter);
+
+    private static (string, string, Guid?) GetKey(SourceRequest request) =>
+        (request.Tenant, request.Source, request.Original?.Stored.Version);
 }
 
 /// <summary>The state of a source image when it was last fetched or revalidated.</summary>

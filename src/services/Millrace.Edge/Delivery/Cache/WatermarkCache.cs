@@ -29,7 +29,11 @@ internal sealed class WatermarkCache(PurgeLog purges)
 /// <summary>Identifies a cached watermark.</summary>
 /// <param name="IsServer">Whether the watermark was fetched under the server's source policy.</param>
 /// <param name="CacheBuster">The URL's cache buster, so that a new value also revalidates the watermark.</param>
-internal readonly record struct WatermarkKey(string Tenant, bool IsServer, string Source, string CacheBuster);
+internal readonly record struct WatermarkKey(string Tenant, bool IsServer, string Source, string CacheBuster)
+{
+    /// <summary>The version of a stored original, or null for any other source.</summary>
+    public Guid? Version { get; init; }
+}
 
 /// <summary>An encoded watermark image.</summary>
 /// <param name="Hash">The SHA-256 hash of <paramref name="Bytes"/>.</param>

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
+using Millrace.Core.Originals;
 using Millrace.Core.Outbound;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Formats;
@@ -30,10 +31,10 @@ internal sealed partial class ImageSources(
     public bool IsSourceAllowed(SourceRequest request) => SourceAllowList.IsWeb(request.Source)
         ? Uri.TryCreate(OutboundUrl.Escape(request.Source), UriKind.Absolute, out var url)
             && IsAllowed(request, url)
-        : FindStore(request) is not null;
+        : IsOwnOriginal(request) || FindStore(request) is not null;
 
     /// <summary>
-    /// Returns whether a local file is unchanged, without opening it. Returns false for other sources.
+    /// Returns whether a local file or a stored original is unchanged, without opening it. Otherwise returns false.
     /// </summary>
     public bool IsUnchanged(SourceRequest request, SourceVersion known) => known.Tag is { } tag
         && FindStore(request) is var (store, _) && store.IsUnchanged(request.Source[store.Scheme.Length..], tag);
@@ -73,9 +74,14 @@ internal sealed partial class ImageSources(
     private bool IsAllowed(SourceRequest request, Uri url) => request.Policy.Restriction?.Allows(url) != false && (
         request.Policy.IsServer ? _allowed.Allows(url) : request.Policy.Sources.Any(source => source.Matches(url)));
 
+    // Owners need no permission for their own originals, but a dialect's list of sources still applies.
+    private static bool IsOwnOriginal(SourceRequest request) =>
+        OriginalPath.IsSource(request.Source) && request.Policy.Restriction?.Allows(request.Source) != false;
+
     // Also returns the directory to which the read is confined, which is empty for the whole store.
     private (IOriginalStore Store, string Folder)? FindStore(SourceRequest request)
     {
+        if (request.Original is { } original) return (original, "");
         var store = Array.Find(_stores, each => request.Source.StartsWith(each.Scheme, StringComparison.Ordinal));
         if (store is null || IsDenied(request.Source)) return null;
         if (request.Policy.Restriction?.Allows(request.Source) == false) return null;

@@ -16,6 +16,7 @@ internal static class SourceComposition
         services.AddSingleton<HostGate>();
         services.AddSingleton<WebSources>();
         services.AddSingleton<ImageSources>();
+        services.AddSettings<OriginalsOptions>().AddSingleton<OriginalResolver>();
         return services;
     }
 

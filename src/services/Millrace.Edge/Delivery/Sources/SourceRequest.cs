@@ -4,4 +4,8 @@ namespace Millrace.Edge.Delivery.Sources;
 /// <param name="Tenant">The tenant that owns the image URL.</param>
 /// <param name="Source">The absolute source URL.</param>
 /// <param name="Policy">The sources that the owner of the image URL may use.</param>
-internal sealed record SourceRequest(string Tenant, string Source, SourcePolicy Policy);
+internal sealed record SourceRequest(string Tenant, string Source, SourcePolicy Policy)
+{
+    /// <summary>The version to read if the source is a stored original that has been resolved.</summary>
+    public ResolvedOriginal? Original { get; init; }
+}

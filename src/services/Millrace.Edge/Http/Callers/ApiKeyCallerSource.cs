@@ -25,6 +25,16 @@ internal sealed class ApiKeyCallerSource(
         var header = context.Request.Headers.Authorization;
         if (!IsBearer(header)) return new(Reject("missing", Missing()));
         if (GetKeyHash(context, header[0]!) is not { } hash) return new(RejectInvalidKey(context, "malformed"));
+        return ReadAsync(context, hash);
+    }
+
+    /// <summary>Returns the hash of the key with which a request has been authenticated.</summary>
+    public static KeyHash GetKeyHash(HttpContext context) =>
+        GetKeyHash(context, context.Request.Headers.Authorization[0]!)!.Value;
+
+    /// <summary>Returns the owner of a key, or an authentication error.</summary>
+    public ValueTask<CallerResult> ReadAsync(HttpContext context, KeyHash hash)
+    {
         if (known.UsableTable is not { } table) return new(Reject("unavailable", Unavailable()));
         var finding = table.Find(hash, time.GetUtcNow());
         return finding.Standing == KeyStatus.Absent ? LookUpAsync(context, hash) : new(Evaluate(context, finding));

@@ -290,6 +290,7 @@ public static class ProblemKinds
         JobBegun, JobNotFinished, JobsOpenLimited, JobInOtherRegion,
         JobCancelled, IdempotencyPending, JobExpired, LengthRequired, RangeNotSatisfiable, IdempotencyMismatch,
         SourceGone, NotWorkedOn, StoreUnavailable, StoreFull, SourceFailed, SourceTimedOut,
+        .. OriginalProblems.All,
     ];
 
     /// <summary>All error types.</summary>
@@ -309,7 +310,7 @@ public static class ProblemKinds
         RequestsFull, BytesFull, WaitTooLong, Shed, QueueFull,
         QueueDeadline, Stopping, IdentityUnavailable, NoKernel, WorkerLost, QueueUnavailable,
         NotWorkedOn, StoreUnavailable, StoreFull, LedgerUnavailable, UsageUnrecorded, PartNotReady, NotProgressing,
-        TrialFailed, SourceTimedOut,
+        TrialFailed, SourceTimedOut, .. OriginalProblems.All,
     ];
 
     /// <summary>The error types that indicate overload. Every other 5xx error counts as a service failure.</summary>

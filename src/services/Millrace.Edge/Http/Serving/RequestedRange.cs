@@ -25,6 +25,18 @@ internal readonly record struct RequestedRange(ByteRange? Bytes, bool IsUnsatisf
                 : default;
     }
 
+    /// <summary>Sets the status and the content headers of the response for this range.</summary>
+    /// <param name="length">The length of the entire result.</param>
+    public void SetContentHeaders(HttpResponse response, string mediaType, long length)
+    {
+        response.ContentType = mediaType;
+        response.ContentLength = Bytes?.Length ?? length;
+        if (Bytes is not { } bytes) return;
+        response.StatusCode = StatusCodes.Status206PartialContent;
+        response.Headers.ContentRange = new ContentRangeHeaderValue(
+            bytes.Offset, bytes.Offset + bytes.Length!.Value - 1, length).ToString();
+    }
+
     private static RequestedRange From(RangeItemHeaderValue range, long length)
     {
         // A range without a start selects that many bytes from the end.

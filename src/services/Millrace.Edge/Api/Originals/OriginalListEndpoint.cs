@@ -1,0 +1,64 @@
+using System.Buffers.Text;
+using System.Globalization;
+using System.Text;
+using System.Text.Unicode;
+using Microsoft.AspNetCore.Http;
+using Millrace.Core.Originals;
+using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Http.Callers;
+
+namespace Millrace.Edge.Api.Originals;
+
+/// <summary>Handles <c>GET /v1/originals</c>. A cursor is the last path of a page, in Base64url.</summary>
+internal sealed class OriginalListEndpoint(JobErrorHandler errors, OriginalLibraries libraries)
+{
+    public const int LimitDefault = 100;
+    public const int LimitMax = 1_000;
+
+    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Originals, ListAsync);
+
+    private async Task<Problem?> ListAsync(HttpContext context)
+    {
+        var (query, caller) = (context.Request.Query, AuthenticatedCaller.From(context).Caller);
+        if (ParseLimit(query["limit"].ToString()) is not { } limit)
+            return OriginalRequest.BadParameter("limit", $"an integer from 1 to {LimitMax}");
+        if (!TryParseCursor(query["cursor"].ToString(), out var after))
+            return OriginalRequest.BadParameter("cursor", "the value of 'next' from a previous response");
+        var page = await libraries.Select(caller)
+            .ListAsync(caller.Tenant, query["prefix"].ToString(), after, limit, context.RequestAborted);
+        await SendAsync(context, page, caller.Limits?.StoredBytesMax);
+        return null;
+    }
+
+    private static Task SendAsync(HttpContext context, OriginalPage page, long? storedBytesMax) =>
+        JobResponse.SendAsync(context, StatusCodes.Status200OK, writer =>
+        {
+            writer.WriteStartObject();
+            writer.WriteStartArray("originals");
+            foreach (var original in page.Originals) OriginalResponse.Write(writer, original);
+            writer.WriteEndArray();
+            writer.WriteString("next", page.HasMore ? ToCursor(page.Originals[^1].Path) : null);
+            writer.WriteNumber("storedBytes", page.StoredBytes);
+            writer.WriteNumber("storedCount", page.StoredCount);
+            if (storedBytesMax is { } limit) writer.WriteNumber("storedBytesMax", limit);
+            else writer.WriteNull("storedBytesMax");
+            writer.WriteEndObject();
+        });
+
+    private static int? ParseLimit(string text) => text.Length == 0 ? LimitDefault
+        : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var limit)
+            && limit is >= 1 and <= LimitMax ? limit
+        : null;
+
+    private static string ToCursor(string path) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(path));
+
+    private static bool TryParseCursor(string text, out string? after)
+    {
+        after = null;
+        if (text.Length == 0) return true;
+        if (!Base64Url.IsValid(text)) return false;
+        var bytes = Base64Url.DecodeFromChars(text);
+        after = Encoding.UTF8.GetString(bytes);
+        return Utf8.IsValid(bytes) && OriginalPath.Check(after) is null;
+    }
+}

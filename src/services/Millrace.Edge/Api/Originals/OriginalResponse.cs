@@ -1,0 +1,53 @@
+using System.Globalization;
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Millrace.Core.Originals;
+using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Http.Problems;
+
+namespace Millrace.Edge.Api.Originals;
+
+/// <summary>Writes the API representation of originals, and creates the errors for rejected writes.</summary>
+internal static class OriginalResponse
+{
+    /// <summary>Responds to a successful upload.</summary>
+    public static Task SendAsync(HttpContext context, StoredOriginal original, bool isNew)
+    {
+        context.Response.Headers.ETag = original.ETag;
+        if (isNew) context.Response.Headers.Location = OriginalRequest.GetUrl(context.Request.PathBase, original.Path);
+        return JobResponse.SendAsync(
+            context, isNew ? StatusCodes.Status201Created : StatusCodes.Status200OK, writer => Write(writer, original));
+    }
+
+    public static void Write(Utf8JsonWriter writer, StoredOriginal original)
+    {
+        writer.WriteStartObject();
+        writer.WriteString("path", original.Path);
+        writer.WriteString("source", original.Source);
+        writer.WriteNumber("bytes", original.Bytes);
+        writer.WriteString("sha256", original.Sha256);
+        writer.WriteString("etag", original.ETag);
+        writer.WriteString("format", original.Format);
+        writer.WriteString("contentType", original.ContentType);
+        writer.WriteNumber("width", original.Width);
+        writer.WriteNumber("height", original.Height);
+        writer.WriteString("modifiedAt", original.ModifiedAt);
+        writer.WriteEndObject();
+    }
+
+    /// <summary>Returns the error for a write, or null if the write took effect.</summary>
+    public static Problem? ToProblem(WriteResult result, WriteConditions conditions) => result.Status switch
+    {
+        WriteStatus.Written => null,
+        WriteStatus.NotFound => Problem.Create(OriginalProblems.NotFound),
+        WriteStatus.PreconditionFailed => PreconditionFailed(result.Before),
+        _ => Problem.Create(OriginalProblems.StorageLimitExceeded) with
+        {
+            Allowed = string.Create(CultureInfo.InvariantCulture, $"{conditions.StoredBytesMax} stored bytes"),
+        },
+    };
+
+    public static Problem PreconditionFailed(StoredOriginal? current) => Problem.Create(
+        OriginalProblems.PreconditionFailed,
+        current is null ? "No original exists at this path." : "An original exists at this path and was not changed.");
+}

@@ -1,0 +1,75 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
+using Millrace.Core.Originals;
+using Millrace.Edge.Delivery.Sources;
+using Millrace.Identity.Following;
+
+namespace Millrace.Edge.Api.Originals;
+
+/// <summary>
+/// Runs the cleanup of each store of originals. In each interval, one of the edges that use the store does the work.
+/// </summary>
+/// <param name="feed">The management service, or null in open mode, where tenants cannot be deleted.</param>
+internal sealed partial class OriginalSweepService(
+    OriginalLibraries libraries, IOptions<OriginalsOptions> options, TimeProvider time,
+    ILogger<OriginalSweepService> log, IOriginalsFeed? feed = null, IdentityReader? reader = null,
+    IdentityCache? identities = null) : BackgroundService
+{
+    /// <summary>Runs one pass, unless another edge has started one in the current interval.</summary>
+    public async Task RunOnceAsync(CancellationToken cancellationToken)
+    {
+        foreach (var sweep in libraries.All.Select(library => library.Sweep))
+        {
+            var isClaimed = false;
+            await TryAsync(
+                async () => isClaimed = await sweep.TryClaimAsync(options.Value.SweepInterval, cancellationToken));
+            if (!isClaimed) continue;
+            await TryAsync(() => EraseTenantsAsync(sweep, cancellationToken));
+            await TryAsync(() => sweep.CollectAsync(options.Value.ReplacedKeep, cancellationToken));
+        }
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(options.Value.SweepInterval, time);
+        while (await timer.WaitForNextTickAsync(stoppingToken)) await RunOnceAsync(stoppingToken);
+    }
+
+    // A tenant's absence from the table proves nothing, so the management service must confirm each erasure.
+    private async Task EraseTenantsAsync(OriginalSweep sweep, CancellationToken cancellationToken)
+    {
+        if (feed is null || reader is null || identities?.Table is not { } table) return;
+        await foreach (var tenant in sweep.ListTenantsAsync(cancellationToken))
+        {
+            if (table.FindTenant(tenant).Standing is KeyStatus.Live or KeyStatus.Suspended) continue;
+            if (!await feed.IsErasedAsync(reader, tenant, cancellationToken)) continue;
+            await TryAsync(async () =>
+            {
+                await sweep.EraseAsync(tenant, cancellationToken);
+                LogErased(tenant);
+            });
+        }
+    }
+
+    [SuppressMessage("Design", "CA1031", Justification = "Background loop: the next pass retries.")]
+    private async Task TryAsync(Func<Task> step)
+    {
+        try
+        {
+            await step();
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException)
+        {
+            LogFailed(exception.Message);
+        }
+    }
+
+    [LoggerMessage(3162, LogLevel.Information, "Erased the originals of the deleted tenant {Tenant}")]
+    private partial void LogErased(string tenant);
+
+    [LoggerMessage(3163, LogLevel.Warning, "The cleanup of originals failed and will be retried: {Reason}")]
+    private partial void LogFailed(string reason);
+}

@@ -1,0 +1,57 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
+using Millrace.Core.Originals;
+using Millrace.Edge.Admission;
+using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Conversion;
+using Millrace.Edge.Http.Callers;
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Edge.Api.Originals;
+
+/// <summary>Handles <c>POST /v1/originals:sign-upload</c>, which creates a URL for one path of the caller.</summary>
+internal sealed class SignUploadEndpoint(
+    JobErrorHandler errors, UploadTokens tokens, BodyReader body, ImageLimits limits, IRegionDirectory regions,
+    IOptions<ConvertOptions> convert, TimeProvider time)
+{
+    public const string Path = OriginalRequest.Path + ":sign-upload";
+
+    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Originals, SignAsync);
+
+    private async Task<Problem?> SignAsync(HttpContext context)
+    {
+        using var deadline = new RequestDeadline(
+            convert.Value.BodyTimeout, time, context.RequestAborted, CancellationToken.None);
+        var (text, unreadable) = await JsonBody.ReadAsync(context, body, deadline.Token);
+        if (unreadable is not null) return unreadable;
+        if (SignUploadRequest.Parse(text, out var request) is { } invalid) return invalid;
+        var caller = AuthenticatedCaller.From(context).Caller;
+        var grant = new UploadGrant(
+            caller.Tenant, caller.Key is null ? null : ApiKeyCallerSource.GetKeyHash(context).ToString(), request.Path,
+            Math.Min(request.BytesMax, PlanErrors.GetEffectiveLimits(limits, caller.Limits).BytesMax),
+            time.GetUtcNow().AddSeconds(request.ExpiresInSeconds), request.Overwrite);
+        var token = await tokens.ProtectAsync(grant, context.RequestAborted);
+        await JobResponse.SendAsync(context, StatusCodes.Status200OK, writer =>
+        {
+            writer.WriteStartObject();
+            writer.WriteString("url", GetUrl(context.Request, token));
+            writer.WriteString("method", HttpMethods.Put);
+            writer.WriteString("path", grant.Path);
+            writer.WriteString("source", OriginalPath.SourcePrefix + grant.Path);
+            writer.WriteNumber("bytesMax", grant.BytesMax);
+            writer.WriteString("expiresAt", grant.ExpiresAt);
+            writer.WriteEndObject();
+        });
+        return null;
+    }
+
+    // The caller may have used an internal address, so the region's public URL is preferred.
+    private string GetUrl(HttpRequest request, string token)
+    {
+        var target = $"{SignedUploadEndpoint.Path}?{SignedUploadEndpoint.Token}={token}";
+        return regions.Regions.FirstOrDefault(region => region.Name == regions.LocalName) is { } local
+            ? JobRegions.GetUrl(local, target)
+            : $"{request.Scheme}://{request.Host}{request.PathBase}{target}";
+    }
+}

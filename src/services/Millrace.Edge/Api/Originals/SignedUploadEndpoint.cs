@@ -1,0 +1,54 @@
+using Microsoft.AspNetCore.Http;
+using Millrace.Core.Identity;
+using Millrace.Core.Originals;
+using Millrace.Edge.Admission;
+using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Http.Callers;
+using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Regions;
+
+namespace Millrace.Edge.Api.Originals;
+
+/// <summary>
+/// Handles <c>PUT /v1/signed-uploads?token=…</c>. The upload is authorized as if the API key that requested the URL
+/// had sent it, so revoking the key or suspending the tenant also disables the URL.
+/// </summary>
+internal sealed class SignedUploadEndpoint(
+    JobErrorHandler errors, UploadTokens tokens, OriginalUploader uploader, ICallerSource callers, RateGate rates,
+    IRegionDirectory regions, TimeProvider time)
+{
+    public const string Path = "/v1/signed-uploads";
+    public const string Token = "token";
+
+    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Originals, UploadAsync);
+
+    private async Task<Problem?> UploadAsync(HttpContext context)
+    {
+        var grant = await tokens.UnprotectAsync(context.Request.Query[Token].ToString(), context.RequestAborted);
+        if (grant is null) return Reject(OriginalProblems.UploadUrlInvalid);
+        if (grant.ExpiresAt <= time.GetUtcNow()) return Reject(OriginalProblems.UploadUrlExpired);
+        var (caller, denied) = await FindCallerAsync(context, grant);
+        if ((denied ?? regions.CheckResidency(caller)) is { } problem) return problem with { ClosesConnection = true };
+        context.Features.Set(new AuthenticatedCaller(caller, TimeSpan.Zero));
+        if (rates.Check(context, caller) is { } limited) return limited;
+        if (OriginalRequest.ReadConditions(context.Request.Headers, out var conditions) is { } invalid) return invalid;
+        if (!grant.Overwrite) conditions = conditions with { IfNoneMatch = [WriteConditions.Any] };
+        return await uploader.UploadAsync(context, grant.Path, conditions, grant.BytesMax);
+    }
+
+    private async Task<CallerResult> FindCallerAsync(HttpContext context, UploadGrant grant)
+    {
+        if (callers is not ApiKeyCallerSource keys)
+            return new(new(grant.Tenant, null, KeyScopes.Jobs, null, null), null);
+        if (!KeyHash.TryParse(grant.KeyHash, out var hash))
+            return CallerResult.Failure(Reject(OriginalProblems.UploadUrlInvalid));
+        var result = await keys.ReadAsync(context, hash);
+        return result.Problem?.Kind == ProblemKinds.KeyUnknown
+            ? CallerResult.Failure(
+                Reject(OriginalProblems.UploadUrlInvalid, "The API key that requested the URL is no longer valid."))
+            : result;
+    }
+
+    private static Problem Reject(ProblemKind kind, string found = "") =>
+        Problem.Create(kind, found) with { ClosesConnection = true };
+}

@@ -1,0 +1,60 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
+using Millrace.Core.Objects;
+using Millrace.Core.Originals;
+using Millrace.Edge.Http.Problems;
+
+namespace Millrace.Edge.Delivery.Sources;
+
+/// <summary>
+/// Finds the current version of an <c>original:///</c> source. The version is part of the cache key, so a replaced or
+/// deleted original is not served even if a purge is late or lost. Thread-safe.
+/// </summary>
+/// <param name="libraries">The stored originals, or null if the edge has no object store.</param>
+internal sealed partial class OriginalResolver(
+    IOptions<OriginalsOptions> options, ILogger<OriginalResolver> log, OriginalLibraries? libraries = null)
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+
+    /// <summary>Returns the caller's original or an error. Both are null for any other kind of source.</summary>
+    public async ValueTask<(ResolvedOriginal? Original, Problem? Problem)> ResolveAsync(
+        Caller caller, string source, CancellationToken cancellationToken)
+    {
+        if (!OriginalPath.IsSource(source)) return default;
+        if (libraries is null) return (null, SourceProblems.Rejected("This server has no object store for originals."));
+        if (OriginalPath.FromSource(source) is not { } path)
+            return (null, SourceProblems.NotFound("A stored original is named as original:///photos/a.jpg."));
+        var library = libraries.Select(caller);
+        try
+        {
+            var found = await library.FindRecentAsync(
+                caller.Tenant, path, options.Value.RefreshInterval, cancellationToken);
+            return found is null ? (null, SourceProblems.NotFound()) : (new(library, caller.Tenant, found), null);
+        }
+        catch (ObjectStoreException exception)
+        {
+            LogUnreadable(caller.Tenant, exception.Message);
+            return (null, Problem.Create(ProblemKinds.StoreUnavailable) with { RetryAfter = RetryDelay });
+        }
+    }
+
+    [LoggerMessage(3160, LogLevel.Warning, "Cannot read the originals of tenant {Tenant}: {Reason}")]
+    private partial void LogUnreadable(string tenant, string reason);
+}
+
+/// <summary>One version of a tenant's original, presented as a store that contains only this file.</summary>
+internal sealed record ResolvedOriginal(OriginalLibrary Library, string Tenant, StoredOriginal Stored) : IOriginalStore
+{
+    public string Scheme => OriginalPath.SourcePrefix;
+
+    public async Task<Original?> OpenAsync(
+        string path, string within, string? knownVersion, CancellationToken cancellationToken)
+    {
+        if (knownVersion == Stored.Sha256) return Original.NotModified(knownVersion);
+        var file = await Library.OpenAsync(Tenant, Stored, null, cancellationToken);
+        return new(file.Content, file.Head.Length, Stored.Sha256, Stored.ModifiedAt);
+    }
+
+    public bool IsUnchanged(string path, string version) => version == Stored.Sha256;
+}

@@ -1,0 +1,32 @@
+using System.ComponentModel.DataAnnotations;
+
+namespace Millrace.Edge.Delivery.Sources;
+
+/// <summary>Settings for the originals that tenants store. Configuration section: <c>Edge:Originals</c>.</summary>
+public sealed record OriginalsOptions
+{
+    public const string Section = "Edge:Originals";
+
+    /// <summary>
+    /// Maximum time for which image URLs show the previous version of an original that another edge has replaced or
+    /// deleted. While a tenant's originals are being requested, each edge sends two small requests to the object store
+    /// per interval. Range: 0 to 5 min. Default: 1 s.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:00", "00:05:00")]
+    public TimeSpan RefreshInterval { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>
+    /// Time for which replaced and deleted files remain in the object store, where they are neither served nor billed.
+    /// It must exceed the duration of a backup. Use the same value on all edges. Range: 10 min to 30 days. Default:
+    /// 1 h.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:10:00", "30.00:00:00")]
+    public TimeSpan ReplacedKeep { get; init; } = TimeSpan.FromHours(1);
+
+    /// <summary>
+    /// Interval of the cleanup that deletes replaced files and the originals of erased tenants. Range: 1 s to 1 day.
+    /// Default: 10 min.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:01", "1.00:00:00")]
+    public TimeSpan SweepInterval { get; init; } = TimeSpan.FromMinutes(10);
+}

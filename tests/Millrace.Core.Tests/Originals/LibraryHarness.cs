@@ -1,0 +1,66 @@
+using System.Text;
+using Microsoft.Extensions.Time.Testing;
+using Millrace.Core.Originals;
+using Millrace.Testing;
+
+namespace Millrace.Core.Tests.Originals;
+
+/// <summary>An in-memory store with a manual clock. Each library that it opens stands for one server.</summary>
+internal sealed class LibraryHarness
+{
+    public const string Tenant = "anna";
+
+    public static readonly TimeSpan Keep = TimeSpan.FromHours(1);
+
+    public LibraryHarness() => Store = new(Time);
+
+    public static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 3, 1, 0, 0, 0, TimeSpan.Zero));
+
+    public MemoryObjectStore Store { get; }
+
+    public OriginalLibrary Open() => new(Store, Time);
+
+    public int Count(string part) => Store.Keys.Count(key => key.Contains(part, StringComparison.Ordinal));
+
+    public Task<StoredBytes> ReadBytesAsync() => new StoredBytesReader(Store).ReadAsync(Tenant, Cancel);
+
+    /// <summary>Lets everything that has been written so far expire, and collects it.</summary>
+    public Task CollectAllAsync()
+    {
+        Time.Advance(Keep + OriginalSweep.WriteDurationMax + TimeSpan.FromSeconds(1));
+        return Open().Sweep.CollectAsync(Keep, Cancel);
+    }
+
+    public static Task<WriteResult> PutAsync(
+        OriginalLibrary library, string path, string text, WriteConditions? conditions = null,
+        string tenant = Tenant) =>
+        library.PutAsync(
+            tenant, new(path, Encoding.UTF8.GetBytes(text), "png", "image/png", 1, 1),
+            conditions ?? WriteConditions.None, Cancel);
+
+    public static Task<WriteResult> DeleteAsync(OriginalLibrary library, string path) =>
+        library.DeleteAsync(Tenant, path, WriteConditions.None, Cancel);
+
+    public static async Task<string?> ReadAsync(OriginalLibrary library, string path, string tenant = Tenant)
+    {
+        if (await library.FindAsync(tenant, path, Cancel) is not { } original) return null;
+        await using var file = await library.OpenAsync(tenant, original, null, Cancel);
+        using var reader = new StreamReader(file.Content);
+        return await reader.ReadToEndAsync(Cancel);
+    }
+
+    public static async Task<List<string>> ListAsync(OriginalLibrary library, string prefix, int limit)
+    {
+        List<string> paths = [];
+        OriginalPage page;
+        do
+        {
+            page = await library.ListAsync(Tenant, prefix, paths.LastOrDefault(), limit, Cancel);
+            paths.AddRange(page.Originals.Select(original => original.Path));
+        }
+        while (page.HasMore);
+        return paths;
+    }
+}

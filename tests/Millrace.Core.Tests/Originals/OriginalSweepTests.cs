@@ -1,0 +1,124 @@
+using System.Text;
+using Millrace.Core.Objects;
+using Millrace.Core.Originals;
+using Millrace.Testing;
+using static Millrace.Core.Tests.Originals.LibraryHarness;
+
+namespace Millrace.Core.Tests.Originals;
+
+public sealed class OriginalSweepTests
+{
+    private readonly LibraryHarness _harness = new();
+
+    /// <summary>Crashes a replacement and the following sweep before or after each step.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Crash_AtAnyStep_LeavesOneCompleteVersionAndNoGarbage(bool happens)
+    {
+        var full = _harness.Open();
+        await Task.WhenAll(Enumerable.Range(0, 70).Select(i => PutAsync(full, $"{i}", "old")));
+        await _harness.CollectAllAsync();
+        var (step, isComplete) = (0, false);
+        while (!isComplete)
+        {
+            var harness = Copy(_harness.Store.Keys);
+            harness.Store.Failure = new StoreFailure(++step, happens, Lasts: true);
+            var failure = await Record.ExceptionAsync(() => PutAsync(harness.Open(), "7", "newer"));
+            isComplete = failure is null && await Record.ExceptionAsync(harness.CollectAllAsync) is null;
+            harness.Store.Heal();
+
+            var text = await ReadAsync(harness.Open(), "7");
+            Assert.True(text == "newer" || (text == "old" && failure is ObjectStoreException), $"Step {step}: {text}");
+            await PutAsync(harness.Open(), "7", text!);
+            await harness.CollectAllAsync();
+            Assert.Equal((69 * 3) + text!.Length, (await harness.ReadBytesAsync()).Bytes);
+            Assert.Equal(70, (await ListAsync(harness.Open(), "", 100)).Count);
+            Assert.Equal(_harness.Store.Keys.Count, harness.Store.Keys.Count);
+        }
+        Assert.True(step > 8);
+    }
+
+    [Fact]
+    public async Task Backup_CommitsFirstWhileOriginalsAreReplaced_RestoresEveryOriginal()
+    {
+        var library = _harness.Open();
+        await PutAsync(library, "a", "old");
+        _harness.Time.Advance(Keep * 2);
+        var commit = OriginalKeys.Commit(Tenant, 1);
+        var saved = _harness.Store.Bytes(commit)!;
+
+        await PutAsync(library, "a", "new");
+        _harness.Time.Advance(Keep - TimeSpan.FromSeconds(1));
+        await library.Sweep.CollectAsync(Keep, Cancel);
+        var restored = Copy(_harness.Store.Keys.Where(key => key.Contains("/contents/", StringComparison.Ordinal)));
+        restored.Store.Set(commit, saved);
+
+        Assert.Equal("old", await ReadAsync(restored.Open(), "a"));
+    }
+
+    [Fact]
+    public async Task Write_AfterTheSweepDeletedItsCommitNumber_IsNotAcknowledged()
+    {
+        await PutAsync(_harness.Open(), "a", "1");
+        var slow = new CommitLog(_harness.Store);
+        var outdated = await slow.ReadLatestAsync(Tenant, IndexCommit.None, Cancel);
+        for (var i = 0; i < 3; i++) await PutAsync(_harness.Open(), "a", "2");
+        await _harness.CollectAllAsync();
+
+        await Assert.ThrowsAsync<ObjectStoreException>(
+            () => slow.TryAppendAsync(Tenant, outdated with { Number = 2 }, Cancel));
+
+        Assert.Equal(4, (await slow.ReadLatestAsync(Tenant, outdated, Cancel)).Number);
+    }
+
+    [Fact]
+    public async Task Read_WhenASlowSweepStoredAnOutdatedPosition_FindsTheLatestCommit()
+    {
+        for (var i = 0; i < 9; i++) await PutAsync(_harness.Open(), "a", $"{i}");
+        await _harness.CollectAllAsync();
+        _harness.Store.Set(OriginalKeys.Collected(Tenant), "2"u8.ToArray());
+
+        Assert.Equal("8", await ReadAsync(_harness.Open(), "a"));
+        await DeleteAsync(_harness.Open(), "a");
+        await _harness.CollectAllAsync();
+        Assert.Equal((0, 1), (_harness.Count("/contents/"), _harness.Count("/commits/")));
+    }
+
+    [Fact]
+    public async Task Erase_RemovesFilesAndPathsButKeepsUsageAndOtherTenants()
+    {
+        var library = _harness.Open();
+        await Task.WhenAll(Enumerable.Range(0, 70).Select(i => PutAsync(library, $"secret-{i}", "secret")));
+        await PutAsync(library, "a", "other", tenant: "bert");
+        _harness.Time.Advance(TimeSpan.FromDays(1));
+
+        await library.Sweep.EraseAsync(Tenant, Cancel);
+        await _harness.CollectAllAsync();
+
+        Assert.All(_harness.Store.Keys, key => Assert.DoesNotContain(
+            "secret", Encoding.UTF8.GetString(_harness.Store.Bytes(ObjectKey.Parse(key))!), StringComparison.Ordinal));
+        var stored = await _harness.ReadBytesAsync();
+        Assert.Equal((0, 420), (stored.Bytes, stored.GetPeak(new(2026, 3, 1))));
+        Assert.Equal("other", await ReadAsync(library, "a", "bert"));
+        Assert.Equal(["bert"], await library.Sweep.ListTenantsAsync(Cancel).ToListAsync(Cancel));
+    }
+
+    [Fact]
+    public async Task Claim_SucceedsOncePerInterval()
+    {
+        Assert.True(await _harness.Open().Sweep.TryClaimAsync(Keep, Cancel));
+        Assert.False(await _harness.Open().Sweep.TryClaimAsync(Keep, Cancel));
+        _harness.Time.Advance(Keep);
+        Assert.True(await _harness.Open().Sweep.TryClaimAsync(Keep, Cancel));
+        Assert.Single(_harness.Store.Keys);
+    }
+
+    private LibraryHarness Copy(IEnumerable<string> keys)
+    {
+        var copy = new LibraryHarness();
+        copy.Time.SetUtcNow(_harness.Time.GetUtcNow());
+        foreach (var key in keys.Select(ObjectKey.Parse)) copy.Store.Set(key, _harness.Store.Bytes(key)!);
+        return copy;
+    }
+}

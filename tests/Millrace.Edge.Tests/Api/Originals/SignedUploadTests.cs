@@ -1,0 +1,90 @@
+using System.Net;
+using System.Text;
+using Microsoft.Extensions.DependencyInjection;
+using Millrace.Core.Objects;
+using Millrace.Edge.Tests.Http.Callers;
+using Millrace.Testing;
+using static Millrace.Edge.Tests.Api.Originals.OriginalsServer;
+
+namespace Millrace.Edge.Tests.Api.Originals;
+
+public sealed class SignedUploadTests
+{
+    private static readonly (string, string) OtherOrigin = ("Origin", "https://shop.example");
+
+    [Fact]
+    public async Task SignedUrl_FromAnotherOriginOnAnotherEdge_StoresTheSignersOriginal()
+    {
+        await using var signer = await StartAsync();
+        await using var edge = await StartAsync(
+            null, services => services.AddSingleton<IObjectStore>(signer.Store),
+            ("Pictures:AllowOrigins:0", "https://admin.example"));
+        var url = await signer.SignAsync(new { path = new string('é', 512) });
+
+        var preflight = await edge.SendAnonymouslyAsync(
+            "OPTIONS", url, null, OtherOrigin, ("Access-Control-Request-Method", "PUT"),
+            ("Access-Control-Request-Headers", "content-type"));
+        var stored = await edge.SendAnonymouslyAsync(
+            "PUT", url, Image(7), OtherOrigin, ("Authorization", "Bearer " + Accounts.KeyText(KeyServer.Other)));
+        var listing = await edge.SendAsync("GET", "/v1/originals", null, OtherOrigin);
+
+        Assert.Equal((204, "*"), (preflight.Status, preflight.Header("Access-Control-Allow-Origin")));
+        Assert.Equal((201, "*"), (stored.Status, stored.Header("Access-Control-Allow-Origin")));
+        Assert.Equal(FakeImages.Png(7), (await signer.SendAsync("GET", stored.Header("Location"))).Body);
+        Assert.Equal("", listing.Header("Access-Control-Allow-Origin"));
+        Assert.Equal(405, (await edge.SendAnonymouslyAsync("GET", url)).Status);
+    }
+
+    [Fact]
+    public async Task SignedUrl_EnforcesItsSizeOverwriteRuleAndExpiry()
+    {
+        await using var server = await StartAsync();
+        var url = await server.SignAsync(new { path = "a", bytesMax = 200, overwrite = false, expiresInSeconds = 600 });
+
+        Assert.Equal("413 too-many-bytes", await PutAsync(Image(1, 201)));
+        Assert.Equal("413 too-many-bytes", await PutAsync(FakeImages.Chunked(FakeImages.Png(bytes: 201))));
+        Assert.Equal("413 too-many-bytes", await PutAsync(FakeImages.Form(("file", FakeImages.Png(bytes: 201)))));
+        Assert.Equal("201", await PutAsync(Image(1)));
+        Assert.Equal("412 precondition-failed", await PutAsync(Image(2)));
+        server.Keys.Server.Parts.Time.Shift(TimeSpan.FromSeconds(600));
+        Assert.Equal("403 upload-url-expired", await PutAsync(Image(2)));
+
+        async Task<string> PutAsync(HttpContent image) =>
+            (await server.SendAnonymouslyAsync("PUT", url, image)).Outcome;
+    }
+
+    [Fact]
+    public async Task SignedUrl_AlteredOrOfARevokedKey_IsRejected()
+    {
+        await using var server = await StartAsync();
+        var url = await server.SignAsync(new { path = "a" });
+        var start = url.IndexOf('=', StringComparison.Ordinal) + 1;
+        var altered = Enumerable.Range(0, 20).Select(i => start + (i * (url.Length - start) / 20))
+            .SelectMany(at => new[] { url[..at], url[..at] + (url[at] == 'A' ? 'B' : 'A') + url[(at + 1)..] });
+
+        foreach (var target in altered)
+            Assert.Equal("403 upload-url-invalid", (await server.SendAnonymouslyAsync("PUT", target)).Outcome);
+        server.Keys.Feed.Put(Accounts.Key(KeyServer.Own, KeyServer.Tenant) with { IsRemoved = true });
+        await server.Keys.UntilAsync(KeyServer.Own, HttpStatusCode.Unauthorized);
+        Assert.Equal("403 upload-url-invalid", (await server.SendAnonymouslyAsync("PUT", url, Image(1))).Outcome);
+    }
+
+    [Fact]
+    public async Task Sign_WithAnInvalidBody_IsRejected()
+    {
+        await using var server = await StartAsync();
+        string[] bodies =
+        [
+            "", "[]", "{}", """{"path":1}""", """{"path":"../a"}""", """{"path":"\ud800"}""",
+            """{"path":"a","bytesMax":0}""", """{"path":"a","expiresInSeconds":604801}""",
+            """{"path":"a","overwrite":"no"}""", """{"path":"a","tenant":"tenant-b"}""",
+        ];
+
+        foreach (var body in bodies)
+        {
+            var content = new StringContent(body, Encoding.UTF8, "application/json");
+            var reply = await server.SendAsync("POST", "/v1/originals:sign-upload", content);
+            Assert.Equal((body, 400), (body, reply.Status));
+        }
+    }
+}
