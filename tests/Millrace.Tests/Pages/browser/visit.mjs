@@ -1,29 +1,12 @@
 // Loads a page of images in Chromium. Reads JSON lines from stdin: first the page parameters, then one line per visit
 // ({ isStranger: whether to start with an empty cache, screenshot: a file path }). Prints one JSON result per visit.
 import { once } from 'node:events';
-import { accessSync, constants } from 'node:fs';
 import { createServer } from 'node:http';
-import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { chromium } from 'playwright-core';
+import { launch } from './launch.mjs';
 import { density, pageOf } from './page.mjs';
 
 const timeout = 60_000;
-
-function findBrowser() {
-  const names = ['chromium', 'chromium-browser', 'google-chrome'];
-  const files = process.env.PATH.split(delimiter).flatMap(folder => names.map(name => join(folder, name)));
-  const found = files.find(file => {
-    try {
-      accessSync(file, constants.X_OK);
-      return true;
-    } catch {
-      return false;
-    }
-  });
-  if (!found) throw new Error('chromium is not installed. Run as root: apt-get install -y chromium');
-  return found;
-}
 
 // The images are on a different origin, so the site must allow client hints to be sent there.
 async function serve(html, hinted) {
@@ -59,10 +42,7 @@ const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 const made = JSON.parse((await lines.next()).value);
 const site = await serve(pageOf(made), made.hinted);
 const address = `http://127.0.0.1:${site.address().port}/`;
-// Block DNS resolution so that the browser contacts only this machine.
-const browser = await chromium.launch({
-  executablePath: findBrowser(), timeout, args: ['--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost'],
-});
+const browser = await launch({ timeout });
 let context;
 for await (const line of lines) {
   const { isStranger, screenshot } = JSON.parse(line);

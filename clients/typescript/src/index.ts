@@ -1,0 +1,10 @@
+// This entry point runs everywhere, including browsers. Code that needs a signing secret belongs in server.ts.
+export { type ConvertedImage, MillraceClient } from "./client.js";
+export { MillraceError, type Problem } from "./errors.js";
+export { type ImageHost, ImageUrlBuilder, type ImageUrlOptions } from "./image-urls.js";
+export type { Job, JobRequest, JobResult, Jobs } from "./jobs.js";
+export type { Original, Originals, UploadOptions, UploadUrl, UploadUrlOptions } from "./originals.js";
+export { uploadToUrl } from "./originals.js";
+export type { RetryOptions } from "./retries.js";
+export type { Transform } from "./transform.js";
+export type { ApiRequest, ClientOptions, ImageBody, RequestOptions } from "./transport.js";

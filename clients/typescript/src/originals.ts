@@ -1,0 +1,128 @@
+import { readBytes, readJson } from "./responses.js";
+import type { RetryOptions } from "./retries.js";
+import { escape, formatQuery } from "./text.js";
+import { type ImageBody, type RequestOptions, Transport } from "./transport.js";
+
+const pageSize = 1000;
+
+/** A stored original. */
+export interface Original {
+  /** The path, such as `photos/a.jpg`. */
+  path: string;
+  /** The source for image URLs and jobs, such as `original:///photos/a.jpg`. */
+  source: string;
+  /** The entity tag, including its quotes. It changes when the content changes. */
+  etag: string;
+  sha256: string;
+  contentType: string;
+  bytes: number;
+  width: number;
+  height: number;
+  modifiedAt: string;
+}
+
+/** If a condition is not met, the upload fails with the code `precondition-failed`. */
+export interface UploadOptions extends RequestOptions {
+  /** Replaces the original only if it has this entity tag. */
+  ifMatch?: string | undefined;
+  /** The value `*` stores the image only if the path has no original yet. */
+  ifNoneMatch?: string | undefined;
+}
+
+export interface UploadUrlOptions extends RequestOptions {
+  /** How long the URL is valid: 1 second to 7 days. Default: 900. */
+  expiresInSeconds?: number | undefined;
+  /** The maximum file size. Default: the tenant's limit. */
+  bytesMax?: number | undefined;
+  /** Whether the upload may replace an existing original. Default: true. */
+  overwrite?: boolean | undefined;
+}
+
+/** A signed URL that accepts a PUT request with an image, without an API key. */
+export interface UploadUrl {
+  /** Anyone who has the URL can upload to the path until the URL expires. */
+  url: string;
+  /** The source that the uploaded image will have. */
+  source: string;
+  bytesMax: number;
+  expiresAt: string;
+}
+
+interface Page {
+  originals: Original[];
+  next?: string | null;
+}
+
+/** Stores, lists and deletes originals. Paths are not percent-encoded. */
+export class Originals {
+  readonly #transport: Transport;
+
+  constructor(transport: Transport) {
+    this.#transport = transport;
+  }
+
+  /** Stores an image under a path, and replaces any original that has the path. */
+  async upload(path: string, image: ImageBody, options: UploadOptions = {}): Promise<Original> {
+    const headers: Record<string, string> = {};
+    if (options.ifMatch !== undefined) headers["If-Match"] = options.ifMatch;
+    if (options.ifNoneMatch !== undefined) headers["If-None-Match"] = options.ifNoneMatch;
+    const request = { method: "PUT", headers, body: image, signal: options.signal };
+    return readJson<Original>(await this.#transport.send(getUrl(path), request), "source");
+  }
+
+  /** Creates a URL with which a browser can call {@link uploadToUrl} for one path. */
+  async createUploadUrl(path: string, { signal, ...limits }: UploadUrlOptions = {}): Promise<UploadUrl> {
+    const request = { method: "POST", body: JSON.stringify({ ...limits, path }), signal };
+    return readJson<UploadUrl>(await this.#transport.send("v1/originals:sign-upload", request, true), "url");
+  }
+
+  /** Returns the original that has a path, or undefined if there is none. */
+  async find(path: string, { signal }: RequestOptions = {}): Promise<Original | undefined> {
+    // A path sorts before every longer path that starts with it.
+    const page = await this.#getPage({ prefix: path, limit: 1 }, signal);
+    return page.originals.find((original) => original.path === path);
+  }
+
+  /** Lists the originals whose paths start with a prefix, in path order. Requests pages as needed. */
+  async *list(prefix = "", { signal }: RequestOptions = {}): AsyncGenerator<Original, void> {
+    let cursor: string | undefined;
+    do {
+      const page = await this.#getPage({ prefix, limit: pageSize, cursor }, signal);
+      yield* page.originals;
+      cursor = page.next ?? undefined;
+    } while (cursor !== undefined);
+  }
+
+  /** Downloads an original as it was uploaded. */
+  async download(path: string, { signal }: RequestOptions = {}): Promise<Uint8Array<ArrayBuffer>> {
+    return readBytes(await this.#transport.send(getUrl(path), { signal }));
+  }
+
+  /** Deletes an original. Fails with the code `original-not-found` if there is none. */
+  async delete(path: string, { signal }: RequestOptions = {}): Promise<void> {
+    await this.#transport.send(getUrl(path), { method: "DELETE", signal });
+  }
+
+  async #getPage(query: Record<string, string | number | undefined>, signal?: AbortSignal): Promise<Page> {
+    return readJson<Page>(await this.#transport.send(`v1/originals?${formatQuery(query)}`, { signal }), "originals");
+  }
+}
+
+/** Uploads an image to a signed upload URL. Needs no API key, so browsers can call it. */
+export async function uploadToUrl(
+  url: string,
+  image: ImageBody,
+  { signal, ...limits }: RequestOptions & RetryOptions = {},
+): Promise<Original> {
+  const transport = new Transport({ ...limits, baseUrl: url });
+  return readJson<Original>(await transport.send(url, { method: "PUT", body: image, signal }), "source");
+}
+
+// The server cannot reject these segments, because URL normalization would turn them into another path or route.
+function getUrl(path: string): string {
+  const segments = path.split("/");
+  if (segments.some((segment) => ["", ".", ".."].includes(segment))) {
+    throw new TypeError(`The path '${path}' must have no empty, '.' or '..' segment.`);
+  }
+  return `v1/originals/${segments.map(escape).join("/")}`;
+}

@@ -1,0 +1,132 @@
+import assert from "node:assert/strict";
+import { test, type TestContext } from "node:test";
+import { type ApiRequest, type ClientOptions, type Job, MillraceClient } from "../src/index.js";
+
+const baseUrl = "https://eu.example.com/base";
+const image = new Uint8Array([1, 2, 3]);
+const job: Job = { id: "1", state: "succeeded", acceptedAt: "", expiresAt: "", results: [] };
+
+const ok = (body: object = job) => new Response(JSON.stringify(body));
+const status = (code: number, headers = {}) => new Response("<html>", { status: code, headers });
+
+/** Creates a client that receives the given outcomes in order. Retry delays are recorded and skipped. */
+function script(context: TestContext, outcomes: (Response | Error)[], options: Partial<ClientOptions> = {}) {
+  const requests: Request[] = [];
+  const delays: number[] = [];
+  const timeoutMs = 12_345_678;
+  context.mock.method(globalThis, "setTimeout", (callback: () => void, delay: number) => {
+    if (delay === timeoutMs) return;
+    delays.push(delay);
+    queueMicrotask(callback);
+  });
+  const fetch: typeof globalThis.fetch = (url, init) => {
+    const outcome = outcomes[requests.push(new Request(url, init)) - 1] ?? assert.fail("Too many requests");
+    return outcome instanceof Error ? Promise.reject(outcome) : Promise.resolve(outcome);
+  };
+  return { client: new MillraceClient({ baseUrl, apiKey: "mr_key", timeoutMs, fetch, ...options }), requests, delays };
+}
+
+const refused = new TypeError("fetch failed", { cause: { code: "ECONNREFUSED" } });
+const retryCases: [name: string, request: ApiRequest, failure: Response | Error, attempts: number][] = [
+  ["GET after 503", {}, status(503), 2],
+  ["GET after 404", {}, status(404), 1],
+  ["GET after a broken connection", {}, new TypeError("terminated"), 2],
+  ["POST after 429", { method: "POST" }, status(429), 2],
+  ["POST after a refused connection", { method: "POST" }, refused, 2],
+  ["POST after 503", { method: "POST" }, status(503), 1],
+  ["POST after a broken connection", { method: "POST" }, new TypeError("terminated"), 1],
+  ["idempotent POST after 503", { method: "POST", headers: { "Idempotency-Key": "a" } }, status(503), 2],
+  ["PUT after 502", { method: "PUT" }, status(502), 2],
+  ["conditional PUT after 502", { method: "PUT", headers: { "If-Match": "*" } }, status(502), 1],
+];
+for (const [name, request, failure, attempts] of retryCases) {
+  test(`${name} has ${attempts} attempts`, async (context) => {
+    const { client, requests } = script(context, [failure, ok()]);
+
+    const [outcome] = await Promise.allSettled([client.send("v1/x", request)]);
+
+    assert.deepEqual([requests.length, outcome.status], [attempts, attempts === 2 ? "fulfilled" : "rejected"]);
+  });
+}
+
+test("a retry waits for Retry-After, and repeats the body and the idempotency key", async (context) => {
+  const { client, requests, delays } = script(context, [status(503, { "Retry-After": "40" }), ok()]);
+
+  await client.jobs.submit(image, { transform: { width: 5 } });
+
+  assert.deepEqual(delays.map((delay) => delay >= 40_000 && delay <= 50_000), [true]);
+  assert.equal(new Set(requests.map((request) => request.headers.get("Idempotency-Key") ?? Symbol())).size, 1);
+  for (const request of requests) {
+    assert.equal(request.url, `${baseUrl}/v1/jobs?width=5`);
+    assert.deepEqual(new Uint8Array(await request.arrayBuffer()), image);
+  }
+});
+
+test("retries end at the limits with the last error", async (context) => {
+  const tooLate = status(429, { "Retry-After": "3600" });
+  const { client, requests } = script(context, [status(503), status(502), tooLate], { maxRetries: 1 });
+
+  await assert.rejects(client.send("v1/x"), { name: "MillraceError", status: 502, code: undefined });
+  await assert.rejects(client.send("v1/x"), { status: 429, retryAfterMs: 3_600_000 });
+  assert.equal(requests.length, 3);
+});
+
+test("the API key follows only one redirect, to another region, and never to plain HTTP", async (context) => {
+  const redirect = (location: string) => status(307, { Location: location, "Millrace-Region": "eu" });
+  const other = "https://us.example.com/v1/jobs/1";
+  const { client, requests } = script(context, [
+    ...[redirect(other), ok()],
+    ...[redirect(other), redirect(other)],
+    redirect("http://us.example.com/"),
+    status(307, { Location: other }),
+  ]);
+
+  await client.jobs.get("1");
+  for (let count = 0; count < 3; count++) await assert.rejects(client.jobs.get("1"), { status: 307 });
+  await assert.rejects(client.send(other), TypeError);
+
+  assert.deepEqual([requests[1]?.url, requests[1]?.headers.get("Authorization")], [other, "Bearer mr_key"]);
+  assert.deepEqual([requests.length, requests[0]?.redirect], [6, "manual"]);
+});
+
+test("waiting polls until the job has finished, and listing follows the cursor", async (context) => {
+  const pages = [ok({ originals: [{ path: "a" }], next: "a&b" }), ok({ originals: [{ path: "b" }], next: null })];
+  const { client, requests } = script(context, [ok({ ...job, state: "working" }), ok(), ...pages]);
+
+  assert.equal((await client.jobs.wait("1")).state, "succeeded");
+  const paths = [];
+  for await (const { path } of client.originals.list()) paths.push(path);
+
+  assert.deepEqual(paths, ["a", "b"]);
+  assert.equal(new URL(requests[3]?.url ?? "").searchParams.get("cursor"), "a&b");
+});
+
+test("unexpected responses, corrupt results and dot segments are errors", async (context) => {
+  const { client } = script(context, [status(200), status(200), status(200)]);
+  const finished = { ...job, results: [{ name: "result", href: "/r", sha256: "00" }] };
+
+  await assert.rejects(client.jobs.get("1"), { name: "MillraceError" });
+  await assert.rejects(client.convert(image, {}), { name: "MillraceError" });
+  await assert.rejects(client.jobs.download(finished), { name: "MillraceError" });
+  await assert.rejects(client.originals.delete("../jobs/1"), TypeError);
+});
+
+test("a timeout is retried, and a cancellation is not", async () => {
+  let attempts = 0;
+  const fetch: typeof globalThis.fetch = (_, init) =>
+    new Promise((_resolve, reject) => {
+      attempts++;
+      init?.signal?.addEventListener("abort", () => {
+        reject(init.signal?.reason as Error);
+      });
+    });
+  const client = new MillraceClient({ baseUrl, fetch, timeoutMs: 1, maxRetries: 1 });
+  const controller = new AbortController();
+
+  await assert.rejects(client.send("v1/x"), { name: "TimeoutError" });
+  const canceled = client.send("v1/x", { signal: controller.signal });
+  controller.abort();
+
+  await assert.rejects(canceled, { name: "AbortError" });
+  assert.equal(attempts, 3);
+});
