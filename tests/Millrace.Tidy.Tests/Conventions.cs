@@ -26,7 +26,7 @@ internal static class Conventions
     public static IReadOnlyDictionary<string, AllowedDependencies> ProjectDependencies { get; } =
         new Dictionary<string, AllowedDependencies>
         {
-            ["Millrace"] = new(["Millrace.Hosting"], BuiltBeside: ["Millrace.Kernel"]),
+            ["Millrace"] = new(["Millrace.Hosting", "Millrace.Client"], BuiltBeside: ["Millrace.Kernel"]),
             ["Millrace.Hosting"] = new(
             ["Millrace.Edge", "Millrace.Worker", "Millrace.Webhooks", "Millrace.Management", "Millrace.Billing",
                 "Millrace.Queue", "Millrace.Storage", "Millrace.Ledger", "Millrace.Metering", "Millrace.Configuration"],

@@ -13,6 +13,8 @@ using Millrace.Pictures;
 using Millrace.Plan;
 using Millrace.Poison;
 using Millrace.Roles;
+using Millrace.StoredOriginals;
+using Millrace.TenantSettings;
 using Millrace.Top;
 using Millrace.Url;
 using Millrace.Usage;
@@ -24,6 +26,10 @@ namespace Millrace;
 /// <summary>The command tree, from which both the parser and docs/reference/cli.md are built.</summary>
 internal static class MillraceCommand
 {
+    /// <summary>Parses a command line.</summary>
+    public static ParseResult Parse(IReadOnlyList<string> arguments) =>
+        Create().Parse(arguments is [ConvertCommand.Name, ..] ? ConvertFlags.AddValues(arguments) : arguments);
+
     public static RootCommand Create() =>
         new("Millrace resizes and converts images, as a service or on the command line.")
         {
@@ -35,14 +41,25 @@ internal static class MillraceCommand
             ManageCommand.Create(),
             TenantsCommand.Create(),
             KeysCommand.Create(),
+            SigningPairsCommand.Create(),
+            ListSetting.Sources.CreateCommand("sources", "Manages the origins from which tenants may fetch images."),
+            PresetsCommand.Create(),
+            ListSetting.Hosts.CreateCommand("hosts", "Manages the host names that serve tenants' images."),
+            DialectsCommand.Create(),
+            OriginalsCommand.Create(),
+            EndpointsCommand.Create(),
             PlansCommand.Create(),
             RegionsCommand.Create(),
+            OperatorCommands.CreateOperators(),
+            OperatorCommands.CreateAudit(),
+            OperatorCommands.CreateQuarantine(),
             PoisonCommand.Create(),
             PicturesCommand.Create(),
             ConvertCommand.Create(),
             UrlCommand.Create(),
             JobsCommand.Create(),
             UsageCommand.Create(),
+            InvoicesCommand.Create(),
             BillCommand.Create(),
             ArchiveCommand.Create(),
             DoctorCommand.Create(),

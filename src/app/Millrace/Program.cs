@@ -1,8 +1,11 @@
 using System.CommandLine;
+using System.CommandLine.Help;
 using Millrace;
+using Millrace.Help;
 using Millrace.Hosting;
 
-var parsed = MillraceCommand.Create().Parse(args);
+var parsed = MillraceCommand.Parse(args);
+if (UsageErrors.Find(parsed) is { Count: > 0 } errors) return UsageErrors.Print(parsed, errors);
 var exitCode = await parsed.InvokeAsync(new InvocationConfiguration
 {
     // The default of two seconds would interrupt a service's graceful shutdown, which has its own timeouts.
@@ -11,4 +14,5 @@ var exitCode = await parsed.InvokeAsync(new InvocationConfiguration
     // Print usage errors to stderr, because stdout can carry image data.
     Output = parsed.Errors.Count > 0 ? Console.Error : Console.Out,
 });
+if (parsed.Action is HelpAction) CommandExamples.Write(parsed.CommandResult.Command, Console.Out);
 return parsed.Errors.Count > 0 ? ExitCode.Unusable : exitCode;

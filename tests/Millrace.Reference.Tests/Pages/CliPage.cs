@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
 using System.CommandLine.Help;
+using Millrace.Convert;
+using Millrace.Help;
 using Millrace.Imaging.Transforms;
 using static Millrace.Reference.Tests.Pages.Markdown;
 
@@ -47,7 +49,9 @@ internal static class CliPage
         var rows = command.Arguments
             .Select(argument => new[] { $"`{GetSyntax(argument)}`", Escape(argument.Description ?? "") })
             .Concat(options.Select(option => new[] { GetSyntax(option), Describe(option, name) }));
-        return Blocks($"```text\n{usage}\n```", Table(["Argument or option", "Description"], rows));
+        var examples = string.Join('\n', CommandExamples.Find(command));
+        return Blocks(
+            $"```text\n{usage}\n```", Table(["Argument or option", "Description"], rows), $"```sh\n{examples}\n```");
     }
 
     private static string ListSubcommands(Command command, string name) => Table(
@@ -78,7 +82,8 @@ internal static class CliPage
         if (command == "millrace convert" && TransformParameters.Find(name) is { } parameter
             && description.StartsWith(Escape(parameter.Description), StringComparison.Ordinal))
         {
-            return $"See the transform parameter [`{name}`](transform-parameters.md#{name}).";
+            return $"See the transform parameter [`{name}`](transform-parameters.md#{name})."
+                + ConvertCommand.GetHint(parameter);
         }
         return description + (option.Required ? " Required." : DescribeDefault(option));
     }

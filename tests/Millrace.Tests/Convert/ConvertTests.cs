@@ -219,6 +219,8 @@ public sealed class ConvertTests : IDisposable
         { 2, "watermark-gravity", "PHOTO|OUT|--watermark-gravity|south" },
         { 2, "Kernels", "PHOTO|OUT|--kernels|0" },
         { 2, "output", "PHOTO" },
+        { 2, "--in-place", "PHOTO|--in-place|--width|1,2" },
+        { 2, "stdout", "PHOTO|-|--width|1,2" },
         { 2, "stdin", "-|--in-place" },
         { 2, "--continue", "PHOTO|--in-place|--continue" },
         { 1, "PHOTO: ", "PHOTO|FILE/out.webp" },
@@ -244,6 +246,7 @@ public sealed class ConvertTests : IDisposable
         Assert.Empty(output);
         Assert.Contains(named.Replace("PHOTO", photo, StringComparison.Ordinal), errors, StringComparison.Ordinal);
         Assert.DoesNotContain("   at ", errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("--sandbox", errors, StringComparison.Ordinal);
         Assert.Equal(["file"], _folder.Files);
     }
 
@@ -254,6 +257,7 @@ public sealed class ConvertTests : IDisposable
 
         Assert.Equal(0, exitCode);
         Assert.Contains("--watermark-opacity", Encoding.UTF8.GetString(output), StringComparison.Ordinal);
+        Assert.Contains("millrace convert photo.jpg", Encoding.UTF8.GetString(output), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -41,7 +41,8 @@ public sealed class CommandsTests
     private const string TimeoutSeconds = "300";
 
     [Theory]
-    [InlineData("README.md", "out.webp square marked.jpg thumbnails/photo.webp made/photo.small.webp")]
+    [InlineData("README.md",
+        "out.webp square marked.jpg thumbnails/photo.webp made/photo.small.webp photo-640.webp")]
     [InlineData("docs/install.md", "small.webp")]
     [InlineData("docs/getting-started.md", "card.jpg small.webp signed.jpg index.html")]
     [InlineData("docs/guides/signing.md", "signed.jpg")]

@@ -36,10 +36,12 @@ public sealed class PurgeTests
         Assert.Equal(HttpStatusCode.Accepted, own.StatusCode);
         await UntilStatusAsync(client, url, "fwd=miss");
 
-        // Only management knows the tenants, so the exit code also shows which service received the request.
         Assert.Equal(1,
             (await RunAsync(["nobody", "--management", management, "--token-file", data["operator.secret"]])).ExitCode);
-        Assert.Equal(0, (await RunAsync(["nobody", "--data", data.Path], variables)).ExitCode);
+        Assert.Equal(1, (await RunAsync(["nobody", "--data", data.Path])).ExitCode);
+
+        // Only the edge knows the server's own tenant, so the exit code shows which service received the request.
+        Assert.Equal(0, (await RunAsync(["open", "--data", data.Path], variables)).ExitCode);
         Assert.Equal(2, (await RunAsync([tenant, "--data", data.Path, "--management", management])).ExitCode);
     }
 

@@ -93,6 +93,10 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>Returns the default path of the image cache in a data directory.</summary>
     public static string GetImageCachePath(string folder) => Path.Combine(folder, "pictures");
 
+    /// <summary>Returns whether a server with API keys enabled is running with a data directory.</summary>
+    public static bool HasManagement(DirectoryInfo folder) =>
+        File.Exists(Path.Combine(folder.FullName, ManagementName));
+
     /// <summary>Returns the management URL and the owner token file of the server that uses a data directory.</summary>
     /// <exception cref="IOException">No server with API keys enabled is running with this directory.</exception>
     public static (Uri Address, string TokenPath) GetManagementEndpoint(DirectoryInfo folder)

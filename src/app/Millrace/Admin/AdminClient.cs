@@ -1,148 +1,160 @@
 using System.Net;
-using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Millrace.Client;
+using Millrace.Connections;
 using Millrace.Hosting;
-using Millrace.Hosting.Roles;
-using Millrace.Jobs;
 
 namespace Millrace.Admin;
 
-/// <summary>A client for the management REST API. Error responses are printed with the server's own message.</summary>
-internal sealed class AdminClient : IDisposable
+/// <summary>Calls the management API through <see cref="MillraceClient"/> and prints the responses.</summary>
+internal sealed class AdminClient(Uri address, string token, bool json) : IDisposable
 {
     private const string Prefix = "/admin/v1/";
     private const int PageEntries = 1000;
-    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(30);
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
-    private readonly HttpClient _client;
-    private readonly bool _json;
 
-    public AdminClient(Uri address, string token, bool json)
-    {
-        _json = json;
-        _client = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false })
-        {
-            BaseAddress = address,
-            Timeout = TimeLimit,
-        };
-        _client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
-    }
+    private readonly ServerConnection _server =
+        new(new() { BaseUrl = address, ApiKey = token, MaxRetries = 0 }, TimeSpan.FromSeconds(30));
 
     /// <summary>Runs an action with this client and prints any error to stderr.</summary>
     /// <returns>An <see cref="ExitCode"/>.</returns>
-    public async Task<int> GuardAsync(Func<AdminClient, Task<int>> act)
-    {
-        try
-        {
-            return await act(this);
-        }
-        catch (RequestRejectedException exception)
-        {
-            Console.Error.WriteLine("millrace: " + exception.Message);
-            return ExitCode.Failed;
-        }
-        catch (HttpRequestException exception)
-        {
-            return RoleHost.Fail($"The request to the management API at {_client.BaseAddress} failed: "
-                + $"{exception.Message}");
-        }
-        catch (TaskCanceledException)
-        {
-            return RoleHost.Fail($"The management API did not respond within {TimeLimit.TotalSeconds:0} s.");
-        }
-    }
+    public Task<int> GuardAsync(Func<AdminClient, Task<int>> act) =>
+        _server.GuardAsync("the management API", () => act(this));
 
     /// <summary>Fetches and prints a single resource.</summary>
     public async Task<int> ShowAsync(string path, CancellationToken cancellationToken) =>
-        Print((await SendAsync(HttpMethod.Get, path, null, null, cancellationToken)).Thing);
+        Print(await GetAsync(path, cancellationToken));
+
+    /// <summary>Sends a POST request and prints the response.</summary>
+    public async Task<int> PostAsync(string path, JsonNode? body, CancellationToken cancellationToken) =>
+        Print(await SendAsync(HttpMethod.Post, path, body, cancellationToken));
 
     /// <summary>Fetches all pages of a list, up to the limit, and prints the items.</summary>
     public async Task<int> ListAsync(
         string path, IReadOnlyList<string> columns, int limit, CancellationToken cancellationToken)
     {
+        var (items, isTruncated) = await ReadListAsync(path, limit, cancellationToken);
+        JsonOutput.WriteList(items, columns, json, isTruncated);
+        return ExitCode.Done;
+    }
+
+    /// <summary>Deletes a resource and, unless JSON output is selected, prints <paramref name="done"/>.</summary>
+    public async Task<int> DeleteAsync(string path, string done, CancellationToken cancellationToken)
+    {
+        await SendAsync(HttpMethod.Delete, path, null, cancellationToken);
+        if (!json) Console.Out.WriteLine(done);
+        return ExitCode.Done;
+    }
+
+    /// <summary>Checks that a resource appears in the list at its parent path.</summary>
+    /// <exception cref="RequestRejectedException">The resource does not exist.</exception>
+    public async Task RequireListedAsync(string path, string idField, CancellationToken cancellationToken)
+    {
+        var slash = path.LastIndexOf('/');
+        var (items, _) = await ReadListAsync(path[..slash], int.MaxValue, cancellationToken);
+        var (id, ids) = (Uri.UnescapeDataString(path[(slash + 1)..]), items.Select(item => $"{item![idField]}"));
+        if (!ids.Contains(id)) throw RequestRejectedException.NotListed(id, ids);
+    }
+
+    public Task<JsonNode?> GetAsync(string path, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Get, path, null, cancellationToken);
+
+    /// <summary>Returns the body of a response that does not have to be JSON.</summary>
+    public async Task<byte[]> DownloadAsync(string path, CancellationToken cancellationToken)
+    {
+        using var response = await _server.Client.SendAsync(
+            () => CreateRequest(HttpMethod.Get, path, null, null), cancellationToken);
+        return await response.Content.ReadAsByteArrayAsync(cancellationToken);
+    }
+
+    /// <summary>Returns a resource and its ETag.</summary>
+    public async Task<(JsonObject Value, string? Tag)> GetVersionAsync(string path, CancellationToken cancellationToken)
+    {
+        var (value, tag) = await SendAsync(HttpMethod.Get, path, null, null, cancellationToken);
+        return (value as JsonObject ?? throw CreateUnexpectedResponseException(), tag);
+    }
+
+    /// <summary>Returns a resource and its ETag, or nulls if the resource does not exist.</summary>
+    public async Task<(JsonObject? Value, string? Tag)> FindAsync(string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await GetVersionAsync(path, cancellationToken);
+        }
+        catch (MillraceException exception) when (exception.StatusCode == HttpStatusCode.NotFound)
+        {
+            return (null, null);
+        }
+    }
+
+    /// <summary>Replaces a resource, unless it has changed since it had the given ETag.</summary>
+    public async Task<JsonNode?> PutAsync(
+        string path, JsonNode body, string? tag, CancellationToken cancellationToken) =>
+        (await SendAsync(HttpMethod.Put, path, body, tag, cancellationToken)).Value;
+
+    /// <summary>Sends a request and returns the response body, or null if it is empty.</summary>
+    public async Task<JsonNode?> SendAsync(
+        HttpMethod method, string path, JsonNode? body, CancellationToken cancellationToken) =>
+        (await SendAsync(method, path, body, null, cancellationToken)).Value;
+
+    /// <summary>Prints a response as JSON or as text.</summary>
+    /// <returns><see cref="ExitCode.Done"/>.</returns>
+    public int Print(JsonNode? value, Action<JsonNode>? writeText = null)
+    {
+        if (value is null) return ExitCode.Done;
+        if (json) JsonOutput.WriteJson(value);
+        else (writeText ?? JsonOutput.WriteFields)(value);
+        return ExitCode.Done;
+    }
+
+    public void Dispose() => _server.Dispose();
+
+    private async Task<(JsonArray Items, bool IsTruncated)> ReadListAsync(
+        string path, int limit, CancellationToken cancellationToken)
+    {
         var all = new JsonArray();
+        var mark = path.Contains('?', StringComparison.Ordinal) ? '&' : '?';
         string? next = null;
         do
         {
             var after = next is null ? "" : "&after=" + Uri.EscapeDataString(next);
             var size = Math.Min(PageEntries, limit - all.Count);
-            var mark = path.Contains('?', StringComparison.Ordinal) ? '&' : '?';
-            var (page, _) = await SendAsync(
-                HttpMethod.Get, FormattableString.Invariant($"{path}{mark}limit={size}{after}"), null, null,
-                cancellationToken);
-            foreach (var item in page!["items"]!.AsArray()) all.Add(item!.DeepClone());
-            next = page["next"]?.GetValue<string>();
+            var (page, _) = await GetVersionAsync(
+                FormattableString.Invariant($"{path}{mark}limit={size}{after}"), cancellationToken);
+            foreach (var item in page["items"] as JsonArray ?? throw CreateUnexpectedResponseException())
+                all.Add(item!.DeepClone());
+            next = (string?)page["next"];
         }
         while (next is not null && all.Count < limit);
-        if (_json) return Print(all);
-        AdminTable.Write(all, columns);
-        if (next is not null) Console.Error.WriteLine("millrace: The list is truncated. Increase --limit to see more.");
-        return ExitCode.Done;
+        return (all, next is not null);
     }
 
-    /// <summary>Sends a POST request and prints the response.</summary>
-    public async Task<int> PostAsync(string path, JsonNode? body, CancellationToken cancellationToken) =>
-        Print((await SendAsync(HttpMethod.Post, path, body, null, cancellationToken)).Thing);
-
-    /// <summary>Deletes a resource and, unless JSON output is selected, prints <paramref name="done"/>.</summary>
-    public async Task<int> DeleteAsync(string path, string done, CancellationToken cancellationToken)
+    private async Task<(JsonNode? Value, string? Tag)> SendAsync(
+        HttpMethod method, string path, JsonNode? body, string? match, CancellationToken cancellationToken)
     {
-        await SendAsync(HttpMethod.Delete, path, null, null, cancellationToken);
-        if (!_json) Console.Out.WriteLine(done);
-        return ExitCode.Done;
-    }
-
-    /// <summary>
-    /// Creates or replaces a resource. The request is conditional, so a concurrent change is not overwritten.
-    /// </summary>
-    /// <param name="change">
-    /// Computes the new value from the current value, which is null if the resource does not exist.
-    /// </param>
-    public async Task<int> PutAsync(
-        string path, Func<JsonNode?, JsonNode> change, CancellationToken cancellationToken)
-    {
-        var (thing, tag) = await SendAsync(HttpMethod.Get, path, null, null, cancellationToken, mayLack: true);
-        return Print((await SendAsync(HttpMethod.Put, path, change(thing), tag, cancellationToken)).Thing);
-    }
-
-    public void Dispose() => _client.Dispose();
-
-    private async Task<(JsonNode? Thing, string? Tag)> SendAsync(
-        HttpMethod method, string path, JsonNode? body, string? match, CancellationToken cancellationToken,
-        bool mayLack = false)
-    {
-        using var request = new HttpRequestMessage(method, Prefix + path);
-        if (body is not null)
-            request.Content = new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json");
-        if (match is not null) request.Headers.TryAddWithoutValidation("If-Match", match);
-        using var answer = await _client.SendAsync(request, cancellationToken);
-        if (mayLack && answer.StatusCode == HttpStatusCode.NotFound) return (null, null);
-        var text = await answer.Content.ReadAsStringAsync(cancellationToken);
-        if (!answer.IsSuccessStatusCode) throw new RequestRejectedException(GetErrorMessage(answer, text));
-        return (text.Length == 0 ? null : JsonNode.Parse(text), answer.Headers.ETag?.ToString());
-    }
-
-    private static string GetErrorMessage(HttpResponseMessage answer, string text)
-    {
+        using var response = await _server.Client.SendAsync(
+            () => CreateRequest(method, path, body, match), cancellationToken);
+        var text = await response.Content.ReadAsStringAsync(cancellationToken);
         try
         {
-            using var problem = JsonDocument.Parse(text);
-            return RequestRejectedException.FormatProblem(problem.RootElement);
+            return (text.Length == 0 ? null : JsonNode.Parse(text), response.Headers.ETag?.ToString());
         }
         catch (JsonException)
         {
-            return $"The server returned {(int)answer.StatusCode} {answer.ReasonPhrase}. "
-                + "Check that the URL points to the management API.";
+            throw CreateUnexpectedResponseException();
         }
     }
 
-    private int Print(JsonNode? thing)
+    private static HttpRequestMessage CreateRequest(HttpMethod method, string path, JsonNode? body, string? match)
     {
-        if (thing is null) return ExitCode.Done;
-        if (_json) Console.Out.WriteLine(thing.ToJsonString(Indented));
-        else AdminTable.Write(thing);
-        return ExitCode.Done;
+        var request = new HttpRequestMessage(method, Prefix + path);
+        if (body is not null)
+            request.Content = new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json");
+        if (match is not null) request.Headers.TryAddWithoutValidation("If-Match", match);
+        return request;
     }
+
+    private RequestRejectedException CreateUnexpectedResponseException() =>
+        new($"The response is not the expected JSON. Check that {address} is the URL of the management API.");
 }

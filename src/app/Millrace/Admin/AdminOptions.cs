@@ -1,7 +1,7 @@
 using System.CommandLine;
+using Millrace.Connections;
 using Millrace.Hosting;
 using Millrace.Hosting.Roles;
-using Millrace.Hosting.Secrets;
 using Millrace.Hosting.SingleServer;
 using Millrace.Roles;
 
@@ -64,20 +64,30 @@ internal static class AdminOptions
     /// <summary>Creates a management client, runs an action with it and prints any error to stderr.</summary>
     /// <returns>An <see cref="ExitCode"/>.</returns>
     public static Task<int> RunAsync(ParseResult parsed, Func<AdminClient, Task<int>> act) =>
+        RunAsync(() => ResolveConnection(parsed), parsed.GetValue(Json), act);
+
+    /// <summary>Runs an action with a client for the server that uses a data directory.</summary>
+    public static Task<int> RunAsync(DirectoryInfo data, Func<AdminClient, Task<int>> act) =>
+        RunAsync(() => ResolveConnection(data), json: false, act);
+
+    private static Task<int> RunAsync(
+        Func<(Uri Address, string Token)> resolve, bool json, Func<AdminClient, Task<int>> act) =>
         RoleHost.GuardAsync(async () =>
         {
-            var (address, token) = ResolveConnection(parsed);
-            using var client = new AdminClient(address, token, parsed.GetValue(Json));
+            var (address, token) = resolve();
+            using var client = new AdminClient(address, token, json);
             return await client.GuardAsync(act);
         });
 
+    private static (Uri Address, string Token) ResolveConnection(DirectoryInfo data)
+    {
+        var (address, file) = DataDirectory.GetManagementEndpoint(data);
+        return (address, ReadToken(file));
+    }
+
     private static (Uri Address, string Token) ResolveConnection(ParseResult parsed)
     {
-        if (parsed.GetValue(Data) is { } data)
-        {
-            var (address, file) = DataDirectory.GetManagementEndpoint(data);
-            return (address, ReadToken(file));
-        }
+        if (parsed.GetValue(Data) is { } data) return ResolveConnection(data);
         var asked = parsed.GetValue(Management) ?? ParseUrl(Environment.GetEnvironmentVariable(AddressVariable));
         var token = parsed.GetValue(TokenFile) is { } tokenFile
             ? ReadToken(tokenFile.FullName)
@@ -92,11 +102,5 @@ internal static class AdminOptions
             ? address
             : null;
 
-    private static string ReadToken(string file)
-    {
-        ReadableSecrets.Warn(file);
-        return File.ReadLines(file).FirstOrDefault("").Trim() is { Length: > 0 } token
-            ? token
-            : throw new InvalidDataException($"The file '{file}' does not contain a token on its first line.");
-    }
+    private static string ReadToken(string file) => SecretFile.Read(file, "a token");
 }

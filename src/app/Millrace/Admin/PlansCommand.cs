@@ -1,16 +1,13 @@
 using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using static Millrace.Admin.AdminCommand;
 
 namespace Millrace.Admin;
 
 /// <summary>The <c>millrace plans</c> command.</summary>
 internal static class PlansCommand
 {
-    private const int LimitMax = 1000;
-    private static readonly string[] Columns = ["plan", "version", "currency", "monthlyMicros", "limits"];
-    private static readonly string[] HistoryColumns = ["version", "from", "currency", "monthlyMicros", "limits"];
-
     private static readonly Argument<string> Plan = new("plan") { Description = "Plan name." };
 
     private static readonly Argument<FileInfo> File = new("file")
@@ -19,29 +16,24 @@ internal static class PlansCommand
             + "--json'. The 'plan', 'version' and 'from' fields are ignored.",
     };
 
-    public static Command Create()
-    {
-        var list = new Command("list", "Lists all plans.");
-        list.SetAction((parsed, token) => AdminOptions.RunAsync(
-            parsed, client => client.ListAsync("plans", Columns, LimitMax, token)));
-        var show = new Command("show", "Shows a plan's limits and prices.") { Plan };
-        show.SetAction((parsed, token) => AdminOptions.RunAsync(
-            parsed, client => client.ShowAsync(GetPlanPath(parsed), token)));
-        var history = new Command("history", "Lists the versions of a plan.") { Plan };
-        history.SetAction((parsed, token) => AdminOptions.RunAsync(
-            parsed, client => client.ListAsync(GetPlanPath(parsed) + "/versions", HistoryColumns, LimitMax, token)));
-        var put = new Command("put", "Creates a plan, or a new version that takes effect immediately.") { Plan, File };
-        put.SetAction((parsed, token) => AdminOptions.RunAsync(
-            parsed,
-            client => client.PutAsync(GetPlanPath(parsed), _ => ReadTerms(parsed.GetRequiredValue(File)), token)));
-        return AdminOptions.AddTo(new Command("plans", "Manages plans, which define tenants' limits and prices.")
+    public static Command Create() => Group(
+        "plans", "Manages plans, which define tenants' limits and prices.",
+        new AdminCommand("list", "Lists all plans.", $"plans")
+            .List("plan", "version", "currency", "monthlyMicros", "limits"),
+        new AdminCommand("show", "Shows a plan's limits and prices.", $"plans/{Plan}").Show(),
+        new AdminCommand("put", "Creates a plan, or a new version that takes effect immediately.", $"plans/{Plan}")
         {
-            list, show, put, history,
-        });
-    }
+            Inputs = [File],
+        }.Run(PutAsync),
+        new AdminCommand("history", "Lists the versions of a plan.", $"plans/{Plan}/versions")
+            .List("version", "from", "currency", "monthlyMicros", "limits"));
 
-    private static string GetPlanPath(ParseResult parsed) =>
-        "plans/" + Uri.EscapeDataString(parsed.GetRequiredValue(Plan));
+    private static async Task<int> PutAsync(AdminCall call)
+    {
+        var terms = ReadTerms(call.Parsed.GetRequiredValue(File));
+        var (_, tag) = await call.Client.FindAsync(call.Path, call.Cancel);
+        return call.Client.Print(await call.Client.PutAsync(call.Path, terms, tag, call.Cancel));
+    }
 
     // Removes the read-only fields that the API includes in responses but does not accept in requests.
     private static JsonObject ReadTerms(FileInfo file)

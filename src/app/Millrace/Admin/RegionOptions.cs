@@ -35,13 +35,10 @@ internal sealed class RegionOptions
         Description = "AWS region of the usage ledger, for example eu-west-1.",
     };
 
-    /// <summary>Adds the options to a command.</summary>
     /// <param name="isNew">Whether the command creates a region, which requires a URL and a store.</param>
-    public RegionOptions(Command command, bool isNew)
-    {
-        (_url.Required, _store.Required) = (isNew, isNew);
-        foreach (var option in new[] { _url, _store, _storeRegion, _ledger, _ledgerRegion }) command.Add(option);
-    }
+    public RegionOptions(bool isNew) => (_url.Required, _store.Required) = (isNew, isNew);
+
+    public IReadOnlyList<Option> All => [_url, _store, _storeRegion, _ledger, _ledgerRegion];
 
     /// <summary>Builds a request body from the options and, for omitted options, from the current region.</summary>
     /// <exception cref="InvalidDataException">An option has an invalid format.</exception>

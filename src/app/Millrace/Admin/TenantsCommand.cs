@@ -1,17 +1,14 @@
 using System.CommandLine;
+using System.Globalization;
 using System.Text.Json.Nodes;
+using static Millrace.Admin.AdminCommand;
 
 namespace Millrace.Admin;
 
 /// <summary>The <c>millrace tenants</c> command.</summary>
 internal static class TenantsCommand
 {
-    private static readonly string[] Columns = ["id", "name", "state", "plan", "createdAt", "deletedAt", "regions"];
-
-    private static readonly Argument<string> Tenant = new("tenant")
-    {
-        Description = "Tenant ID, as shown by 'millrace tenants list'.",
-    };
+    private static readonly string[] WritableFields = ["name", "plan", "overrides", "regions"];
 
     private static readonly Option<string> Name = new("--name")
     {
@@ -28,14 +25,18 @@ internal static class TenantsCommand
     private static readonly Option<string?> NewName = new("--name") { Description = "New display name." };
     private static readonly Option<string?> NewPlan = new("--plan") { Description = "Name of the plan to assign." };
 
-    private static readonly Option<string?> Regions = new("--regions")
-    {
-        Description = "Comma-separated names of the only regions that may serve the tenant.",
-    };
+    // Empty names are sent and rejected, so that an unset shell variable does not allow every region.
+    private static readonly Option<string[]> Regions =
+        ListOption("--regions", "Comma-separated names of the only regions that may serve the tenant.");
 
     private static readonly Option<bool> AllRegions = new("--all-regions")
     {
         Description = "Allow every region to serve the tenant, as for a tenant created without --regions.",
+    };
+
+    private static readonly Option<string[]> Overrides = new("--override")
+    {
+        Description = "Override a limit of the plan, as LIMIT=VALUE. LIMIT=plan removes the override. Can be repeated.",
     };
 
     private static readonly Option<string?> State = new("--state")
@@ -43,85 +44,68 @@ internal static class TenantsCommand
         Description = "List only tenants in this state: active, suspended or deleted.",
     };
 
-    private static readonly Option<int> Limit = new("--limit")
+    private static readonly Option<string?> Search = new("--search")
     {
-        Description = "Maximum number of tenants to list.",
-        DefaultValueFactory = _ => 1000,
+        Description = "List only tenants whose name contains this text or whose ID starts with it.",
     };
 
-    public static Command Create()
+    private static readonly Option<string?> Host = new("--host")
     {
-        var list = new Command("list", "Lists tenants.") { State, Limit };
-        list.SetAction((parsed, token) => AdminOptions.RunAsync(parsed, client => client.ListAsync(
-            parsed.GetValue(State) is { } state ? "tenants?state=" + Uri.EscapeDataString(state) : "tenants",
-            Columns, parsed.GetValue(Limit), token)));
-        var create = new Command("create", "Creates a tenant.") { Name, Plan, Regions };
-        create.SetAction((parsed, token) => AdminOptions.RunAsync(
-            parsed, client => client.PostAsync("tenants", BuildCreation(parsed), token)));
-        var change = new Command("change", "Changes a tenant's name, plan or allowed regions.")
+        Description = "List only the tenant that has this host name.",
+    };
+
+    public static Command Create() => Group(
+        "tenants", "Manages tenants (customer accounts).",
+        new AdminCommand("list", "Lists tenants.", $"tenants?state={State}&search={Search}&host={Host}")
+            .List("id", "name", "state", "plan", "createdAt", "deletedAt", "regions"),
+        new AdminCommand("create", "Creates a tenant.", $"tenants")
         {
-            Tenant, NewName, NewPlan, Regions, AllRegions,
-        };
-        change.SetAction((parsed, token) => AdminOptions.RunAsync(
-            parsed, client => client.PutAsync(GetTenantPath(parsed), tenant => BuildUpdate(tenant, parsed), token)));
-        return AdminOptions.AddTo(new Command("tenants", "Manages tenants (customer accounts).")
+            Body = [("name", Name), ("plan", Plan), ("regions", Regions)],
+        }.Send(HttpMethod.Post),
+        new AdminCommand("change", "Changes a tenant's name, plan, limits or allowed regions.", $"tenants/{Tenant}")
         {
-            list, create, change,
-            CreateSubcommand("show", "Shows a tenant's details.",
-                (client, parsed, token) => client.ShowAsync(GetTenantPath(parsed), token)),
-            CreateSubcommand("suspend", "Suspends a tenant. Its requests are rejected until it is resumed.",
-                (client, parsed, token) => client.PostAsync(GetTenantPath(parsed) + ":suspend", null, token)),
-            CreateSubcommand(
-                "resume", "Reactivates a suspended tenant, or restores a deleted tenant during the grace period.",
-                (client, parsed, token) => client.PostAsync(GetTenantPath(parsed) + ":resume", null, token)),
-            CreateSubcommand(
-                "delete", "Deletes a tenant. It can be restored during the grace period (30 days by default).",
-                (client, parsed, token) => client.DeleteAsync(
-                    GetTenantPath(parsed),
-                    $"Deleted {parsed.GetValue(Tenant)}. To undo, run 'millrace tenants resume' during the grace "
-                    + "period.",
-                    token)),
-        });
-    }
+            Body = [("name", NewName), ("plan", NewPlan), ("regions", Regions)],
+            Inputs = [AllRegions, Overrides],
+        }.Update(Change),
+        new AdminCommand("show", "Shows a tenant's details.", $"tenants/{Tenant}").Show(),
+        new AdminCommand("history", "Lists the plans that a tenant has had.", $"tenants/{Tenant}/plans")
+            .List("from", "plan"),
+        new AdminCommand(
+            "suspend", "Suspends a tenant. Its requests are rejected until it is resumed.", $"tenants/{Tenant}:suspend")
+            .Send(HttpMethod.Post),
+        new AdminCommand(
+            "resume", "Reactivates a suspended tenant, or restores a deleted tenant during the grace period.",
+            $"tenants/{Tenant}:resume").Send(HttpMethod.Post),
+        new AdminCommand(
+            "delete", "Deletes a tenant. It can be restored during the grace period (30 days by default).",
+            $"tenants/{Tenant}")
+            .Delete($"Deleted {Tenant}. To undo, run 'millrace tenants resume' during the grace period."));
 
-    private static Command CreateSubcommand(
-        string name, string does, Func<AdminClient, ParseResult, CancellationToken, Task<int>> act)
+    private static void Change(JsonObject tenant, ParseResult parsed)
     {
-        var command = new Command(name, does) { Tenant };
-        command.SetAction((parsed, token) => AdminOptions.RunAsync(parsed, client => act(client, parsed, token)));
-        return command;
-    }
-
-    private static string GetTenantPath(ParseResult parsed) =>
-        "tenants/" + Uri.EscapeDataString(parsed.GetRequiredValue(Tenant));
-
-    private static JsonObject BuildCreation(ParseResult parsed) => AddRegions(
-        new JsonObject { ["name"] = parsed.GetValue(Name), ["plan"] = parsed.GetValue(Plan) }, parsed);
-
-    private static JsonObject BuildUpdate(JsonNode? tenant, ParseResult parsed)
-    {
-        var changed = new JsonObject
-        {
-            ["name"] = parsed.GetValue(NewName) ?? tenant?["name"]?.GetValue<string>(),
-            ["plan"] = parsed.GetValue(NewPlan) ?? tenant?["plan"]?.GetValue<string>(),
-        };
-        if (tenant?["overrides"] is { } overrides) changed["overrides"] = overrides.DeepClone();
-        return parsed.GetValue(AllRegions) ? AllowAllRegions(changed, parsed) : AddRegions(changed, parsed);
-    }
-
-    private static JsonObject AllowAllRegions(JsonObject body, ParseResult parsed)
-    {
-        if (parsed.GetValue(Regions) is not null)
+        foreach (var field in tenant.Select(each => each.Key).Except(WritableFields).ToList()) tenant.Remove(field);
+        if (parsed.GetResult(Regions) is null) tenant.Remove("regions");
+        if (parsed.GetValue(AllRegions) && !tenant.TryAdd("regions", new JsonArray()))
             throw new InvalidDataException("Specify either --regions or --all-regions, not both.");
-        body["regions"] = new JsonArray();
-        return body;
+        foreach (var text in parsed.GetValue(Overrides) ?? [])
+            Override((tenant["overrides"] ??= new JsonObject()).AsObject(), text);
     }
 
-    // Empty names are sent and rejected, so that an unset shell variable does not allow every region.
-    private static JsonObject AddRegions(JsonObject body, ParseResult parsed)
+    private static void Override(JsonObject overrides, string text)
     {
-        if (parsed.GetValue(Regions)?.Split(',', StringSplitOptions.TrimEntries) is { } names)
-            body["regions"] = new JsonArray([.. names.Select(name => (JsonNode)name)]);
-        return body;
+        if (text.Split('=', 2) is not [var limit, var value])
+            throw new InvalidDataException($"--override: '{text}' is not in the format LIMIT=VALUE, as in burst=500.");
+        if (value != "plan") overrides[limit] = ParseLimit(limit, value);
+        else if (!overrides.Remove(limit))
+            throw new InvalidDataException($"--override: The tenant has no override named '{limit}'.");
+    }
+
+    // The management service validates the name and the range.
+    private static JsonNode ParseLimit(string limit, string value)
+    {
+        if (limit == "lanes") return new JsonArray([.. value.Split(',').Select(lane => (JsonNode)lane)]);
+        return decimal.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : throw new InvalidDataException($"--override: The value of {limit} must be a number or 'plan'.");
     }
 }

@@ -25,8 +25,8 @@ internal static class BillCommand
 
     private static readonly Option<string?> Tenant = new("--tenant")
     {
-        Description = "Write only this tenant's invoices to --out. All tenants are still billed, so that invoice "
-            + "numbers have no gaps.",
+        Description = "Write only the invoices of the tenant with this name or ID to --out. All tenants are still "
+            + "billed, so that invoice numbers have no gaps.",
     };
 
     private static readonly Option<DirectoryInfo?> Out = new("--out")
@@ -103,13 +103,19 @@ internal static class BillCommand
             CreateReconcileCommand(),
         };
         command.SetAction((parsed, cancellationToken) => parsed.GetValue(Month) is { } month
-            ? BillHost.RunAsync(
-                BillOptions.Read(parsed),
-                office => office.BillAsync(
-                    month, parsed.GetValue(Tenant), parsed.GetValue(Out)?.FullName, cancellationToken),
-                cancellationToken)
+            ? BillMonthAsync(parsed, month, cancellationToken)
             : RoleHost.GuardAsync(() => RunRoleAsync(parsed, cancellationToken)));
         return command;
+    }
+
+    private static Task<int> BillMonthAsync(ParseResult parsed, Period month, CancellationToken cancellationToken)
+    {
+        var (arguments, output) = (BillOptions.Read(parsed), parsed.GetValue(Out)?.FullName);
+        return TenantLookup.RunAsync(
+            parsed.GetValue(Tenant), arguments,
+            tenant => BillHost.RunAsync(
+                arguments, office => office.BillAsync(month, tenant, output, cancellationToken), cancellationToken),
+            cancellationToken);
     }
 
     private static Command CreateDeclareLostCommand()

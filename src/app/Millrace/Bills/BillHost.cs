@@ -16,7 +16,7 @@ internal static class BillHost
 {
     public const string DatabaseFileSetting = "Management:Store:File";
     public const string PostgresSetting = "Management:Store:Postgres";
-    private const string PlanFileSetting = "Billing:PlanFile";
+    public const string PlanFileSetting = "Billing:PlanFile";
     private const string WorkFolderSetting = "Billing:WorkFolder";
 
     /// <summary>Loads the settings and registers the configured stores.</summary>

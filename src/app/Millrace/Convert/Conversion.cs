@@ -1,9 +1,7 @@
 using Microsoft.Extensions.Options;
 using Millrace.Hosting;
 using Millrace.Hosting.Logging;
-using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Transforms;
 using Millrace.Worker;
 using Millrace.Worker.Kernels;
 using Millrace.Worker.Pool;
@@ -24,24 +22,22 @@ internal static class Conversion
     /// <returns>An <see cref="ExitCode"/>. Each failure is printed to stderr.</returns>
     public static async Task<int> RunAsync(ConvertArguments arguments, CancellationToken cancellationToken)
     {
-        var parsing = arguments.Parse();
-        if (parsing.Transform is not { } transform) return Fail(parsing.Refusal!.ToString());
-        var work = WorkList.Create(arguments, transform);
-        if (work.Refusal is { } refusal) return Fail(refusal);
-        if (work.Items.Count == 0)
-        {
-            work.Content?.PrintSkipped();
-            return Fail("All output files are already up to date.", work.Result);
-        }
         try
         {
+            var work = WorkList.Create(arguments, OutputSize.Parse(arguments));
+            if (work.Refusal is { } refusal) return Fail(refusal);
+            if (work.Items.Count == 0)
+            {
+                work.Content?.PrintSkipped();
+                return Fail("All output files are already up to date.", work.Result);
+            }
             byte[] watermark = arguments.WatermarkPath is { } path
                 ? await ImageFile.ReadAsync(path, BytesMax, cancellationToken)
                 : [];
-            await using var services = Compose(arguments, work.Items.Count);
+            await using var services = Compose(arguments, work.Items.DistinctBy(item => item.Input).Count());
             var pool = services.GetRequiredService<KernelPool>();
             await pool.StartAsync(cancellationToken);
-            var report = await ConvertAllAsync(pool, work, transform, watermark, cancellationToken);
+            var report = await ConvertAllAsync(pool, work, watermark, cancellationToken);
             await pool.StopAsync(CancellationToken.None);
             report.Print();
             work.PrintCollisions();
@@ -58,57 +54,27 @@ internal static class Conversion
                 "Interrupted. No partial files were written. Run the same command with --continue to resume.",
                 ExitCode.Failed);
         }
-        catch (Exception exception)
-            when (exception is KernelStartException or IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception
+            is KernelStartException or IOException or UnauthorizedAccessException or InvalidDataException)
         {
             return Fail(exception.Message);
         }
     }
 
     private static async Task<Report> ConvertAllAsync(
-        KernelPool pool, WorkList work, Transform transform, byte[] watermark, CancellationToken cancellationToken)
+        KernelPool pool, WorkList work, byte[] watermark, CancellationToken cancellationToken)
     {
         var report = new Report(TimeProvider.System, work.Items.Count);
+        var converter = new ImageConverter(pool, watermark, BytesMax, report);
         await report.ShowAsync(() => Parallel.ForEachAsync(
-            work.Items,
+            work.Items.GroupBy(item => item.Input),
             new ParallelOptions
             {
                 MaxDegreeOfParallelism = pool.Concurrency + 1,
                 CancellationToken = cancellationToken,
             },
-            async (item, cancel) => await ConvertAsync(pool, item, transform, watermark, report, cancel)));
+            async (items, cancel) => await converter.ConvertAsync(items.Key, [.. items], cancel)));
         return report;
-    }
-
-    private static async Task ConvertAsync(
-        KernelPool pool, WorkItem item, Transform transform, byte[] watermark, Report report,
-        CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (ImageFileExtensions.IsRaw(Path.GetExtension(item.Input)))
-            {
-                report.AddFailure(item.Input, "Camera RAW files are not supported. Export the image as TIFF or JPEG.");
-                return;
-            }
-            var source = await ImageFile.ReadAsync(item.Input, BytesMax, cancellationToken);
-            var request = new ConversionRequest(source, transform, watermark);
-            var outcome = await pool.ConvertAsync(request, cancellationToken);
-            using var image = outcome.Image;
-            if (image is null)
-            {
-                report.AddFailure(item.Input, outcome.Reason);
-                return;
-            }
-            await ImageFile.WriteAsync(item.Output, image.Bytes, cancellationToken);
-            report.AddSuccess(source.Length, image.Bytes.Length);
-            if (image.IsDamaged) report.AddDamaged(item.Input);
-            report.AddWarnings(item.Input, image.Warnings);
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            report.AddFailure(item.Input, exception.Message);
-        }
     }
 
     private static ServiceProvider Compose(ConvertArguments arguments, int images)

@@ -9,6 +9,8 @@ namespace Millrace.Convert;
 /// </summary>
 internal static class ConvertCommand
 {
+    public const string Name = "convert";
+
     private const string WatermarkParameter = "watermark";
 
     private static readonly Argument<string> Input = new("input")
@@ -19,7 +21,8 @@ internal static class ConvertCommand
     private static readonly Argument<string?> Output = new("output")
     {
         Description = "Output file, output directory (if the input is a directory), or - for stdout. The file "
-            + "extension determines the format unless --format is given. Required unless --in-place is given.",
+            + "extension determines the format unless --format is given. Required unless --in-place is given. "
+            + "With several sizes, each file name gets a suffix, as in photo-640.webp or photo@2x.webp.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -44,13 +47,13 @@ internal static class ConvertCommand
         {
             Description = parameter.Name == WatermarkParameter
                 ? "Image file to overlay on the result, or text:TEXT for a text watermark."
-                : $"{parameter.Description} Use {parameter.Allowed}. Default: {parameter.Default}.",
+                : $"{parameter.Description} Use {parameter.Allowed}. Default: {parameter.Default}.{GetHint(parameter)}",
         })),
     ];
 
     public static Command Create()
     {
-        var command = new Command("convert", "Converts an image or a directory of images without a server.")
+        var command = new Command(Name, "Converts an image or a directory of images without a server.")
         {
             Input, Output, InPlace, Continue, Kernels, Sandbox,
         };
@@ -60,6 +63,13 @@ internal static class ConvertCommand
         }
         command.SetAction((parsed, cancellationToken) => Conversion.RunAsync(ReadArguments(parsed), cancellationToken));
         return command;
+    }
+
+    /// <summary>Describes how a parameter's option differs from the parameter in the HTTP API.</summary>
+    public static string GetHint(TransformParameter parameter)
+    {
+        if (ConvertFlags.IsFlag(parameter)) return " Without a value, the option means true.";
+        return OutputSize.ListParameters.Contains(parameter.Name) ? " A comma-separated list makes several sizes." : "";
     }
 
     private static ConvertArguments ReadArguments(ParseResult parsed)

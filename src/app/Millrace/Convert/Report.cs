@@ -46,6 +46,12 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
             });
     }
 
+    /// <summary>Counts the bytes of an input that can have several results.</summary>
+    public void AddInput(long bytes)
+    {
+        lock (_lock) _bytesIn += bytes;
+    }
+
     public void AddSuccess(long bytesIn, long bytesOut)
     {
         lock (_lock)
@@ -81,11 +87,11 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
     /// <summary>Prints each failure and warning, followed by a summary line.</summary>
     public void Print()
     {
-        foreach (var (path, reason) in _failures.OrderBy(failure => failure.Path, StringComparer.Ordinal))
+        foreach (var (path, reason) in _failures.Distinct().OrderBy(failure => failure.Path, StringComparer.Ordinal))
         {
             Console.Error.WriteLine($"{path}: {reason}");
         }
-        foreach (var path in _damaged.Order(StringComparer.Ordinal))
+        foreach (var path in _damaged.Distinct().Order(StringComparer.Ordinal))
         {
             Console.Error.WriteLine($"{path}: The image is damaged. The readable part was converted.");
         }

@@ -5,7 +5,7 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Convert;
 
 /// <summary>The input and output of one conversion. Each is a path or <c>-</c>.</summary>
-internal sealed record WorkItem(string Input, string Output);
+internal sealed record WorkItem(string Input, string Output, Transform Transform);
 
 /// <summary>
 /// The conversions to run, validated before any file is written. No input is overwritten unless requested, and no two
@@ -33,17 +33,28 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
             + $"For example, '{first.Input}' becomes '{first.Output}'");
     }
 
-    public static WorkList Create(ConvertArguments arguments, Transform transform)
+    public static WorkList Create(ConvertArguments arguments, IReadOnlyList<OutputSize> sizes)
     {
         if (arguments is { InPlace: true, Continue: true })
         {
             return FromError("--continue cannot be used with --in-place, because converted files cannot be "
                 + "distinguished from unconverted ones.");
         }
-        var list = Build(arguments, transform);
+        if (sizes.Count > 1 && (arguments.InPlace || arguments.Output == ConvertArguments.StandardStream))
+            return FromError("Several sizes need an output file or directory, not --in-place or stdout.");
+        var list = Build(arguments, sizes[0].Transform).Expand(sizes);
         if (list.Refusal is null && FindOverwriteError(list.Items, arguments) is { } harm) return FromError(harm);
         return arguments.Continue ? list with { Items = [.. list.Items.Where(item => !IsUpToDate(item))] } : list;
     }
+
+    private WorkList Expand(IReadOnlyList<OutputSize> sizes) => this with
+    {
+        Items = [.. Items.SelectMany(item => sizes.Select(size => Resize(item, size)))],
+        Collisions = [.. Collisions.SelectMany(item => sizes.Select(size => Resize(item, size)))],
+    };
+
+    private static WorkItem Resize(WorkItem item, OutputSize size) =>
+        new(item.Input, size.GetPath(item.Output), size.Transform);
 
     // Outputs are written atomically, so an existing output file is complete.
     private static bool IsUpToDate(WorkItem item) =>
@@ -69,7 +80,7 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
         if (arguments.InPlace && IsSame(output, arguments.Input)) output = GetInPlacePath(arguments.Input, transform);
         else if (Directory.Exists(output))
             output = Path.Combine(output, GetOutputName(Path.GetFileName(arguments.Input), arguments.Input, transform));
-        return new WorkList([new WorkItem(arguments.Input, output)], null);
+        return new WorkList([new WorkItem(arguments.Input, output, transform)], null);
     }
 
     private static WorkList FromDirectory(ConvertArguments arguments, Transform transform)
@@ -81,7 +92,7 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
         var items = content.Images
             .Select(path => new WorkItem(path, isInPlace
                 ? GetInPlacePath(path, transform)
-                : Path.Combine(target, GetOutputName(Path.GetRelativePath(root, path), path, transform))))
+                : Path.Combine(target, GetOutputName(Path.GetRelativePath(root, path), path, transform)), transform))
             .ToList();
         if (items.Count == 0) return FromError($"No images were found in '{arguments.Input}'.");
         IReadOnlyList<WorkItem> namesakes = isInPlace ? [] : ResolveCollisions(items);

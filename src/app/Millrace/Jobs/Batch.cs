@@ -1,11 +1,14 @@
-using System.Net.Http.Headers;
+using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using Millrace.Client;
+using Millrace.Connections;
 using Millrace.Convert;
-using Millrace.Core.Retries;
+using Millrace.Core.Jobs;
 using Millrace.Hosting;
 using Millrace.Hosting.Roles;
-using Millrace.Hosting.Secrets;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Jobs;
 
@@ -16,8 +19,7 @@ internal sealed class Batch : IDisposable
 
     private readonly BatchArguments _arguments;
     private readonly IReadOnlyList<BatchTransform> _transforms;
-    private readonly HttpClient _http;
-    private readonly JobsClient _client;
+    private readonly ServerConnection _server;
     private readonly BatchJournal _journal;
     private readonly Report _report;
 
@@ -25,12 +27,11 @@ internal sealed class Batch : IDisposable
     {
         (_arguments, _transforms) = (arguments, transforms);
         _journal = BatchJournal.Open(arguments.Output);
-        _http = CreateHttpClient(arguments);
-        var retrying = new RetryingHttpClient(
-            _http, arguments.RetryTimeout, TimeProvider.System, new Jitter(new Random(Environment.ProcessId)));
-        _client = new JobsClient(retrying, arguments.Webhook);
+        _server = Connect(arguments);
         _report = new Report(TimeProvider.System, images, arguments.Watch ? "converted" : "submitted");
     }
+
+    private JobsClient Jobs => _server.Client.Jobs;
 
     /// <returns>An <see cref="ExitCode"/>. Each failure is printed to stderr.</returns>
     public static Task<int> RunAsync(BatchArguments arguments, CancellationToken cancellationToken) =>
@@ -49,7 +50,7 @@ internal sealed class Batch : IDisposable
 
     public void Dispose()
     {
-        _http.Dispose();
+        _server.Dispose();
         _journal.Dispose();
     }
 
@@ -66,22 +67,34 @@ internal sealed class Batch : IDisposable
                 },
                 async (image, cancel) => await ProcessImageAsync(image, cancel)));
         }
-        catch (OperationCanceledException)
+        catch (Exception exception) when (DescribeStop(exception, cancellationToken) is { } reason)
         {
             _report.Print();
-            RoleHost.Fail("Interrupted. Submitted jobs continue to run. Run the same command again to resume.");
-            return ExitCode.Failed;
-        }
-        catch (Exception exception) when (exception is TimeoutException
-            or RequestRejectedException { AffectsAllRequests: true })
-        {
-            _report.Print();
-            RoleHost.Fail($"{exception.Message} Run the same command again to resume.");
-            return ExitCode.Failed;
+            return ServerConnection.Reject($"{reason} Run the same command again to resume.");
         }
         _report.Print();
         return _report.Failed == 0 ? ExitCode.Done : ExitCode.Failed;
     }
+
+    /// <returns>Null if the exception is unexpected.</returns>
+    private string? DescribeStop(Exception exception, CancellationToken cancellationToken) => exception switch
+    {
+        OperationCanceledException when cancellationToken.IsCancellationRequested =>
+            "Interrupted. Submitted jobs continue to run.",
+        MillraceException { IsTransient: true } or HttpRequestException or OperationCanceledException =>
+            $"Requests to {_arguments.Server} kept failing for {_arguments.RetryTimeout.TotalSeconds:0} s: "
+            + $"{exception.Message.TrimEnd('.')}.",
+        MillraceException or RequestRejectedException => exception.Message,
+        _ => null,
+    };
+
+    // Other errors would occur for every image, such as an invalid API key, a redirect or an unavailable server.
+    private static bool ConcernsOneImage(Exception exception) => exception switch
+    {
+        MillraceException { IsTransient: false } error => (int)error.StatusCode is not (401 or 403 or >= 300 and < 400),
+        HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse } => true,
+        _ => exception is IOException or UnauthorizedAccessException,
+    };
 
     private async Task ProcessImageAsync(BatchImage image, CancellationToken cancellationToken)
     {
@@ -102,15 +115,11 @@ internal sealed class Batch : IDisposable
             {
                 // The job and its results have expired on the server, so submit the image again.
                 entry = await SubmitAsync(image, bytes, key, cancellationToken);
-                ended = await _client.WaitForJobAsync(entry.Job, cancellationToken);
+                ended = await Jobs.WaitAsync(entry.Job, cancellationToken);
             }
             await DownloadResultsAsync(image, entry, ended, bytes.Length, cancellationToken);
         }
-        catch (RequestRejectedException exception) when (!exception.AffectsAllRequests)
-        {
-            _report.AddFailure(image.Path, exception.Message);
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (ConcernsOneImage(exception))
         {
             _report.AddFailure(image.Path, exception.Message);
         }
@@ -119,48 +128,67 @@ internal sealed class Batch : IDisposable
     private async Task<JournalEntry> SubmitAsync(
         BatchImage image, byte[] bytes, string key, CancellationToken cancellationToken)
     {
-        var job = await _client.SubmitAsync(bytes, _transforms, key, cancellationToken);
-        var entry = new JournalEntry(key, image.Path, job);
-        _journal.Append(entry);
-        return entry;
+        var transforms = _transforms.ToDictionary(each => each.Name, each => new ImageTransform { Extra = each.Query });
+        using var content = new MemoryStream(bytes);
+        try
+        {
+            var job = await Jobs.SubmitAsync(
+                content, new(transforms) { Webhook = _arguments.Webhook, IdempotencyKey = key }, cancellationToken);
+            var entry = new JournalEntry(key, image.Path, job.Id);
+            _journal.Append(entry);
+            return entry;
+        }
+        catch (MillraceException exception) when (exception.StatusCode == HttpStatusCode.NotFound)
+        {
+            // The server has no jobs API, so no other image can be submitted either.
+            throw new RequestRejectedException(exception.Message);
+        }
     }
 
     /// <returns>Null if the job was submitted by an earlier run and has since expired.</returns>
-    private async Task<FinishedJob?> WaitForJobAsync(Guid job, bool isOld, CancellationToken cancellationToken)
+    private async Task<Job?> WaitForJobAsync(Guid job, bool isOld, CancellationToken cancellationToken)
     {
         try
         {
-            var ended = await _client.WaitForJobAsync(job, cancellationToken);
-            return isOld && ended.IsExpired ? null : ended;
+            var ended = await Jobs.WaitAsync(job, cancellationToken);
+            return isOld && ended.State == "expired" ? null : ended;
         }
-        catch (RequestRejectedException exception) when (isOld && !exception.AffectsAllRequests)
+        catch (MillraceException exception) when (isOld && ConcernsOneImage(exception))
         {
             return null;
         }
     }
 
     private async Task DownloadResultsAsync(
-        BatchImage image, JournalEntry entry, FinishedJob ended, long bytesIn, CancellationToken cancellationToken)
+        BatchImage image, JournalEntry entry, Job ended, long bytesIn, CancellationToken cancellationToken)
     {
         var files = new List<string>();
         long bytesOut = 0;
-        foreach (var result in ended.Results)
+        foreach (var result in ended.Results.Where(result => result.Href is not null))
         {
-            var bytes = await _client.FetchAsync(result, cancellationToken);
-            var file = image.GetResultPath(result.Name, result.Format);
+            var bytes = await Jobs.DownloadAsync(ended, result.Name, cancellationToken);
+            var file = image.GetResultPath(result.Name, ImageFormats.FromMediaType(result.ContentType));
             await ImageFile.WriteAsync(Path.Combine(_arguments.Output, file), bytes, cancellationToken);
             files.Add(file);
             bytesOut += bytes.Length;
         }
-        if (ended.Problems.Count > 0)
+        if (files.Count < ended.Results.Count)
         {
-            _report.AddFailure(image.Path, string.Join(" ", ended.Problems));
+            _report.AddFailure(image.Path, DescribeFailure(ended));
             return;
         }
         _journal.Append(entry with { Files = files });
         _report.AddSuccess(bytesIn, bytesOut);
-        if (ended.Results.Any(result => result.IsDamaged)) _report.AddDamaged(image.Path);
-        foreach (var result in ended.Results) _report.AddWarnings(image.Path, result.Warnings);
+        if (ended.Results.Any(result => result.Damaged)) _report.AddDamaged(image.Path);
+        foreach (var result in ended.Results) _report.AddWarnings(image.Path, WarningCodes.Parse(result.Warnings));
+    }
+
+    private static string DescribeFailure(Job job)
+    {
+        var problems = job.Results.Where(result => result.Problem is not null)
+            .Select(result => (result.Name == JobTransform.DefaultName ? "" : result.Name + ": ") + result.Problem)
+            .DefaultIfEmpty($"The job ended in state '{job.State}'.");
+        return string.Join(" ", problems);
     }
 
     private bool IsDone(JournalEntry? known) =>
@@ -176,22 +204,15 @@ internal sealed class Batch : IDisposable
         return System.Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())));
     }
 
-    private static HttpClient CreateHttpClient(BatchArguments arguments)
+    private static ServerConnection Connect(BatchArguments arguments)
     {
-        var http = new HttpClient(new RegionRedirectHandler())
+        var options = new MillraceOptions
         {
-            BaseAddress = arguments.Server,
-            Timeout = ResponseTimeout,
+            BaseUrl = arguments.Server,
+            ApiKey = arguments.KeyPath is { } path ? SecretFile.Read(path, "an API key") : null,
+            MaxRetries = int.MaxValue,
+            RetryTimeout = arguments.RetryTimeout,
         };
-        http.DefaultRequestHeaders.UserAgent.Add(new ProductInfoHeaderValue("millrace-jobs", null));
-        if (arguments.KeyPath is { } path)
-        {
-            ReadableSecrets.Warn(path);
-            var key = File.ReadLines(path).FirstOrDefault()?.Trim();
-            if (string.IsNullOrEmpty(key)) throw new InvalidDataException($"The file '{path}' contains no API key.");
-            http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", key);
-        }
-        if (arguments.Tenant is { } tenant) http.DefaultRequestHeaders.Add("Millrace-Tenant", tenant);
-        return http;
+        return new(options, ResponseTimeout, arguments.Tenant);
     }
 }

@@ -1,113 +1,38 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Millrace.Admin;
-using Millrace.Hosting;
-using Millrace.Hosting.Roles;
-using Millrace.Poison;
+using static Millrace.Admin.AdminCommand;
 
 namespace Millrace.Pictures;
 
-/// <summary>The <c>millrace pictures purge</c> command, which deletes images from the edges' caches.</summary>
+/// <summary>The <c>millrace pictures</c> command, which manages the images that are served by URL.</summary>
 internal static class PicturesCommand
 {
-    private static readonly Argument<string> Tenant = new("tenant")
+    private static readonly Option<bool?> Unsigned = new("--unsigned")
     {
-        Description = "ID of the tenant whose cached images are purged. URLs without a tenant belong to the tenant in "
-            + "Pictures:Tenant ('open' by default), which needs --data or --edge unless management knows it.",
+        Description = "Accept unsigned URLs, so that anyone can request any image from the tenant's sources. Use "
+            + "'--unsigned false' to require signatures again.",
     };
 
-    private static readonly Option<string?> Source = new("--source")
+    private static readonly Option<string?> Fallback = new("--fallback")
     {
-        Description = "Purge only images generated from this source URL, for example local:///photo.jpg.",
+        Description = "URL of the image to serve when the requested image is unavailable, or 'none'.",
     };
 
-    private static readonly Option<string?> Tag = new("--tag")
+    public static Command Create() => new("pictures", "Manages the settings and the cache of images served by URL.")
     {
-        Description = "Purge only images with this cache tag.",
+        AdminOptions.AddTo(
+            new AdminCommand("show", "Shows a tenant's image URL settings.", $"tenants/{Tenant}/pictures").Show()),
+        AdminOptions.AddTo(
+            new AdminCommand("change", "Changes a tenant's image URL settings.", $"tenants/{Tenant}/pictures")
+            {
+                Body = [("unsigned", Unsigned), ("fallback", Fallback)],
+            }.Update(RemoveFallback)),
+        PurgeCommand.Create(),
     };
 
-    private static readonly Option<DirectoryInfo?> Data = new("--data")
+    private static void RemoveFallback(JsonObject settings, ParseResult parsed)
     {
-        Description = "Data directory of a server running on this machine. Specify one of --data, --edge and "
-            + "--management.",
-    };
-
-    private static readonly Option<string[]> Edges = new("--edge")
-    {
-        Description = "Internal URLs of edges to purge directly, without management. Other edges are not purged.",
-        AllowMultipleArgumentsPerToken = true,
-    };
-
-    private static readonly Option<FileInfo?> SecretFile = new("--secret-file")
-    {
-        Description = "File that contains the region's shared secret. Required with --edge.",
-    };
-
-    private static readonly Option<string> Operator = new("--operator")
-    {
-        Description = "Operator name to record in the edge's log, with --data or --edge. Default: the current user "
-            + "name.",
-        DefaultValueFactory = _ => Environment.UserName,
-    };
-
-    public static Command Create()
-    {
-        Edges.Validators.Add(result =>
-        {
-            foreach (var token in result.Tokens.Where(token => !IsValidUrl(token.Value)))
-                result.AddError($"'{token.Value}' is not a valid URL. Example: http://127.0.0.1:9000.");
-        });
-        var purge = new Command("purge", "Deletes cached images. They are generated again on the next request.")
-        {
-            Tenant, Source, Tag, Data, Edges, SecretFile, Operator,
-        };
-        AdminOptions.AddConnectionTo(purge);
-        purge.SetAction(PurgeAsync);
-        return new Command("pictures", "Manages the cache of images served by URL.") { purge };
-    }
-
-    private static bool IsValidUrl(string text) =>
-        Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https";
-
-    // The options that name an edge take precedence over the environment, so existing scripts keep their behavior.
-    private static Task<int> PurgeAsync(ParseResult parsed, CancellationToken cancellationToken)
-    {
-        var namesEdge = IsGiven(Data) || IsGiven(Edges) || IsGiven(SecretFile);
-        if (!AdminOptions.HasConnectionOption(parsed) && (namesEdge || !AdminOptions.HasAddressVariable()))
-            return PurgeEdgesAsync(parsed, cancellationToken);
-        return namesEdge || IsGiven(Operator)
-            ? Task.FromResult(RoleHost.Fail("A purge through management reaches all edges and is audited under the "
-                + "token's name. Remove --data, --edge, --secret-file and --operator."))
-            : PurgeThroughManagementAsync(parsed, cancellationToken);
-
-        bool IsGiven(Option option) => parsed.GetResult(option) is { Implicit: false };
-    }
-
-    private static Task<int> PurgeThroughManagementAsync(ParseResult parsed, CancellationToken cancellationToken)
-    {
-        var path = $"tenants/{Uri.EscapeDataString(parsed.GetRequiredValue(Tenant))}/purges";
-        var body = new JsonObject { ["source"] = parsed.GetValue(Source), ["tag"] = parsed.GetValue(Tag) };
-        return AdminOptions.RunAsync(parsed, client => client.PostAsync(path, body, cancellationToken));
-    }
-
-    // Sends the request to every edge, even if some of them fail.
-    private static async Task<int> PurgeEdgesAsync(ParseResult parsed, CancellationToken cancellationToken)
-    {
-        var wanted = "tenant=" + Uri.EscapeDataString(parsed.GetRequiredValue(Tenant));
-        if (parsed.GetValue(Source) is { } source) wanted += "&source=" + Uri.EscapeDataString(source);
-        if (parsed.GetValue(Tag) is { } tag) wanted += "&tag=" + Uri.EscapeDataString(tag);
-        var (data, secret) = (parsed.GetValue(Data), parsed.GetValue(SecretFile));
-        var edges = parsed.GetValue(Edges) ?? [];
-        List<TargetServer> asked = edges.Length == 0
-            ? [new(data, null, secret)]
-            : [.. edges.Select(edge => new TargetServer(data, new Uri(edge), secret))];
-        var end = ExitCode.Done;
-        foreach (var server in asked)
-        {
-            var code = await EdgeOperatorClient.RunAsync(
-                server, found => found.PurgeAsync(wanted, parsed.GetRequiredValue(Operator), cancellationToken));
-            if (code != ExitCode.Done) end = code;
-        }
-        return end;
+        if (parsed.GetValue(Fallback) == "none") settings.Remove("fallback");
     }
 }

@@ -38,14 +38,14 @@ internal static class PoisonCommand
     {
         Edge.Recursive = true;
         var list = new Command("list", "Lists images that have crashed a decoder process, most recent first.");
-        list.SetAction((parsed, cancellationToken) => EdgeOperatorClient.RunAsync(
+        list.SetAction((parsed, cancellationToken) => EdgeOperations.RunAsync(
             GetTarget(parsed), asked => asked.ListAsync(cancellationToken)));
         var release = new Command("release",
             "Resets an image's crash count and releases the image from quarantine throughout the region.")
         {
             Fingerprint, Operator,
         };
-        release.SetAction((parsed, cancellationToken) => EdgeOperatorClient.RunAsync(
+        release.SetAction((parsed, cancellationToken) => EdgeOperations.RunAsync(
             GetTarget(parsed),
             asked => asked.ReleaseAsync(
                 parsed.GetRequiredValue(Fingerprint), parsed.GetRequiredValue(Operator), cancellationToken)));

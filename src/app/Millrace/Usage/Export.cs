@@ -5,6 +5,7 @@ using System.Text.Json;
 using Millrace.Billing;
 using Millrace.Billing.Exporting;
 using Millrace.Bills;
+using Millrace.Connections;
 using Millrace.Core.Retries;
 using Millrace.Core.Usage;
 using Millrace.Hosting;
@@ -13,7 +14,6 @@ using Millrace.Hosting.Logging;
 using Millrace.Hosting.Roles;
 using Millrace.Hosting.Secrets;
 using Millrace.Hosting.SingleServer;
-using Millrace.Jobs;
 
 namespace Millrace.Usage;
 

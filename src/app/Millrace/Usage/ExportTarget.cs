@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
+using Millrace.Connections;
 using Millrace.Core.Retries;
-using Millrace.Jobs;
 
 namespace Millrace.Usage;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using Millrace.Bills;
 using Millrace.Roles;
 
 namespace Millrace.Usage;
@@ -30,7 +31,7 @@ internal static class UsageCommand
 
     private static readonly Option<string?> Tenant = new("--tenant")
     {
-        Description = "ID of the tenant. Default: all tenants.",
+        Description = "Tenant name or ID. Default: all tenants.",
     };
 
     private static readonly Option<DirectoryInfo?> Data = new("--data")
@@ -105,10 +106,12 @@ internal static class UsageCommand
             From, To, Form, By, Tenant, Data, SettingsFile, Post, TokenFile, Headers, EventName, Source, Value,
             Customers, EvenIfIncomplete, RetryTimeout,
         };
-        export.SetAction((parsed, cancellationToken) => Export.RunAsync(Read(parsed), cancellationToken));
+        export.SetAction((parsed, cancellationToken) => TenantLookup.RunAsync(
+            parsed.GetValue(Tenant), GetStores(parsed, SettingsFile),
+            tenant => Export.RunAsync(Read(parsed, tenant), cancellationToken), cancellationToken));
         return new Command("usage", "Shows tenants' usage or exports it to external billing systems.")
         {
-            CreateShowCommand(), export,
+            UsageListCommand.Create(), CreateShowCommand(), export,
         };
     }
 
@@ -118,21 +121,27 @@ internal static class UsageCommand
         {
             From, To, Tenant, Data, ShowSettingsFile, Json,
         };
-        show.SetAction((parsed, cancellationToken) => UsageSummary.RunAsync(
-            new(
-                parsed.GetRequiredValue(From), parsed.GetRequiredValue(To), parsed.GetValue(Tenant),
-                parsed.GetValue(Data), parsed.GetValue(ShowSettingsFile), parsed.GetValue(Json)),
+        show.SetAction((parsed, cancellationToken) => TenantLookup.RunAsync(
+            parsed.GetValue(Tenant), GetStores(parsed, ShowSettingsFile),
+            tenant => UsageSummary.RunAsync(
+                new(
+                    parsed.GetRequiredValue(From), parsed.GetRequiredValue(To), tenant, parsed.GetValue(Data),
+                    parsed.GetValue(ShowSettingsFile), parsed.GetValue(Json)),
+                cancellationToken),
             cancellationToken));
         return show;
     }
 
-    private static ExportArguments Read(ParseResult parsed) => new()
+    private static BillArguments GetStores(ParseResult parsed, Option<FileInfo?> settings) =>
+        new() { Data = parsed.GetValue(Data), SettingsPath = parsed.GetValue(settings)?.FullName };
+
+    private static ExportArguments Read(ParseResult parsed, string? tenant) => new()
     {
         From = parsed.GetRequiredValue(From),
         To = parsed.GetRequiredValue(To),
         Form = parsed.GetRequiredValue(Form),
         IsByHour = parsed.GetRequiredValue(By) == "hour",
-        Tenant = parsed.GetValue(Tenant),
+        Tenant = tenant,
         Data = parsed.GetValue(Data),
         SettingsFile = parsed.GetValue(SettingsFile),
         Post = parsed.GetValue(Post),

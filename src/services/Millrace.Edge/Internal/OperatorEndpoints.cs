@@ -110,6 +110,7 @@ internal sealed partial class OperatorEndpoints(
     private static Task RejectAsync(HttpContext context, string reason)
     {
         context.Response.StatusCode = StatusCodes.Status400BadRequest;
+        context.Response.ContentType = "text/plain; charset=utf-8";
         return context.Response.WriteAsync(reason + "\n", context.RequestAborted);
     }
 

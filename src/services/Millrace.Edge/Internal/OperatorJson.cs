@@ -26,7 +26,9 @@ internal sealed record CellStatusResponse(
 internal sealed record LaneStatusResponse(string Lane, long Depth, double OldestSeconds);
 
 /// <summary>The number of images purged from the cache.</summary>
-internal sealed record PurgeResponse(int Purged);
+/// <param name="UnknownTenant">Whether nothing was purged and the tenant does not exist. Omitted if false.</param>
+internal sealed record PurgeResponse(
+    int Purged, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool UnknownTenant);
 
 /// <summary>The source-generated JSON context for operator responses.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true)]

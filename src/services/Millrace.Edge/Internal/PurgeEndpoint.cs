@@ -1,6 +1,10 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
+using Millrace.Edge.Delivery;
 using Millrace.Edge.Delivery.Cache;
+using Millrace.Identity.Following;
 
 namespace Millrace.Edge.Internal;
 
@@ -8,7 +12,9 @@ namespace Millrace.Edge.Internal;
 /// Handles <c>DELETE /internal/v1/pictures?tenant=…</c>, which purges a tenant's images from this edge's cache,
 /// optionally filtered by <c>source</c> or <c>tag</c>. Purges that must reach every edge go through management instead.
 /// </summary>
-internal sealed partial class PurgeEndpoint(ILogger<PurgeEndpoint> log, ImageCache? cache = null)
+internal sealed partial class PurgeEndpoint(
+    ILogger<PurgeEndpoint> log, IOptions<ImageServingOptions> options, ImageCache? cache = null,
+    IdentityCache? identities = null)
 {
     /// <summary>The accepted query parameters.</summary>
     public static readonly string[] Names = ["tenant", "source", "tag"];
@@ -38,16 +44,22 @@ internal sealed partial class PurgeEndpoint(ILogger<PurgeEndpoint> log, ImageCac
         LogPurged(tenant, source?.Split('?')[0], tag, name, purged);
         await (purged is { } count
             ? context.Response.WriteAsJsonAsync(
-                new PurgeResponse(count), OperatorJson.Default.PurgeResponse, cancellationToken: context.RequestAborted)
+                new PurgeResponse(count, count == 0 && IsUnknown(tenant)), OperatorJson.Default.PurgeResponse,
+                cancellationToken: context.RequestAborted)
             : RejectAsync(context, StatusCodes.Status503ServiceUnavailable,
                 "The disk cache cannot delete images at the moment. Retry shortly."));
 
         string? Text(string wanted) => query[wanted].ToString() is { Length: > 0 } text ? text : null;
     }
 
+    // In open mode, every valid name is a tenant.
+    private bool IsUnknown(string tenant) => tenant != options.Value.Tenant
+        && (!IdentityNames.IsValid(tenant) || identities?.UsableTable?.FindTenant(tenant).Standing == KeyStatus.Absent);
+
     private static Task RejectAsync(HttpContext context, int status, string reason)
     {
         context.Response.StatusCode = status;
+        context.Response.ContentType = "text/plain; charset=utf-8";
         return context.Response.WriteAsync(reason + "\n", context.RequestAborted);
     }
 

@@ -101,7 +101,21 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     /// <exception cref="OperationCanceledException">
     /// The wait was cancelled before any kernel received the image.
     /// </exception>
-    public async Task<ConversionOutcome> ConvertAsync(ConversionRequest request, CancellationToken cancellationToken)
+    public Task<ConversionOutcome> ConvertAsync(ConversionRequest request, CancellationToken cancellationToken) =>
+        ConvertAsync(request, null, cancellationToken);
+
+    /// <summary>Converts one image with its main transform and <see cref="ConversionRequest.Further"/>.</summary>
+    /// <returns>The outcomes in order. After a rejection or a crash, the later outcomes are missing.</returns>
+    public async Task<IReadOnlyList<ConversionOutcome>> ConvertAllAsync(
+        ConversionRequest request, CancellationToken cancellationToken)
+    {
+        var further = new List<ConversionOutcome>();
+        var first = await ConvertAsync(request, further, cancellationToken);
+        return [first, .. further];
+    }
+
+    private async Task<ConversionOutcome> ConvertAsync(
+        ConversionRequest request, List<ConversionOutcome>? further, CancellationToken cancellationToken)
     {
         if (CheckSizeLimit(request) is { } tooMany) return tooMany;
         var arrived = _time.GetTimestamp();
@@ -111,7 +125,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         if (place is null) return CreateRejection(refusal, queued);
         using (place)
         {
-            var outcome = await ConvertWithRetryAsync(request, queued);
+            var outcome = await ConvertWithRetryAsync(request, queued, further);
             _metrics.RecordConversion(outcome);
             return outcome;
         }
@@ -215,7 +229,8 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         }
     }
 
-    private async Task<ConversionOutcome> ConvertWithRetryAsync(ConversionRequest request, TimeSpan queued)
+    private async Task<ConversionOutcome> ConvertWithRetryAsync(
+        ConversionRequest request, TimeSpan queued, List<ConversionOutcome>? further)
     {
         var start = _time.GetTimestamp();
         var attempts = 0;
@@ -223,6 +238,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         {
             var answer = await RunWithMemoryLimitAsync(request, SendToKernelAsync);
             if (answer.Held) attempts++;
+            further?.AddRange(answer.Further);
             if (answer.Outcome is { } outcome) return outcome with { Timing = Timing(attempts) };
             var death = answer.Death!;
             if (attempts >= AttemptsMax || !death.MayRetry)

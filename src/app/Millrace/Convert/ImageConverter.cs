@@ -1,0 +1,77 @@
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
+using Millrace.Imaging.Transforms;
+using Millrace.Worker.Pool;
+
+namespace Millrace.Convert;
+
+/// <summary>
+/// Reads an image once and writes all of its sizes. Sizes that need the same decoded pixels go to a kernel together.
+/// </summary>
+internal sealed class ImageConverter(KernelPool pool, byte[] watermark, long bytesMax, Report report)
+{
+    /// <summary>Converts one input and adds the outcome of each item to the report.</summary>
+    public async Task ConvertAsync(string input, IReadOnlyList<WorkItem> items, CancellationToken cancellationToken)
+    {
+        if (await ReadAsync(input, items, cancellationToken) is not { } source) return;
+        report.AddInput(source.Length);
+        var header = items.Count > 1 ? HeaderProbe.Read(source).Header : null;
+        Transform?[] left = [.. items.Select(item => item.Transform)];
+        for (var first = 0; first < left.Length; first++)
+        {
+            if (left[first] is not { } transform) continue;
+            var others = header is { } known ? SharedDecode.FindCompatible(known, left, first) : [];
+            var request = new ConversionRequest(source, transform, watermark)
+            {
+                Further = [.. others.Select(other => left[other]!)],
+            };
+            var outcomes = await pool.ConvertAllAsync(request, cancellationToken);
+            foreach (var (index, outcome) in others.Prepend(first).Zip(outcomes))
+            {
+                // A size that failed as part of a group is converted again as the first of a later request.
+                if (index != first && outcome.Image is null) continue;
+                await WriteAsync(items[index], outcome, cancellationToken);
+                left[index] = null;
+            }
+        }
+    }
+
+    private async Task<byte[]?> ReadAsync(
+        string input, IReadOnlyList<WorkItem> items, CancellationToken cancellationToken)
+    {
+        var reason = "Camera RAW files are not supported. Export the image as TIFF or JPEG.";
+        try
+        {
+            if (!ImageFileExtensions.IsRaw(Path.GetExtension(input)))
+                return await ImageFile.ReadAsync(input, bytesMax, cancellationToken);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            reason = exception.Message;
+        }
+        foreach (var item in items) report.AddFailure(item.Input, reason);
+        return null;
+    }
+
+    private async Task WriteAsync(WorkItem item, ConversionOutcome outcome, CancellationToken cancellationToken)
+    {
+        using var image = outcome.Image;
+        if (image is null)
+        {
+            report.AddFailure(item.Input, outcome.Reason);
+            return;
+        }
+        try
+        {
+            await ImageFile.WriteAsync(item.Output, image.Bytes, cancellationToken);
+            report.AddSuccess(0, image.Bytes.Length);
+            if (image.IsDamaged) report.AddDamaged(item.Input);
+            report.AddWarnings(item.Input, image.Warnings);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            report.AddFailure(item.Input, exception.Message);
+        }
+    }
+}

@@ -1,0 +1,97 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Millrace.Admin;
+using Millrace.Connections;
+using static Millrace.Admin.AdminCommand;
+
+namespace Millrace.TenantSettings;
+
+/// <summary>The <c>millrace dialects</c> command.</summary>
+internal static class DialectsCommand
+{
+    private const string Field = "dialects";
+
+    // A tenant can serve one dialect at several locations, so these fields together identify an entry.
+    private static readonly (string Field, Symbol Input)[] Identity =
+    [
+        ("name", new Argument<string>("dialect") { Description = "imgproxy, thumbor, cloudflare or nextjs." }),
+        Define<string?>("pathPrefix", "--path-prefix", "Path that precedes the dialect's URLs, such as /thumbs."),
+        Define<string?>("host", "--host", "The only host name on which the dialect is served."),
+    ];
+
+    private static readonly (string Field, Symbol Input)[] Fields =
+    [
+        .. Identity,
+        Define<string?>("baseUrl", "--base-url", "Base for relative sources, such as https://www.example.com/."),
+        ("sizes", ListOption("--sizes", "Comma-separated allowed sizes, such as 640, x480, 640x480 or original.")),
+        ("qualities", new Option<int[]>("--qualities")
+        {
+            Description = "Comma-separated allowed qualities, from 1 to 100.",
+            CustomParser = ParseQualities,
+        }),
+        ("autoFormats", ListOption("--auto-formats", "Comma-separated formats to select from the Accept header.")),
+        Define<int?>("ttlSeconds", "--ttl", "Number of seconds for which browsers and CDNs can cache an image."),
+        Define<bool?>("allowUnsigned", "--allow-unsigned", "Accept unsigned URLs in this dialect."),
+        Define<bool?>("allowSvg", "--allow-svg", "With nextjs, return sanitized SVG sources."),
+        Define<bool?>("respectOrientation", "--respect-orientation", "With thumbor, apply the EXIF orientation."),
+    ];
+
+    public static Command Create() => Group(
+        "dialects", "Manages the URL dialects in which tenants' images are served.",
+        Declare("list", "Lists a tenant's dialects. A tenant without dialects is served imgproxy URLs.", []).Show(),
+        Declare(
+            "put", "Adds a dialect, or replaces the entry with the same dialect, path prefix and host. Only the listed "
+                + "dialects are served, so also add imgproxy to keep its URLs.",
+            Fields).Update(Put),
+        Declare("remove", "Removes the entry with this dialect, path prefix and host.", Identity).Update(Remove));
+
+    private static (string, Symbol) Define<T>(string field, string option, string description) =>
+        (field, new Option<T>(option) { Description = description });
+
+    private static AdminCommand Declare(string name, string description, (string Field, Symbol Input)[] fields) =>
+        new(name, description, $"tenants/{Tenant}/dialects")
+        {
+            Inputs = [.. fields.Select(field => field.Input)],
+            Print = Write,
+        };
+
+    private static void Put(JsonObject setting, ParseResult parsed)
+    {
+        var (list, dialect) = (setting[Field]!.AsArray(), SetFields([], Fields, parsed));
+        var index = list.Select(Identify).ToList().IndexOf(Identify(dialect));
+        if (index < 0) list.Add(dialect);
+        else list[index] = dialect;
+    }
+
+    private static void Remove(JsonObject setting, ParseResult parsed)
+    {
+        var (list, wanted) = (setting[Field]!.AsArray(), Identify(SetFields([], Identity, parsed)));
+        if (list.RemoveAll(each => Identify(each) == wanted) == 0)
+            throw RequestRejectedException.NotListed(wanted, list.Select(Identify));
+    }
+
+    // Returns the command-line text that selects an entry.
+    private static string Identify(JsonNode? dialect) => string.Join(' ', Identity
+        .Where(part => $"{dialect![part.Field]}".Length > 0)
+        .Select(part => (part.Input is Option ? part.Input.Name + " " : "") + dialect![part.Field]));
+
+    private static void Write(JsonNode setting)
+    {
+        var list = setting[Field]!.AsArray();
+        if (list.Count == 0) Console.Error.WriteLine("The tenant has no dialects, so it is served imgproxy URLs.");
+        else JsonOutput.WriteTable(list, "name", "pathPrefix", "host", "baseUrl", "sizes", "allowUnsigned");
+    }
+
+    private static int[] ParseQualities(ArgumentResult result)
+    {
+        var qualities = new List<int>();
+        foreach (var text in result.Tokens.SelectMany(token => token.Value.Split(',')))
+        {
+            if (int.TryParse(text, CultureInfo.InvariantCulture, out var quality)) qualities.Add(quality);
+            else result.AddError($"--qualities: '{text}' is not an integer.");
+        }
+        return [.. qualities];
+    }
+}
