@@ -29,8 +29,10 @@ internal static class Conventions
             ["Millrace"] = new(["Millrace.Hosting", "Millrace.Client"], BuiltBeside: ["Millrace.Kernel"]),
             ["Millrace.Hosting"] = new(
             ["Millrace.Edge", "Millrace.Worker", "Millrace.Webhooks", "Millrace.Management", "Millrace.Billing",
-                "Millrace.Queue", "Millrace.Storage", "Millrace.Ledger", "Millrace.Metering", "Millrace.Configuration"],
-                []),
+                "Millrace.Queue", "Millrace.Storage", "Millrace.Ledger", "Millrace.Metering", "Millrace.Configuration",
+                "Millrace.WebConsole"], []),
+            ["Millrace.WebConsole"] = new(
+                ["Millrace.Client", "Millrace.Urls", "Millrace.Configuration", "Millrace.Core"], []),
             ["Millrace.Edge"] = new(
             ["Millrace.Outbound", "Millrace.Identity", "Millrace.Web", "Millrace.Urls", "Millrace.Configuration",
                 "Millrace.Core"], []),

@@ -91,7 +91,7 @@ public sealed partial class ImageDirectoryTests
     private static string GetExampleUrl(Service service)
     {
         var lines = service.Process.OutputText.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        Assert.Equal(2, lines.Length);
+        Assert.Equal(3, lines.Length);
         var match = ExampleUrlLine().Match(lines[1]);
         Assert.True(match.Success, lines[1]);
         return match.Groups[1].Value;

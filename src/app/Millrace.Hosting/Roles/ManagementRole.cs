@@ -22,6 +22,7 @@ internal static class ManagementRole
         builder.Services.AddOwnerBootstrap();
         builder.Services.AddSingleton(first).AddSingleton<FirstToken>();
         builder.Services.AddHostedService(provider => provider.GetRequiredService<FirstToken>());
+        ConsoleHosting.Add(builder, ConsoleHosting.DescribeManagement);
         builder.Services.AddMillraceTelemetry(builder.Configuration, "manage");
         return await RoleHost.RunAsync(builder, Map, GetReadyMessage, cancellationToken, first);
     }
@@ -38,6 +39,7 @@ internal static class ManagementRole
 
     private static void Map(WebApplication app)
     {
+        ConsoleHosting.Use(app);
         app.MapManagement();
         app.MapMillraceTelemetry();
     }
@@ -45,8 +47,7 @@ internal static class ManagementRole
     private static string GetReadyMessage(WebApplication app, string address)
     {
         var ready = $"millrace manage is ready: {address} (more at {address}/docs)";
-        return app.Services.GetRequiredService<FirstToken>().GetStartupMessage() is { } token
-            ? $"{ready}\n{token}"
-            : ready;
+        var token = app.Services.GetRequiredService<FirstToken>().GetStartupMessage();
+        return (token is null ? ready : $"{ready}\n{token}") + ConsoleHosting.BuildMessage(app, address);
     }
 }

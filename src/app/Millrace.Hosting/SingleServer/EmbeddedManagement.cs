@@ -57,6 +57,7 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
         var app = builder.Build();
         try
         {
+            ConsoleHosting.AcceptCalls(app);
             app.MapManagement();
             await app.StartAsync(cancellationToken);
             await Seeding.RunAsync(app.Services, folder.FirstKey, cancellationToken);

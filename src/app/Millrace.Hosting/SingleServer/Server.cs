@@ -49,7 +49,8 @@ internal static class Server
                 builder, app => Map(app, folder, management),
                 (app, address) => GetReadyMessage(address, management, folder.FirstKey)
                     + ExampleImageUrl.BuildMessage(app.Services, address, arguments)
-                    + (management is null ? "" : $"\nadmin API: {management.Address} (token in '{folder.SecretPath}')"),
+                    + (management is null ? "" : $"\nadmin API: {management.Address} (token in '{folder.SecretPath}')")
+                    + ConsoleHosting.BuildMessage(app, address),
                 cancellationToken, management is null ? null : folder.FirstKey);
         });
     }
@@ -85,6 +86,8 @@ internal static class Server
         builder.Services.AddWebhookSender(RandomNumberGenerator.GetInt32(int.MaxValue));
         builder.Services.AddInProcessLink(provider => provider.GetRequiredService<Func<WorkerIdentity>>()());
         builder.Services.AddEdgeInternal();
+        ConsoleHosting.Add(builder, services => ConsoleHosting.DescribeServer(
+            services, management?.Services, folder.SecretPath));
         builder.Services.AddMillraceTelemetry(builder.Configuration, "serve");
         return builder;
     }
@@ -131,6 +134,7 @@ internal static class Server
 
     private static void Map(WebApplication app, DataDirectory folder, EmbeddedManagement? management)
     {
+        ConsoleHosting.Use(app);
         app.MapEdge();
         if (management is not null) app.MapAccount(management.Services);
         app.MapMillraceTelemetry(isForClients: true);

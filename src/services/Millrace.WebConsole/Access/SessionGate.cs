@@ -1,0 +1,65 @@
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Hosting;
+using Millrace.WebConsole.Api;
+using Millrace.WebConsole.Layout;
+
+namespace Millrace.WebConsole.Access;
+
+/// <summary>
+/// Middleware that requires a session for every route that does not allow anonymous access, and limits the number of
+/// circuits.
+/// </summary>
+internal sealed class SessionGate(
+    RequestDelegate next, ConsoleEnvironment environment, ConsoleOptions options, IHostApplicationLifetime lifetime)
+{
+    private readonly CircuitSlots _slots = new(
+        options.ConnectionsMax, environment.IsOpen ? options.ConnectionsMax : options.ConnectionsMax / 10);
+
+    public Task InvokeAsync(HttpContext context)
+    {
+        var visitor = new Visitor(ConsoleUser.From(context.User), ClientInfo.From(context));
+        context.User = visitor;
+        var path = context.Request.Path;
+        if (path.Value is "" or "/") return RedirectToHome(context.Request, visitor).ExecuteAsync(context);
+        if (context.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is not null) return next(context);
+        if (visitor.User is null && !environment.IsOpen) return Challenge(context.Request).ExecuteAsync(context);
+        return path.StartsWithSegments(SiteMap.CircuitPath) ? ConnectAsync(context, visitor) : next(context);
+    }
+
+    private IResult RedirectToHome(HttpRequest request, Visitor visitor) => Results.Redirect(
+        $"{request.PathBase}/" + (visitor.User is null && !environment.IsOpen
+            ? SiteMap.GetSignInUrl("")
+            : SiteMap.GetHome(isOperator: !environment.IsOpen && visitor.User?.Operator is not null)));
+
+    private static IResult Challenge(HttpRequest request) =>
+        SiteMap.IsForwarded(request.Path) || request.Path.StartsWithSegments(SiteMap.CircuitPath)
+            ? Results.Problem("The session has ended. Sign in again.", statusCode: StatusCodes.Status401Unauthorized)
+            : Results.Redirect(
+                $"{request.PathBase}/{SiteMap.GetSignInUrl(request.Path.ToUriComponent()[1..] + request.QueryString)}");
+
+    private async Task ConnectAsync(HttpContext context, Visitor visitor)
+    {
+        // Only WebSockets are supported. The transports that need negotiation would also need sticky sessions.
+        if (context.Request.Path.StartsWithSegments(SiteMap.CircuitPath + "/negotiate"))
+        {
+            context.Response.StatusCode = StatusCodes.Status404NotFound;
+            return;
+        }
+        // A tenant can create any number of keys, so its keys share one quota.
+        var owner = visitor.User?.ToString() ?? "";
+        if (lifetime.ApplicationStopping.IsCancellationRequested || !_slots.TryTake(owner))
+        {
+            context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+            return;
+        }
+        try
+        {
+            await next(context);
+        }
+        finally
+        {
+            _slots.Release(owner);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+namespace Millrace.WebConsole.Api;
+
+/// <summary>
+/// Sends the console's HTTP requests. Only a request to this process's own listeners carries the browser's address.
+/// </summary>
+internal sealed class ApiTransport(ConsoleEnvironment environment) : HttpMessageHandler
+{
+    public static readonly HttpRequestOptionsKey<ClientInfo> ClientKey = new(nameof(ClientInfo));
+
+    private readonly HttpMessageInvoker _remote = new(CreateHandler());
+    private readonly HttpMessageInvoker _local = new(CreateLocalHandler());
+
+    protected override Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        if (!IsOwnListener(request.RequestUri!)) return _remote.SendAsync(request, cancellationToken);
+        if (request.Options.TryGetValue(ClientKey, out var client)) ClientForwarding.Add(request, client);
+        return _local.SendAsync(request, cancellationToken);
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+        {
+            _remote.Dispose();
+            _local.Dispose();
+        }
+        base.Dispose(disposing);
+    }
+
+    private bool IsOwnListener(Uri url) => new[] { environment.Edge, environment.Account, environment.Admin }
+        .Any(own => own is not null && own.Scheme == url.Scheme && own.Authority == url.Authority);
+
+    private static SocketsHttpHandler CreateHandler() => new()
+    {
+        AllowAutoRedirect = false,
+        UseCookies = false,
+        ConnectTimeout = TimeSpan.FromSeconds(5),
+        PooledConnectionLifetime = TimeSpan.FromMinutes(2),
+    };
+
+    private static SocketsHttpHandler CreateLocalHandler()
+    {
+        var handler = CreateHandler();
+        handler.UseProxy = false;
+#pragma warning disable CA5359 // The peer is this process, and its certificate does not name the listen address.
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, _, _, _) => true;
+#pragma warning restore CA5359
+        return handler;
+    }
+}

@@ -1,0 +1,36 @@
+using System.Security.Claims;
+using System.Text.Json;
+
+namespace Millrace.WebConsole.Api;
+
+/// <summary>A signed-in tenant or operator. The encrypted session cookie contains this record.</summary>
+/// <param name="Credential">The API key or token, which the API checks on every call.</param>
+/// <param name="PublicUrl">The URL of the image API, as management reports it.</param>
+internal sealed record ConsoleUser(
+    string Credential, DateTimeOffset ExpiresAt, TenantIdentity? Tenant, OperatorIdentity? Operator, string? PublicUrl)
+{
+    private const string ClaimType = "millrace";
+
+    public static ConsoleUser? From(ClaimsPrincipal principal) =>
+        principal.FindFirstValue(ClaimType) is { } json ? JsonSerializer.Deserialize<ConsoleUser>(json) : null;
+
+    public ClaimsPrincipal ToPrincipal() =>
+        new(new ClaimsIdentity([new Claim(ClaimType, JsonSerializer.Serialize(this))], ClaimType));
+
+    // Prevents the credential from appearing in logs.
+    public override string ToString() => Operator?.Name ?? Tenant?.Id ?? "";
+}
+
+/// <summary>The tenant and the API key of a session.</summary>
+public sealed record TenantIdentity(string Id, string Name, string? KeyId, IReadOnlyList<string> Scopes);
+
+/// <summary>The operator of a session.</summary>
+public sealed record OperatorIdentity(string Name, OperatorRole Role);
+
+/// <summary>The roles of the admin API. Each role includes the permissions of the lower roles.</summary>
+public enum OperatorRole
+{
+    Viewer,
+    Operator,
+    Owner,
+}

@@ -1,0 +1,48 @@
+// Starts Blazor, and handles the interactions that must not wait for the server.
+(() => {
+  const webSockets = 1;
+  // Without negotiation, a circuit is one connection, so replicas need no sticky sessions.
+  Blazor.start({
+    circuit: { configureSignalR: hub => hub.withUrl("_blazor", { skipNegotiation: true, transport: webSockets }) },
+    // Otherwise, Blazor would replace the document during some navigations and discard the theme attribute.
+    ssr: { disableDomPreservation: true },
+  });
+
+  // A restarted server or another replica does not have this tab's circuit.
+  document.getElementById("components-reconnect-modal").addEventListener(
+    "components-reconnect-state-changed", event => event.detail.state === "rejected" && location.reload());
+
+  const tabs = new BroadcastChannel(`millrace-sign-out ${document.baseURI}`);
+  tabs.onmessage = () => location.assign(new URL("sign-in", document.baseURI));
+  addEventListener("submit", event => event.target.matches("[data-sign-out]") && tabs.postMessage(""));
+
+  addEventListener("click", event => {
+    if (event.target.closest("[data-reload]")) location.reload();
+    const button = event.target.closest("[data-copy]");
+    if (button) copy(button);
+  });
+
+  async function copy(button) {
+    const text = button.dataset.copy;
+    const isCopied = await navigator.clipboard?.writeText(text).then(() => true, () => false)
+      || copyBySelection(button, text);
+    const announcer = document.getElementById("announcer");
+    announcer.textContent = isCopied ? "Copied" : "The browser did not allow copying";
+    button.toggleAttribute("data-copied", isCopied);
+    setTimeout(() => {
+      button.removeAttribute("data-copied");
+      announcer.textContent = "";
+    }, 2000);
+  }
+
+  // The clipboard API is missing on plain HTTP, except on localhost.
+  function copyBySelection(button, text) {
+    const field = Object.assign(document.createElement("textarea"), { value: text, className: "visually-hidden" });
+    button.after(field);
+    field.select();
+    const isCopied = document.execCommand("copy");
+    field.remove();
+    button.focus();
+    return isCopied;
+  }
+})();

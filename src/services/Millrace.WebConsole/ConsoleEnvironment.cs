@@ -1,0 +1,26 @@
+namespace Millrace.WebConsole;
+
+/// <summary>What the console needs to know about the process that hosts it.</summary>
+public sealed record ConsoleEnvironment
+{
+    /// <summary>This process's listener for the image API, or null if the edges are other processes.</summary>
+    public Uri? Edge { get; init; }
+
+    /// <summary>This process's listener for <c>/v1/account</c>.</summary>
+    public required Uri Account { get; init; }
+
+    /// <summary>This process's listener for operators. With <c>--open</c>, it is the internal listener.</summary>
+    public required Uri Admin { get; init; }
+
+    /// <summary>Whether the server runs without API keys.</summary>
+    public bool IsOpen { get; init; }
+
+    /// <summary>A file with a secret that all replicas share. The key that protects cookies is derived from it.</summary>
+    public required string SecretPath { get; init; }
+
+    /// <summary>The issuer whose tokens management accepts, or an empty string.</summary>
+    public string OidcIssuer { get; init; } = "";
+
+    /// <summary>The audience that management requires in those tokens.</summary>
+    public string OidcAudience { get; init; } = "";
+}

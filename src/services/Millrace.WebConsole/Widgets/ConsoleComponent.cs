@@ -1,0 +1,111 @@
+using Microsoft.AspNetCore.Components;
+using Millrace.WebConsole.Api;
+using MudBlazor;
+
+namespace Millrace.WebConsole.Widgets;
+
+/// <summary>The base class of pages, dialogs and other components that call the API.</summary>
+public abstract class ConsoleComponent : ComponentBase, IDisposable
+{
+    private readonly CancellationTokenSource _closing = new();
+    private int _running;
+
+    protected ConsoleComponent() => Closing = _closing.Token;
+
+    [Inject] protected ConsoleSession Session { get; set; } = null!;
+
+    [Inject] protected TimeProvider Time { get; set; } = null!;
+
+    [Inject] protected IDialogService Dialogs { get; set; } = null!;
+
+    [Inject] protected ISnackbar Snackbar { get; set; } = null!;
+
+    [Inject] protected NavigationManager Navigation { get; set; } = null!;
+
+    /// <summary>A token that is canceled when the component is removed.</summary>
+    protected CancellationToken Closing { get; }
+
+    /// <summary>Whether <see cref="RunAsync"/> is running an action.</summary>
+    protected bool IsBusy => _running > 0;
+
+    public void Dispose()
+    {
+        Dispose(disposing: true);
+        GC.SuppressFinalize(this);
+    }
+
+    protected virtual void Dispose(bool disposing)
+    {
+        if (!disposing || Closing.IsCancellationRequested) return;
+        _closing.Cancel();
+        _closing.Dispose();
+    }
+
+    /// <summary>Runs an action that calls the API, shows its outcome, and returns whether it succeeded.</summary>
+    /// <param name="success">The message to show if the action succeeds, or null for none.</param>
+    protected async Task<bool> RunAsync(Func<Task> action, string? success = null)
+    {
+        _running++;
+        StateHasChanged();
+        try
+        {
+            await action();
+            if (success is not null) Snackbar.Add(success, Severity.Success);
+            return true;
+        }
+        catch (ApiException exception)
+        {
+            Snackbar.Add(exception.Message, Severity.Error, snackbar => snackbar.VisibleStateDuration = 15_000);
+            return false;
+        }
+        catch (OperationCanceledException) when (Closing.IsCancellationRequested)
+        {
+            return false;
+        }
+        finally
+        {
+            _running--;
+            StateHasChanged();
+        }
+    }
+
+    /// <summary>Asks the user to confirm a destructive action.</summary>
+    /// <param name="button">The label of the button that confirms.</param>
+    protected async Task<bool> ConfirmAsync(string title, string text, string button)
+    {
+        var dialog = await Dialogs.ShowAsync<ConfirmDialog>(
+            title, new DialogParameters<ConfirmDialog> { { d => d.Text, text }, { d => d.Button, button } });
+        return await dialog.Result is { Canceled: false };
+    }
+
+    /// <summary>Shows secrets that the API will not return again, until the user closes the dialog.</summary>
+    protected async Task ShowSecretAsync(string title, params (string Label, string Value)[] secrets)
+    {
+        var dialog = await Dialogs.ShowAsync<SecretDialog>(
+            title, new DialogParameters<SecretDialog> { { d => d.Secrets, secrets } },
+            new DialogOptions { BackdropClick = false, CloseOnEscapeKey = false });
+        await dialog.Result;
+    }
+
+    /// <summary>Runs an action after every interval until the component is removed.</summary>
+    protected void Repeat(TimeSpan interval, Func<Task> action) => _ = RepeatAsync(interval, action);
+
+    private async Task RepeatAsync(TimeSpan interval, Func<Task> action)
+    {
+        using var timer = new PeriodicTimer(interval, Time);
+        try
+        {
+            while (await timer.WaitForNextTickAsync(Closing)) await InvokeAsync(action);
+        }
+        catch (OperationCanceledException) when (Closing.IsCancellationRequested)
+        {
+            // The component was removed.
+        }
+#pragma warning disable CA1031 // Nothing awaits this task, so the error boundary must receive the exception.
+        catch (Exception exception)
+#pragma warning restore CA1031
+        {
+            await DispatchExceptionAsync(exception);
+        }
+    }
+}

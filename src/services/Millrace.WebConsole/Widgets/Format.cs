@@ -1,0 +1,43 @@
+using System.Globalization;
+
+namespace Millrace.WebConsole.Widgets;
+
+/// <summary>Formats values for display. Times are in UTC, like usage and invoices.</summary>
+public static class Format
+{
+    private const string Missing = "–";
+    private static readonly string[] ByteUnits = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
+    private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
+
+    /// <summary>Formats a size in decimal units, for example <c>1.2 MB</c>.</summary>
+    public static string Bytes(long bytes)
+    {
+        var (value, unit) = ((double)bytes, 0);
+        for (; Math.Abs(value) >= 999.5; unit++) value /= 1_000;
+        return value.ToString(unit > 0 && Math.Abs(value) < 99.95 ? "0.0" : "0", Invariant) + " " + ByteUnits[unit];
+    }
+
+    public static string Count(long count) => count.ToString("N0", Invariant);
+
+    public static string Percent(double fraction, int decimals = 1) =>
+        (fraction * 100).ToString("F" + decimals.ToString(Invariant), Invariant) + "%";
+
+    public static string Duration(TimeSpan duration) => duration.TotalSeconds switch
+    {
+        < 0.01 => string.Create(Invariant, $"{duration.TotalMilliseconds:0.#} ms"),
+        < 1 => string.Create(Invariant, $"{duration.TotalMilliseconds:0} ms"),
+        < 120 => string.Create(Invariant, $"{duration.TotalSeconds:0.#} s"),
+        < 2 * 3_600 => string.Create(Invariant, $"{duration.TotalMinutes:0} min"),
+        < 48 * 3_600 => string.Create(Invariant, $"{duration.TotalHours:0} h"),
+        _ => string.Create(Invariant, $"{duration.TotalDays:0} days"),
+    };
+
+    public static string Time(DateTimeOffset? time) =>
+        time?.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", Invariant) ?? Missing;
+
+    public static string Date(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-dd", Invariant) ?? Missing;
+
+    /// <summary>Formats an amount with at least two decimals. A small unit price keeps its other digits.</summary>
+    public static string Money(decimal amount, string currency) =>
+        amount.ToString("#,0.00######", Invariant) + " " + currency;
+}
