@@ -78,7 +78,8 @@ public sealed partial class ConsoleServer : IAsyncDisposable
     /// <summary>Creates a tenant on the standard plan, with a key that has the given scopes or all scopes.</summary>
     public async Task<TestTenant> CreateTenantAsync(string name, params string[] scopes)
     {
-        var id = (string)(await AdminAsync(HttpMethod.Post, "admin/v1/tenants", new { name, plan = "standard" }))!["id"]!;
+        var tenant = await AdminAsync(HttpMethod.Post, "admin/v1/tenants", new { name, plan = "standard" });
+        var id = (string)tenant!["id"]!;
         var key = await AdminAsync(
             HttpMethod.Post, $"admin/v1/tenants/{id}/keys",
             new { name = "console", scopes = scopes.Length > 0 ? scopes : AllScopes });
@@ -88,6 +89,13 @@ public sealed partial class ConsoleServer : IAsyncDisposable
     /// <summary>Creates an operator and returns the token.</summary>
     public async Task<string> CreateOperatorAsync(string role, string? name = null) => (string)(await AdminAsync(
         HttpMethod.Post, "admin/v1/operators", new { name = name ?? $"{role}-{++_operators}", role }))!["token"]!;
+
+    /// <summary>Shuts the process down gracefully and asserts that it succeeds.</summary>
+    public async Task StopAsync()
+    {
+        Signals.Send(ProcessId, Signals.Terminate);
+        Assert.Equal(0, await _process.WaitForExitAsync());
+    }
 
     public async ValueTask DisposeAsync()
     {

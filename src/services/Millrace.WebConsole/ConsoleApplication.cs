@@ -84,7 +84,7 @@ internal sealed class ConsoleApplication : IAsyncDisposable
     {
         services.AddRouting();
         services.AddRazorComponents()
-            .AddInteractiveServerComponents(circuits => circuits.DisconnectedCircuitMaxRetained = DisconnectedCircuitsMax)
+            .AddInteractiveServerComponents(server => server.DisconnectedCircuitMaxRetained = DisconnectedCircuitsMax)
             .AddHubOptions(hub => hub.MaximumReceiveMessageSize = MessageBytesMax);
         services.AddMudServices(mud =>
         {

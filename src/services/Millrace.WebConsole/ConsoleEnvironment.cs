@@ -15,7 +15,7 @@ public sealed record ConsoleEnvironment
     /// <summary>Whether the server runs without API keys.</summary>
     public bool IsOpen { get; init; }
 
-    /// <summary>A file with a secret that all replicas share. The key that protects cookies is derived from it.</summary>
+    /// <summary>A file with a secret that all replicas share. The cookie key is derived from it.</summary>
     public required string SecretPath { get; init; }
 
     /// <summary>The issuer whose tokens management accepts, or an empty string.</summary>

@@ -45,8 +45,8 @@ public sealed class RequestTests(ConsoleFixture console)
             sockets.Add(socket);
             socket.Options.SetRequestHeader("Cookie", session);
             socket.Options.SetRequestHeader("Origin", origin);
-            await socket.ConnectAsync(new Uri($"ws://{server.Url.Authority}/console/_blazor"), Cancel)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await Record.ExceptionAsync(
+                () => socket.ConnectAsync(new Uri($"ws://{server.Url.Authority}/console/_blazor"), Cancel));
             return (int)socket.HttpStatusCode;
         }
 
@@ -123,7 +123,7 @@ public sealed class RequestTests(ConsoleFixture console)
 
         Assert.Equal(HttpStatusCode.Unauthorized, anonymous.StatusCode);
         Assert.Equal("image/png", image.Content.Headers.ContentType?.MediaType);
-        Assert.EndsWith("sandbox", image.Headers.GetValues("Content-Security-Policy").Single(), StringComparison.Ordinal);
+        Assert.Contains("sandbox", image.Headers.GetValues("Content-Security-Policy").Single().Split("; "));
         Assert.Contains(tenant.KeyId, own, StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.Unauthorized, foreign.StatusCode);
     }

@@ -30,7 +30,8 @@ internal sealed partial class OidcSignIn(
         if (options.OidcClientSecretFile.Length > 0)
             oidc.ClientSecret = File.ReadAllText(options.OidcClientSecretFile).Trim();
         (oidc.ResponseType, oidc.ResponseMode, oidc.UsePkce, oidc.SaveTokens) = ("code", "query", true, true);
-        (oidc.CallbackPath, oidc.RemoteSignOutPath, oidc.SignedOutCallbackPath) = (Path + "/callback", default, default);
+        oidc.CallbackPath = Path + "/callback";
+        oidc.RemoteSignOutPath = oidc.SignedOutCallbackPath = PathString.Empty;
         oidc.Scope.Remove("profile");
         foreach (var scope in options.OidcScopes.Split(' ', StringSplitOptions.RemoveEmptyEntries))
             oidc.Scope.Add(scope);

@@ -67,7 +67,7 @@ internal sealed class ApiForwarder(ApiGateway gateway, ApiTransport transport, T
             var status = exception.IsUnavailable ? StatusCodes.Status502BadGateway : exception.Status;
             await Results.Problem(exception.Message, statusCode: status).ExecuteAsync(context);
         }
-        catch (Exception exception) when (exception is HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception failure) when (failure is HttpRequestException or IOException or OperationCanceledException)
         {
             context.Abort();
         }
@@ -125,7 +125,8 @@ internal sealed class ApiForwarder(ApiGateway gateway, ApiTransport transport, T
         if (target.Credential is { } credential) request.Headers.Authorization = new("Bearer", credential);
         foreach (var name in RequestHeaders.Where(context.Request.Headers.ContainsKey))
             request.Headers.TryAddWithoutValidation(name, context.Request.Headers[name].ToString());
-        if (context.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: true }) AddBody(context, request);
+        if (context.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: true })
+            AddBody(context, request);
         return request;
     }
 

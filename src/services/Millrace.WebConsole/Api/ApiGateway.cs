@@ -29,9 +29,8 @@ internal sealed class ApiGateway(ConsoleEnvironment environment, ApiTransport tr
                 0, null, "No region serves this account. An operator must add one with 'millrace regions'.")),
         visitor.User is { Tenant: not null } user ? user.Credential : null, visitor.Client);
 
-    public ApiTarget FindManagement(Visitor visitor, string path) => new(
-        "management API", path.StartsWith("v1/", StringComparison.Ordinal) ? environment.Account : environment.Admin,
-        visitor.User?.Credential, visitor.Client);
+    public ApiTarget FindManagement(Visitor visitor, string path) =>
+        new("management API", FindListener(path), visitor.User?.Credential, visitor.Client);
 
     /// <summary>Requests the current identity and permissions of a credential from the API.</summary>
     /// <exception cref="ApiException">The credential cannot use the console, or the API is unavailable.</exception>
@@ -58,6 +57,14 @@ internal sealed class ApiGateway(ConsoleEnvironment environment, ApiTransport tr
     }
 
     public void Dispose() => _http.Dispose();
+
+    private Uri FindListener(string path)
+    {
+        // On the public port of a single server, URLs are signed and explained for the address that the browser uses.
+        if (path.StartsWith("v1/account/urls:", StringComparison.Ordinal))
+            return environment.Edge ?? environment.Account;
+        return path.StartsWith("v1/", StringComparison.Ordinal) ? environment.Account : environment.Admin;
+    }
 
     private sealed record OperatorResponse(string Name, string Role, string? PublicUrl);
 

@@ -26,7 +26,7 @@ public sealed class ApiResponse(int status, byte[] body, IReadOnlyDictionary<str
         catch (JsonException exception)
         {
             throw new ApiException(
-                0, null, "The API sent an unexpected response. Check that all servers run the same version.", exception);
+                0, null, "The API sent an unexpected response. Check that all servers have one version.", exception);
         }
     }
 }

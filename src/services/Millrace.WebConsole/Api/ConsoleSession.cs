@@ -43,7 +43,7 @@ public sealed class ConsoleSession
 
     internal bool IsSignedIn => _visitor.User is not null;
 
-    /// <summary>Returns whether the user has at least this role. Pages use it to hide actions that would fail.</summary>
+    /// <summary>Returns whether the user has at least this role. Pages hide actions that would fail.</summary>
     public bool HasRole(OperatorRole role) => Operator?.Role >= role;
 
     public bool HasScope(string scope) => IsOpen || Tenant?.Scopes.Contains(scope) == true;

@@ -17,7 +17,8 @@ internal static partial class ConsoleTheme
     public static async Task<string> CreateStylesheetAsync(IServiceProvider services)
     {
         await using var scope = services.CreateAsyncScope();
-        await using var renderer = new HtmlRenderer(scope.ServiceProvider, services.GetRequiredService<ILoggerFactory>());
+        var logs = services.GetRequiredService<ILoggerFactory>();
+        await using var renderer = new HtmlRenderer(scope.ServiceProvider, logs);
         return await renderer.Dispatcher.InvokeAsync(async () =>
             $":root {{{await RenderVariablesAsync(renderer, isDark: false)}}}\n"
             + $":root[data-theme=dark] {{{await RenderVariablesAsync(renderer, isDark: true)}}}\n");

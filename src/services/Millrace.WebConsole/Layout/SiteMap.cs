@@ -59,9 +59,10 @@ internal static class SiteMap
     /// <summary>Returns the relative URL of the sign-in page.</summary>
     /// <param name="next">The relative URL to open after signing in, or an empty string.</param>
     public static string GetSignInUrl(string next, string? notice = null) => QueryHelpers.AddQueryString(
-        SignInPath[1..], [new("next", next.Length > 0 ? next : null), new KeyValuePair<string, string?>("notice", notice)]);
+        SignInPath[1..],
+        new Dictionary<string, string?> { ["next"] = next.Length > 0 ? next : null, ["notice"] = notice });
 
-    /// <summary>Returns the requested page if it is a page for this kind of user, and otherwise the home page.</summary>
+    /// <summary>Returns the requested page if it is for this kind of user, and otherwise the home page.</summary>
     public static string GetDestination(string? next, bool isOperator) =>
         next is not null && !next.AsSpan().ContainsAnyExceptInRange('!', '~')
         && next.Split('?')[0] is var path && !Uri.UnescapeDataString(path).AsSpan().ContainsAny('.', '\\')
