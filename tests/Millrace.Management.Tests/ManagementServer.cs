@@ -7,6 +7,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Millrace.Core.Identity;
+using Millrace.Core.Reports;
 using Millrace.Management.Keys;
 using Millrace.Management.Operators;
 using Millrace.Management.Plans;
@@ -38,8 +39,14 @@ internal sealed class ManagementServer : IAsyncDisposable
 
     public string SecretFile => Path.Combine(_folder, "secret");
 
-    public static async Task<ManagementServer> StartAsync(
-        IIdentityFeed? feed = null, params (string Key, string Value)[] settings)
+    public static Task<ManagementServer> StartAsync(
+        IIdentityFeed? feed = null, params (string Key, string Value)[] settings) => CreateAsync(feed, null, settings);
+
+    public static Task<ManagementServer> StartWithReportsAsync(IBillingReports reports) =>
+        CreateAsync(null, reports, []);
+
+    private static async Task<ManagementServer> CreateAsync(
+        IIdentityFeed? feed, IBillingReports? reports, (string Key, string Value)[] settings)
     {
         var folder = Directory.CreateTempSubdirectory("millrace-management-").FullName;
         var builder = WebApplication.CreateSlimBuilder();
@@ -56,6 +63,7 @@ internal sealed class ManagementServer : IAsyncDisposable
         builder.Configuration.AddInMemoryCollection(TestApp.Sqlite(folder));
         builder.Services.AddManagementStore().AddManagementHttp(7);
         if (feed is not null) builder.Services.AddSingleton(feed);
+        if (reports is not null) builder.Services.AddSingleton(reports);
         var app = builder.Build();
         app.MapManagement();
         await app.StartAsync(TestContext.Current.CancellationToken);

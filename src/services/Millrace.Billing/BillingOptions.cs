@@ -45,7 +45,15 @@ public sealed record BillingOptions
     public TimeSpan Interval { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// The seller as printed on invoices. Maximum length: 1,000 characters. Default: <c>Millrace</c>.
+    /// How long the management API waits for a store or ledger when it reads usage, invoices or the billing status.
+    /// Range: 1 second to 10 minutes. Default: 20 seconds.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:01", "00:10:00")]
+    public TimeSpan ReportTimeout { get; init; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>
+    /// The issuer of the invoices, such as a company's name, address and tax number on separate lines. Maximum length:
+    /// 1,000 characters. Default: <c>Millrace</c>.
     /// </summary>
     [Required, StringLength(1000, MinimumLength = 1)] public string Seller { get; init; } = "Millrace";
 

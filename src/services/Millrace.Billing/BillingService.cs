@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Microsoft.Extensions.Options;
 using Millrace.Billing.Archive;
@@ -7,8 +6,10 @@ using Millrace.Billing.Plans;
 using Millrace.Billing.Reconciling;
 using Millrace.Billing.Regions;
 using Millrace.Billing.Sealing;
+using Millrace.Billing.Status;
 using Millrace.Core.Objects;
 using Millrace.Core.Usage;
+using static Millrace.Billing.Status.StatusText;
 
 namespace Millrace.Billing;
 
@@ -22,7 +23,8 @@ namespace Millrace.Billing;
 /// </remarks>
 public sealed class BillingService(
     IObjectStore store, IUsageLedger? ledger, IPlanHistory plans, ColdStore? cold, IOptions<BillingOptions> billing,
-    IOptions<ArchiveOptions> archive, TimeProvider time, IBillingRegions? regions = null) : IDisposable
+    IOptions<ArchiveOptions> archive, TimeProvider time, IBillingRegions? regions = null,
+    IObjectStore? sharedOriginals = null) : IDisposable
 {
     private readonly Sealer _sealer =
         new(store, ledger, plans, billing.Value, time, new RegionSurvey(store, regions, time));
@@ -53,36 +55,9 @@ public sealed class BillingService(
     /// </summary>
     public async Task<BillingReport> GetStatusAsync(CancellationToken cancellationToken)
     {
-        await _sealer.Log.ReadAsync(cancellationToken);
-        var inventory = await _sealer.Inventory.ReadAsync(cancellationToken);
-        var log = _sealer.Log;
-        var lines = new List<string>
-        {
-            log.First is { } first
-                ? $"sealed: {log.Seals.Count} entries, all hours from {FormatHour(first)} to "
-                    + $"{FormatHour(log.GetNextUnsealedHour(first))}"
-                : "sealed: nothing yet",
-        };
-        foreach (var (period, _) in await CreateBiller().ListClosedPeriodsAsync(cancellationToken))
-        {
-            lines.Add(
-                $"billed: {period}");
-        }
-        lines.AddRange(inventory.Regions.Select(region => region.Describe()));
-        lines.AddRange(inventory.Epochs.Where(epoch => !epoch.HasEnded).Select(epoch =>
-            $"epoch {epoch.Id}: {FormatNumber(epoch.Delivered)} records, up to "
-                + $"{FormatTime(epoch.Reaches)}{FormatClockOffset(epoch)}"));
-        lines.AddRange(inventory.Lost.Select(FormatLoss));
-        lines.AddRange(inventory.Regions.SelectMany(region => region.DescribeLosses()));
-        if ((log.First ?? inventory.GetFirstHour()) is not { } begin) return new(lines, []);
-        var next = log.GetNextUnsealedHour(begin);
-        var delay = billing.Value.SealDelay;
-        if (SealRules.IsDue(next, time.GetUtcNow(), delay)) return new(lines, FormatBlockers(next, inventory));
-
-        // The hour is not due yet, so only the regions that cannot be read are reported as problems.
-        lines.Add($"next: {FormatHour(next)}, due for sealing at {FormatTime(next.AddHours(1) + delay)}");
-        return new(lines, [.. inventory.Regions.Where(region => region is { IsActive: true, Problem: not null })
-            .Select(region => $"region {region.Name}: {region.GetWaitReason(next) ?? region.Problem}")]);
+        var status = await new StatusReader(store, _sealer.Log, _sealer.Inventory, billing.Value, time)
+            .ReadAsync(cancellationToken);
+        return new(status.Details, status.Problems);
     }
 
     /// <summary>Declares usage records lost so that sealing no longer waits for them.</summary>
@@ -241,11 +216,7 @@ public sealed class BillingService(
     private static BillingReport CreateNoColdStoreReport() =>
         new([], ["No archive store is configured. Add the Archive:Store section."]) { IsRejected = true };
 
-    private Biller CreateBiller() => new(store, _sealer.Log, plans, billing.Value, time, Survey);
-
-    private static IReadOnlyList<string> FormatBlockers(DateTimeOffset hour, Inventory inventory) =>
-        [.. inventory.GetRegionBlockers(hour).Concat(SealRules.GetBlockers(hour, inventory.GetAwaitedEpochs(hour)))
-            .Select(blocker => $"{FormatHour(hour)} is blocked: {blocker}")];
+    private Biller CreateBiller() => new(store, _sealer.Log, plans, billing.Value, time, Survey, sharedOriginals);
 
     private static IReadOnlyList<string> FormatFailures(SealReport report) =>
     [
@@ -255,28 +226,10 @@ public sealed class BillingService(
                 : $"{same.Count()} hours starting at {FormatHour(same.First().Hour)} cannot be sealed: {same.Key}"),
     ];
 
-    private static string FormatLoss(LostRecords lost) =>
-        $"lost: {lost.Recorder}, epoch {FormatNumber(lost.Epoch)}, "
-        + (lost.Ranges.Count > 0 ? $"sequences {string.Join(", ", lost.Ranges)}" : "no known missing records")
-        + (lost.IsGivenUp ? ", epoch abandoned" : "") + $"; {lost.Reason} ({lost.Operator}, {FormatTime(lost.At)})";
-
     private static string FormatManifest(ArchiveManifest manifest) =>
         $"{manifest.Day}: {manifest.Volumes.Sum(volume => volume.Files.Count)} files, "
         + $"{FormatNumber(manifest.Volumes.Sum(volume => volume.Bytes))} bytes in {manifest.Volumes.Count} volumes, "
         + $"retain until {manifest.KeepUntil.UtcDateTime:yyyy-MM-dd}";
-
-    private static string FormatClockOffset(EpochStatus epoch) =>
-        epoch.Raw?.ClockOffset is { } offset && offset != TimeSpan.Zero
-        ? $"; its clock is {(offset < TimeSpan.Zero ? "ahead" : "behind")} by {offset.Duration()}"
-        : "";
-
-    private static string FormatHour(DateTimeOffset hour) =>
-        hour.UtcDateTime.ToString("yyyy-MM-dd'T'HH'Z'", CultureInfo.InvariantCulture);
-
-    private static string FormatTime(DateTimeOffset time) =>
-        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
-
-    private static string FormatNumber(long number) => number.ToString(CultureInfo.InvariantCulture);
 }
 
 /// <summary>The result of a billing operation.</summary>

@@ -7,6 +7,7 @@ using Millrace.Billing.Plans;
 using Millrace.Billing.Regions;
 using Millrace.Configuration;
 using Millrace.Core.Objects;
+using Millrace.Core.Originals;
 using Millrace.Core.Usage;
 
 namespace Millrace.Billing;
@@ -16,8 +17,8 @@ public static class BillingServices
 {
     /// <summary>
     /// Registers <see cref="BillingService"/>. Requires <see cref="IObjectStore"/> and <see cref="IPlanHistory"/>;
-    /// <see cref="IUsageLedger"/>, <see cref="ColdStore"/> and <see cref="IBillingRegions"/> are optional. Binds the
-    /// <c>Billing</c> and <c>Archive</c> configuration sections.
+    /// <see cref="IUsageLedger"/>, <see cref="ColdStore"/>, <see cref="IBillingRegions"/> and
+    /// <see cref="SharedOriginalsStore"/> are optional. Binds the <c>Billing</c> and <c>Archive</c> sections.
     /// </summary>
     public static IServiceCollection AddBilling(this IServiceCollection services)
     {
@@ -29,7 +30,7 @@ public static class BillingServices
             provider.GetRequiredService<IPlanHistory>(), provider.GetService<ColdStore>(),
             provider.GetRequiredService<IOptions<BillingOptions>>(),
             provider.GetRequiredService<IOptions<ArchiveOptions>>(), provider.GetRequiredService<TimeProvider>(),
-            provider.GetService<IBillingRegions>()));
+            provider.GetService<IBillingRegions>(), provider.GetService<SharedOriginalsStore>()?.Store));
         return services;
     }
 

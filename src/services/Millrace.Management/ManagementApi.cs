@@ -5,6 +5,7 @@ using Millrace.Management.Keys;
 using Millrace.Management.Operators;
 using Millrace.Management.Plans;
 using Millrace.Management.Purges;
+using Millrace.Management.Reports;
 using Millrace.Management.Routes;
 using Millrace.Management.Team;
 using Millrace.Management.Tenants;
@@ -15,7 +16,7 @@ namespace Millrace.Management;
 internal sealed class ManagementApi(
     TenantRepository tenants, KeyRepository keys, PlanRepository plans, ExtrasRepository extras, AuditReader audit,
     PurgeRepository purges, WhoAmIEndpoints identities, UrlEndpoints urls, TimeProvider time,
-    OperatorTokens tokens)
+    OperatorTokens tokens, ReportEndpoints reports)
 {
     private readonly TenantEndpoints _tenants = new(tenants, plans);
 
@@ -27,6 +28,7 @@ internal sealed class ManagementApi(
         MapTenantResources(routes, TenantRoute.Admin);
         new ExtrasEndpoints(extras, tenants).MapOperatorOnly(routes);
         new PlanEndpoints(plans).Map(routes);
+        reports.MapStatus(routes);
         new AuditEndpoints(audit).Map(routes);
         new OperatorEndpoints(tokens).Map(routes);
         MapAccountEndpoints(routes);
@@ -45,6 +47,7 @@ internal sealed class ManagementApi(
         new KeyEndpoints(keys, time).Map(routes, at);
         urls.Map(routes, at);
         new PurgeEndpoints(purges).Map(routes, at);
+        reports.Map(routes, at);
         new SigningPairEndpoints(extras).Map(routes, at);
         new WebhookConfigEndpoints(extras).Map(routes, at);
         new ExtrasEndpoints(extras, tenants).Map(routes, at);

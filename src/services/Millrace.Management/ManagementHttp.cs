@@ -14,6 +14,7 @@ using Millrace.Management.Edges;
 using Millrace.Management.ImageUrls;
 using Millrace.Management.OpenApi;
 using Millrace.Management.Operators;
+using Millrace.Management.Reports;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 using Millrace.Management.Serving;
@@ -48,6 +49,7 @@ public static class ManagementHttp
         services.AddSingleton<PublicUrls>().AddSingleton<WhoAmIEndpoints>().AddSingleton<UrlEndpoints>();
         services.TryAddSingleton(new Lazy<EdgeUrlSettings>(EdgeUrlSettings.Default));
         services.AddWebDefaults<ServingOptions>(new ProblemWriter(ProblemKinds.FromStatus));
+        services.AddSingleton<ReportEndpoints>();
         services.AddSingleton<ManagementReadiness>();
         services.AddSingleton<ManagementApi>();
         services.AddSingleton<IConfigureOptions<KestrelServerOptions>, KestrelLimits>();

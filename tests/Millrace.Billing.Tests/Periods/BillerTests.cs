@@ -1,4 +1,5 @@
 using System.Text;
+using Millrace.Billing.Periods;
 using Millrace.Billing.Rating;
 using Millrace.Core.Objects;
 using Millrace.Core.Plans;
@@ -211,12 +212,12 @@ public sealed class BillerTests : IDisposable
     {
         await SealMonthAsync("2026-11-01", "2026-12-01", edge =>
             edge.Record("acme", BillingFixture.At("2026-11-03T10:00:00Z")));
-        await _office.BillAsync("2026-11");
-        var expected = _office.GetStoredInvoices();
-        await EditFreezeAndReopenAsync("\"forms\":1,", "");
+        var expected = InvoiceRenderer.Render((await _office.BillAsync("2026-11")).Invoices[0].Invoice, 1);
+        await EditFreezeAndReopenAsync("\"forms\":2,", "");
+        foreach (var key in _office.GetStoredInvoices().Keys)
+            await _office.Store.DeleteAsync(ObjectKey.Parse(key), TestContext.Current.CancellationToken);
 
-        await _office.BillAsync("2026-11");
-        Assert.Equal(expected, _office.GetStoredInvoices());
+        Assert.Equal(expected.ToClosed(), (await _office.BillAsync("2026-11")).Invoices[0].ToClosed());
 
         await EditFreezeAndReopenAsync("\"numberPrefix\"", "\"forms\":99,\"numberPrefix\"");
         var newer = await Assert.ThrowsAsync<InvalidDataException>(() => _office.BillAsync("2026-11"));
@@ -310,7 +311,7 @@ public sealed class BillerTests : IDisposable
 
         var csv = Encoding.UTF8.GetString(made.Csv).Split("\r\n");
         Assert.StartsWith("number,period,tenant,currency,kind,", csv[0], StringComparison.Ordinal);
-        Assert.EndsWith(",Total,,,,,,,,,,25.00", csv[^2], StringComparison.Ordinal);
+        Assert.EndsWith(",Total,,,,,,,,,,25.00,,Millrace", csv[^2], StringComparison.Ordinal);
         var html = Encoding.UTF8.GetString(made.Html);
         Assert.Contains("Plan &lt;b&gt;=1+1", html, StringComparison.Ordinal);
         Assert.DoesNotContain("<script", html, StringComparison.OrdinalIgnoreCase);

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
-using Millrace.Bills;
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
+using Millrace.Hosting.Bills;
 using Millrace.Management;
 using Millrace.Management.Plans;
 using Millrace.Management.Tenants;
@@ -41,7 +41,10 @@ public sealed class ManagedPlansTests : IDisposable
 
         Assert.Equal(_time.Start.AddDays(10), stretches.Single(stretch => stretch.Tenant == gone.Id).Until);
         Assert.Null(stretches.Single(stretch => stretch.Tenant == here.Id).Until);
-        Assert.Equal(here.Id, Assert.Single(later).Tenant);
+        Assert.Equal((here.Id, "Here"), (Assert.Single(later).Tenant, later[0].TenantName));
+        var one = await history.ReadTenantAsync(gone.Id, _time.Start, _time.Start.AddMonths(1), Cancel)
+            .SingleAsync(Cancel);
+        Assert.Equal(("Gone", _time.Start.AddDays(10)), (one.TenantName, one.Until));
     }
 
     private ServiceProvider Services()

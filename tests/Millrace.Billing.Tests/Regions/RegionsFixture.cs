@@ -1,7 +1,10 @@
 using System.Text.Json;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Time.Testing;
 using Millrace.Billing.Archive;
 using Millrace.Billing.Regions;
+using Millrace.Billing.Reports;
 using Millrace.Core.Objects;
 using Millrace.Testing;
 
@@ -34,7 +37,15 @@ internal sealed class RegionsFixture : IBillingRegions, IDisposable
     /// <summary>The store in billing's settings.</summary>
     public MemoryObjectStore Store { get; set; }
 
+    public MemoryObjectStore? SharedOriginals { get; set; }
+
     public List<BillingRegion> Records { get; }
+
+    public string PlansText
+    {
+        get => _billing.PlansText;
+        set => _billing.PlansText = value;
+    }
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -61,9 +72,14 @@ internal sealed class RegionsFixture : IBillingRegions, IDisposable
     {
         using var service = new BillingService(
             Store, null, _billing.GetPlanHistory(), new ColdStore(_cold), Options.Create(_billing.Options),
-            Options.Create(new ArchiveOptions()), _billing.Time, this);
+            Options.Create(new ArchiveOptions()), _billing.Time, this, SharedOriginals);
         return await operation(service);
     }
+
+    /// <summary>Creates the reports of a management service whose clock shows the given time.</summary>
+    public BillingReports CreateReports(string now) => new(
+        new ReportSources(Store, new("local", null, null), this, _billing.GetPlanHistory, SharedOriginals),
+        _billing.Options, new FakeTimeProvider(BillingFixture.At(now)), NullLogger<BillingReports>.Instance);
 
     public Task<BillingReport> SealAsync() => RunAsync(service => service.SealAsync(null, Cancel));
 
@@ -80,6 +96,12 @@ internal sealed class RegionsFixture : IBillingRegions, IDisposable
     {
         Assert.Empty((await SealAsync()).Failures);
         Assert.Empty((await BillAsync()).Failures);
+        return ReadInvoiceTotal();
+    }
+
+    /// <summary>Returns the total of the only stored invoice.</summary>
+    public string? ReadInvoiceTotal()
+    {
         var key = Assert.Single(Store.Keys, key => key.StartsWith("billing/invoices/", StringComparison.Ordinal)
             && key.EndsWith(".json", StringComparison.Ordinal));
         using var invoice = JsonDocument.Parse(Store.Bytes(ObjectKey.Parse(key)));

@@ -19,7 +19,7 @@ public sealed class PurgeTests
         images.Write("shop/photo.jpg", TestFiles.Photo(TestFiles.Photos[0]));
         await using var server = MillraceProcess.Start(
             ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--images", images.Path, "--kernels", "1"]);
-        using var client = await ConnectAsync(server);
+        using var client = await KeyedClient.ConnectAsync(server);
         var management = (await File.ReadAllTextAsync(data["management.url"], Cancel)).Trim();
         var token = (await File.ReadAllLinesAsync(data["operator.secret"], Cancel))[0];
         (string, string)[] variables = [("MILLRACE_MANAGEMENT", management), ("MILLRACE_TOKEN", token)];
@@ -43,20 +43,6 @@ public sealed class PurgeTests
         // Only the edge knows the server's own tenant, so the exit code shows which service received the request.
         Assert.Equal(0, (await RunAsync(["open", "--data", data.Path], variables)).ExitCode);
         Assert.Equal(2, (await RunAsync([tenant, "--data", data.Path, "--management", management])).ExitCode);
-    }
-
-    private static async Task<HttpClient> ConnectAsync(MillraceProcess server)
-    {
-        await Wait.UntilAsync(
-            () => server.HasExited || server.OutputText.Contains('\n', StringComparison.Ordinal), "it is ready");
-        Assert.False(server.HasExited, server.Errors);
-        server.GetKernels();
-        var words = server.OutputText.Split(' ', '\'');
-        var address = words.First(word => word.StartsWith("http://", StringComparison.Ordinal));
-        var client = new HttpClient { BaseAddress = new Uri(address), Timeout = Wait.DefaultTimeout };
-        client.DefaultRequestHeaders.Authorization =
-            new("Bearer", words.First(word => word.StartsWith("mr_", StringComparison.Ordinal)));
-        return client;
     }
 
     private static async Task AllowImagesAsync(string management, string token, string tenant)

@@ -28,6 +28,7 @@ internal static class ManagementHost
         builder.Services.AddSingleton(provider =>
             new Lazy<EdgeUrlSettings>(() => ReadUrlSettings(provider.GetRequiredService<IConfiguration>())));
         builder.Services.AddManagementHttp(RandomNumberGenerator.GetInt32(int.MaxValue));
+        ManagementReports.Add(builder.Services);
         return builder;
     }
 

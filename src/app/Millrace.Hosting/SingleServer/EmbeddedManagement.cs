@@ -87,6 +87,8 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
             ["Management:Store:File"] = Path.Combine(folder.ManagementPath, "management.db"),
             ["Management:Store:SealFile"] = Path.Combine(folder.ManagementPath, "management.seal"),
             ["Management:Callers:OwnerFile"] = folder.SecretPath,
+            ["Storage:Files:Folder"] = folder.ObjectsPath,
+            ["Ledger:Sqlite:Folder"] = folder.LedgerPath,
             // No drain delay is needed, because management stops after the edge, its only remaining client.
             ["Management:Serving:DrainDelay"] = "00:00:00",
         };

@@ -1,6 +1,5 @@
 using System.CommandLine;
-using System.Text.Json;
-using System.Text.Json.Nodes;
+using Millrace.Management.Plans;
 using static Millrace.Admin.AdminCommand;
 
 namespace Millrace.Admin;
@@ -30,24 +29,8 @@ internal static class PlansCommand
 
     private static async Task<int> PutAsync(AdminCall call)
     {
-        var terms = ReadTerms(call.Parsed.GetRequiredValue(File));
+        var terms = PlanDocument.Read(call.Parsed.GetRequiredValue(File).FullName);
         var (_, tag) = await call.Client.FindAsync(call.Path, call.Cancel);
         return call.Client.Print(await call.Client.PutAsync(call.Path, terms, tag, call.Cancel));
-    }
-
-    // Removes the read-only fields that the API includes in responses but does not accept in requests.
-    private static JsonObject ReadTerms(FileInfo file)
-    {
-        try
-        {
-            var terms = JsonNode.Parse(System.IO.File.ReadAllText(file.FullName)) as JsonObject
-                ?? throw new InvalidDataException($"The file '{file.FullName}' does not contain a JSON object.");
-            foreach (var told in new[] { "plan", "version", "from" }) terms.Remove(told);
-            return terms;
-        }
-        catch (JsonException exception)
-        {
-            throw new InvalidDataException($"'{file.FullName}' is not valid JSON: {exception.Message}", exception);
-        }
     }
 }

@@ -1,6 +1,7 @@
 using Millrace.Billing;
 using Millrace.Billing.Plans;
 using Millrace.Hosting;
+using Millrace.Hosting.Bills;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Logging;
 using Millrace.Hosting.Roles;
@@ -14,8 +15,6 @@ namespace Millrace.Bills;
 /// <summary>Configures the billing services for the billing commands and the billing role.</summary>
 internal static class BillHost
 {
-    public const string DatabaseFileSetting = "Management:Store:File";
-    public const string PostgresSetting = "Management:Store:Postgres";
     public const string PlanFileSetting = "Billing:PlanFile";
     private const string WorkFolderSetting = "Billing:WorkFolder";
 
@@ -35,6 +34,7 @@ internal static class BillHost
                 builder.Configuration,
                 "No object store is configured. Billing reads raw usage from it. Set the Storage section.");
         }
+        SharedOriginals.Add(builder.Services, builder.Configuration);
         Ledgers.Add(builder);
         AddPlans(builder, hasDatabase: RegionConnections.Add(builder));
         ColdStores.Add(builder);
@@ -78,7 +78,7 @@ internal static class BillHost
         if (!File.Exists(database)) return;
         settings.AddInMemoryCollection(
         [
-            new(DatabaseFileSetting, database),
+            new(RegionConnections.DatabaseFileSetting, database),
             new("Management:Store:SealFile", Path.ChangeExtension(database, ".seal")),
         ]);
     }
@@ -97,7 +97,8 @@ internal static class BillHost
         {
             throw Settings.CreateMissingException(
                 settings,
-                $"No prices are configured. Set {PlanFileSetting}, {PostgresSetting} or {DatabaseFileSetting}.");
+                $"No prices are configured. Set {PlanFileSetting}, {RegionConnections.PostgresSetting} or "
+                + $"{RegionConnections.DatabaseFileSetting}.");
         }
         builder.Services.AddSingleton<IPlanHistory>(provider => new ManagedPlans(
             provider.GetRequiredService<PlanHistoryReader>(), provider.GetRequiredService<PlanRepository>()));

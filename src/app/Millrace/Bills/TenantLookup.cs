@@ -1,6 +1,7 @@
 using Millrace.Connections;
 using Millrace.Core.Identity;
 using Millrace.Edge.Delivery;
+using Millrace.Hosting.Bills;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Logging;
 using Millrace.Hosting.Roles;

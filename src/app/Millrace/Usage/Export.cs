@@ -4,11 +4,13 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Millrace.Billing;
 using Millrace.Billing.Exporting;
+using Millrace.Billing.Regions;
 using Millrace.Bills;
 using Millrace.Connections;
 using Millrace.Core.Retries;
 using Millrace.Core.Usage;
 using Millrace.Hosting;
+using Millrace.Hosting.Bills;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Logging;
 using Millrace.Hosting.Roles;
@@ -101,7 +103,7 @@ internal static class Export
     }
 
     private static IAsyncEnumerable<UsageRow> ReadRows(
-        ExportArguments arguments, IServiceProvider services, List<RegionLedger> ledgers,
+        ExportArguments arguments, IServiceProvider services, List<NamedLedger> ledgers,
         CancellationToken cancellationToken)
     {
         IEnumerable<IUsageRows> sources = arguments.IsByHour
@@ -116,7 +118,7 @@ internal static class Export
 
     // Rows that arrive after a period was exported would never be sent, so only complete periods can be exported.
     private static async Task<string?> ValidateAsync(
-        ExportArguments arguments, IServiceProvider services, List<RegionLedger> ledgers,
+        ExportArguments arguments, IServiceProvider services, List<NamedLedger> ledgers,
         CancellationToken cancellationToken)
     {
         var now = services.GetRequiredService<TimeProvider>().GetUtcNow();
@@ -137,9 +139,9 @@ internal static class Export
     }
 
     private static async Task<string?> CheckRegionAsync(
-        ExportArguments arguments, RegionLedger region, DateTimeOffset now, CancellationToken cancellationToken)
+        ExportArguments arguments, NamedLedger region, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        if (region.Ledger is not { } ledger) return $"{RegionLedger.Missing} Add one, or export with --by hour.";
+        if (region.Ledger is not { } ledger) return $"{NamedLedger.Missing} Add one, or export with --by hour.";
         return arguments.EvenIfIncomplete
             ? null
             : await CheckLedgerCompleteAsync(arguments, ledger, now, cancellationToken);

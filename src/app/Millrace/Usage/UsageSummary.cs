@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Millrace.Billing.Regions;
 using Millrace.Bills;
 using Millrace.Core.Usage;
 using Millrace.Hosting;
@@ -50,10 +51,10 @@ internal static class UsageSummary
     }
 
     private static async Task<Part> ReadAsync(
-        RegionLedger region, SummaryArguments arguments, DateTimeOffset now, CancellationToken cancellationToken)
+        NamedLedger region, SummaryArguments arguments, DateTimeOffset now, CancellationToken cancellationToken)
     {
         if (region is not { Ledger: { } ledger, Rows: { } rows })
-            return new(region.Region, null, null, RegionLedger.Missing);
+            return new(region.Region, null, null, NamedLedger.Missing);
         try
         {
             var epochs = await ledger.ListEpochsAsync(arguments.From, cancellationToken).ToListAsync(cancellationToken);

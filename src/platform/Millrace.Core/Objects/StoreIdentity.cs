@@ -52,7 +52,9 @@ public sealed class StoreIdentity
         if (_text == Unread) _text = found;
     }
 
-    private static async Task<string?> FindAsync(IObjectStore store, CancellationToken cancellationToken)
+    /// <summary>Returns a store's ID, or null if the store has none.</summary>
+    /// <exception cref="ObjectStoreException">The store cannot be read.</exception>
+    public static async Task<string?> FindAsync(IObjectStore store, CancellationToken cancellationToken)
     {
         await using var stored = await store.GetAsync(Key, new ByteRange(0, LengthMax), cancellationToken);
         if (stored is null) return null;

@@ -57,4 +57,7 @@ public enum UsageUnit
 
     /// <summary>Responses in the <see cref="Usage.UsageClass.Hit"/> usage class.</summary>
     CacheHits = 6,
+
+    /// <summary>Bytes of stored originals, as the month's average of the daily peaks.</summary>
+    StoredBytes = 7,
 }

@@ -1,3 +1,4 @@
+using Millrace.Billing.Originals;
 using Millrace.Billing.Plans;
 using Millrace.Billing.Regions;
 using Millrace.Billing.Sealing;
@@ -11,9 +12,10 @@ namespace Millrace.Billing.Periods;
 /// invoices, and marks the month as billed. Repeating an interrupted call resumes the work and produces identical
 /// output.
 /// </summary>
+/// <param name="sharedOriginals">The separate store that regions share for originals, or null.</param>
 internal sealed class Biller(
     IObjectStore store, SealLog log, IPlanHistory plans, BillingOptions options, TimeProvider time,
-    RegionSurvey? survey = null)
+    RegionSurvey? survey = null, IObjectStore? sharedOriginals = null)
 {
     /// <summary>
     /// Bills a month. If the month is already billed, regenerates the invoices and verifies that they match the stored
@@ -28,11 +30,11 @@ internal sealed class Biller(
         Period period, Func<RenderedInvoice, Task>? take, CancellationToken cancellationToken)
     {
         await log.ReadAsync(cancellationToken);
-        var closes = await ListClosedPeriodsAsync(cancellationToken);
-        var refusals = PeriodRules.Validate(period, time.GetUtcNow(), log, closes.Keys.ToHashSet());
+        var closes = await BilledMonths.ListAsync(store, cancellationToken);
+        var refusals = PeriodRules.Validate(period, time.GetUtcNow(), log, closes.ToHashSet());
         if (refusals.Count > 0) return new BillOutcome(refusals, null, null);
         var before = new List<PeriodFreeze>();
-        foreach (var earlier in closes.Keys.Where(earlier => earlier.From < period.From).OrderBy(each => each.From))
+        foreach (var earlier in closes.Where(earlier => earlier.From < period.From))
             before.Add((await ReadFreezeAsync(earlier, cancellationToken))!.Value.Freeze);
         var (freeze, hash) = await ReadFreezeAsync(period, cancellationToken)
             ?? await FreezeAsync(period, before, cancellationToken);
@@ -40,20 +42,6 @@ internal sealed class Biller(
         var making = new InvoiceRun(store, engine, options, freeze, before);
         var close = await CloseAsync(period, hash, freeze, making, take, cancellationToken);
         return new BillOutcome([], freeze, close);
-    }
-
-    /// <summary>Lists the months that have been billed.</summary>
-    public async Task<SortedDictionary<Period, ObjectKey>> ListClosedPeriodsAsync(CancellationToken cancellationToken)
-    {
-        var closed = new SortedDictionary<Period, ObjectKey>(
-            Comparer<Period>.Create((one, other) => one.From.CompareTo(other.From)));
-        await foreach (var head in store.ListAsync(BillingKeys.Periods, null, cancellationToken))
-        {
-            var text = head.Key.ToString()[BillingKeys.Periods.Length..].Split('/')[0];
-            if (Period.TryParse(text, out var period) && head.Key == BillingKeys.Close(period))
-                closed[period] = head.Key;
-        }
-        return closed;
     }
 
     private async Task<(PeriodFreeze Freeze, string Hash)?> ReadFreezeAsync(
@@ -67,7 +55,7 @@ internal sealed class Biller(
     {
         var regions = survey is null ? [] : await survey.ReadAsync(cancellationToken);
         var previous = await PeriodSerializer.ReadCloseAsync(store, period.Previous, cancellationToken);
-        var (planPeriods, prices) = await ReadPlanPeriodsAsync(period, cancellationToken);
+        var (_, planPeriods, prices) = await ReadPlansAsync(period, regions, cancellationToken);
         var lost = await new EpochStatusReader(store, options).ReadLossesAsync(cancellationToken);
         var freeze = new PeriodFreeze
         {
@@ -93,23 +81,17 @@ internal sealed class Biller(
         return (await ReadFreezeAsync(period, cancellationToken))!.Value;
     }
 
-    private async Task<(List<FrozenPlanPeriod> PlanPeriods, List<PlanPrices> Prices)> ReadPlanPeriodsAsync(
-        Period period, CancellationToken cancellationToken)
+    private async Task<MonthPlans> ReadPlansAsync(
+        Period period, List<RegionState> regions, CancellationToken cancellationToken)
     {
-        var (planPeriods, prices) = (new List<FrozenPlanPeriod>(), new List<PlanPrices>());
-        var places = new Dictionary<(string Plan, int Version), int>();
-        await foreach (var planPeriod in plans.ReadAsync(period.From, period.Until, cancellationToken))
-        {
-            if (!places.TryGetValue((planPeriod.Plan, planPeriod.Version), out var place))
-            {
-                places[(planPeriod.Plan, planPeriod.Version)] = place = prices.Count;
-                prices.Add(planPeriod.Prices);
-            }
-            var from = planPeriod.From > period.From ? planPeriod.From : period.From;
-            var until = planPeriod.Until is { } end && end < period.Until ? end : period.Until;
-            planPeriods.Add(new(planPeriod.Tenant, planPeriod.Plan, planPeriod.Version, from, until, place));
-        }
-        return (planPeriods, prices);
+        var month = await MonthPlans.ReadAsync(period, plans.ReadAsync(period.From, period.Until, cancellationToken));
+        if (!month.PricesStorage) return month;
+
+        // The originals in a lost region are not billed.
+        var records = regions.Where(region => region.Lost is null).Select(region => region.Record);
+        var stores = await OriginalStores.OpenAsync(
+            store, sharedOriginals, records.OfType<BillingRegion>(), period.From, cancellationToken);
+        return await month.WithStoredBytesAsync(stores, options.StoreParallelism, cancellationToken);
     }
 
     private async Task<PeriodClose> CloseAsync(

@@ -24,6 +24,9 @@ internal sealed record Invoice
     /// <summary>The tenant that is billed.</summary>
     public required string Tenant { get; init; }
 
+    /// <summary>The tenant's name. Null if the tenant has none, and in format version 1.</summary>
+    public string? TenantName { get; init; }
+
     /// <summary>The three-letter ISO 4217 currency code.</summary>
     public required string Currency { get; init; }
 

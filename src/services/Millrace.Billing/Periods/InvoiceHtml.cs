@@ -28,44 +28,45 @@ internal static class InvoiceHtml
         @media print { body { margin: 0; padding: 0; max-width: none; } tr { break-inside: avoid; } }
         """;
 
-    public static byte[] Write(Invoice invoice)
+    public static byte[] Write(Invoice invoice, InvoiceLabels labels)
     {
         var page = new StringBuilder();
-        AppendHeader(page, invoice);
-        page.Append("<table>\n<thead><tr><th>For</th><th class=\"n\">Units</th><th class=\"n\">Price</th>")
+        AppendHeader(page, invoice, labels);
+        page.Append("<table>\n<thead><tr><th>").Append(labels.Item)
+            .Append("</th><th class=\"n\">Units</th><th class=\"n\">Price</th>")
             .Append("<th class=\"n\">Amount</th></tr></thead>\n<tbody>\n");
-        foreach (var line in invoice.Lines) AppendRow(page, invoice, line);
+        foreach (var line in invoice.Lines) AppendRow(page, invoice, line, labels);
         page.Append("</tbody>\n");
-        AppendFooter(page, invoice);
+        AppendFooter(page, invoice, labels);
         page.Append("</table>\n</body>\n</html>\n");
         return Encoding.UTF8.GetBytes(page.ToString());
     }
 
-    private static void AppendHeader(StringBuilder page, Invoice invoice) => page
+    private static void AppendHeader(StringBuilder page, Invoice invoice, InvoiceLabels labels) => page
         .Append("<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n")
         .Append("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n")
         .Append(CultureInfo.InvariantCulture,
             $"<title>Invoice {Escape(invoice.Number)}</title>\n<style>\n{Style}\n</style>\n")
         .Append("</head>\n<body>\n<header>\n<div>")
         .Append(CultureInfo.InvariantCulture,
-            $"<h1>Invoice {Escape(invoice.Number)}</h1>Usage of {Escape(invoice.Period)}</div>\n")
+            $"<h1>Invoice {Escape(invoice.Number)}</h1>{labels.Usage} {Escape(invoice.Period)}</div>\n")
         .Append(
             CultureInfo.InvariantCulture, $"<div class=\"seller\">{Escape(invoice.Seller)}</div>\n</header>\n<dl>\n")
-        .Append(CultureInfo.InvariantCulture, $"<dt>For</dt><dd>{Escape(invoice.Tenant)}</dd>\n")
+        .Append(CultureInfo.InvariantCulture, $"<dt>{labels.Tenant}</dt><dd>{FormatTenant(invoice)}</dd>\n")
         .Append(CultureInfo.InvariantCulture, $"<dt>Date</dt><dd>{Escape(invoice.Date)}</dd>\n")
         .Append(CultureInfo.InvariantCulture, $"<dt>Currency</dt><dd>{Escape(invoice.Currency)}</dd>\n</dl>\n");
 
-    private static void AppendRow(StringBuilder page, Invoice invoice, InvoiceLine line) => page
+    private static void AppendRow(StringBuilder page, Invoice invoice, InvoiceLine line, InvoiceLabels labels) => page
         .Append(CultureInfo.InvariantCulture,
-            $"<tr><td>{Escape(InvoiceLabels.GetDescription(line))}<small>{Escape(InvoiceLabels.FormatDateRange(line))}"
+            $"<tr><td>{Escape(labels.GetDescription(line))}<small>{Escape(InvoiceLabels.FormatDateRange(line))}"
                 + $"</small></td>")
         .Append(CultureInfo.InvariantCulture,
             $"<td class=\"n\">{(line.Unit is null ? "" : FormatGrouped(line.Units))}</td>")
-        .Append(CultureInfo.InvariantCulture, $"<td class=\"n\">{FormatPrice(invoice, line)}</td>")
+        .Append(CultureInfo.InvariantCulture, $"<td class=\"n\">{FormatPrice(invoice, line, labels)}</td>")
         .Append(CultureInfo.InvariantCulture,
             $"<td class=\"n\">{Currency.FormatExact(line.AmountMicros, invoice.Currency)}</td></tr>\n");
 
-    private static void AppendFooter(StringBuilder page, Invoice invoice)
+    private static void AppendFooter(StringBuilder page, Invoice invoice, InvoiceLabels labels)
     {
         page.Append("<tfoot>\n");
         if (!invoice.RoundingMicros.IsZero)
@@ -75,17 +76,22 @@ internal static class InvoiceHtml
                 $"<tr><td colspan=\"3\">Rounding</td><td class=\"n\">{rounding}</td></tr>\n");
         }
         page.Append(CultureInfo.InvariantCulture,
-            $"<tr class=\"total\"><td colspan=\"3\">To pay, {Escape(invoice.Currency)}</td>")
+            $"<tr class=\"total\"><td colspan=\"3\">{labels.Total}, {Escape(invoice.Currency)}</td>")
             .Append(CultureInfo.InvariantCulture, $"<td class=\"n\">{invoice.Total}</td></tr>\n</tfoot>\n");
     }
 
-    private static string FormatPrice(Invoice invoice, InvoiceLine line)
+    // The bdi element prevents right-to-left characters in the name from reordering the text around it.
+    private static string FormatTenant(Invoice invoice) => invoice.TenantName is { } name
+        ? $"<bdi style=\"overflow-wrap: anywhere\">{Escape(name)}</bdi><small>{Escape(invoice.Tenant)}</small>"
+        : Escape(invoice.Tenant);
+
+    private static string FormatPrice(Invoice invoice, InvoiceLine line, InvoiceLabels labels)
     {
         if (line.Kind is LineKind.Included) return "included";
         if (line.PriceMicros is not { } price) return "";
         var text = Currency.FormatExact(price, invoice.Currency);
-        if (line.Unit is null) return text + " a month";
-        return line.PerUnits == 1 ? text : $"{text} for {FormatGrouped(line.PerUnits)}";
+        if (line.Unit is null) return $"{text} {labels.PerMonth}";
+        return line.PerUnits == 1 ? text : $"{text} {labels.Per} {FormatGrouped(line.PerUnits)}";
     }
 
     private static string FormatGrouped(long number) =>

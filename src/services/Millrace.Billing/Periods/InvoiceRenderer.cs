@@ -6,12 +6,12 @@ namespace Millrace.Billing.Periods;
 /// </summary>
 /// <remarks>
 /// The output of an existing version must never change, and a test checks its bytes. To change the wording, columns or
-/// style, add new rendering classes and register them here under the next version number.
+/// style, add new labels or rendering methods and register them here under the next version number.
 /// </remarks>
 internal static class InvoiceRenderer
 {
     /// <summary>The invoice format version for months that are billed for the first time.</summary>
-    public const int Latest = 1;
+    public const int Latest = 2;
 
     private const int First = 1;
 
@@ -20,7 +20,12 @@ internal static class InvoiceRenderer
     /// <exception cref="InvalidDataException">The format version requires a newer release.</exception>
     public static RenderedInvoice Render(Invoice invoice, int? version) => (version ?? First) switch
     {
-        1 => new(invoice, PeriodSerializer.Write(invoice), InvoiceCsv.Write(invoice), InvoiceHtml.Write(invoice)),
+        1 => new(
+            invoice, PeriodSerializer.Write(invoice), InvoiceCsv.Write(invoice),
+            InvoiceHtml.Write(invoice, InvoiceLabels.Version1)),
+        2 => new(
+            invoice, PeriodSerializer.Write(invoice), InvoiceCsv.WriteWithNames(invoice),
+            InvoiceHtml.Write(invoice, InvoiceLabels.Version2)),
         var unknown => throw new InvalidDataException(FormattableString.Invariant(
             $"{invoice.Period} uses invoice format version {unknown}, but the latest supported version is {Latest}. ")
             + "Bill this month with a newer version of Millrace."),

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using Millrace.Billing.Plans;
 using Millrace.Billing.Rating;
 using Millrace.Billing.Sql;
 using Millrace.Core.Objects;
@@ -34,19 +33,15 @@ internal sealed class InvoiceRun(
         foreach (var (tenant, lines) in GetLinesByTenant(used, late))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            foreach (var currency in lines.GroupBy(line => line.Currency)
-                .OrderBy(each => each.Key, StringComparer.Ordinal))
-            {
-                var text = string.Create(CultureInfo.InvariantCulture, $"{freeze.NumberPrefix}{number++:D8}");
-                yield return InvoiceBuilder.Build(
-                    text, _period, freeze.Seller, tenant, currency.Key,
-                    currency.Select(line => (line.Rated, line.Line)));
-            }
+            foreach (var invoice in InvoiceRow.BuildInvoices(_period, freeze.Seller, tenant, lines, TakeNumber))
+                yield return invoice;
         }
+
+        string TakeNumber() => string.Create(CultureInfo.InvariantCulture, $"{freeze.NumberPrefix}{number++:D8}");
     }
 
-    private IEnumerable<(string Tenant, List<Row> Rows)> GetLinesByTenant(
-        Dictionary<string, SortedDictionary<int, UsedUnits>> used, Dictionary<string, List<Row>> late)
+    private IEnumerable<(string Tenant, List<InvoiceRow> Rows)> GetLinesByTenant(
+        Dictionary<string, SortedDictionary<int, UsedUnits>> used, Dictionary<string, List<InvoiceRow>> late)
     {
         var planPeriods = freeze.PlanPeriods.Index().ToLookup(each => each.Item.Tenant, StringComparer.Ordinal);
         var tenants = planPeriods.Select(each => each.Key).Concat(late.Keys).Distinct()
@@ -54,10 +49,9 @@ internal sealed class InvoiceRun(
         foreach (var tenant in tenants)
         {
             var ofTenant = used.GetValueOrDefault(tenant);
-            var rows = planPeriods[tenant].SelectMany(planPeriod => CreateRows(
-                freeze, planPeriod.Item,
-                (prices, share) => Rater.Rate(
-                    prices, share, ofTenant?.GetValueOrDefault(planPeriod.Index) ?? UsedUnits.None)));
+            var rows = planPeriods[tenant].SelectMany(planPeriod => InvoiceRow.Rate(
+                _period, planPeriod.Item, freeze.Prices[planPeriod.Item.Prices],
+                ofTenant?.GetValueOrDefault(planPeriod.Index) ?? UsedUnits.None));
             var all = rows.Concat(late.GetValueOrDefault(tenant) ?? []).ToList();
             if (all.Count > 0) yield return (tenant, all);
         }
@@ -65,10 +59,10 @@ internal sealed class InvoiceRun(
 
     // Rates late usage of earlier months. Each month is rated again with the late usage included, and the difference is
     // charged.
-    private async Task<Dictionary<string, List<Row>>> RateLateUsageAsync(
+    private async Task<Dictionary<string, List<InvoiceRow>>> RateLateUsageAsync(
         List<UnratedUsage> unrated, CancellationToken cancellationToken)
     {
-        var rows = new Dictionary<string, List<Row>>(StringComparer.Ordinal);
+        var rows = new Dictionary<string, List<InvoiceRow>>(StringComparer.Ordinal);
         var months = freeze.Seals.Where(seal => seal.Hour < _period.From).GroupBy(seal => Period.FromTime(seal.Hour))
             .OrderBy(month => month.Key.From);
         var firstBilled = before is [var first, ..] ? first.ToPeriod() : _period;
@@ -103,7 +97,7 @@ internal sealed class InvoiceRun(
             });
 
     private static void AddLate(
-        Dictionary<string, List<Row>> rows, List<UnratedUsage> unrated, PeriodFreeze then, string tenant,
+        Dictionary<string, List<InvoiceRow>> rows, List<UnratedUsage> unrated, PeriodFreeze then, string tenant,
         SortedDictionary<int, UsedUnits> more, SortedDictionary<int, UsedUnits>? billed)
     {
         foreach (var (planPeriod, units) in more)
@@ -115,35 +109,8 @@ internal sealed class InvoiceRun(
             }
             var known = billed?.GetValueOrDefault(planPeriod) ?? UsedUnits.None;
             if (!rows.TryGetValue(tenant, out var ofTenant)) rows[tenant] = ofTenant = [];
-            ofTenant.AddRange(CreateRows(
-                then, then.PlanPeriods[planPeriod],
-                (prices, share) => Rater.RateLate(prices, share, known, known.Add(units))));
+            var frozen = then.PlanPeriods[planPeriod];
+            ofTenant.AddRange(InvoiceRow.RateLate(then.ToPeriod(), frozen, then.Prices[frozen.Prices], known, units));
         }
     }
-
-    private static IEnumerable<Row> CreateRows(
-        PeriodFreeze month, FrozenPlanPeriod planPeriod, Func<PlanPrices, MonthFraction, IEnumerable<RatedLine>> rate)
-    {
-        var prices = month.Prices[planPeriod.Prices];
-        var period = month.ToPeriod();
-        var share = new MonthFraction(
-            (long)(planPeriod.Until - planPeriod.From).TotalMilliseconds,
-            (long)(period.Until - period.From).TotalMilliseconds);
-        return rate(prices, share).Select(rated => new Row(prices.Currency, rated, new InvoiceLine
-        {
-            Kind = rated.Kind,
-            Period = month.Period,
-            Plan = planPeriod.Plan,
-            PlanVersion = planPeriod.Version,
-            From = planPeriod.From,
-            Until = planPeriod.Until,
-            Unit = rated.Unit,
-            Units = rated.Units,
-            PerUnits = rated.PerUnits,
-            PriceMicros = rated.PriceMicros,
-            AmountMicros = 0,
-        }));
-    }
-
-    private sealed record Row(string Currency, RatedLine Rated, InvoiceLine Line);
 }

@@ -70,7 +70,14 @@ internal sealed record BilledSeal(long Number, DateTimeOffset Hour, string? Sums
 /// <param name="Version">The plan version, starting at 1.</param>
 /// <param name="Prices">Zero-based index into <see cref="PeriodFreeze.Prices"/>.</param>
 internal sealed record FrozenPlanPeriod(
-    string Tenant, string Plan, int Version, DateTimeOffset From, DateTimeOffset Until, int Prices);
+    string Tenant, string Plan, int Version, DateTimeOffset From, DateTimeOffset Until, int Prices)
+{
+    /// <summary>The tenant's name. Null if the tenant has none, and in invoice format version 1.</summary>
+    public string? TenantName { get; init; }
+
+    /// <summary>The billable stored bytes. Null if the plan has no price for them.</summary>
+    public long? StoredBytes { get; init; }
+}
 
 /// <summary>The closing record that marks a month as billed. Written after all invoices have been stored.</summary>
 internal sealed record PeriodClose

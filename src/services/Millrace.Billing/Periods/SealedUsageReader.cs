@@ -57,10 +57,13 @@ internal sealed class SealedUsageReader(IObjectStore store, DuckDbEngine engine,
     public void Remove(IEnumerable<BilledSeal> seals) =>
         _staging.Remove(seals.Select(seal => seal.Sums).OfType<string>());
 
-    // Usage in the gap between two plan periods is assigned to the earlier period, because edges learn of the end of a
-    // plan with a short delay. The first period is extended back to the start of its hour, because that hour may have
-    // been aggregated before the plan was known.
-    private static IEnumerable<(string Tenant, int PlanPeriod, long From, long Until)> GetEffectiveRanges(
+    /// <summary>Returns the time range, in Unix milliseconds, whose usage belongs to each plan period.</summary>
+    /// <remarks>
+    /// Usage in the gap between two plan periods is assigned to the earlier period, because edges learn of the end of a
+    /// plan with a short delay. The first period is extended back to the start of its hour, because that hour may have
+    /// been aggregated before the plan was known.
+    /// </remarks>
+    public static IEnumerable<(string Tenant, int PlanPeriod, long From, long Until)> GetEffectiveRanges(
         IReadOnlyList<FrozenPlanPeriod> planPeriods)
     {
         for (var i = 0; i < planPeriods.Count; i++)

@@ -16,4 +16,9 @@ public interface IPlanHistory
     /// <exception cref="InvalidDataException">The history contains invalid data.</exception>
     IAsyncEnumerable<PlanPeriod> ReadAsync(
         DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken);
+
+    /// <summary>Like <see cref="ReadAsync"/>, but returns the plan periods of one tenant.</summary>
+    IAsyncEnumerable<PlanPeriod> ReadTenantAsync(
+        string tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
+        ReadAsync(from, until, cancellationToken).Where(planPeriod => planPeriod.Tenant == tenant);
 }

@@ -12,7 +12,6 @@ namespace Millrace.Billing.Plans;
 /// </summary>
 public sealed class PlanFile : IPlanHistory
 {
-    private const int BytesMax = 256 * 1024 * 1024;
     private readonly List<PlanPeriod> _planPeriods;
 
     private PlanFile(List<PlanPeriod> planPeriods) => _planPeriods = planPeriods;
@@ -20,30 +19,18 @@ public sealed class PlanFile : IPlanHistory
     /// <summary>Reads a plan file.</summary>
     /// <exception cref="IOException">The file could not be read.</exception>
     /// <exception cref="InvalidDataException">The file is too large or is not a valid plan file.</exception>
-    public static PlanFile Read(string path)
-    {
-        if (!File.Exists(path)) throw new FileNotFoundException($"The plan file '{path}' does not exist.");
-        return new FileInfo(path).Length <= BytesMax
-            ? Parse(File.ReadAllBytes(path), path)
-            : throw new InvalidDataException($"The plan file '{path}' exceeds the size limit of {BytesMax} bytes.");
-    }
+    public static PlanFile Read(string path) => Parse(PlanFileReader.Load(path), path);
 
     /// <summary>Parses the JSON contents of a plan file.</summary>
     /// <param name="name">The file name to use in error messages.</param>
     /// <exception cref="InvalidDataException">The text is not a valid plan file.</exception>
-    public static PlanFile Parse(ReadOnlySpan<byte> text, string name)
+    public static PlanFile Parse(byte[] text, string name)
     {
-        try
-        {
-            var form = JsonSerializer.Deserialize(text, PlanFileJson.Default.PlanFileDto)!;
-            var failures = form.Validate().ToList();
-            if (failures.Count > 0) throw new InvalidDataException($"'{name}': {string.Join(" ", failures)}");
-            return new([.. form.ToPeriods()]);
-        }
-        catch (JsonException exception)
-        {
-            throw new InvalidDataException($"'{name}' is not a valid plan file: {exception.Message}", exception);
-        }
+        var type = PlanFileJson.Default.PlanFileDto;
+        var form = PlanFileReader.Parse(text, name, type).Deserialize(type)!;
+        var failures = form.Validate().ToList();
+        if (failures.Count > 0) throw new InvalidDataException($"'{name}': {string.Join(" ", failures)}");
+        return new([.. form.ToPeriods()]);
     }
 
     public async IAsyncEnumerable<PlanPeriod> ReadAsync(
@@ -53,7 +40,7 @@ public sealed class PlanFile : IPlanHistory
         foreach (var planPeriod in _planPeriods)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (planPeriod.From < until && (planPeriod.Until is not { } end || end > from)) yield return planPeriod;
+            if (planPeriod.Overlaps(from, until)) yield return planPeriod;
         }
     }
 }
@@ -65,7 +52,12 @@ internal sealed record PlanFileDto
 
     public required IReadOnlyDictionary<string, IReadOnlyList<PlanChoice>> Tenants { get; init; }
 
-    public IEnumerable<string> Validate()
+    /// <summary>The names to print on invoices, by tenant.</summary>
+    public IReadOnlyDictionary<string, string>? Names { get; init; }
+
+    public IEnumerable<string> Validate() => ValidatePlans().Concat(ValidateTenants());
+
+    private IEnumerable<string> ValidatePlans()
     {
         foreach (var (name, versions) in Plans)
         {
@@ -75,6 +67,12 @@ internal sealed record PlanFileDto
             foreach (var failure in versions.SelectMany(version => version.Validate()).Distinct())
                 yield return $"Plan '{name}': {failure}";
         }
+    }
+
+    private IEnumerable<string> ValidateTenants()
+    {
+        foreach (var tenant in (Names?.Keys ?? []).Where(tenant => !Tenants.ContainsKey(tenant)))
+            yield return $"'names' refers to the tenant '{tenant}', which is not listed in 'tenants'.";
         foreach (var (tenant, choices) in Tenants)
         {
             if (!IsAscending(choices.Select(choice => choice.From)))
@@ -91,7 +89,8 @@ internal sealed record PlanFileDto
             plan => (IReadOnlyList<PriceVersion>)[.. plan.Value.Select(
                 (version, index) => new PriceVersion(index + 1, version.From, version.ToPrices()))]);
         return Tenants.OrderBy(tenant => tenant.Key, StringComparer.Ordinal)
-            .SelectMany(tenant => PlanPeriods.Build(tenant.Key, tenant.Value, plan => versions[plan]));
+            .SelectMany(tenant => PlanPeriods.Build(tenant.Key, tenant.Value, plan => versions[plan]))
+            .Select(planPeriod => planPeriod with { TenantName = Names?.GetValueOrDefault(planPeriod.Tenant) });
     }
 
     private static bool IsAscending(IEnumerable<DateTimeOffset> times) =>
@@ -107,7 +106,8 @@ internal sealed record PlanFileVersionDto
 
     public long MonthlyMicros { get; init; }
 
-    public IReadOnlyList<PlanCharge> Charges { get; init; } = [];
+    // Source-generated deserializers discard the default of an init property.
+    public IReadOnlyList<PlanCharge> Charges { get; set; } = [];
 
     public PlanPrices ToPrices() => new(Currency, MonthlyMicros, Charges);
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Millrace.Core.Plans;
 
 namespace Millrace.Billing.Plans;
@@ -7,7 +8,14 @@ namespace Millrace.Billing.Plans;
 /// <param name="From">Start of the period (inclusive).</param>
 /// <param name="Until">End of the period (exclusive), or null if the period is ongoing.</param>
 public sealed record PlanPeriod(
-    string Tenant, string Plan, int Version, DateTimeOffset From, DateTimeOffset? Until, PlanPrices Prices);
+    string Tenant, string Plan, int Version, DateTimeOffset From, DateTimeOffset? Until, PlanPrices Prices)
+{
+    /// <summary>The tenant's current name, or null if it has none.</summary>
+    public string? TenantName { get; init; }
+
+    /// <summary>Returns whether the period overlaps a time range.</summary>
+    public bool Overlaps(DateTimeOffset from, DateTimeOffset until) => From < until && (Until is null || Until > from);
+}
 
 /// <summary>The prices of a plan version: the part of <see cref="PlanTerms"/> that is relevant for billing.</summary>
 /// <param name="Currency">The three-letter ISO 4217 currency code.</param>
@@ -21,7 +29,7 @@ public sealed record PlanPrices(string Currency, long MonthlyMicros, IReadOnlyLi
 
 /// <summary>The assignment of a plan to a tenant.</summary>
 /// <param name="Until">End of the assignment, or null if the assignment is ongoing.</param>
-public sealed record PlanChoice(string Plan, DateTimeOffset From, DateTimeOffset? Until);
+public sealed record PlanChoice([property: JsonRequired] string Plan, DateTimeOffset From, DateTimeOffset? Until);
 
 /// <summary>A version of a plan's prices.</summary>
 /// <param name="Version">The version number, starting at 1.</param>

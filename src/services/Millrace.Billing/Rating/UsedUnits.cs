@@ -42,6 +42,14 @@ internal sealed record UsedUnits
         return more;
     }
 
+    /// <summary>Returns a copy with the quantity of <see cref="UsageUnit.StoredBytes"/> replaced.</summary>
+    public UsedUnits WithStoredBytes(long bytes)
+    {
+        var copy = Add(None);
+        copy._units[(int)UsageUnit.StoredBytes] = bytes;
+        return copy;
+    }
+
     private static UsageUnit GetUnit(UsageClass @class) => @class switch
     {
         UsageClass.Avif => UsageUnit.AvifResults,

@@ -10,8 +10,16 @@ namespace Millrace.Billing.Regions;
 /// <param name="directory">The region records, or null if billing has no access to management's database.</param>
 internal sealed class RegionSurvey(IObjectStore own, IBillingRegions? directory, TimeProvider time)
 {
+    private const string Unclaimed = "billing has not read its usage store yet. Run 'millrace bill seal', and check "
+        + "that management has the same Storage section as billing.";
+
     /// <summary>Billing's own store combined with the stores that the latest survey could read.</summary>
     public RegionalStore Store { get; } = new(own);
+
+    /// <summary>
+    /// Whether the survey leaves all stores unchanged. A store that has no claim yet is then reported as a problem.
+    /// </summary>
+    public bool IsReadOnly { get; init; }
 
     /// <summary>Returns the state of every region, ordered by name. Checkpoints are not read.</summary>
     /// <exception cref="InvalidDataException">Another seal log bills one of the stores.</exception>
@@ -21,6 +29,7 @@ internal sealed class RegionSurvey(IObjectStore own, IBillingRegions? directory,
         var claim = await StoreClaims.ReadOwnAsync(own, cancellationToken);
         var records = directory is null ? [] : await directory.ListAsync(cancellationToken);
         if (claim is null && records.Count == 0) return [];
+        if (claim is null && IsReadOnly) return [.. records.Select(CreateUnclaimed)];
         claim ??= await StoreClaims.ClaimOwnAsync(own, records, cancellationToken);
         var history = await ReadHistoryAsync(cancellationToken);
         var names = records.Select(record => record.Name).Union(history.Select(entries => entries.Key));
@@ -62,6 +71,9 @@ internal sealed class RegionSurvey(IObjectStore own, IBillingRegions? directory,
         Problem = $"its usage store cannot be read ({failure.Message.TrimEnd('.')}). Restore access to the store.",
     };
 
+    private static RegionState CreateUnclaimed(BillingRegion record) =>
+        new() { Name = record.Name, Record = record, Events = [], Problem = Unclaimed };
+
     // A wrong record may have caused another region's store to be claimed under this region's name.
     private static string ChooseSourceName(RegionState region, List<RegionState> all)
     {
@@ -70,7 +82,7 @@ internal sealed class RegionSurvey(IObjectStore own, IBillingRegions? directory,
         return name;
     }
 
-    private static async Task<RegionState> ProbeAsync(
+    private async Task<RegionState> ProbeAsync(
         RegionState region, string log, string sourceName, CancellationToken cancellationToken)
     {
         if (region.Record is not { } record)
@@ -83,25 +95,32 @@ internal sealed class RegionSurvey(IObjectStore own, IBillingRegions? directory,
         }
         try
         {
-            var expected = region.Lost is null ? region.KnownSource : null;
-
-            // An unused store is not claimed, because the record may name the wrong bucket.
-            var isUsed = expected is not null
-                || await record.Store.ListAsync(UsageKeys.Epochs, null, cancellationToken).AnyAsync(cancellationToken);
-            var source = await StoreClaims.IdentifyAsync(
-                record, log, expected is null && isUsed ? sourceName : null, cancellationToken);
-            return expected is null || source == expected
-                ? region with { Source = source, IsStoreUsed = isUsed }
-                : region with
-                {
-                    Problem = $"its usage store was emptied or replaced ('{BillingKeys.Claim}' is missing or "
-                        + "different). Restore the store from a backup.",
-                };
+            return await IdentifyAsync(region, record, log, IsReadOnly ? null : sourceName, cancellationToken);
         }
         catch (ObjectStoreException exception)
         {
             return MarkUnreadable(region, exception);
         }
+    }
+
+    private static async Task<RegionState> IdentifyAsync(
+        RegionState region, BillingRegion record, string log, string? claimAs, CancellationToken cancellationToken)
+    {
+        var expected = region.Lost is null ? region.KnownSource : null;
+
+        // An unused store is not claimed, because the record may name the wrong bucket.
+        var isNew = expected is null
+            && await record.Store.ListAsync(UsageKeys.Epochs, null, cancellationToken).AnyAsync(cancellationToken);
+        var source = await StoreClaims.IdentifyAsync(record, log, isNew ? claimAs : null, cancellationToken);
+        if (isNew && source is null) return region with { Problem = Unclaimed };
+        if (expected is null) return region with { Source = source, IsStoreUsed = isNew };
+        return source == expected
+            ? region with { Source = source, IsStoreUsed = true }
+            : region with
+            {
+                Problem = $"its usage store was emptied or replaced ('{BillingKeys.Claim}' is missing or different). "
+                    + "Restore the store from a backup.",
+            };
     }
 
     // Checkpoints do not name their region. If a record names the store of an older region by mistake, that region's
@@ -144,6 +163,7 @@ internal sealed class RegionSurvey(IObjectStore own, IBillingRegions? directory,
             Source = loss is null ? region.Source?.Name : null,
             Loss = loss,
         };
+        if (IsReadOnly) return region with { Events = [.. region.Events, entry] };
         var key = BillingKeys.RegionEvent(region.Name, region.Events.Count + 1);
         await own.PutAsync(key, RegionSerializer.Write(entry), PutMode.Create, cancellationToken);
         var stored = await RegionSerializer.ReadEventAsync(own, key, cancellationToken);

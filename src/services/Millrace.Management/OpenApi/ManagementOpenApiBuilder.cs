@@ -125,6 +125,8 @@ internal sealed partial class ManagementOpenApiBuilder
     {
         var success = new OpenApiResponse { Description = "Success." };
         if (mapped.Operation.ResponseType is { } type) success.Content = Schemas.JsonContent(_document.AddSchema(type));
+        foreach (var mediaType in mapped.Operation.OtherMediaTypes)
+            success.Content![mediaType] = new OpenApiMediaType { Schema = Schemas.Text() };
         var problems = GetProblems(mapped, access);
         if (PathDescriptions.Keys.Any(name => path.Contains($"{{{name}}}", StringComparison.Ordinal)))
             problems = [.. problems, ProblemKinds.ResourceNotFound, ProblemKinds.NameAmbiguous];

@@ -43,14 +43,14 @@ internal record TermsForm
 internal sealed record ChargeForm
 {
     public const string UnitsAllowed =
-        "standard-results, avif-results, animation-results, pixels, bytes-in, bytes-out or cache-hits";
+        "standard-results, avif-results, animation-results, pixels, bytes-in, bytes-out, cache-hits or stored-bytes";
 
     private static readonly (string Name, UsageUnit Unit)[] Units =
     [
         ("standard-results", UsageUnit.StandardResults), ("avif-results", UsageUnit.AvifResults),
         ("animation-results", UsageUnit.AnimationResults), ("pixels", UsageUnit.Pixels),
         ("bytes-in", UsageUnit.BytesIn), ("bytes-out", UsageUnit.BytesOut),
-        ("cache-hits", UsageUnit.CacheHits),
+        ("cache-hits", UsageUnit.CacheHits), ("stored-bytes", UsageUnit.StoredBytes),
     ];
 
     [Description("Unit of usage: " + UnitsAllowed + ".")]

@@ -23,6 +23,13 @@ internal sealed class ApiResponse
     /// <summary>The path of a newly created resource, relative to the path base. Null if nothing was created.</summary>
     public string? Location { get; init; }
 
+    // The media type of a body that is not JSON.
+    private string? DocumentType { get; init; }
+
+    /// <summary>Creates a response with a UTF-8 document, which browsers display without running scripts.</summary>
+    public static ApiResponse Document(byte[] text, string mediaType) =>
+        new(null, () => text, StatusCodes.Status200OK) { DocumentType = mediaType };
+
     /// <summary>Creates a JSON response.</summary>
     public static ApiResponse Json<T>(
         T thing, JsonTypeInfo<T> type, string? tag = null, int status = StatusCodes.Status200OK,
@@ -42,7 +49,12 @@ internal sealed class ApiResponse
         if (Location is not null) response.Headers.Location = context.Request.PathBase + Location;
         if (_write is null) return Task.CompletedTask;
         var body = _write();
-        response.ContentType = "application/json";
+        response.ContentType = DocumentType is null ? "application/json" : DocumentType + "; charset=utf-8";
+        if (DocumentType is not null)
+        {
+            response.Headers.ContentSecurityPolicy = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
+            response.Headers.XContentTypeOptions = "nosniff";
+        }
         response.ContentLength = body.Length;
         return HttpMethods.IsHead(context.Request.Method)
             ? Task.CompletedTask

@@ -15,6 +15,9 @@ internal sealed record Operation(string Name, string Summary)
     /// <summary>The type of the response body, or null if there is no body.</summary>
     public JsonTypeInfo? ResponseType { get; init; }
 
+    /// <summary>The media types in which the response is available besides JSON.</summary>
+    public IReadOnlyList<string> OtherMediaTypes { get; init; } = [];
+
     /// <summary>The status code on success.</summary>
     public int Status { get; init; } = 200;
 

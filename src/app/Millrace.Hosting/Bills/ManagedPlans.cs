@@ -4,7 +4,7 @@ using Millrace.Management.Plans;
 using Millrace.Management.Store;
 using Millrace.Management.Tenants;
 
-namespace Millrace.Bills;
+namespace Millrace.Hosting.Bills;
 
 /// <summary>Reads each tenant's plan and price history from the management database.</summary>
 internal sealed class ManagedPlans(PlanHistoryReader choices, PlanRepository plans) : IPlanHistory
@@ -17,14 +17,29 @@ internal sealed class ManagedPlans(PlanHistoryReader choices, PlanRepository pla
         var versions = new Dictionary<string, IReadOnlyList<PriceVersion>>(StringComparer.Ordinal);
         foreach (var tenant in await ReadTenantsAsync(cancellationToken))
         {
-            foreach (var choice in tenant.Plans.Where(choice => !versions.ContainsKey(choice.Plan)))
-                versions[choice.Plan] = await ReadVersionsAsync(choice.Plan, cancellationToken);
-            var own = tenant.Plans.Select(choice => new PlanChoice(choice.Plan, choice.From, tenant.Until)).ToList();
-            foreach (var planPeriod in PlanPeriods.Build(tenant.Tenant, own, plan => versions[plan]))
-            {
-                if (planPeriod.From < until && (planPeriod.Until is not { } end || end > from)) yield return planPeriod;
-            }
+            var planPeriods = await BuildAsync(tenant, versions, cancellationToken);
+            foreach (var planPeriod in planPeriods.Where(each => each.Overlaps(from, until))) yield return planPeriod;
         }
+    }
+
+    public async IAsyncEnumerable<PlanPeriod> ReadTenantAsync(
+        string tenant, DateTimeOffset from, DateTimeOffset until,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        if (await ReadAsync(() => choices.FindAsync(tenant, cancellationToken)) is not { } found) yield break;
+        var planPeriods = await BuildAsync(found, [], cancellationToken);
+        foreach (var planPeriod in planPeriods.Where(each => each.Overlaps(from, until))) yield return planPeriod;
+    }
+
+    private async Task<IEnumerable<PlanPeriod>> BuildAsync(
+        TenantPlans tenant, Dictionary<string, IReadOnlyList<PriceVersion>> versions,
+        CancellationToken cancellationToken)
+    {
+        foreach (var choice in tenant.Plans.Where(choice => !versions.ContainsKey(choice.Plan)))
+            versions[choice.Plan] = await ReadVersionsAsync(choice.Plan, cancellationToken);
+        var own = tenant.Plans.Select(choice => new PlanChoice(choice.Plan, choice.From, tenant.Until)).ToList();
+        return PlanPeriods.Build(tenant.Tenant, own, plan => versions[plan])
+            .Select(planPeriod => planPeriod with { TenantName = tenant.Name });
     }
 
     // Sort in memory, because the database might use a locale-specific collation and invoices need ordinal order.

@@ -13,21 +13,25 @@ using Millrace.Management.Store;
 using Millrace.Storage;
 using Millrace.Storage.S3;
 
-namespace Millrace.Bills;
+namespace Millrace.Hosting.Bills;
 
 /// <summary>
 /// Reads the region records from the management database, and creates one client for each store and ledger that they
-/// name. Credentials come from this process's settings and environment. Not thread-safe.
+/// name. Credentials come from this process's settings and environment. Thread-safe.
 /// </summary>
 internal sealed class RegionConnections(
     RegionRepository records, IOptions<RegionAccessOptions> access, IConfiguration configuration,
     StorageMetrics storageMetrics, LedgerMetrics ledgerMetrics, TimeProvider time) : IBillingRegions, IDisposable
 {
+    public const string DatabaseFileSetting = "Management:Store:File";
+    public const string PostgresSetting = "Management:Store:Postgres";
+
     private const int IdBytes = 16;
 
     // A region that is down delays every command until its requests fail, and the next run tries again anyway.
     private const int TriesMax = 3;
 
+    private readonly Lock _lock = new();
     private readonly Dictionary<(string Region, RegionStore Store), S3ObjectStore> _stores = [];
     private readonly Dictionary<RegionLedger, DynamoLedger> _ledgers = [];
 
@@ -35,17 +39,20 @@ internal sealed class RegionConnections(
     /// <returns>False if no management database is configured.</returns>
     public static bool Add(WebApplicationBuilder builder)
     {
-        var (settings, services) = (builder.Configuration, builder.Services);
-        if (string.IsNullOrEmpty(settings[BillHost.DatabaseFileSetting])
-            && string.IsNullOrEmpty(settings[BillHost.PostgresSetting]))
-        {
+        var settings = builder.Configuration;
+        if (string.IsNullOrEmpty(settings[DatabaseFileSetting]) && string.IsNullOrEmpty(settings[PostgresSetting]))
             return false;
-        }
-        services.AddManagementStore().AddSettings<RegionAccessOptions>().AddMetrics();
+        AddClients(builder.Services.AddManagementStore());
+        return true;
+    }
+
+    /// <summary>Registers <see cref="IBillingRegions"/>. Requires <see cref="RegionRepository"/>.</summary>
+    public static void AddClients(IServiceCollection services)
+    {
+        services.AddSettings<RegionAccessOptions>().AddMetrics();
         services.TryAddSingleton<StorageMetrics>();
         services.TryAddSingleton<LedgerMetrics>();
         services.AddSingleton<IBillingRegions, RegionConnections>();
-        return true;
     }
 
     /// <inheritdoc/>
@@ -55,8 +62,11 @@ internal sealed class RegionConnections(
         try
         {
             var regions = await records.ListAsync(includeRemoved: true, cancellationToken);
-            return [.. regions.Select(region => new BillingRegion(
-                region.Name, GetStore(region), GetLedger(region), region.CreatedAt, region.RemovedAt))];
+            lock (_lock)
+            {
+                return [.. regions.Select(region => new BillingRegion(
+                    region.Name, GetStore(region), GetLedger(region), region.CreatedAt, region.RemovedAt))];
+            }
         }
         catch (ManagementStoreException exception)
         {

@@ -1,0 +1,64 @@
+using Millrace.Billing.Regions;
+using Millrace.Core.Objects;
+using Millrace.Core.Originals;
+
+namespace Millrace.Billing.Originals;
+
+/// <summary>The object stores that contain originals. A store that several regions share is read once.</summary>
+internal sealed class OriginalStores
+{
+    private readonly List<Source> _sources;
+
+    private OriginalStores(List<Source> sources) => _sources = sources;
+
+    /// <summary>Identifies the distinct stores.</summary>
+    /// <param name="own">Billing's own store.</param>
+    /// <param name="shared">The separate store that regions share for originals, or null if there is none.</param>
+    /// <param name="from">Regions that were removed before this time are not contacted.</param>
+    /// <exception cref="IOException">A store cannot be read.</exception>
+    public static async Task<OriginalStores> OpenAsync(
+        IObjectStore own, IObjectStore? shared, IEnumerable<BillingRegion> regions, DateTimeOffset from,
+        CancellationToken cancellationToken)
+    {
+        List<Source> all = [.. regions.Where(region => region.RemovedAt is null || region.RemovedAt > from).Select(
+            region => new Source($"The store of region {region.Name}", region.Store, region.RemovedAt))];
+        if (shared is not null) all.Add(new("The shared store of originals", shared, null));
+        all.Sort((one, other) => other.LastDay.CompareTo(one.LastDay));
+
+        // The first entry of a store is used, so the region that was removed last determines when billing ends.
+        all.Add(new("Billing's own store", own, null));
+        var identities = await Task.WhenAll(all.Select(
+            source => source.ReadAsync(store => IdentifyAsync(store, cancellationToken))));
+        return new([.. all.Zip(identities).DistinctBy(each => each.Second).Select(each => each.First)]);
+    }
+
+    /// <summary>Reads the history of a tenant's stored bytes from all stores.</summary>
+    /// <exception cref="IOException">A store cannot be read.</exception>
+    public async Task<StorageHistory> ReadAsync(string tenant, CancellationToken cancellationToken) => new(
+        await Task.WhenAll(_sources.Select(async source => (
+            await source.ReadAsync(store => new StoredBytesReader(store).ReadAsync(tenant, cancellationToken)),
+            source.LastDay))));
+
+    // One store can have several URLs, so stores are compared by their contents. The claim remains if a lifecycle rule
+    // deletes the ID. A store that has neither is not the store of a running region.
+    private static async Task<object> IdentifyAsync(IObjectStore store, CancellationToken cancellationToken) =>
+        await RegionSerializer.ReadClaimAsync(store, cancellationToken)
+        ?? await StoreIdentity.FindAsync(store, cancellationToken) ?? (object)store;
+
+    private sealed record Source(string Name, IObjectStore Store, DateTimeOffset? RemovedAt)
+    {
+        public DateOnly LastDay => RemovedAt is { } end ? DateOnly.FromDateTime(end.UtcDateTime) : DateOnly.MaxValue;
+
+        public async Task<T> ReadAsync<T>(Func<IObjectStore, Task<T>> read)
+        {
+            try
+            {
+                return await read(Store);
+            }
+            catch (ObjectStoreException exception)
+            {
+                throw new IOException($"{Name} cannot be read: {exception.Message}", exception);
+            }
+        }
+    }
+}

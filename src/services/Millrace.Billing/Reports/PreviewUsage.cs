@@ -1,0 +1,55 @@
+using Millrace.Billing.Periods;
+using Millrace.Billing.Rating;
+using Millrace.Core.Plans;
+using Millrace.Core.Usage;
+
+namespace Millrace.Billing.Reports;
+
+/// <summary>
+/// Assigns a tenant's ledger totals to its plan periods, and notes where the ledger is less exact than the raw records
+/// from which invoices are calculated. <see cref="Add"/> is thread-safe.
+/// </summary>
+internal sealed class PreviewUsage(MonthPlans plans)
+{
+    private const long MinuteMilliseconds = 60_000;
+
+    private readonly Lock _lock = new();
+    private readonly UsedUnits[] _used = [.. plans.PlanPeriods.Select(_ => UsedUnits.None)];
+    private readonly long[] _starts = [.. SealedUsageReader.GetEffectiveRanges(plans.PlanPeriods).Select(x => x.From)];
+    private bool _hasUnpricedUsage;
+    private bool _hasSplitMinute;
+
+    /// <summary>Adds a minute's totals to the plan period that applied at the end of the minute.</summary>
+    public void Add(UsageSum sum)
+    {
+        var minute = sum.Minute.ToUnixTimeMilliseconds();
+        var index = Array.FindLastIndex(_starts, start => start < minute + MinuteMilliseconds);
+
+        // The bytes of cache hits are in the ledger but are not billable.
+        var bytesOut = sum.Class == UsageClass.Hit ? 0 : sum.BytesOut;
+        lock (_lock)
+        {
+            _hasUnpricedUsage |= index < 0;
+            if (index < 0) return;
+            _hasSplitMinute |= _starts[index] > minute;
+            _used[index] = _used[index].Add(sum.Class, sum.Answers, sum.Billable, sum.Pixels, sum.BytesIn, bytesOut);
+        }
+    }
+
+    /// <summary>Rates all plan periods.</summary>
+    public List<InvoiceRow> Rate() => [.. plans.PlanPeriods.SelectMany((planPeriod, index) =>
+        InvoiceRow.Rate(plans.Month, planPeriod, plans.Prices[planPeriod.Prices], _used[index]))];
+
+    /// <summary>Returns the reasons why the issued invoice can differ from the given rows.</summary>
+    public IEnumerable<string> GetNotes(List<InvoiceRow> rows)
+    {
+        if (_hasUnpricedUsage) yield return "Some usage is not priced, because the tenant had no plan at that time.";
+        if (_hasSplitMinute)
+            yield return "The preview prices all requests in the minute of a plan change with the new plan.";
+        if (rows.Exists(row => row.Line.Unit is UsageUnit.Pixels or UsageUnit.BytesIn))
+        {
+            yield return "The source pixels and source bytes in the preview include failed requests, which the invoice "
+                + "does not charge.";
+        }
+    }
+}

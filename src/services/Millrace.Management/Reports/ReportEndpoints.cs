@@ -1,0 +1,165 @@
+using System.Globalization;
+using System.Text.Json.Serialization;
+using Microsoft.Extensions.DependencyInjection;
+using Millrace.Core.Plans;
+using Millrace.Core.Reports;
+using Millrace.Management.Callers;
+using Millrace.Management.Operators;
+using Millrace.Management.Plans;
+using Millrace.Management.Responses;
+using Millrace.Management.Routes;
+using Millrace.Management.Tenants;
+
+namespace Millrace.Management.Reports;
+
+/// <summary>The endpoints for usage, invoices and the billing status.</summary>
+/// <param name="services">Provides <see cref="IBillingReports"/>, which opens its stores on first use.</param>
+internal sealed class ReportEndpoints(
+    TenantRepository tenants, PlanRepository plans, TimeProvider time, IServiceProvider services)
+{
+    private const int DaysMax = 366;
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
+
+    private static readonly ProblemKind[] Failures =
+        [ProblemKinds.BillingNotConfigured, ProblemKinds.BillingUnavailable];
+
+    private static readonly Dictionary<string, string> FileTypes =
+        new(StringComparer.Ordinal) { ["csv"] = "text/csv", ["html"] = "text/html" };
+
+    private IBillingReports Reports => services.GetService<IBillingReports>()
+        ?? throw new BillingReportException("This server has no access to billing data.") { IsNotConfigured = true };
+
+    /// <summary>Maps the billing status, which only operators can read.</summary>
+    public void MapStatus(RouteTable routes) => new OperationMap(routes, "/admin/v1/billing", ReportJson.Default).Get(
+        "", AccessPolicy.Operator(OperatorRole.Viewer), new("getBillingStatus", "Get the billing status")
+        {
+            Description = "Shows which usage is sealed, which months are billed, and what blocks the next month.",
+            ResponseType = ReportJson.Default.BillingStatus,
+            Problems = Failures,
+        }, call => GuardAsync(call, GetStatusAsync));
+
+    /// <summary>Maps the usage and the invoices of a tenant.</summary>
+    public void Map(RouteTable routes, TenantRoute at)
+    {
+        var map = new OperationMap(routes, at.Prefix, ReportJson.Default);
+        Get("/usage-report", GetUsageAsync, new(at.GetOperationId("get", "UsageReport"), "Get a usage report")
+        {
+            Description = "Returns the usage by day, region and class, and the stored bytes. If a region cannot be "
+                + "read, `partial` is true and `total` is null.",
+            ResponseType = ReportJson.Default.UsageReport,
+            Query = new Dictionary<string, string>
+            {
+                ["from"] = "First day in UTC, as YYYY-MM-DD. Default: the first day of the last day's month.",
+                ["to"] = $"The day after the last day, at most {DaysMax} days after `from`. Default: tomorrow.",
+            },
+        });
+        Get("/invoices", ListInvoicesAsync, new(at.GetOperationId("list", "Invoices"), "List issued invoices")
+        {
+            Description = "The newest invoice is first.",
+            ResponseType = ReportJson.Default.PageInvoiceSummary,
+            IsList = true,
+        });
+        Get("/invoices/preview", PreviewAsync, new(at.GetOperationId("preview", "Invoice"), "Preview the next invoice")
+        {
+            Description = "Prices the current month as if the tenant sent no more requests and kept its originals.",
+            ResponseType = ReportJson.Default.InvoicePreview,
+        });
+        Get("/invoices/{number}", GetInvoiceAsync, new(at.GetOperationId("get", "Invoice"), "Get an issued invoice")
+        {
+            ResponseType = ReportJson.Default.InvoiceDetails,
+            OtherMediaTypes = [.. FileTypes.Values],
+            Query = new Dictionary<string, string> { ["format"] = "json (the default), csv or html." },
+        });
+
+        void Get(string path, Func<ApiRequest, TenantView, Task<ApiResponse>> handle, Operation operation) => map.Get(
+            path, at.Read, operation with { Problems = [ProblemKinds.ResourceNotFound, .. Failures] }, async call =>
+            {
+                var (tenant, error) = await tenants.FindAsync(call.Tenant, call.RequestAborted);
+                return error is null
+                    ? await GuardAsync(call, request => handle(request, tenant!))
+                    : ManagementErrors.ToProblem(error);
+            });
+    }
+
+    private static async Task<ApiResponse> GuardAsync(ApiRequest call, Func<ApiRequest, Task<ApiResponse>> handle)
+    {
+        try
+        {
+            return await handle(call);
+        }
+        catch (BillingReportException exception)
+        {
+            var detail = call.Caller.Key is null && exception.InnerException is { } cause
+                ? $"{exception.Message} {cause.Message}"
+                : exception.Message;
+            return exception.IsNotConfigured
+                ? Problem.Create(ProblemKinds.BillingNotConfigured, detail)
+                : Problem.Create(ProblemKinds.BillingUnavailable, detail) with { RetryAfter = RetryDelay };
+        }
+    }
+
+    private async Task<ApiResponse> GetStatusAsync(ApiRequest call) =>
+        ApiResponse.Json(await Reports.GetStatusAsync(call.RequestAborted), ReportJson.Default.BillingStatus);
+
+    private async Task<ApiResponse> GetUsageAsync(ApiRequest call, TenantView tenant)
+    {
+        var tomorrow = DateOnly.FromDateTime(time.GetUtcNow().UtcDateTime).AddDays(1);
+        if (ReadDay(call, "to", tomorrow, out var to) is { } badEnd) return badEnd;
+        var last = to.AddDays(-1);
+        if (ReadDay(call, "from", new DateOnly(last.Year, last.Month, 1), out var from) is { } badStart)
+            return badStart;
+        if (to.DayNumber - from.DayNumber is < 1 or > DaysMax)
+            return FieldProblem.Invalid("to", $"the day must be 1 to {DaysMax} days after 'from'", "YYYY-MM-DD");
+        var report = await Reports.GetUsageAsync(tenant.Id, from, to, call.RequestAborted);
+        var plan = (await plans.FindAsync(tenant.Plan, call.RequestAborted)).Value!;
+        var limits = (tenant.Overrides ?? LimitOverrides.None).ApplyTo(plan.Terms.Limits);
+        return ApiResponse.Json(
+            report with { Storage = report.Storage with { BytesMax = limits.StoredBytesMax } },
+            ReportJson.Default.UsageReport);
+    }
+
+    private static Problem? ReadDay(ApiRequest call, string name, DateOnly standard, out DateOnly day)
+    {
+        day = standard;
+        if (call.GetQueryValue(name) is not { } text) return null;
+        var isDate = DateOnly.TryParseExact(
+            text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out day);
+        return isDate && day.Year is >= 2000 and < 3000
+            ? null
+            : FieldProblem.Invalid(name, "expected a date such as 2026-11-01", "2000-01-01 to 2999-12-31");
+    }
+
+    private async Task<ApiResponse> PreviewAsync(ApiRequest call, TenantView tenant) =>
+        ApiResponse.Json(await Reports.PreviewAsync(tenant.Id, call.RequestAborted), ReportJson.Default.InvoicePreview);
+
+    private async Task<ApiResponse> ListInvoicesAsync(ApiRequest call, TenantView tenant)
+    {
+        if (call.ReadPage(out var page) is { } problem) return problem;
+        var invoices = await Reports.ListInvoicesAsync(tenant.Id, call.RequestAborted);
+        return ApiResponse.Json(
+            Pages.Create(page, invoices, invoice => invoice.Number), ReportJson.Default.PageInvoiceSummary);
+    }
+
+    private async Task<ApiResponse> GetInvoiceAsync(ApiRequest call, TenantView tenant)
+    {
+        var format = call.GetQueryValue("format") ?? "json";
+        if (!FileTypes.TryGetValue(format, out var mediaType) && format != "json")
+            return FieldProblem.Invalid("format", "the format is not supported", "json, csv or html");
+
+        // Only the tenant's own list is searched, so another tenant's invoice is the same as a missing one.
+        var invoices = await Reports.ListInvoicesAsync(tenant.Id, call.RequestAborted);
+        if (invoices.FirstOrDefault(each => each.Number == call.GetRouteValue("number")) is not { } invoice)
+            return ManagementErrors.ToProblem(ManagementError.NotFound("invoice"));
+        return mediaType is null
+            ? ApiResponse.Json(
+                await Reports.ReadInvoiceAsync(invoice, call.RequestAborted), ReportJson.Default.InvoiceDetails)
+            : ApiResponse.Document(await Reports.ReadInvoiceFileAsync(invoice, format, call.RequestAborted), mediaType);
+    }
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(UsageReport))]
+[JsonSerializable(typeof(InvoicePreview))]
+[JsonSerializable(typeof(Page<InvoiceSummary>))]
+[JsonSerializable(typeof(BillingStatus))]
+internal sealed partial class ReportJson : JsonSerializerContext;
