@@ -128,6 +128,18 @@ public sealed class RequestTests(ConsoleFixture console)
         Assert.Equal(HttpStatusCode.Unauthorized, foreign.StatusCode);
     }
 
+    [Fact]
+    public async Task ConsoleClientHeader_FromAClient_IsIgnored()
+    {
+        var server = await console.GetServerAsync();
+        using var client = server.CreateClient();
+        client.DefaultRequestHeaders.Add("Millrace-Console-Client", "guess 192.0.2.9 https forged.example /");
+
+        var homePage = await client.GetStringAsync("", Cancel);
+
+        Assert.Contains($"'{server.Url}v1/", homePage, StringComparison.Ordinal);
+    }
+
     private static string GetOrigin(ConsoleServer server) => server.Url.GetLeftPart(UriPartial.Authority);
 
     private static async Task<string> GetCookieAsync(ConsoleServer server, string credential)

@@ -8,7 +8,7 @@ namespace Millrace.WebConsole.Tests.Access;
 public sealed partial class SignInTests(ConsoleFixture console)
 {
     [Fact]
-    public async Task Tenant_SignsInWithTheKeyboard_AndSignsOutOfAllTabs()
+    public async Task Tenant_SignsInWithTheKeyboard_AndAllTabsFollowTheSession()
     {
         const string name = "<b>Acme</b> & Sons";
         var server = await console.GetServerAsync();
@@ -32,7 +32,9 @@ public sealed partial class SignInTests(ConsoleFixture console)
         await tab.CheckAsync();
 
         var other = await page.Context.NewPageAsync();
+        await tab.CreateSessionAsync((await server.CreateTenantAsync("Second")).Key);
         await other.GotoAsync(tab.Url + "keys");
+        await Expect(page.GetByTestId("identity")).ToHaveTextAsync("Second");
         await other.GetByRole(AriaRole.Button, new() { Name = "Sign out" }).ClickAsync();
         await Expect(other).ToHaveURLAsync(SignInUrl());
         await Expect(page).ToHaveURLAsync(SignInUrl());

@@ -12,9 +12,15 @@
   document.getElementById("components-reconnect-modal").addEventListener(
     "components-reconnect-state-changed", event => event.detail.state === "rejected" && location.reload());
 
-  const tabs = new BroadcastChannel(`millrace-sign-out ${document.baseURI}`);
-  tabs.onmessage = () => location.assign(new URL("sign-in", document.baseURI));
-  addEventListener("submit", event => event.target.matches("[data-sign-out]") && tabs.postMessage(""));
+  // All tabs share the cookie. A tab that kept an older session would show one tenant and upload to another.
+  const session = document.body.dataset.session;
+  const tabs = new BroadcastChannel(`millrace-session ${document.baseURI}`);
+  tabs.onmessage = ({ data }) => {
+    if (data === null) location.assign(new URL("sign-in", document.baseURI));
+    else if (data !== session) location.reload();
+  };
+  tabs.postMessage(session);
+  addEventListener("submit", event => event.target.matches("[data-sign-out]") && tabs.postMessage(null));
 
   addEventListener("click", event => {
     if (event.target.closest("[data-reload]")) location.reload();
