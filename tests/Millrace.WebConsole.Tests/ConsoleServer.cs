@@ -42,7 +42,9 @@ public sealed partial class ConsoleServer : IAsyncDisposable
         var data = new TemporaryDirectory();
         var process = MillraceProcess.Start(
             ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, .. arguments],
-            ("WebConsole__RecheckInterval", "00:00:01"), ("Proxies__Trusted__0", "127.0.0.1"));
+            ("WebConsole__RecheckInterval", "00:00:01"), ("Proxies__Trusted__0", "127.0.0.1"),
+            ("Outbound__AllowHttp", "true"), ("Outbound__AllowedNetworks__0", "127.0.0.1/32"),
+            ("Metering__BatchInterval", "00:00:01"));
         return new ConsoleServer(process, data.Path, data).WaitUntilReadyAsync();
     }
 

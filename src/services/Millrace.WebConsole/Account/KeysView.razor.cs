@@ -1,0 +1,80 @@
+using Millrace.WebConsole.Widgets;
+
+namespace Millrace.WebConsole.Account;
+
+/// <summary>Lists, creates, rotates and revokes a tenant's API keys.</summary>
+public sealed partial class KeysView
+{
+    private static readonly (string Scope, string Meaning)[] Scopes =
+    [
+        ("convert", "convert uploads"), ("jobs", "jobs, originals and webhook deliveries"), ("usage", "read usage"),
+        ("account", "manage the account and sign in to this console"),
+    ];
+
+    private readonly HashSet<string> _scopes = ["convert", "jobs"];
+    private Remote<IReadOnlyList<ApiKey>> _keys = null!;
+    private string _name = "";
+    private int _days;
+
+    private async Task<IReadOnlyList<ApiKey>> LoadAsync(CancellationToken token) =>
+    [
+        .. (await Session.Management.ListAsync<ApiKey>($"{TenantPath}/keys", token))
+            .OrderByDescending(IsActive).ThenByDescending(key => key.CreatedAt),
+    ];
+
+    private bool IsActive(ApiKey key) => key.RevokedAt is null && !(key.ExpiresAt <= Time.GetUtcNow());
+
+    private bool IsInUse(ApiKey key) => IsOwn && key.Id == Session.Tenant?.KeyId;
+
+    private string Describe(ApiKey key) =>
+        key.RevokedAt is not null ? "revoked" : !IsActive(key) ? "expired" : IsInUse(key) ? "signed in" : "active";
+
+    // A tenant can grant only the scopes of its own key.
+    private bool CanGrant(string scope) => !IsOwn || Session.HasScope(scope);
+
+    private bool IsChosen(string scope) => _scopes.Contains(scope) && CanGrant(scope);
+
+    private void Choose(string scope, bool isChosen)
+    {
+        if (isChosen) _scopes.Add(scope);
+        else _scopes.Remove(scope);
+    }
+
+    private Task CreateAsync() => IssueAsync($"{TenantPath}/keys", new
+    {
+        Name = _name.Trim(),
+        Scopes = _scopes.Where(CanGrant).ToList(),
+        ExpiresAt = _days == 0 ? (DateTimeOffset?)null : Time.GetUtcNow().AddDays(_days),
+    });
+
+    private async Task RotateAsync(ApiKey key)
+    {
+        var text = $"A new key replaces {key.Name}. The old key stops working in 24 hours.";
+        if (await ConfirmAsync("Rotate this key?", text, "Rotate"))
+            await IssueAsync($"{TenantPath}/keys/{key.Id}:rotate", null);
+    }
+
+    private Task<bool> IssueAsync(string path, object? body) => RunAsync(async () =>
+    {
+        var created = await Session.Management.PostAsync<NewKey>(path, body, Closing);
+        _name = "";
+        await ShowSecretAsync("Your new API key", ("API key", created.Key));
+        await _keys.ReloadAsync();
+    });
+
+    private async Task RevokeAsync(ApiKey key)
+    {
+        var text = $"Requests with {key.Name} will fail within seconds. This cannot be undone."
+            + (IsInUse(key) ? " You are signed in with this key, so you will be signed out." : "");
+        if (!await ConfirmAsync("Revoke this key?", text, "Revoke")) return;
+        var path = $"{TenantPath}/keys/{key.Id}";
+        if (await RunAsync(() => Session.Management.DeleteAsync(path, Closing), "The key was revoked."))
+            await _keys.ReloadAsync();
+    }
+
+    private sealed record ApiKey(
+        string Id, string Name, IReadOnlyList<string> Scopes, DateTimeOffset CreatedAt, DateTimeOffset? ExpiresAt,
+        DateTimeOffset? RevokedAt);
+
+    private sealed record NewKey(string Key);
+}

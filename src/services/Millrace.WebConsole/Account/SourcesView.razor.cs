@@ -1,0 +1,37 @@
+using Millrace.WebConsole.Widgets;
+
+namespace Millrace.WebConsole.Account;
+
+/// <summary>Lists and changes the origins from which a tenant's images may be fetched.</summary>
+public sealed partial class SourcesView
+{
+    private Remote<SourceList> _sources = null!;
+    private string _text = "";
+    private bool _isInvalid;
+
+    private Task<SourceList> LoadAsync(CancellationToken token) =>
+        Session.Management.GetAsync<SourceList>($"{TenantPath}/sources", token);
+
+    private async Task AddAsync()
+    {
+        var origin = AllowedOrigin.Parse(_text);
+        _isInvalid = origin is null;
+        if (origin is not null && await SaveAsync(sources => sources.Union([origin]), "The source was added."))
+            _text = "";
+    }
+
+    private async Task RemoveAsync(string origin)
+    {
+        if (await ConfirmAsync("Remove this source?", $"URLs of images on {origin} will stop working.", "Remove"))
+            await SaveAsync(sources => sources.Where(each => each.ToString() != origin), "The source was removed.");
+    }
+
+    private Task<bool> SaveAsync(Func<IEnumerable<AllowedOrigin>, IEnumerable<AllowedOrigin>> change, string success) =>
+        RunAsync(async () =>
+        {
+            await UpdateAsync<SourceList>("sources", list => new([.. change(list.Sources)]));
+            await _sources.ReloadAsync();
+        }, success);
+
+    private sealed record SourceList(IReadOnlyList<AllowedOrigin> Sources);
+}

@@ -1,0 +1,34 @@
+using Microsoft.AspNetCore.Components;
+using Microsoft.JSInterop;
+
+namespace Millrace.WebConsole.Originals;
+
+/// <summary>Accepts files from the file dialog, and files that are dropped anywhere on the page.</summary>
+public sealed partial class FileDrop
+{
+    private ElementReference _zone;
+    private DotNetObjectReference<FileDrop>? _self;
+
+    [Parameter, EditorRequired] public string Title { get; set; } = "";
+
+    [Parameter] public string Hint { get; set; } = "";
+
+    [Parameter] public bool IsMultiple { get; set; }
+
+    [Parameter] public bool IsLarge { get; set; }
+
+    /// <summary>Called once for each file. The receiver must release the file's URL.</summary>
+    [Parameter] public EventCallback<BrowserFile> OnFile { get; set; }
+
+    [JSInvokable]
+    public Task ReceiveAsync(BrowserFile file) => OnFile.InvokeAsync(file);
+
+    protected override Task OnAfterRenderAsync(bool firstRender) =>
+        firstRender ? Images.WatchAsync(_zone, _self = DotNetObjectReference.Create(this)) : Task.CompletedTask;
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing) _self?.Dispose();
+        base.Dispose(disposing);
+    }
+}

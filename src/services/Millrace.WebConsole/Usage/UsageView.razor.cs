@@ -1,0 +1,55 @@
+using System.Globalization;
+using Millrace.WebConsole.Api;
+
+namespace Millrace.WebConsole.Usage;
+
+/// <summary>Shows one month of a tenant's usage.</summary>
+public sealed partial class UsageView
+{
+    private const int MonthsShown = 12;
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(10);
+    private static readonly string[] Groupings = ["By class", "By region"];
+
+    private int _monthsAgo;
+    private bool _isByRegion;
+
+    private DateOnly GetMonth(int monthsAgo)
+    {
+        var now = Time.GetUtcNow();
+        return new DateOnly(now.Year, now.Month, 1).AddMonths(-monthsAgo);
+    }
+
+    private async Task<UsageMonth> LoadAsync(CancellationToken token)
+    {
+        var start = GetMonth(_monthsAgo);
+        var range = string.Create(CultureInfo.InvariantCulture, $"from={start:O}&to={start.AddMonths(1):O}");
+        if (Session.IsOpen)
+        {
+            var usage = await Session.Edge.GetAsync<EdgeUsage>($"v1/account/usage?granularity=day&{range}", token);
+            return new(start, usage.ToReport(), null);
+        }
+        var report = await Session.Management.GetAsync<UsageReport>($"{TenantPath}/usage-report?{range}", token);
+        return new(start, report, _monthsAgo == 0 ? await LoadCostAsync(token) : null);
+    }
+
+    // The usage remains useful if the cost cannot be calculated.
+    private async Task<UsageStat> LoadCostAsync(CancellationToken token)
+    {
+        var cost = new UsageStat("usage-cost", "Cost so far", UsageMonth.Unknown, null);
+        try
+        {
+            var month = await Session.Management.GetAsync<MonthPreview>($"{TenantPath}/invoices/preview", token);
+            return month.Invoices.Count == 0
+                ? cost with { Value = "None", Hint = "No charges this month" }
+                : cost with
+                {
+                    Value = string.Join(" + ", month.Invoices.Select(invoice => invoice.FormatTotal())),
+                    Hint = "Includes monthly fees",
+                };
+        }
+        catch (ApiException error)
+        {
+            return cost with { Warning = $"The cost is unknown. {error.Message}" };
+        }
+    }
+}

@@ -1,0 +1,84 @@
+using System.Net;
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace Millrace.WebConsole.Tests.Tenants;
+
+[Trait("Length", "slow")]
+public sealed class AccountTests(ConsoleFixture console)
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Key_IsShownOnceAndRevokedOnlyAfterConfirmation()
+    {
+        const string Name = "<i>Shop</i>";
+        var server = await console.GetServerAsync();
+        var tenant = await server.CreateTenantAsync("Keys");
+        await using var tab = await console.OpenAsync(server, tenant.Key, "keys");
+        var (page, whoami) = (tab.Page, new Uri("v1/account/whoami", UriKind.Relative));
+
+        await page.Field("Key name").FillAsync(Name);
+        await page.Button("Create key").ClickAsync();
+        var key = Assert.Single(await page.TakeSecretsAsync());
+        using var client = server.CreateClient(key);
+        await page.Button($"Revoke {Name}").ClickAsync();
+        await page.AnswerAsync("Cancel");
+        Assert.DoesNotContain(key, await page.ContentAsync());
+        Assert.Equal(HttpStatusCode.OK, (await client.GetAsync(whoami, Token)).StatusCode);
+        await tab.CheckAsync();
+
+        await page.Button($"Revoke {Name}").ClickAsync();
+        await page.AnswerAsync("Revoke");
+        await Expect(page.Button($"Revoke {Name}")).ToHaveCountAsync(0);
+        var keys = await server.AdminAsync(HttpMethod.Get, $"admin/v1/tenants/{tenant.Id}/keys");
+        Assert.NotNull(keys!["items"]!.AsArray().Single(item => (string?)item!["name"] == Name)!["revokedAt"]);
+    }
+
+    [Fact]
+    public async Task Settings_AreSavedThroughTheApi()
+    {
+        var server = await console.GetServerAsync();
+        var tenant = await server.CreateTenantAsync("Settings");
+        await using var tab = await console.OpenAsync(server, tenant.Key, "signing");
+        var page = tab.Page;
+
+        await page.Button("Create pair").ClickAsync();
+        Assert.Equal(2, (await page.TakeSecretsAsync()).Count);
+        await page.Button("Allow unsigned URLs").ClickAsync();
+        await page.AnswerAsync("Allow");
+        await Expect(page.Button("Require signatures")).ToBeVisibleAsync();
+        Assert.Contains("\"unsigned\":true", await ReadAsync("pictures"));
+        await tab.CheckAsync();
+
+        await tab.GoAsync("sources");
+        await page.Field("Origin").FillAsync("https://*.Example.com:8443");
+        await page.Button("Add source").ClickAsync();
+        await Expect(page.Button("Remove https://*.example.com:8443")).ToBeVisibleAsync();
+        Assert.Contains("\"host\":\".example.com\",\"port\":8443", await ReadAsync("sources"));
+        await tab.CheckAsync();
+
+        await tab.GoAsync("presets");
+        await page.Field("Preset name").FillAsync("thumb");
+        await page.Field("Transform").FillAsync("width=100");
+        await page.Button("Save preset").ClickAsync();
+        await Expect(page.Button("Delete thumb")).ToBeVisibleAsync();
+        await tab.CheckAsync();
+        await page.Button("Delete thumb").ClickAsync();
+        await page.AnswerAsync("Delete");
+        await Expect(page.Locator(".empty-state")).ToBeVisibleAsync();
+        Assert.DoesNotContain("thumb", await ReadAsync("presets"));
+
+        await tab.GoAsync("cache");
+        await tab.CheckAsync();
+        await page.Field("Cache tag").FillAsync("summer");
+        await page.Button("Purge tag").ClickAsync();
+        await page.AnswerAsync("Purge");
+        await page.Locator(".mud-snackbar.mud-alert-filled-success").WaitForAsync();
+        var audit = await server.AdminAsync(HttpMethod.Get, $"admin/v1/audit?tenant={tenant.Id}");
+        Assert.Contains("purge/", audit!.ToJsonString());
+
+        async Task<string> ReadAsync(string setting) =>
+            (await server.AdminAsync(HttpMethod.Get, $"admin/v1/tenants/{tenant.Id}/{setting}"))!.ToJsonString();
+    }
+}

@@ -1,0 +1,82 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Playwright;
+using Millrace.Testing;
+using static Microsoft.Playwright.Assertions;
+
+namespace Millrace.WebConsole.Tests.Tenants;
+
+/// <summary>Tests the pages that show a tenant's traffic: jobs, webhooks, usage and invoices.</summary>
+[Trait("Length", "slow")]
+public sealed class ActivityTests(ConsoleFixture console)
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Job_AppearsWithItsResultDeliveryAndUsage()
+    {
+        using var messages = new SemaphoreSlim(0);
+        await using var receiver = await StartReceiverAsync(messages);
+        var server = await console.GetServerAsync();
+        var tenant = await server.CreateTenantAsync("Activity");
+        using var client = server.CreateClient(tenant.Key);
+        await using var tab = await console.OpenAsync(server, tenant.Key, "webhooks");
+        var page = tab.Page;
+
+        await page.Field("Endpoint name").FillAsync("app");
+        await page.Field("Endpoint URL").FillAsync(receiver.Urls.Single());
+        await page.Button("Save endpoint").ClickAsync();
+        Assert.StartsWith("whsec_", Assert.Single(await page.TakeSecretsAsync()));
+        using var photo = new ByteArrayContent(TestFiles.Photo("p2x-kodak23.jpg"));
+        using var response = await client.PostAsync(
+            new Uri("v1/jobs?width=90&webhook=app", UriKind.Relative), photo, Token);
+        var job = (string)(await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>(Token))!["id"]!;
+        Assert.True(await messages.WaitAsync(TimeSpan.FromMinutes(1), Token));
+
+        await tab.GoAsync("jobs");
+        await Expect(page.GetByRole(AriaRole.Row, new() { Name = job })).ToContainTextAsync("90 × 60");
+        var download = await page.RunAndWaitForDownloadAsync(
+            () => page.GetByRole(AriaRole.Link, new() { Name = "result" }).ClickAsync());
+        Assert.Null(await download.FailureAsync());
+        await tab.CheckAsync();
+
+        await tab.GoAsync("webhooks");
+        await page.Button($"Replay the event of job {job}").ClickAsync();
+        await tab.CheckAsync();
+
+        await tab.GoAsync("invoices");
+        await Expect(page.GetByRole(AriaRole.Heading, new() { Level = 2 })).ToHaveCountAsync(2);
+        await tab.CheckAsync();
+
+        await tab.GoAsync("usage");
+        await Expect(page.GetByTestId("usage-results").Locator(".stat-value")).ToHaveTextAsync("1");
+        await page.Button("By region").ClickAsync();
+        await Expect(page.Locator(".chart-legend")).ToHaveTextAsync("local");
+        await Expect(page.Locator(".chart-column > div")).ToHaveCountAsync(1);
+        await tab.CheckAsync();
+        Assert.True(await messages.WaitAsync(TimeSpan.FromMinutes(1), Token));
+    }
+
+    [Fact]
+    public async Task Usage_WithOpen_IsReadFromTheEdge()
+    {
+        await using var tab = await console.OpenAsync(await console.GetOpenServerAsync(), null, "usage");
+
+        await Expect(tab.Page.GetByTestId("usage-requests")).ToBeVisibleAsync();
+
+        await Expect(tab.Page.GetByTestId("usage-cost")).ToHaveCountAsync(0);
+        await tab.CheckAsync();
+    }
+
+    private static async Task<WebApplication> StartReceiverAsync(SemaphoreSlim messages)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
+        var receiver = builder.Build();
+        receiver.Run(_ => Task.FromResult(messages.Release()));
+        await receiver.StartAsync(Token);
+        return receiver;
+    }
+}

@@ -1,0 +1,41 @@
+using Microsoft.Playwright;
+
+namespace Millrace.WebConsole.Tests.Tenants;
+
+/// <summary>The steps that the tests of the tenant pages share.</summary>
+internal static class PageActions
+{
+    public static ILocator Button(this IPage page, string name) =>
+        page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
+
+    public static ILocator Field(this IPage page, string label) =>
+        page.GetByRole(AriaRole.Textbox, new() { Name = label, Exact = true });
+
+    /// <summary>Clicks a button of the open dialog, and waits until the dialog has closed.</summary>
+    public static async Task AnswerAsync(this IPage page, string button)
+    {
+        var dialog = page.GetByRole(AriaRole.Dialog);
+        var id = await dialog.GetAttributeAsync("id");
+        await dialog.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
+        await Assertions.Expect(page.Locator($"[id='{id}']")).ToHaveCountAsync(0);
+    }
+
+    /// <summary>Returns the values of the secret dialog, and closes it.</summary>
+    public static async Task<IReadOnlyList<string>> TakeSecretsAsync(this IPage page)
+    {
+        await page.GetByTestId("secret").First.WaitForAsync();
+        var secrets = await page.GetByTestId("secret").AllTextContentsAsync();
+        await page.AnswerAsync("Done");
+        return secrets;
+    }
+
+    public static async Task ChooseAsync(this IPage page, string label, string option)
+    {
+        await page.GetByRole(AriaRole.Combobox, new() { Name = label, Exact = true }).ClickAsync();
+        await page.GetByRole(AriaRole.Option, new() { Name = option, Exact = true }).ClickAsync();
+    }
+
+    public static Task ChooseFileAsync(this IPage page, string name, byte[] content) =>
+        page.Locator("input[type=file]:enabled")
+            .SetInputFilesAsync(new FilePayload { Name = name, MimeType = "image/jpeg", Buffer = content });
+}
