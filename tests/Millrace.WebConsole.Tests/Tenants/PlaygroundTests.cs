@@ -69,7 +69,7 @@ public sealed partial class PlaygroundTests(ConsoleFixture console)
         await page.Button("Save preset").ClickAsync();
         await Expect(page.Field("Preset name")).ToBeEmptyAsync();
         var presets = await server.AdminAsync(HttpMethod.Get, $"admin/v1/tenants/{tenant.Id}/presets");
-        Assert.Equal("width=200&height=200&format=jpeg&fit=cover", (string?)presets!["presets"]!["square"]);
+        Assert.Equal("width=200&height=200&fit=cover&format=jpeg", (string?)presets!["presets"]!["square"]);
 
         await page.Field("Image URL").FillAsync(url.Replace("w:200", "w:201", StringComparison.Ordinal));
         await page.Button("Explain").ClickAsync();
