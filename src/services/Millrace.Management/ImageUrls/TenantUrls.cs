@@ -1,4 +1,5 @@
 using Millrace.Core.Identity;
+using Millrace.Core.Originals;
 using Millrace.Core.Outbound;
 using Millrace.Management.Tenants;
 using Millrace.Urls;
@@ -20,8 +21,6 @@ public sealed record EdgeUrlSettings(ImageUrlRules Rules, int SignatureSize)
 /// <param name="publicUrl">The default base URL, or null if none is known.</param>
 internal sealed class TenantUrls(TenantView tenant, TenantExtras extras, EdgeUrlSettings edge, string? publicUrl)
 {
-    private const string StoredOriginals = "original:///";
-
     private readonly UrlOwner _owner = CreateOwner(extras, edge);
 
     public SigningResult Sign(SignUrlRequest request)
@@ -78,7 +77,7 @@ internal sealed class TenantUrls(TenantView tenant, TenantExtras extras, EdgeUrl
     }
 
     private static bool AllowsSource(TenantExtras extras, string source) =>
-        source.StartsWith(StoredOriginals, StringComparison.Ordinal)
+        OriginalPath.FromSource(source) is not null
         || OriginalDirectories.Find(extras.Originals, source) is not null
         || (Uri.TryCreate(OutboundUrl.Escape(source), UriKind.Absolute, out var url)
             && extras.Sources.Any(allowed => allowed.Matches(url)));

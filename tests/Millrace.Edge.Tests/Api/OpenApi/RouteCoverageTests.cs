@@ -23,7 +23,7 @@ public sealed partial class RouteCoverageTests
 
         var described = (await ReadDocumentAsync(server)).GetProperty("paths").EnumerateObject()
             .SelectMany(path => path.Value.EnumerateObject().Select(verb => Normalize(verb.Name, path.Name)))
-            .ToList();
+            .Where(route => !route.StartsWith("HEAD ", StringComparison.Ordinal)).ToList();
 
         // HEAD is implied by GET.
         var mapped = server.App.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
