@@ -1,5 +1,3 @@
-using Millrace.Core.Objects;
-
 namespace Millrace.Core.Originals;
 
 /// <summary>Caches the latest commit of recently used tenants. Thread-safe.</summary>
@@ -45,15 +43,11 @@ internal sealed class LatestCommits(CommitLog log, TimeProvider time)
 
     private async Task TryReadAsync(string tenant, Entry entry)
     {
-        try
-        {
-            await ReadAsync(tenant, CancellationToken.None);
-        }
-        catch (ObjectStoreException)
-        {
-            // The store's metrics report the failure. The next attempt follows after the usual interval.
-            Record(tenant, entry.Commit, time.GetTimestamp(), entry);
-        }
+        Task read = ReadAsync(tenant, CancellationToken.None);
+        await read.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // The store's metrics report a failure. The next attempt follows after the usual interval.
+        if (!read.IsCompletedSuccessfully) Record(tenant, entry.Commit, time.GetTimestamp(), entry);
     }
 
     // A slow read must not replace a newer commit. If nothing has changed since the read began, a lower number means
