@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Millrace.Client;
+using Millrace.Connections;
 using Millrace.Roles;
 
 namespace Millrace.Admin;
@@ -107,8 +109,25 @@ internal sealed record AdminCommand(string Name, string Description, Formattable
             else command.Add((Argument)input);
         }
         command.SetAction((parsed, token) => AdminOptions.RunAsync(
-            parsed, client => action(new(client, parsed, AdminPath.Format(Path, parsed), token))));
+            parsed, client => RunAsync(action, new(client, parsed, AdminPath.Format(Path, parsed), token))));
         return command;
+    }
+
+    // The server's advice refers to the request URL, which the user of a command never sees.
+    private async Task<int> RunAsync(Func<AdminCall, Task<int>> action, AdminCall call)
+    {
+        string[] names = [.. AdminPath.GetInputs(Path).OfType<Argument>()
+            .Select(argument => $"<{argument.Name}> '{AdminPath.GetValue(call.Parsed, argument)}'")];
+        try
+        {
+            return await action(call);
+        }
+        catch (MillraceException exception)
+            when (exception is { Code: "thing-not-found", Problem.Detail: { } detail } && names.Length > 0)
+        {
+            throw new RequestRejectedException(
+                $"{detail.Split(". ")[0].TrimEnd('.')}. Check the spelling and case of {string.Join(" and ", names)}.");
+        }
     }
 }
 

@@ -78,8 +78,8 @@ internal sealed class EdgeOperations(MillraceClient client, Uri address)
         var result = await response.Content.ReadFromJsonAsync<JsonElement>(cancellationToken);
         if (result.TryGetProperty("unknownTenant", out _))
         {
-            return ServerConnection.Reject($"The edge at {address} has no tenant '{tenant}'. Specify an ID from "
-                + "'millrace tenants list', or the server's own tenant (Pictures:Tenant, 'open' by default).");
+            return ServerConnection.Reject($"The edge at {address} has no tenant '{tenant}'. See 'millrace tenants "
+                + "list'. With --edge, specify the ID. URLs without a tenant belong to 'open' by default.");
         }
         Console.Out.WriteLine($"{address}: {GetText(result, "purged")} purged.");
         return ExitCode.Done;
