@@ -1,7 +1,9 @@
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Components.Endpoints;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -109,11 +111,20 @@ internal sealed class ConsoleApplication : IAsyncDisposable
         _app.Services.GetRequiredService<SignInEndpoints>().Map(_app);
         _app.Services.GetRequiredService<ApiForwarder>().Map(_app, SiteMap.EdgePath, SiteMap.ManagementPath);
         // BrowserGuard protects every route against cross-site requests. Compression would leak the secrets on a page.
-        _app.MapRazorComponents<Document>().DisableAntiforgery().AddInteractiveServerRenderMode(server =>
+        var pages = _app.MapRazorComponents<Document>().DisableAntiforgery();
+        pages.Finally(RemoveFormPosts);
+        pages.AddInteractiveServerRenderMode(server =>
         {
             server.DisableWebSocketCompression = true;
             server.ContentSecurityFrameAncestorsPolicy = null;
         });
+    }
+
+    // Pages handle their forms in the circuit. Blazor would also accept POST, and fail on a body that is not a form.
+    private static void RemoveFormPosts(EndpointBuilder endpoint)
+    {
+        if (endpoint.Metadata.OfType<ComponentTypeMetadata>().Any())
+            endpoint.Metadata.Add(new HttpMethodMetadata([HttpMethods.Get]));
     }
 
     /// <summary>Takes the place of the listener and the signal handlers, which belong to the hosting server.</summary>

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Playwright;
+using Millrace.Testing;
 using Millrace.Tests;
 using static Microsoft.Playwright.Assertions;
 
@@ -55,6 +56,32 @@ public sealed class ReplicaTests(ConsoleFixture console)
         await second.StopAsync();
         await Expect(tab.Page.Locator("#components-reconnect-modal")).ToBeVisibleAsync();
         await tab.ScreenshotAsync("disconnected");
+    }
+
+    [Fact]
+    public async Task Upload_OnManagement_GoesToTheTenantsCurrentRegion()
+    {
+        using var data = CreateDataDirectory();
+        await using var server = await ConsoleServer.ManageAsync(data.Path);
+        var plan = await (await console.GetServerAsync()).AdminAsync(HttpMethod.Get, "admin/v1/plans/standard");
+        await server.AdminAsync(
+            HttpMethod.Put, "admin/v1/plans/standard",
+            new { currency = "EUR", monthlyMicros = 0, limits = plan!["limits"] });
+        using var client = server.CreateClient();
+        var key = (await server.CreateTenantAsync("Acme")).Key;
+        client.DefaultRequestHeaders.Add("Cookie", await Sessions.GetCookieAsync(server, key));
+        client.DefaultRequestHeaders.Add("Origin", Sessions.GetOrigin(server));
+        using var photo = new ByteArrayContent(TestFiles.Photo("p10-wine.jpg"));
+        const string convert = "console/_api/v1/images:convert?width=40&format=png";
+
+        using var withoutRegion = await client.PostAsync(convert, photo, Cancel);
+        await server.AdminAsync(
+            HttpMethod.Post, "admin/v1/regions",
+            new { name = "eu", url = (await console.GetOpenServerAsync()).Url, store = new { bucket = "usage" } });
+        using var withRegion = await client.PostAsync(convert, photo, Cancel);
+
+        Assert.Equal(HttpStatusCode.BadGateway, withoutRegion.StatusCode);
+        Assert.Equal("image/png", withRegion.Content.Headers.ContentType?.MediaType);
     }
 
     [Fact]

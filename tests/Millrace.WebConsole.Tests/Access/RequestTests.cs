@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.WebSockets;
 using Millrace.Testing;
+using static Millrace.WebConsole.Tests.Access.Sessions;
 
 namespace Millrace.WebConsole.Tests.Access;
 
@@ -129,6 +130,18 @@ public sealed class RequestTests(ConsoleFixture console)
     }
 
     [Fact]
+    public async Task Post_ToAPage_IsNotAllowed()
+    {
+        var server = await console.GetOpenServerAsync();
+        using var client = server.CreateClient();
+        client.DefaultRequestHeaders.Add("Origin", GetOrigin(server));
+
+        using var response = await client.PostAsync("console/playground", null, Cancel);
+
+        Assert.Equal(HttpStatusCode.MethodNotAllowed, response.StatusCode);
+    }
+
+    [Fact]
     public async Task ConsoleClientHeader_FromAClient_IsIgnored()
     {
         var server = await console.GetServerAsync();
@@ -138,23 +151,5 @@ public sealed class RequestTests(ConsoleFixture console)
         var homePage = await client.GetStringAsync("", Cancel);
 
         Assert.Contains($"'{server.Url}v1/", homePage, StringComparison.Ordinal);
-    }
-
-    private static string GetOrigin(ConsoleServer server) => server.Url.GetLeftPart(UriPartial.Authority);
-
-    private static async Task<string> GetCookieAsync(ConsoleServer server, string credential)
-    {
-        using var response = await SignInAsync(server, credential);
-        return response.Headers.GetValues("Set-Cookie").Single().Split(';')[0];
-    }
-
-    private static async Task<HttpResponseMessage> SignInAsync(
-        ConsoleServer server, string credential, string? client = null, string next = "")
-    {
-        using var http = server.CreateClient();
-        http.DefaultRequestHeaders.Add("Origin", GetOrigin(server));
-        if (client is not null) http.DefaultRequestHeaders.Add("X-Forwarded-For", client);
-        using var form = new FormUrlEncodedContent([new("credential", credential)]);
-        return await http.PostAsync("console/sign-in?next=" + Uri.EscapeDataString(next), form, Cancel);
     }
 }

@@ -10,7 +10,8 @@ namespace Millrace.WebConsole.Api;
 /// Streams uploads and downloads between the browser and an API, and adds the session's credential. Images therefore
 /// stay on the console's origin and never pass through a circuit.
 /// </summary>
-internal sealed class ApiForwarder(ApiGateway gateway, ApiTransport transport, TimeProvider time) : IDisposable
+internal sealed class ApiForwarder(
+    ApiGateway gateway, ApiTransport transport, ConsoleEnvironment environment, TimeProvider time) : IDisposable
 {
     // The edge enforces the actual limit.
     private const long BodyBytesMax = 1L << 30;
@@ -35,29 +36,35 @@ internal sealed class ApiForwarder(ApiGateway gateway, ApiTransport transport, T
     public void Map(IEndpointRouteBuilder routes, string edgePath, string managementPath)
     {
         routes.MapMethods(edgePath + "/{**path}", ["GET", "HEAD", "POST", "PUT", "DELETE"],
-            context => HandleAsync(context, edgePath, FindEdge));
+            context => HandleAsync(context, edgePath, FindEdgeAsync));
         foreach (var api in new[] { "/v1/account", "/admin/v1" })
         {
-            routes.MapGet(managementPath + api + "/{**path}",
-                context => HandleAsync(context, managementPath, gateway.FindManagement));
+            routes.MapGet(managementPath + api + "/{**path}", context => HandleAsync(
+                context, managementPath, (visitor, path, _) => Task.FromResult(gateway.FindManagement(visitor, path))));
         }
     }
 
     public void Dispose() => _http.Dispose();
 
-    // An image URL is authorized by its signature and needs no key.
-    private ApiTarget FindEdge(Visitor visitor, string path) => path.StartsWith("v1/", StringComparison.Ordinal)
-        ? gateway.FindEdge(visitor)
-        : gateway.FindEdge(visitor) with { Credential = null };
+    private async Task<ApiTarget> FindEdgeAsync(Visitor visitor, string path, CancellationToken cancellationToken)
+    {
+        // The tenant's regions can have changed since the sign-in.
+        var edge = gateway.FindEdge(
+            environment.Edge is null ? await gateway.RefreshAsync(visitor, cancellationToken) : visitor);
+        // An image URL is authorized by its signature and needs no key.
+        return path.StartsWith("v1/", StringComparison.Ordinal) ? edge : edge with { Credential = null };
+    }
 
-    private async Task HandleAsync(HttpContext context, string prefix, Func<Visitor, string, ApiTarget> findTarget)
+    private async Task HandleAsync(
+        HttpContext context, string prefix, Func<Visitor, string, CancellationToken, Task<ApiTarget>> findTarget)
     {
         using var deadline = new CancellationTokenSource(TimeLimit, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, context.RequestAborted);
         try
         {
             var path = GetRawPath(context, prefix);
-            using var response = await SendAsync(context, findTarget((Visitor)context.User, path), path, either.Token);
+            var target = await findTarget((Visitor)context.User, path, either.Token);
+            using var response = await SendAsync(context, target, path, either.Token);
             if (!IsApiOrImage(path, response)) throw new ApiException(404, null, "The URL did not return an image.");
             CopyHeaders(response, context.Response);
             await response.Content.CopyToAsync(context.Response.Body, either.Token);

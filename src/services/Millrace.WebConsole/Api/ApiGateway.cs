@@ -56,6 +56,13 @@ internal sealed class ApiGateway(ConsoleEnvironment environment, ApiTransport tr
             : throw new ApiException(403, "scope-missing", "The console requires a key with the 'account' scope.");
     }
 
+    /// <summary>Returns the visitor with the current identity of its credential.</summary>
+    /// <inheritdoc cref="IdentifyAsync" path="/exception"/>
+    public async Task<Visitor> RefreshAsync(Visitor visitor, CancellationToken cancellationToken) =>
+        visitor is { User: { } user, Client: var client }
+            ? new(await IdentifyAsync(user.Credential, user.ExpiresAt, client, cancellationToken), client)
+            : visitor;
+
     public void Dispose() => _http.Dispose();
 
     private Uri FindListener(string path)

@@ -61,9 +61,7 @@ public sealed class ConsoleSession
         }
         try
         {
-            var client = _visitor.Client;
-            _visitor = new(
-                await _gateway.IdentifyAsync(user.Credential, user.ExpiresAt, client, cancellationToken), client);
+            _visitor = await _gateway.RefreshAsync(_visitor, cancellationToken);
         }
         catch (ApiException exception)
         {
