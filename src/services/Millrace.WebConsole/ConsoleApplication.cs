@@ -11,7 +11,6 @@ using Millrace.WebConsole.Access;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Assets;
 using Millrace.WebConsole.Layout;
-using MudBlazor;
 using MudBlazor.Services;
 
 namespace Millrace.WebConsole;
@@ -88,15 +87,7 @@ internal sealed class ConsoleApplication : IAsyncDisposable
         services.AddRazorComponents()
             .AddInteractiveServerComponents(server => server.DisconnectedCircuitMaxRetained = DisconnectedCircuitsMax)
             .AddHubOptions(hub => hub.MaximumReceiveMessageSize = MessageBytesMax);
-        services.AddMudServices(mud =>
-        {
-            mud.SnackbarConfiguration.PositionClass = Defaults.Classes.Position.BottomRight;
-            mud.SnackbarConfiguration.PreventDuplicates = false;
-            // A translucent or fading message has too little contrast.
-            mud.SnackbarConfiguration.MaximumOpacity = 100;
-            mud.SnackbarConfiguration.ShowTransitionDuration = 0;
-            mud.SnackbarConfiguration.HideTransitionDuration = 0;
-        });
+        services.AddMudServices(mud => mud.SnackbarConfiguration.PreventDuplicates = false);
     }
 
     private void Map()

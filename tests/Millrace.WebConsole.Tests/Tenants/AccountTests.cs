@@ -74,7 +74,7 @@ public sealed class AccountTests(ConsoleFixture console)
         await page.Field("Cache tag").FillAsync("summer");
         await page.Button("Purge tag").ClickAsync();
         await page.AnswerAsync("Purge");
-        await page.Locator(".mud-snackbar.mud-alert-filled-success").WaitForAsync();
+        await page.Locator(".toast:not(.toast-error)").WaitForAsync();
         var audit = await server.AdminAsync(HttpMethod.Get, $"admin/v1/audit?tenant={tenant.Id}");
         Assert.Contains("purge/", audit!.ToJsonString());
 

@@ -55,7 +55,7 @@ public abstract class ConsoleComponent : ComponentBase, IDisposable
         }
         catch (ApiException exception)
         {
-            Snackbar.Add(exception.Message, Severity.Error, snackbar => snackbar.VisibleStateDuration = 15_000);
+            Snackbar.Add(exception.Message, Severity.Error);
             return false;
         }
         catch (OperationCanceledException) when (Closing.IsCancellationRequested)
