@@ -115,6 +115,16 @@ public sealed class AdminCommandTests(ManagedServer server) : IClassFixture<Mana
     public async Task Purge_WithATenantName_Succeeds() =>
         Assert.NotEmpty(await server.RunAsync("pictures purge first"));
 
+    [Fact]
+    public async Task Command_WithThePublicUrl_NamesThatUrl()
+    {
+        var (code, _, errors) = await MillraceProcess.RunAsync(
+            ["tenants", "list", "--management", server.Url], null, ("MILLRACE_TOKEN", "token"));
+
+        Assert.Equal(1, code);
+        Assert.Contains(server.Url, errors, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("pictures purge Nobody")]
     [InlineData("keys list nobody")]

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -20,7 +19,18 @@ internal sealed class AdminClient(Uri address, string token, bool json) : IDispo
     /// <summary>Runs an action with this client and prints any error to stderr.</summary>
     /// <returns>An <see cref="ExitCode"/>.</returns>
     public Task<int> GuardAsync(Func<AdminClient, Task<int>> act) =>
-        _server.GuardAsync("the management API", () => act(this));
+        _server.GuardAsync("the management API", async () =>
+        {
+            try
+            {
+                return await act(this);
+            }
+            catch (MillraceException exception) when (exception.Code == "not-found")
+            {
+                // The route does not exist. A missing tenant or key has the code thing-not-found instead.
+                throw CreateUnexpectedResponseException();
+            }
+        });
 
     /// <summary>Fetches and prints a single resource.</summary>
     public async Task<int> ShowAsync(string path, CancellationToken cancellationToken) =>
@@ -82,7 +92,7 @@ internal sealed class AdminClient(Uri address, string token, bool json) : IDispo
         {
             return await GetVersionAsync(path, cancellationToken);
         }
-        catch (MillraceException exception) when (exception.StatusCode == HttpStatusCode.NotFound)
+        catch (MillraceException exception) when (exception.Code == "thing-not-found")
         {
             return (null, null);
         }
@@ -156,5 +166,6 @@ internal sealed class AdminClient(Uri address, string token, bool json) : IDispo
     }
 
     private RequestRejectedException CreateUnexpectedResponseException() =>
-        new($"The response is not the expected JSON. Check that {address} is the URL of the management API.");
+        new($"The server at {address} does not support this request. Check that it is the management API, not the "
+            + "public port, and that it runs this version of Millrace.");
 }

@@ -79,8 +79,15 @@ internal static class OriginalsCommand
             new() { BaseUrl = parsed.GetValue(Server), ApiKey = key }, ResponseTimeout, parsed.GetValue(Tenant));
         return await server.GuardAsync("the Millrace server", async () =>
         {
-            await action(server.Client.Originals, parsed, cancel);
-            return ExitCode.Done;
+            try
+            {
+                await action(server.Client.Originals, parsed, cancel);
+                return ExitCode.Done;
+            }
+            catch (MillraceException exception) when (exception.Code == "key-missing")
+            {
+                return ServerConnection.Reject("The server requires an API key. Specify it with --key-file.");
+            }
         });
     }
 
