@@ -70,10 +70,10 @@ async function runJobs(source: string): Promise<void> {
   report("same key", (await client.jobs.submit(photo, single)).id === id);
   report("cancel", await failure(client.jobs.cancel(id)));
 
-  const transforms = { small: { width: 60, format: "webp" }, missing: { page: 5 } };
+  const transforms = { small: { width: 60, format: "webp" }, vector: { format: "svg" } };
   const named = await client.jobs.wait((await client.jobs.submit(photo, { transforms })).id);
   await writeFile("named", await client.jobs.download(named, "small"));
-  report("named job", named.state, await failure(client.jobs.download(named, "missing")));
+  report("named job", named.state, await failure(client.jobs.download(named, "vector")));
 
   const notified = await client.jobs.submit(source, { transform: { width: 30 }, webhook: "app" });
   const delivery = await fetch(`${setting("RECEIVER")}/${notified.id}`);

@@ -12,7 +12,7 @@ internal static class Shell
         set -eo pipefail
         export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_GENERATE_ASPNET_CERTIFICATE=false
         export MSBUILDDISABLENODEREUSE=1 DOTNET_CLI_USE_MSBUILD_SERVER=0 UseSharedCompilation=false NuGetAudit=false
-        export DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE=1
+        export DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE=1 RunAnalyzers=false
         export npm_config_offline=true npm_config_audit=false npm_config_fund=false npm_config_update_notifier=false
 
         """;
