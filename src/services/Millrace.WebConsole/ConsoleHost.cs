@@ -65,7 +65,7 @@ public sealed partial class ConsoleHost : IAsyncDisposable
                 services.GetRequiredService<ILoggerFactory>(),
                 services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
         }
-#pragma warning disable CA1031 // No failure of the console may affect the server that hosts it.
+#pragma warning disable CA1031 // The hosting server must survive any failure of the console.
         catch (Exception exception)
 #pragma warning restore CA1031
         {
