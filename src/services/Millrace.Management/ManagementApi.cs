@@ -15,7 +15,7 @@ namespace Millrace.Management;
 /// <summary>Maps the operator and tenant endpoints of the management API.</summary>
 internal sealed class ManagementApi(
     TenantRepository tenants, KeyRepository keys, PlanRepository plans, ExtrasRepository extras, AuditReader audit,
-    PurgeRepository purges, WhoAmIEndpoints identities, UrlEndpoints urls, TimeProvider time,
+    PurgeRepository purges, WhoAmIEndpoints identities, UrlEndpoints urls, TimeProvider time, TenantNames names,
     OperatorTokens tokens, ReportEndpoints reports)
 {
     private readonly TenantEndpoints _tenants = new(tenants, plans);
@@ -29,7 +29,7 @@ internal sealed class ManagementApi(
         new ExtrasEndpoints(extras, tenants).MapOperatorOnly(routes);
         new PlanEndpoints(plans).Map(routes);
         reports.MapStatus(routes);
-        new AuditEndpoints(audit).Map(routes);
+        new AuditEndpoints(audit, names).Map(routes);
         new OperatorEndpoints(tokens).Map(routes);
         MapAccountEndpoints(routes);
     }

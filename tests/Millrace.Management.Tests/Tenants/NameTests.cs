@@ -74,6 +74,18 @@ public sealed class NameTests : IAsyncLifetime
         Assert.Equal(400, (await _server.SendJsonAsync(HttpMethod.Get, Tenants + "?search=%00")).Status);
     }
 
+    [Fact]
+    public async Task Audit_WithATenantName_ListsOnlyThatTenantsChanges()
+    {
+        var (own, other) = (await _server.CreateTenantAsync("a"), await _server.CreateTenantAsync("b"));
+
+        var audit = await _server.SendJsonAsync(HttpMethod.Get, "/admin/v1/audit?tenant=a");
+
+        Assert.Contains(own.KeyId, audit.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain(other.Tenant, audit.Text, StringComparison.Ordinal);
+        Assert.Equal(404, (await _server.SendJsonAsync(HttpMethod.Get, "/admin/v1/audit?tenant=c")).Status);
+    }
+
     private async Task<IEnumerable<string>> ListAsync(string path) =>
         (await _server.SendJsonAsync(HttpMethod.Get, path)).Json!["items"]!.AsArray()
             .Select(item => item!["id"]!.GetValue<string>());

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Millrace.Admin;
 using Millrace.Hosting;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Imgproxy;
@@ -24,13 +25,21 @@ internal static class UrlCommand
 
     private static readonly Option<DirectoryInfo?> Data = new("--data")
     {
-        Description = "Data directory of a server on this machine (serve --data). Its settings are used.",
+        Description = "Data directory of a server on this machine (serve --data). Its settings are used, and its "
+            + "tenants' settings if the server is running.",
         Recursive = true,
     };
 
     private static readonly Option<FileInfo?> SettingsFile = new("--settings")
     {
         Description = "JSON settings file, as used by an edge. Ignored if --data is given.",
+        Recursive = true,
+    };
+
+    private static readonly Option<string?> Tenant = new("--tenant")
+    {
+        Description = "Name or ID of the tenant whose signing pairs, presets and sources apply. Requires a running "
+            + "server. Default: the tenant in the URL's /t/TENANT/ prefix, or the tenant of its host name.",
         Recursive = true,
     };
 
@@ -53,21 +62,70 @@ internal static class UrlCommand
     public static Command Create()
     {
         var sign = new Command("sign", "Signs an image URL and prints the signed URL.") { Url };
-        sign.SetAction(parsed => RunAsync(parsed, Sign));
+        sign.SetAction((parsed, cancellationToken) => RunAsync(parsed, Sign, SignAsync, cancellationToken));
+        AdminOptions.AddConnectionTo(sign);
         var check = new Command("check", "Explains each part of an image URL and reports errors.") { Url };
-        check.SetAction(parsed => RunAsync(parsed, Check));
+        check.SetAction((parsed, cancellationToken) => RunAsync(parsed, Check, CheckAsync, cancellationToken));
+        AdminOptions.AddConnectionTo(check);
         return new Command("url", "Signs and checks image URLs.")
         {
-            Data, SettingsFile, Dialect, Key, Salt, sign, check,
+            Data, SettingsFile, Tenant, Dialect, Key, Salt, sign, check,
         };
     }
 
-    private static Task<int> RunAsync(ParseResult parsed, Func<ConfiguredUrl, int> run) => RoleHost.GuardAsync(() =>
+    // The server's own URLs, and any URL with --key, are handled from the settings, so no server needs to be running.
+    private static Task<int> RunAsync(
+        ParseResult parsed, Func<ConfiguredUrl, int> local, Func<TenantUrlClient, string, Task<int>> remote,
+        CancellationToken cancellationToken) => RoleHost.GuardAsync(() =>
     {
-        var configuration = LoadSettings(parsed);
-        var location = UrlLocation.Split(parsed.GetRequiredValue(Url), UrlRules.Read(configuration).PathPrefix);
-        return Task.FromResult(run(Configure(parsed, location, configuration)));
+        var (url, configuration) = (parsed.GetRequiredValue(Url), LoadSettings(parsed));
+        var location = UrlLocation.Split(url, UrlRules.Read(configuration).PathPrefix);
+        if (!UsesManagement(parsed, location))
+            return Task.FromResult(local(Configure(parsed, location, configuration)));
+        return ConnectAsync(parsed, async client =>
+        {
+            var tenant = GetNamedTenant(parsed, location)
+                ?? await TenantUrlClient.FindByHostAsync(client, location.Host, cancellationToken);
+            return tenant is null
+                ? local(Configure(parsed, location, configuration))
+                : await remote(new(client, tenant, cancellationToken), url);
+        });
     });
+
+    private static string? GetNamedTenant(ParseResult parsed, UrlLocation location) =>
+        parsed.GetValue(Tenant) ?? (location.Tenant is { } segment ? Uri.UnescapeDataString(segment) : null);
+
+    private static bool UsesManagement(ParseResult parsed, UrlLocation location)
+    {
+        var hasOverride = (parsed.GetValue(Key) ?? parsed.GetValue(Salt) ?? parsed.GetValue(Dialect)) is not null;
+        if (parsed.GetValue(Tenant) is not null)
+        {
+            if (!hasOverride) return true;
+            throw new InvalidDataException("--tenant cannot be combined with --key, --salt or --dialect.");
+        }
+        return !hasOverride && CanAskForTenant(parsed, location);
+    }
+
+    private static bool CanAskForTenant(ParseResult parsed, UrlLocation location) => location.Tenant is null
+        ? Uri.CheckHostName(location.Host) == UriHostNameType.Dns && NamesManagement(parsed)
+        : NamesManagement(parsed) || (parsed.GetValue(Data) is null && AdminOptions.HasAddressVariable());
+
+    private static bool NamesManagement(ParseResult parsed) => AdminOptions.HasConnectionOption(parsed)
+        || (parsed.GetValue(Data) is { } data && DataDirectory.HasManagement(data));
+
+    private static Task<int> ConnectAsync(ParseResult parsed, Func<AdminClient, Task<int>> act) =>
+        parsed.GetValue(Data) is { } data && !AdminOptions.HasConnectionOption(parsed)
+            ? AdminOptions.RunAsync(data, act)
+            : AdminOptions.RunAsync(parsed, act);
+
+    private static async Task<int> SignAsync(TenantUrlClient client, string url)
+    {
+        Console.Out.WriteLine((await client.SignAsync(url)).Url);
+        return ExitCode.Done;
+    }
+
+    private static async Task<int> CheckAsync(TenantUrlClient client, string url) =>
+        Print(await client.ExplainAsync(url));
 
     private static int Sign(ConfiguredUrl url)
     {

@@ -9,7 +9,7 @@ using Millrace.Management.Routes;
 namespace Millrace.Management.Audit;
 
 /// <summary>The audit log endpoint, <c>/admin/v1/audit</c>.</summary>
-internal sealed class AuditEndpoints(AuditReader audit)
+internal sealed class AuditEndpoints(AuditReader audit, TenantNames tenants)
 {
     private const int SubjectLengthMax = 200;
 
@@ -22,7 +22,9 @@ internal sealed class AuditEndpoints(AuditReader audit)
                 Query = new Dictionary<string, string>
                 {
                     ["subject"] = "Filters by resource, for example tenant/ID, key/ID or plan/NAME.",
+                    ["tenant"] = "Filters by tenant ID or name. Includes changes to the tenant's keys and settings.",
                 },
+                Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.NameAmbiguous],
             }, ListAsync);
 
     private async Task<ApiResponse> ListAsync(ApiRequest call)
@@ -33,8 +35,18 @@ internal sealed class AuditEndpoints(AuditReader audit)
         var subject = call.GetQueryValue("subject");
         if (subject?.Length > SubjectLengthMax)
             return FieldProblem.Invalid("subject", "the value is too long", "tenant/ID, key/ID, plan/NAME or similar");
+        var (tenant, error) = call.GetQueryValue("tenant") is { } named
+            ? await tenants.ResolveAsync(named, call.RequestAborted)
+            : default;
+        return error is null
+            ? await ListAsync(new AuditFilter { Subject = subject, Tenant = tenant }, page, call.RequestAborted)
+            : ManagementErrors.ToProblem(error);
+    }
+
+    private async Task<ApiResponse> ListAsync(AuditFilter filter, PageRequest page, CancellationToken cancellationToken)
+    {
         var before = page.After is null ? null : ParseCursor(page.After);
-        var entries = await audit.ListAsync(before, subject, page.Limit, call.RequestAborted);
+        var entries = await audit.FindAsync(filter, before, page.Limit, cancellationToken);
         var next = entries.Count == page.Limit ? FormatCursor(entries[^1].Mark) : null;
         return ApiResponse.Json(
             new Page<AuditForm>([.. entries.Select(AuditForm.From)], next), AuditJson.Default.PageAuditForm);

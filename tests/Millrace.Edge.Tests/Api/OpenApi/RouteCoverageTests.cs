@@ -25,15 +25,16 @@ public sealed partial class RouteCoverageTests
             .SelectMany(path => path.Value.EnumerateObject().Select(verb => Normalize(verb.Name, path.Name)))
             .Where(route => !route.StartsWith("HEAD ", StringComparison.Ordinal)).ToList();
 
-        // HEAD is implied by GET.
         var mapped = server.App.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
             .Where(route => !OtherRoutes.Contains(route.RoutePattern.RawText!.TrimStart('/').Split('/')[0]))
             .SelectMany(route => route.Metadata.GetRequiredMetadata<HttpMethodMetadata>().HttpMethods
-                .Where(verb => verb != "HEAD").Select(verb => Normalize(verb, route.RoutePattern.RawText!)))
+                .Select(verb => Normalize(verb, route.RoutePattern.RawText!)))
             .ToList();
         Assert.Contains("GET /v1/jobs/{}/status", mapped);
         string[] imageUrls = ["GET /{}/{}/{}", "GET /info/{}/{}/{}", "GET /t/{}/{}/{}/{}", "GET /t/{}/info/{}/{}/{}"];
-        Assert.Empty(mapped.Concat(imageUrls).Except(described));
+        // HEAD is implied by GET.
+        var required = mapped.Where(route => !route.StartsWith("HEAD ", StringComparison.Ordinal));
+        Assert.Empty(required.Concat(imageUrls).Except(described));
         Assert.Empty(described.Except(mapped).Except(imageUrls));
     }
 
@@ -51,6 +52,17 @@ public sealed partial class RouteCoverageTests
 
         AssertDescribed(await (await server.GetAsync(address)).JsonAsync(), schemas.GetProperty("Job"));
         AssertDescribed(JsonElement.Parse(WebhookBody.Write(record!, outcome)), schemas.GetProperty("WebhookEvent"));
+    }
+
+    [Fact]
+    public async Task Document_ListsTheJsonBodyOfAJobFirst_ForClientGenerators()
+    {
+        await using var server = await JobServer.StartAsync();
+
+        var submit = (await ReadDocumentAsync(server)).GetProperty("paths").GetProperty("/v1/jobs").GetProperty("post");
+
+        var bodies = submit.GetProperty("requestBody").GetProperty("content").EnumerateObject();
+        Assert.Equal("application/json", bodies.First().Name);
     }
 
     private static void AssertDescribed(JsonElement value, JsonElement schema)

@@ -45,6 +45,9 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
     private static OpenApiOperation DescribeSubmit(OpenApiDocument document)
     {
         var convert = document.Paths[ConvertEndpoint.Path].Operations![HttpMethod.Post];
+
+        // Client generators support one body per operation, and most choose the first.
+        var json = JsonContent(DescribeRequest(document));
         return new OpenApiOperation
         {
             OperationId = "submitJob",
@@ -55,7 +58,8 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
             Tags = new HashSet<OpenApiTagReference>(),
             Parameters =
             [
-                .. convert.Parameters!.Where(parameter => parameter.In == ParameterLocation.Query),
+                .. convert.Parameters!.Where(parameter => parameter.In == ParameterLocation.Query)
+                    .Select(RemoveExample),
                 Query(JobRequest.KeepField,
                     "Retention period of the source image and results, in seconds. Default: one day.", Integer()),
                 Query(JobRequest.WebhookField, "The URL or endpoint name to notify when the job finishes."),
@@ -64,16 +68,21 @@ internal sealed class JobsDescription : IOpenApiDocumentTransformer
             RequestBody = new OpenApiRequestBody
             {
                 Required = true,
-                Content = new Dictionary<string, OpenApiMediaType>(convert.RequestBody!.Content!)
-                {
-                    ["application/json"] = new OpenApiMediaType { Schema = DescribeRequest(document) },
-                },
+                Content = json.Concat(convert.RequestBody!.Content!).ToDictionary(),
             },
             Responses = DescribeResponses(document, [400, 403, 404, 408, 409, 413, 415, 422, 503],
                 ("200", Job(document,
                     "The job finished within the requested wait time, or the idempotency key matches a finished job.")),
                 ("202", Job(document, "The job was accepted. Poll its status URL after the Retry-After delay."))),
         };
+    }
+
+    // Interactive API clients send the examples, but a JSON request must not have query parameters.
+    private static IOpenApiParameter RemoveExample(IOpenApiParameter parameter)
+    {
+        var copy = (OpenApiParameter)parameter.CreateShallowCopy();
+        copy.Example = null;
+        return copy;
     }
 
     private static OpenApiSchemaReference DescribeRequest(OpenApiDocument document)
