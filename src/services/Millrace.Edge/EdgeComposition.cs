@@ -73,7 +73,8 @@ public static class EdgeComposition
         services.AddImageUrls();
         AddServing(services);
         AddDescription(services);
-        services.PostConfigure<OpenApiOptions>("v1", document => document.AddDocumentTransformer<RegionDescription>());
+        services.PostConfigure<OpenApiOptions>("v1", document => document
+            .AddDocumentTransformer<RegionDescription>().AddDocumentTransformer<DownloadDescription>());
         return services;
     }
 

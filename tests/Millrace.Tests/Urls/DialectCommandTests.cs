@@ -49,7 +49,7 @@ public sealed class DialectCommandTests
         await using var service = await Service.StartAsync(
             ["--dialect", "nextjs", "--images", images.Path, "--kernels", "1"]);
 
-        var url = service.Process.OutputText.Split("example image URL: ")[1].Trim();
+        var url = service.Process.OutputText.Split("example image URL: ")[1].Split('\n')[0];
         using var image = new MagickImage(
             await service.Client.GetByteArrayAsync(url, TestContext.Current.CancellationToken));
 

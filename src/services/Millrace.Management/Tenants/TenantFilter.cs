@@ -18,7 +18,8 @@ public sealed record TenantFilter
     /// <summary>One of the tenant's host names.</summary>
     public string? Host { get; init; }
 
-    internal IQueryable<TenantRow> Apply(ManagementDb db)
+    /// <summary>Selects the matching tenants whose IDs follow <paramref name="after"/>, ordered by ID.</summary>
+    internal IQueryable<TenantRow> Apply(ManagementDb db, string? after)
     {
         var rows = db.Tenants.AsNoTracking().Where(row => !row.IsRemoved);
         if (State is { } state) rows = rows.Where(row => row.State == state);
@@ -27,8 +28,15 @@ public sealed record TenantFilter
             var owners = db.Hosts.Where(host => host.Host == name).Select(host => host.Tenant);
             rows = rows.Where(row => owners.Contains(row.Id));
         }
-        return Search is { Length: > 0 } text ? Match(rows, text, db is SqliteDb) : rows;
+        if (Search is { Length: > 0 } text) return Scan(Match(rows, text, db is SqliteDb), after ?? "");
+        if (after is not null) rows = rows.Where(row => string.Compare(row.Id, after) > 0);
+        return rows.OrderBy(row => row.Id);
     }
+
+    // A search for a rare name reads every row, which is several times slower in the order of the ID index than in
+    // storage order. Appending an empty string prevents the database from using that index.
+    private static IQueryable<TenantRow> Scan(IQueryable<TenantRow> rows, string after) =>
+        rows.Where(row => string.Compare(row.Id + "", after) > 0).OrderBy(row => row.Id + "");
 
     private static IQueryable<TenantRow> Match(IQueryable<TenantRow> rows, string text, bool isSqlite)
     {

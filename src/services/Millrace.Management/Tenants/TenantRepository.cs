@@ -100,12 +100,8 @@ public sealed class TenantRepository
     public async Task<IReadOnlyList<TenantView>> SearchAsync(
         string? after, int limit, TenantFilter filter, CancellationToken cancellationToken)
     {
-        var page = await _database.ReadAsync(db =>
-        {
-            var rows = filter.Apply(db);
-            if (after is not null) rows = rows.Where(row => string.Compare(row.Id, after) > 0);
-            return rows.OrderBy(row => row.Id).Take(Math.Clamp(limit, 1, PageMax)).ToListAsync(cancellationToken);
-        });
+        var page = await _database.ReadAsync(
+            db => filter.Apply(db, after).Take(Math.Clamp(limit, 1, PageMax)).ToListAsync(cancellationToken));
         return [.. page.Select(ToView)];
     }
 

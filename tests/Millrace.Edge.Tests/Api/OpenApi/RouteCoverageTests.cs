@@ -55,14 +55,16 @@ public sealed partial class RouteCoverageTests
     }
 
     [Fact]
-    public async Task Document_ListsTheJsonBodyOfAJobFirst_ForClientGenerators()
+    public async Task Document_AvoidsWhatBreaksClientGenerators()
     {
         await using var server = await JobServer.StartAsync();
 
-        var submit = (await ReadDocumentAsync(server)).GetProperty("paths").GetProperty("/v1/jobs").GetProperty("post");
+        var paths = (await ReadDocumentAsync(server)).GetProperty("paths");
 
-        var bodies = submit.GetProperty("requestBody").GetProperty("content").EnumerateObject();
-        Assert.Equal("application/json", bodies.First().Name);
+        var submit = paths.GetProperty("/v1/jobs").GetProperty("post").GetProperty("requestBody");
+        var download = paths.GetProperty("/v1/jobs/{id}/result").GetProperty("get").GetProperty("responses");
+        Assert.Equal("application/json", submit.GetProperty("content").EnumerateObject().First().Name);
+        Assert.Equal(["3XX"], download.EnumerateObject().Select(each => each.Name).Where(name => name[0] == '3'));
     }
 
     private static void AssertDescribed(JsonElement value, JsonElement schema)
