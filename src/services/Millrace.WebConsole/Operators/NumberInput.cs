@@ -1,0 +1,11 @@
+using System.Globalization;
+using MudBlazor;
+
+namespace Millrace.WebConsole.Operators;
+
+/// <summary>A number field in the style of <see cref="Widgets.TextInput"/>.</summary>
+public sealed class NumberInput<T> : MudNumericField<T>
+{
+    public NumberInput() => (Variant, Margin, ShrinkLabel, HideSpinButtons, Culture) =
+        (Variant.Outlined, Margin.Dense, true, true, CultureInfo.InvariantCulture);
+}

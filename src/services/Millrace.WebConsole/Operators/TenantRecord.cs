@@ -1,0 +1,18 @@
+using System.Text.Json.Nodes;
+
+namespace Millrace.WebConsole.Operators;
+
+/// <summary>A tenant in the admin API.</summary>
+/// <param name="Overrides">The overrides of the plan's limits, which an update must send back unchanged.</param>
+/// <param name="Limits">The effective limits. Null in a list.</param>
+/// <param name="Regions">The allowed regions, or null for all.</param>
+public sealed record TenantRecord(
+    string Id, string Name, string State, string Plan, DateTimeOffset CreatedAt, JsonObject? Overrides = null,
+    PlanLimits? Limits = null, IReadOnlyList<string>? Regions = null)
+{
+    public string ApiPath => "admin/v1/tenants/" + Id;
+
+    public string PagePath => "operator/tenants/" + Id;
+
+    public bool IsDeleted => State == "deleted";
+}
