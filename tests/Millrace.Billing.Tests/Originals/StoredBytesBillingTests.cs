@@ -71,6 +71,21 @@ public sealed class StoredBytesBillingTests : IDisposable
     }
 
     [Fact]
+    public async Task Bill_WithoutTheSharedStoreThatEdgesUse_Fails()
+    {
+        var shared = new MemoryObjectStore();
+        await StoreAsync(shared, "2026-10-05T12:00:00Z", 600);
+        await new OriginalLibraries(_regions.Us, new FakeTimeProvider(), new(shared, "eu"))
+            .MarkSharingAsync(TestContext.Current.CancellationToken);
+        await _regions.SealAsync();
+
+        await Assert.ThrowsAsync<InvalidDataException>(_regions.BillAsync);
+
+        _regions.SharedOriginals = shared;
+        Assert.Equal("5.00", await _regions.GetInvoiceTotalAsync());
+    }
+
+    [Fact]
     public async Task Read_WhenTwoClientsReachOneStore_CountsItOnce()
     {
         var cancel = TestContext.Current.CancellationToken;

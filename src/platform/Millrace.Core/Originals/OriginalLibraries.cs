@@ -20,6 +20,15 @@ public sealed class OriginalLibraries(IObjectStore store, TimeProvider time, Sha
             ? _own
             : _shared;
 
+    /// <summary>Stores <see cref="SharedOriginalsStore.Marker"/> if the region uses a shared store.</summary>
+    /// <exception cref="ObjectStoreException">The region's own store failed.</exception>
+    public async Task MarkSharingAsync(CancellationToken cancellationToken)
+    {
+        var marker = SharedOriginalsStore.Marker;
+        if (_shared is null || await store.HeadAsync(marker, cancellationToken) is not null) return;
+        await store.PutAsync(marker, ReadOnlyMemory<byte>.Empty, PutMode.Create, cancellationToken);
+    }
+
     /// <summary>Returns the sum of a tenant's stored bytes in <see cref="All"/>.</summary>
     /// <exception cref="ObjectStoreException">A store failed.</exception>
     public async Task<StoredBytes> ReadStoredBytesAsync(string tenant, CancellationToken cancellationToken)
@@ -33,4 +42,11 @@ public sealed class OriginalLibraries(IObjectStore store, TimeProvider time, Sha
 
 /// <summary>An object store for originals that several regions use.</summary>
 /// <param name="Region">The name of the region in which the store keeps its data.</param>
-public sealed record SharedOriginalsStore(IObjectStore Store, string Region);
+public sealed record SharedOriginalsStore(IObjectStore Store, string Region)
+{
+    /// <summary>
+    /// An empty object in the own store of each region that uses a shared store. Billing would otherwise omit the
+    /// shared originals if its settings lacked that store.
+    /// </summary>
+    public static ObjectKey Marker { get; } = ObjectKey.Parse("original-store-shared");
+}

@@ -16,6 +16,7 @@ internal sealed class OriginalStores
     /// <param name="shared">The separate store that regions share for originals, or null if there is none.</param>
     /// <param name="from">Regions that were removed before this time are not contacted.</param>
     /// <exception cref="IOException">A store cannot be read.</exception>
+    /// <exception cref="InvalidDataException">A region uses a shared store, but none is given.</exception>
     public static async Task<OriginalStores> OpenAsync(
         IObjectStore own, IObjectStore? shared, IEnumerable<BillingRegion> regions, DateTimeOffset from,
         CancellationToken cancellationToken)
@@ -27,6 +28,7 @@ internal sealed class OriginalStores
 
         // The first entry of a store is used, so the region that was removed last determines when billing ends.
         all.Add(new("Billing's own store", own, null));
+        if (shared is null) await Task.WhenAll(all.Select(source => RejectSharingAsync(source, cancellationToken)));
         var identities = await Task.WhenAll(all.Select(
             source => source.ReadAsync(store => IdentifyAsync(store, cancellationToken))));
         return new([.. all.Zip(identities).DistinctBy(each => each.Second).Select(each => each.First)]);
@@ -38,6 +40,15 @@ internal sealed class OriginalStores
         await Task.WhenAll(_sources.Select(async source => (
             await source.ReadAsync(store => new StoredBytesReader(store).ReadAsync(tenant, cancellationToken)),
             source.LastDay))));
+
+    private static async Task RejectSharingAsync(Source source, CancellationToken cancellationToken)
+    {
+        var marker = SharedOriginalsStore.Marker;
+        if (await source.ReadAsync(store => store.HeadAsync(marker, cancellationToken)) is null) return;
+        throw new InvalidDataException(
+            $"{source.Name} shows that edges store originals in a shared bucket. Copy their Storage:Originals section "
+            + $"to the settings of billing and management. If the bucket is no longer used, delete '{marker}'.");
+    }
 
     // One store can have several URLs, so stores are compared by their contents. The claim remains if a lifecycle rule
     // deletes the ID. A store that has neither is not the store of a running region.

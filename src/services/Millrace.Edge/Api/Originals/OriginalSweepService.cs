@@ -21,6 +21,7 @@ internal sealed partial class OriginalSweepService(
     /// <summary>Runs one pass, unless another edge has started one in the current interval.</summary>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
+        await TryAsync(() => libraries.MarkSharingAsync(cancellationToken));
         foreach (var sweep in libraries.All.Select(library => library.Sweep))
         {
             var isClaimed = false;
