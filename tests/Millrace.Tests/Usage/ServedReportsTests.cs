@@ -17,7 +17,7 @@ public sealed class ServedReportsTests
         { "currency": "EUR", // 1 EUR for each image
           "charges": [ { "unit": "standard-results", "tiers": [ { "priceMicros": 1e6 }, ] } ],
           "limits": { "requestsPerSecond": 100, "burst": 200.0, "inFlight": 5, "jobsOpen": 5, "bytesMax": 1e8,
-            "pixelsMax": 1e8, "lanes": ["interactive", "heavy"], "retentionSeconds": 60, "storedBytesMax": 5e9 } }
+            "pixelsMax": 1e8, "lanes": ["interactive", "bulk"], "retentionSeconds": 60, "storedBytesMax": 5e9 } }
         """;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -14,8 +14,7 @@ internal sealed partial class SourceReader(ReportSources sources, TimeSpan timeo
 {
     /// <summary>Billing's own store.</summary>
     public IObjectStore Store => sources.Store ?? throw new BillingReportException(
-        "The management service has no access to billing's object store. The operator must add the Storage section "
-        + "of billing's settings to management's settings.")
+        "Management's settings lack the Storage section that names billing's object store.")
     { IsNotConfigured = true };
 
     /// <summary>Runs a read operation.</summary>
