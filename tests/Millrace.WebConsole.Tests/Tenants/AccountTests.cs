@@ -75,8 +75,8 @@ public sealed class AccountTests(ConsoleFixture console)
         await page.Button("Purge tag").ClickAsync();
         await page.AnswerAsync("Purge");
         await page.Locator(".toast:not(.toast-error)").WaitForAsync();
-        var audit = await server.AdminAsync(HttpMethod.Get, $"admin/v1/audit?tenant={tenant.Id}");
-        Assert.Contains("purge/", audit!.ToJsonString());
+        var audit = await server.AdminAsync(HttpMethod.Get, "admin/v1/audit?limit=1");
+        Assert.Equal("cache.purge", (string?)audit!["items"]![0]!["action"]);
 
         async Task<string> ReadAsync(string setting) =>
             (await server.AdminAsync(HttpMethod.Get, $"admin/v1/tenants/{tenant.Id}/{setting}"))!.ToJsonString();

@@ -30,6 +30,14 @@ public sealed class PlaygroundLogicTests
     public void WithFormat_WhenAnotherParameterIsInvalid_KeepsIt() =>
         Assert.Equal("fit=cover&format=png", new TransformQuery("fit=cover").WithFormat("png").Text);
 
+    [Theory]
+    [InlineData("width=400", new[] { 200, 400, 800 })]
+    [InlineData("", new[] { 1000, 2000 })]
+    [InlineData("width=600&height=100", new[] { 100, 200, 400 })]
+    [InlineData("width=600&height=600&fit=cover", new[] { 300, 600 })]
+    public void SrcSet_DescribesTheWidthsOfTheResults(string query, int[] widths) => Assert.Equal(
+        widths, SrcSet.GetVariants(TransformParser.Parse(query).Transform!, 2000, 1000).Select(each => each.Width));
+
     [Fact]
     public void Curl_QuotesTheFileNameForTheShell() => Assert.Contains(
         @"'@it'\''s $(x).jpg'", new Snippets("http://host", null).Curl("it's $(x).jpg", new("width=5")));

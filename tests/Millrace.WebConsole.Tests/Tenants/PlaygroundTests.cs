@@ -78,8 +78,6 @@ public sealed partial class PlaygroundTests(ConsoleFixture console)
         await page.Button("Effects").ClickAsync();
         await page.Field("Contrast").FillAsync("11");
         await Expect(page.GetByTestId("preview-error")).ToContainTextAsync("contrast");
-        // The edge rejects the new pair's signatures until it has received the pair.
-        tab.ExpectErrors("403");
         await tab.CheckAsync();
     }
 

@@ -125,7 +125,8 @@ export function upload(url, path, mayReplace, progress) {
     request.setRequestHeader("Content-Type", "application/octet-stream");
     if (!mayReplace) request.setRequestHeader("If-None-Match", "*");
     request.upload.onprogress = ({ loaded, total }) => {
-      if (total > 0) progress.invokeMethodAsync("Report", Math.floor((100 * loaded) / total));
+      // The call fails if the user has left the page.
+      progress.invokeMethodAsync("Report", Math.floor((100 * loaded) / (total || 1))).catch(() => request.abort());
     };
     request.onloadend = () =>
       resolve([200, 201].includes(request.status) ? null : describeProblem(request.status, request.responseText));

@@ -12,8 +12,10 @@ public sealed record BrowserFile(string Url, string Name, long Bytes);
 public sealed record BrowserImage(
     string Url, string PreviewUrl, string Type, long Bytes, int Width, int Height, double? Milliseconds)
 {
-    /// <summary>The name of the format, such as <c>WEBP</c> or <c>SVG</c>.</summary>
-    public string FormatName => Type.Split('/')[^1].Split('+')[0].ToUpperInvariant();
+    /// <summary>The name of the format, such as <c>WebP</c> or <c>SVG</c>.</summary>
+    public string FormatName => NameFormat(Type.Split('/')[^1].Split('+')[0]);
+
+    public static string NameFormat(string format) => format == "webp" ? "WebP" : format.ToUpperInvariant();
 }
 
 /// <summary>Either an image or the reason why it could not be loaded.</summary>

@@ -21,7 +21,17 @@ public sealed partial class FileDrop
     [Parameter] public EventCallback<BrowserFile> OnFile { get; set; }
 
     [JSInvokable]
-    public Task ReceiveAsync(BrowserFile file) => OnFile.InvokeAsync(file);
+    public async Task ReceiveAsync(BrowserFile file)
+    {
+        try
+        {
+            await OnFile.InvokeAsync(file);
+        }
+        catch (OperationCanceledException) when (Closing.IsCancellationRequested)
+        {
+            // The user has left the page, which is not an error to report to the browser.
+        }
+    }
 
     protected override Task OnAfterRenderAsync(bool firstRender) =>
         firstRender ? Images.WatchAsync(_zone, _self = DotNetObjectReference.Create(this)) : Task.CompletedTask;

@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Components.Routing;
 using Millrace.WebConsole.Api;
 
 namespace Millrace.WebConsole.Originals;
@@ -13,13 +14,21 @@ public sealed partial class OriginalsPage
     private Task _lastUpload = Task.CompletedTask;
     private string _directory = "";
 
+    private bool IsUploading => !_lastUpload.IsCompleted;
+
+    private async Task ConfirmLeavingAsync(LocationChangingContext navigation)
+    {
+        if (IsUploading && !await ConfirmAsync("Leave this page?", "The unfinished uploads will stop.", "Leave"))
+            navigation.PreventNavigation();
+    }
+
     private void Open(string path) => Navigation.NavigateTo("playground?original=" + Uri.EscapeDataString(path));
 
     private void SetDirectory(string prefix) => _directory = prefix[..(prefix.LastIndexOf('/') + 1)];
 
     private async Task EnqueueAsync(BrowserFile file)
     {
-        if (_lastUpload.IsCompleted) _uploads.Clear();
+        if (!IsUploading) _uploads.Clear();
         var upload = new Upload(_directory + file.Name, StateHasChanged);
         _uploads.Add(upload);
         var task = _lastUpload = UploadAfterAsync(_lastUpload, file, upload);

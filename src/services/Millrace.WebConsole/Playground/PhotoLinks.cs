@@ -13,12 +13,12 @@ internal sealed record PhotoLinks(string Source, WrittenUrlOptions Written, Sign
         ConsoleSession session, Photo photo, Transform transform, CancellationToken token)
     {
         var url = await SignAsync(transform);
-        var width = SrcSet.GetWidth(transform, photo.Image.Width, photo.Image.Height);
-        var variants = await Task.WhenAll(SrcSet.GetVariants(transform, width, photo.Image.Width).Select(
-            async variant => ((await SignAsync(variant)).Url, variant.Width!.Value)));
+        var (width, height) = (Math.Max(1, photo.Image.Width), Math.Max(1, photo.Image.Height));
+        var variants = await Task.WhenAll(SrcSet.GetVariants(transform, width, height).Select(
+            async variant => ((await SignAsync(variant.Transform)).Url, variant.Width)));
         return new(
             OriginalPaths.GetSource(photo.Original!), UrlOptionWriter.Write(transform), url,
-            SrcSet.Write(url.Url, width, variants));
+            SrcSet.Write(url.Url, Geometry.GetResultSize(transform, width, height).Width, variants));
 
         Task<SignedUrl> SignAsync(Transform each) => UrlSigner.SignAsync(
             session, photo.Original!, string.Join('/', UrlOptionWriter.Write(each).Options), token);

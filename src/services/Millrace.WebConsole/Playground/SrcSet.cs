@@ -8,20 +8,24 @@ internal static class SrcSet
 {
     private static readonly double[] Factors = [0.5, 1, 2];
 
-    /// <summary>Returns the width at which the element is displayed.</summary>
-    public static int GetWidth(Transform transform, int sourceWidth, int sourceHeight) => transform.Width
-        ?? (transform.Height is { } height ? Scale(sourceWidth, (double)height / sourceHeight) : sourceWidth);
+    /// <summary>
+    /// Returns each variant with the width of its result. A variant is left out if its result would have the same
+    /// width as another one or a different shape, which happens when the source has too few pixels.
+    /// </summary>
+    public static IEnumerable<(Transform Transform, int Width)> GetVariants(Transform transform, int width, int height)
+    {
+        var full = Geometry.GetResultSize(transform, width, height);
+        var sized = transform is { Width: null, Height: null } ? transform with { Width = full.Width } : transform;
+        return Factors
+            .Select(factor => factor == 1
+                ? transform
+                : sized with { Width = Scale(sized.Width, factor), Height = Scale(sized.Height, factor) })
+            .Select(variant => (Transform: variant, Size: Geometry.GetResultSize(variant, width, height)))
+            .Where(each => Math.Abs(((double)each.Size.Width * full.Height / full.Width) - each.Size.Height) <= 2)
+            .Select(each => (each.Transform, each.Size.Width)).DistinctBy(each => each.Width);
+    }
 
-    /// <summary>Returns the variants, without a larger one that the source has too few pixels for.</summary>
-    public static IEnumerable<Transform> GetVariants(Transform transform, int width, int sourceWidth) => Factors
-        .Where(factor => factor <= 1 || width * factor <= sourceWidth)
-        .Select(factor => transform with
-        {
-            Width = Scale(width, factor),
-            Height = transform.Height is { } height ? Scale(height, factor) : null,
-        })
-        .DistinctBy(variant => variant.Width);
-
+    /// <param name="width">The width at which the image is displayed.</param>
     public static string Write(string url, int width, IEnumerable<(string Url, int Width)> variants)
     {
         var candidates = variants.Select(each => FormattableString.Invariant($"{each.Url} {each.Width}w"));
@@ -34,6 +38,6 @@ internal static class SrcSet
             """);
     }
 
-    private static int Scale(int length, double factor) =>
-        (int)Math.Clamp(Math.Round(length * factor), 1, Transform.SideMax);
+    private static int? Scale(int? length, double factor) =>
+        length is null ? null : (int)Math.Clamp(Math.Round(length.Value * factor), 1, Transform.SideMax);
 }

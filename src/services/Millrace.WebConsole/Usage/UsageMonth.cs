@@ -30,7 +30,7 @@ internal sealed record UsageMonth(DateOnly Start, UsageReport Report, UsageStat?
         yield return CreateStat("results", "Conversions", total => Format.Count(total.Results), "New results");
         yield return CreateStat(
             "hit-rate", "Cache hit rate", total => total.GetHitRate() is { } rate ? Format.Percent(rate) : "–",
-            "Of delivered images");
+            "Of all images");
         yield return CreateStat("delivered", "Delivered", total => Format.Bytes(total.BytesOut), "Image data");
         if (Report.Storage is { } storage) yield return CreateStat(storage);
         if (Cost is not null) yield return Cost;

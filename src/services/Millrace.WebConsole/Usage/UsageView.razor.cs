@@ -44,7 +44,7 @@ public sealed partial class UsageView
                 : cost with
                 {
                     Value = string.Join(" + ", month.Invoices.Select(invoice => invoice.FormatTotal())),
-                    Hint = "Includes monthly fees",
+                    Hint = "With monthly fee",
                 };
         }
         catch (ApiException error)
