@@ -1,4 +1,5 @@
 using System.Text;
+using Microsoft.Extensions.Time.Testing;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 using Millrace.Testing;
@@ -105,6 +106,75 @@ public sealed class OriginalSweepTests
     }
 
     [Fact]
+    public async Task Erase_FollowedByALateUpload_IsRepeated()
+    {
+        var library = _harness.Open();
+        await library.Sweep.EraseAsync(Tenant, Cancel);
+
+        await PutAsync(library, "late", "1");
+        await _harness.CollectAllAsync();
+
+        Assert.Equal([Tenant], await library.Sweep.ListTenantsAsync(Cancel).ToListAsync(Cancel));
+        Assert.Equal("1", await ReadAsync(library, "late"));
+    }
+
+    [Fact]
+    public async Task Sweep_OnAServerWhoseClockIsAhead_KeepsTheFileOfAWriteInFlight()
+    {
+        _harness.Store.OnPut = key => key == OriginalKeys.Commit(Tenant, 1)
+            ? OpenSkewed(days: 1).Sweep.CollectAsync(Keep, Cancel)
+            : Task.CompletedTask;
+
+        await PutAsync(_harness.Open(), "a", "new");
+
+        Assert.Equal("new", await ReadAsync(_harness.Open(), "a"));
+    }
+
+    [Fact]
+    public async Task Sweep_AfterAWriterWhoseClockWasAhead_StillDeletesReplacedFiles()
+    {
+        await PutAsync(OpenSkewed(days: 365), "a", "old");
+        await _harness.CollectAllAsync();
+        await PutAsync(_harness.Open(), "a", "new");
+
+        await _harness.CollectAllAsync();
+
+        Assert.Equal(1, _harness.Count("/contents/"));
+    }
+
+    [Fact]
+    public async Task Sweep_InterruptedAtAnyStep_DeletesTheFileWithoutAnotherWrite()
+    {
+        await PutAsync(_harness.Open(), "a", "1");
+        await _harness.CollectAllAsync();
+        await DeleteAsync(_harness.Open(), "a");
+        for (var (step, isComplete) = (1, false); !isComplete; step++)
+        {
+            var harness = Copy(_harness.Store.Keys);
+            harness.Store.Failure = new StoreFailure(step, Happens: false, Lasts: true);
+            isComplete = await Record.ExceptionAsync(harness.CollectAllAsync) is null;
+            harness.Store.Heal();
+
+            await harness.CollectAllAsync();
+
+            Assert.Equal(0, harness.Count("/contents/"));
+        }
+    }
+
+    [Fact]
+    public async Task Write_SuspendedUntilTheSweepHasAbandonedIt_IsNotCommitted()
+    {
+        await PutAsync(_harness.Open(), "a", "old");
+        _harness.Store.OnPut = key => key.ToString().Contains("/contents/", StringComparison.Ordinal)
+            ? _harness.CollectAllAsync()
+            : Task.CompletedTask;
+
+        await Assert.ThrowsAsync<ObjectStoreException>(() => PutAsync(_harness.Open(), "a", "new"));
+
+        Assert.Equal("old", await ReadAsync(_harness.Open(), "a"));
+    }
+
+    [Fact]
     public async Task Claim_SucceedsOncePerInterval()
     {
         Assert.True(await _harness.Open().Sweep.TryClaimAsync(Keep, Cancel));
@@ -113,6 +183,9 @@ public sealed class OriginalSweepTests
         Assert.True(await _harness.Open().Sweep.TryClaimAsync(Keep, Cancel));
         Assert.Single(_harness.Store.Keys);
     }
+
+    private OriginalLibrary OpenSkewed(int days) =>
+        new(_harness.Store, new FakeTimeProvider(_harness.Time.GetUtcNow().AddDays(days)));
 
     private LibraryHarness Copy(IEnumerable<string> keys)
     {

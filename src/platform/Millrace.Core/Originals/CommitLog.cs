@@ -33,6 +33,14 @@ internal sealed class CommitLog(IObjectStore store)
     public Task<IndexCommit?> ReadAsync(string tenant, long number, CancellationToken cancellationToken) =>
         store.ReadJsonAsync(OriginalKeys.Commit(tenant, number), IndexJson.Default.IndexCommit, cancellationToken);
 
+    /// <summary>Returns a commit if it was stored before a time on the store's clock, and null otherwise.</summary>
+    public async Task<IndexCommit?> ReadIfOlderAsync(
+        string tenant, long number, DateTimeOffset before, CancellationToken cancellationToken)
+    {
+        var head = await store.HeadAsync(OriginalKeys.Commit(tenant, number), cancellationToken);
+        return head?.ModifiedAt < before ? await ReadAsync(tenant, number, cancellationToken) : null;
+    }
+
     /// <summary>Returns the days in a commit's history, followed by the commit's own day.</summary>
     public async Task<StoredBytesDay[]> ReadDaysAsync(
         string tenant, IndexCommit commit, CancellationToken cancellationToken)

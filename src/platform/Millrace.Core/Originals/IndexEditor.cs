@@ -20,6 +20,9 @@ internal sealed class IndexEditor(string tenant, IndexCommit basis, Guid id, Ind
     /// <summary>The nodes that must be stored before the commit, by name.</summary>
     public IReadOnlyDictionary<string, IndexNode> AddedNodes => _added;
 
+    /// <summary>The time at which the first of the applied uploads began, or null if there is none.</summary>
+    public DateTimeOffset? OldestUpload { get; private set; }
+
     /// <summary>Applies a change if its conditions are met.</summary>
     public async Task<WriteResult> ApplyAsync(OriginalChange change, CancellationToken cancellationToken)
     {
@@ -33,7 +36,11 @@ internal sealed class IndexEditor(string tenant, IndexCommit basis, Guid id, Ind
             _garbage.Add(OriginalKeys.Content(tenant, current.Version).ToString());
             (_bytes, _count) = (_bytes - current.Bytes, _count - 1);
         }
-        if (change.Original is { } added) (_bytes, _count) = (_bytes + added.Bytes, _count + 1);
+        if (change.Original is { } added)
+        {
+            (_bytes, _count) = (_bytes + added.Bytes, _count + 1);
+            OldestUpload = OldestUpload < added.ModifiedAt ? OldestUpload : added.ModifiedAt;
+        }
         _peak = Math.Max(_peak, _bytes);
         return result;
     }

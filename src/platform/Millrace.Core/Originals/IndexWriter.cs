@@ -6,6 +6,9 @@ namespace Millrace.Core.Originals;
 internal sealed class IndexWriter(
     IObjectStore store, CommitLog log, LatestCommits latest, IndexTree tree, TimeProvider time)
 {
+    /// <summary>The age beyond which an upload is not committed, because the sweep may delete its file.</summary>
+    public static readonly TimeSpan UploadAgeMax = TimeSpan.FromMinutes(15);
+
     private const int AttemptsMax = 500;
     private const int ConcurrentWritesMax = 16;
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
@@ -75,6 +78,8 @@ internal sealed class IndexWriter(
             editor.AddedNodes,
             new ParallelOptions { MaxDegreeOfParallelism = ConcurrentWritesMax, CancellationToken = cancellationToken },
             async (node, canceled) => await tree.WriteAsync(tenant, node.Key, node.Value, canceled));
+        if (time.GetUtcNow() - editor.OldestUpload > UploadAgeMax)
+            throw new ObjectStoreException(ObjectStoreFault.Unavailable, $"An upload of {tenant} took too long.");
         if (!await log.TryAppendAsync(tenant, commit, cancellationToken)) return null;
         latest.Record(tenant, commit, started);
         return commit;

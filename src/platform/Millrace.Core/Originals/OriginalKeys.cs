@@ -26,6 +26,9 @@ internal static class OriginalKeys
 
     private const int NumberDigits = 19;
 
+    /// <summary>An empty object that is written to read the store's clock. It sorts after the sweeps' claims.</summary>
+    public static ObjectKey Clock { get; } = ObjectKey.Parse(Sweeps + "clock");
+
     public static string GetCommitsPrefix(string tenant) => GetPrefix(tenant) + "commits/";
 
     public static string GetNodesPrefix(string tenant) => GetPrefix(tenant) + "nodes/";
@@ -41,6 +44,8 @@ internal static class OriginalKeys
         ObjectKey.Parse($"{GetContentsPrefix(tenant)}{version:N}");
 
     public static ObjectKey Collected(string tenant) => ObjectKey.Parse(GetPrefix(tenant) + "collected");
+
+    public static ObjectKey Erasure(string tenant) => ObjectKey.Parse(Erasures + tenant);
 
     /// <param name="id">A version 7 ID, so that a listing returns the oldest change first.</param>
     public static ObjectKey Change(string tenant, Guid id) => ObjectKey.Parse($"{Changes}{id:N}.{tenant}");

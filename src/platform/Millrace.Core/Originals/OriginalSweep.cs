@@ -11,7 +11,7 @@ namespace Millrace.Core.Originals;
 public sealed class OriginalSweep
 {
     /// <summary>The time after which an announced write has certainly been committed or abandoned.</summary>
-    public static readonly TimeSpan WriteDurationMax = TimeSpan.FromMinutes(15);
+    public static readonly TimeSpan WriteDurationMax = IndexWriter.UploadAgeMax;
 
     private const int BatchSize = 1_000;
     private const int ConcurrencyMax = 8;
@@ -41,7 +41,7 @@ public sealed class OriginalSweep
     /// <summary>Deletes the objects that have not been needed for the given time.</summary>
     public async Task CollectAsync(TimeSpan keep, CancellationToken cancellationToken)
     {
-        var before = _time.GetUtcNow() - keep;
+        var before = await ReadClockAsync(cancellationToken) - keep;
         var changes = _store.ListAsync(OriginalKeys.Changes, null, cancellationToken)
             .TakeWhile(head => head.ModifiedAt < before - WriteDurationMax)
             .Select(head => OriginalKeys.ParseChange(head.Key)).Where(change => change is not null)
@@ -81,13 +81,32 @@ public sealed class OriginalSweep
             .Where(key => OriginalKeys.GetName(key) != commit.History);
         var contents = ListKeysAsync(OriginalKeys.GetContentsPrefix(tenant), null, cancellationToken);
         await DeleteAsync(contents.Concat(nodes), cancellationToken);
-        await _store.PutAsync(
-            ObjectKey.Parse(OriginalKeys.Erasures + tenant), Stream.Null, 0, PutMode.Replace, cancellationToken);
+        await _store.PutAsync(OriginalKeys.Erasure(tenant), Stream.Null, 0, PutMode.Replace, cancellationToken);
+    }
+
+    // Ages are measured by the store's clock, so a server whose clock is ahead cannot delete files that are in use.
+    private async Task<DateTimeOffset> ReadClockAsync(CancellationToken cancellationToken)
+    {
+        await _store.PutAsync(OriginalKeys.Clock, Stream.Null, 0, PutMode.Replace, cancellationToken);
+        var head = await _store.HeadAsync(OriginalKeys.Clock, cancellationToken)
+            ?? throw IndexObjects.Missing(OriginalKeys.Clock);
+        var own = _time.GetUtcNow();
+        return head.ModifiedAt < own ? head.ModifiedAt : own;
+    }
+
+    // An edge that has not learned of the tenant's deletion can store an original after the erasure. The tenant is
+    // only listed again, because management must confirm every erasure.
+    private async Task ReopenErasureAsync(string tenant, CancellationToken cancellationToken)
+    {
+        if (await _store.HeadAsync(OriginalKeys.Erasure(tenant), cancellationToken) is null) return;
+        var latest = await _log.ReadLatestAsync(tenant, IndexCommit.None, cancellationToken);
+        if (latest.Count > 0) await _store.DeleteAsync(OriginalKeys.Erasure(tenant), cancellationToken);
     }
 
     private async Task CollectTenantAsync(
         string tenant, IEnumerable<Guid> changes, DateTimeOffset before, CancellationToken cancellationToken)
     {
+        await ReopenErasureAsync(tenant, cancellationToken);
         int collected;
         do collected = await CollectCommitsAsync(tenant, before, cancellationToken);
         while (collected == BatchSize);
@@ -113,10 +132,10 @@ public sealed class OriginalSweep
         var first = Math.Max(collected + 1, oldest);
         List<string> committedNodes = [];
         while (committedNodes.Count < BatchSize
-            && await _log.ReadAsync(tenant, first + committedNodes.Count, cancellationToken) is { } commit
-            && commit.At < before)
+            && await _log.ReadIfOlderAsync(tenant, first + committedNodes.Count, before, cancellationToken)
+                is { } commit)
         {
-            await DeleteAsync(commit.Garbage.Select(ObjectKey.Parse).ToAsyncEnumerable(), cancellationToken);
+            await DeleteGarbageAsync(commit, cancellationToken);
             committedNodes.Add(OriginalKeys.GetNodeNamePrefix(commit.Number, commit.Id));
         }
         if (committedNodes.Count == 0) return 0;
@@ -124,6 +143,15 @@ public sealed class OriginalSweep
         await DeleteAsync(uncommitted, cancellationToken);
         await _log.TruncateAsync(tenant, first + committedNodes.Count - 1, cancellationToken);
         return committedNodes.Count;
+    }
+
+    // The announcements are deleted last, because only they lead the next run to this tenant.
+    private async Task DeleteGarbageAsync(IndexCommit commit, CancellationToken cancellationToken)
+    {
+        var byIsAnnouncement = commit.Garbage.ToLookup(
+            key => key.StartsWith(OriginalKeys.Changes, StringComparison.Ordinal), ObjectKey.Parse);
+        await DeleteAsync(byIsAnnouncement[false].ToAsyncEnumerable(), cancellationToken);
+        await DeleteAsync(byIsAnnouncement[true].ToAsyncEnumerable(), cancellationToken);
     }
 
     // A writer leaves nodes behind if it crashes or if another writer commits first.
