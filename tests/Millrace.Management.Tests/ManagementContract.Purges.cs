@@ -93,6 +93,38 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
+    public async Task PurgesOfOriginals_UseNeitherTheTenantsRateNorAnAuditEntryEach()
+    {
+        var app = await OpenWithPlanAsync(Time, ("PurgesPerMinute", "1"));
+        var tenant = (await CreateTenantAsync(app)).Id;
+
+        await PurgeOriginalsAsync(app, tenant, 3);
+
+        AssertSuccess(await app.Purges.AddAsync(TestApp.Actor, tenant, new(), isRateLimited: true, Token));
+        Assert.Equal(4, (await ReadPurgesAsync(app, 0)).Count);
+        Assert.Equal(2, await app.Connector.ReadAsync(
+            db => db.Audit.CountAsync(row => row.Subject.StartsWith("purge/"), Token)));
+    }
+
+    [Fact]
+    public async Task PurgesOfOriginals_BeyondTheLimit_AreDroppedWithoutAWiderPurge()
+    {
+        var app = await OpenWithPlanAsync(Time, ("PurgesKept", "2"));
+        var tenant = (await CreateTenantAsync(app)).Id;
+        await PurgeAsync(app, tenant, "a");
+        await PurgeOriginalsAsync(app, tenant, 4);
+        var all = (await ReadPurgesAsync(app, 0)).Select(purge => (purge.Position, $"{purge.Scope}")).ToList();
+
+        await app.Housekeeping.RunOnceAsync(Token);
+
+        // A reader at a dropped position must not look like a restored database.
+        Assert.Equal(2, (await ReadPurgesAsync(app, all[1].Position)).Count);
+        Assert.Equal(
+            [all[0], all[3], all[4]],
+            (await ReadPurgesAsync(app, 0)).Select(purge => (purge.Position, $"{purge.Scope}")));
+    }
+
+    [Fact]
     public async Task Purges_AfterAnAbsurdPosition_StillWork()
     {
         var app = await OpenWithPlanAsync(Time);
@@ -100,6 +132,12 @@ public abstract partial class ManagementContract
         await Assert.ThrowsAsync<IdentityFeedException>(() => ReadPurgesAsync(app, long.MaxValue));
 
         Assert.Empty(await ReadPurgesAsync(app, 0));
+    }
+
+    private static async Task PurgeOriginalsAsync(TestApp app, string tenant, int count)
+    {
+        for (var version = 0; version < count; version++)
+            await app.Originals.PurgeAsync(Edge, tenant, "original:///a.jpg", $"{version}", Token);
     }
 
     private static async Task<CachePurge> PurgeAsync(TestApp app, string tenant, string? source) => AssertSuccess(

@@ -2,6 +2,7 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
+using Millrace.Core.Originals;
 using Millrace.Core.Plans;
 using Millrace.Core.Purges;
 using Millrace.Core.Status;
@@ -43,6 +44,8 @@ public sealed class TestApp : IAsyncDisposable
     public IIdentityFeed Feed => _services.GetRequiredService<IIdentityFeed>();
 
     public IPurgeFeed PurgeFeed => _services.GetRequiredService<IPurgeFeed>();
+
+    public IOriginalsFeed Originals => _services.GetRequiredService<IOriginalsFeed>();
 
     public IStatusReceiver Status => _services.GetRequiredService<IStatusReceiver>();
 

@@ -74,9 +74,10 @@ public sealed class RestoredBackupTests : IDisposable
     }
 
     [Theory]
-    [InlineData(60)]
-    [InlineData(-60)]
-    public async Task Purges_AfterAnOlderBackupIsRestored_CoverTheLostPurgeOnce(int secondsLater)
+    [InlineData(60, false)]
+    [InlineData(-60, false)]
+    [InlineData(-60, true)]
+    public async Task Purges_AfterAnOlderBackupIsRestored_CoverTheLostPurgeOnce(int secondsLater, bool endsWithOriginal)
     {
         var start = new DateTimeOffset(2026, 11, 25, 12, 0, 0, TimeSpan.Zero);
         var time = new FakeTimeProvider(start);
@@ -88,7 +89,10 @@ public sealed class RestoredBackupTests : IDisposable
             kept = await PurgeAsync(app, tenant);
             SaveBackup();
             time.Advance(TimeSpan.FromSeconds(1));
-            lost = await PurgeAsync(app, tenant);
+            var requested = await PurgeAsync(app, tenant);
+            await app.Originals.PurgeAsync(Edge, tenant, "original:///a.jpg", "1", Token);
+            var later = await app.PurgeFeed.GetPurgesAsync(Edge, requested, TimeSpan.Zero, Token);
+            lost = endsWithOriginal ? Assert.Single(later.Purges).Position : requested;
         }
 
         RestoreBackup();

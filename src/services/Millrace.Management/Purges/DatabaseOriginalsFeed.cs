@@ -1,6 +1,7 @@
 using Microsoft.EntityFrameworkCore;
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
+using Millrace.Core.Purges;
 using Millrace.Management.Store;
 
 namespace Millrace.Management.Purges;
@@ -8,13 +9,10 @@ namespace Millrace.Management.Purges;
 /// <summary>Handles the edges' requests about stored originals directly in the database.</summary>
 internal sealed class DatabaseOriginalsFeed(DatabaseConnector database, PurgeRepository purges) : IOriginalsFeed
 {
-    private const string Actor = "millrace";
-
-    // The purge is rejected if the tenant has been erased in the meantime, in which case nothing is left to purge.
     public async ValueTask PurgeAsync(
         IdentityReader reader, string tenant, string source, string tag, CancellationToken cancellationToken) =>
-        await TranslateErrorsAsync(() => purges.AddAsync(
-            Actor, tenant, new PurgeBody { Source = source, Tag = tag }, isRateLimited: false, cancellationToken));
+        await TranslateErrorsAsync(
+            () => purges.AddAutomaticAsync(PurgeScope.Create(tenant, source, tag), cancellationToken));
 
     public async ValueTask<bool> IsErasedAsync(
         IdentityReader reader, string tenant, CancellationToken cancellationToken) =>

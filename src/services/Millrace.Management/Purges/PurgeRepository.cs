@@ -7,9 +7,13 @@ using Millrace.Management.Store;
 namespace Millrace.Management.Purges;
 
 /// <summary>
-/// Stores cache purges. The number of rows is limited, but no purge is ever dropped: old purges are replaced with one
-/// wider purge that covers them. Methods throw <see cref="ManagementStoreException"/> if the database fails.
+/// Stores cache purges. The number of rows is limited, but no requested purge is ever dropped: old purges are replaced
+/// with one wider purge that covers them. Methods throw <see cref="ManagementStoreException"/> if the database fails.
 /// </summary>
+/// <remarks>
+/// Positions are issued in blocks, and the audit log lists the first position of each block. Every purge starts a new
+/// block, except that automatic purges use the rest of the current one.
+/// </remarks>
 internal sealed class PurgeRepository(
     ChangeLog changes, DatabaseConnector database, IOptions<StoreOptions> options, TimeProvider time)
 {
@@ -19,6 +23,8 @@ internal sealed class PurgeRepository(
     public static readonly TimeSpan RateWindow = TimeSpan.FromMinutes(1);
 
     private const string SystemActor = "millrace";
+    private const int BlockSize = 1_000;
+    private const int AutomaticRowsMax = 10_000;
     private const long UnknownPositionMax = long.MaxValue / 2;
     private const int SourceLengthMax = 8_192;
     private const int TagLengthMax = 1_024;
@@ -39,6 +45,13 @@ internal sealed class PurgeRepository(
         return await changes.RunAsync(
             actor, change => AddAsync(change, tenant, wanted, isRateLimited), cancellationToken);
     }
+
+    /// <summary>
+    /// Records a purge that only frees space, because its images are not served anymore. It counts toward none of the
+    /// limits of requested purges, and is dropped instead of being replaced with a wider purge.
+    /// </summary>
+    public Task<Outcome<CachePurge>> AddAutomaticAsync(PurgeScope scope, CancellationToken cancellationToken) =>
+        changes.RunAsync(SystemActor, change => AddAutomaticAsync(change, scope), cancellationToken);
 
     /// <summary>
     /// Ensures that a reader at the given position misses nothing. A position that this database never issued proves
@@ -63,16 +76,21 @@ internal sealed class PurgeRepository(
             cancellationToken);
     }
 
-    /// <summary>Replaces the rows beyond <see cref="StoreOptions.PurgesKept"/> with one purge of all images.</summary>
+    /// <summary>
+    /// Drops old automatic purges, and replaces the other rows beyond <see cref="StoreOptions.PurgesKept"/> with one
+    /// purge of all images.
+    /// </summary>
     public async Task CompactAsync(CancellationToken cancellationToken)
     {
         var kept = options.Value.PurgesKept;
-        if (await database.ReadAsync(db => FindOldestKeptAsync(db.Purges, kept, cancellationToken)) is null) return;
+        await DropAutomaticAsync(Math.Min(kept, AutomaticRowsMax), cancellationToken);
+        if (await database.ReadAsync(db => FindOldestKeptAsync(GetRequested(db), kept, cancellationToken)) is null)
+            return;
         await changes.RunAsync<int>(
             SystemActor,
             async change =>
             {
-                var rows = change.Db.Purges;
+                var rows = GetRequested(change.Db);
                 if (await FindOldestKeptAsync(rows, kept, cancellationToken) is not { } oldest) return 0;
                 var cover = await rows.SingleAsync(row => row.Position == oldest, cancellationToken);
                 (cover.Tenant, cover.Scope) = (null, null);
@@ -83,6 +101,38 @@ internal sealed class PurgeRepository(
             },
             cancellationToken);
     }
+
+    private static async Task<Outcome<CachePurge>> AddAutomaticAsync(Change change, PurgeScope scope)
+    {
+        var next = await ReadLatestAsync(change) + 1;
+        var continuesBlock = next > 1 && next % BlockSize != 0;
+        var added = continuesBlock ? Add(change, next) : await AppendAsync(change, above: 0);
+        (added.Tenant, added.Scope) = (PurgeRow.Automatic, scope.ToString());
+        if (continuesBlock) change.SkipAudit();
+        else change.Audit("cache.purge-originals", GetSubject(added.Position), null, "outdated originals");
+        return new CachePurge(added.Position, added.At, scope);
+    }
+
+    private async Task DropAutomaticAsync(int kept, CancellationToken cancellationToken)
+    {
+        var oldest = await database.ReadAsync(db => FindOldestKeptAsync(GetAutomatic(db), kept, cancellationToken));
+        if (oldest is null) return;
+        await changes.RunAsync<int>(
+            SystemActor,
+            async change =>
+            {
+                change.SkipAudit();
+                return await GetAutomatic(change.Db).Where(row => row.Position < oldest)
+                    .ExecuteDeleteAsync(cancellationToken);
+            },
+            cancellationToken);
+    }
+
+    private static IQueryable<PurgeRow> GetAutomatic(ManagementDb db) =>
+        db.Purges.Where(row => row.Tenant == PurgeRow.Automatic);
+
+    private static IQueryable<PurgeRow> GetRequested(ManagementDb db) =>
+        db.Purges.Where(row => row.Tenant != PurgeRow.Automatic);
 
     private async Task<Outcome<CachePurge>> AddAsync(Change change, string tenant, PurgeBody wanted, bool isRateLimited)
     {
@@ -103,10 +153,17 @@ internal sealed class PurgeRepository(
     // Positions are based on the time, so a database that was restored from a backup does not issue one again.
     private static async Task<PurgeRow> AppendAsync(Change change, long above)
     {
-        var latest = await change.Db.Purges.MaxAsync(row => (long?)row.Position, change.CancellationToken) ?? 0;
-        var position = Math.Max(Math.Max(latest, above) + 1, change.Now.ToUnixTimeMilliseconds() * 1_000);
-        return change.Db.Purges.Add(new PurgeRow { Position = position, At = change.Now }).Entity;
+        var next = GetBlockStart(Math.Max(await ReadLatestAsync(change), above)) + BlockSize;
+        return Add(change, Math.Max(next, change.Now.ToUnixTimeMilliseconds() * BlockSize));
     }
+
+    private static PurgeRow Add(Change change, long position) =>
+        change.Db.Purges.Add(new PurgeRow { Position = position, At = change.Now }).Entity;
+
+    private static async Task<long> ReadLatestAsync(Change change) =>
+        await change.Db.Purges.MaxAsync(row => (long?)row.Position, change.CancellationToken) ?? 0;
+
+    private static long GetBlockStart(long position) => position - (position % BlockSize);
 
     // One tenant's purges must not push out those of other tenants.
     private static async Task CompactTenantAsync(ManagementDb db, string tenant, CancellationToken cancellationToken)
@@ -128,9 +185,9 @@ internal sealed class PurgeRepository(
     // The audit log still has the purges whose rows were replaced.
     private static async Task<bool> IsCoveredAsync(ManagementDb db, long position, CancellationToken cancellationToken)
     {
-        var subject = GetSubject(position);
+        var (subject, block) = (GetSubject(position), GetSubject(GetBlockStart(position)));
         return position == 0
-            || await db.Audit.AnyAsync(row => row.Subject == subject, cancellationToken)
+            || await db.Audit.AnyAsync(row => row.Subject == subject || row.Subject == block, cancellationToken)
             || await db.Purges.AnyAsync(row => row.Tenant == null && row.Position > position, cancellationToken);
     }
 

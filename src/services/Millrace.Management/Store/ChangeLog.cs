@@ -52,7 +52,7 @@ internal sealed class ChangeLog(DatabaseConnector database, ChangeSignal signal,
         var step = new Change(db, counter, actor, time.GetUtcNow(), cancellationToken);
         var outcome = await change(step);
         if (outcome.Error is not null) return outcome;
-        if (!step.IsAudited)
+        if (!step.IsAudited && !step.SkipsAudit)
         {
             // Changes without an audit entry are not saved, so fail instead of reporting success.
             if (db.ChangeTracker.HasChanges())
@@ -101,8 +101,17 @@ internal sealed class Change(
     /// <summary>The locked counter row.</summary>
     public CounterRow Counter => counter;
 
-    /// <summary>Whether an audit entry was added. A change without an audit entry is not saved.</summary>
+    /// <summary>Whether an audit entry was added. By default, a change without one is not saved.</summary>
     public bool IsAudited => _parts > 0;
+
+    /// <summary>Whether the change is saved without an audit entry.</summary>
+    public bool SkipsAudit { get; private set; }
+
+    /// <summary>
+    /// Saves a routine change without an audit entry and without using up a revision. The change must not modify an
+    /// entry of the identity feed.
+    /// </summary>
+    public void SkipAudit() => (SkipsAudit, counter.Revision) = (true, Revision - 1);
 
     /// <summary>Adds an audit log entry. The values must not contain secrets.</summary>
     /// <param name="action">The action, for example <c>tenant.suspend</c>.</param>
