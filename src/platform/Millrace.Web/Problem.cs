@@ -38,8 +38,10 @@ public sealed record Problem(ProblemKind Kind, string Detail)
 
     /// <summary>
     /// Creates an error whose detail is the optional <paramref name="found"/> text followed by
-    /// <see cref="ProblemKind.Advice"/>.
+    /// <see cref="ProblemKind.Advice"/>, unless the text already contains the advice.
     /// </summary>
     public static Problem Create(ProblemKind kind, string found = "") =>
-        new(kind, found.Length == 0 ? kind.Advice : found + " " + kind.Advice);
+        new(kind, found.Length == 0 ? kind.Advice
+            : found.Contains(kind.Advice, StringComparison.Ordinal) ? found
+            : found + " " + kind.Advice);
 }

@@ -5,6 +5,7 @@ using Millrace.Core.Jobs;
 using Millrace.Core.Originals;
 using Millrace.Edge.Api.Originals;
 using Millrace.Edge.Tests.Http.Callers;
+using Millrace.Imaging.Formats;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Api.Originals;
@@ -74,6 +75,31 @@ public sealed class OriginalEndpointTests
         Assert.Equal("422 too-many-pixels", (await server.PutAsync("a.png", int.MaxValue)).Outcome);
 
         Assert.Empty(server.Keys.Server.Keys);
+    }
+
+    [Fact]
+    public async Task Put_OfHtml_IsRejectedAndListsTheFormatsOnce()
+    {
+        await using var server = await OriginalsServer.StartAsync();
+
+        var reply = await server.SendAsync("PUT", One, FakeImages.Body("<!doctype html><p>Text</p>"u8.ToArray()));
+
+        Assert.Equal("415 unsupported-format", reply.Outcome);
+        Assert.Equal(2, reply.Text.Split(ImageFormats.Titles).Length);
+    }
+
+    [Fact]
+    public async Task Get_OfAnSvg_ForbidsScriptsAndSniffing()
+    {
+        await using var server = await OriginalsServer.StartAsync();
+        var svg = "<svg xmlns='http://www.w3.org/2000/svg' width='9' height='9'><script/></svg>"u8.ToArray();
+        await server.SendAsync("PUT", One, FakeImages.Body(svg));
+
+        foreach (var reply in new[] { await server.SendAsync("GET", One), await server.ViewAsync("a.png", "raw:1") })
+        {
+            Assert.Equal((200, "nosniff"), (reply.Status, reply.Header("X-Content-Type-Options")));
+            Assert.Matches("^default-src 'none';.* sandbox$", reply.Header("Content-Security-Policy"));
+        }
     }
 
     [Fact]
