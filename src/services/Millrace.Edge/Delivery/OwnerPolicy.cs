@@ -1,4 +1,5 @@
 using Millrace.Core.Identity;
+using Millrace.Core.Originals;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Formats;
 using Millrace.Urls;
@@ -24,9 +25,20 @@ internal sealed record OwnerPolicy(
 
     public SourceRequest CreateSourceRequest(string source) => new(Caller.Tenant, source, Sources);
 
+    /// <summary>
+    /// Returns whether a URL's watermark or fallback image is a stored original that unsigned URLs must not expose.
+    /// Unlike the main source, these sources are not relative to the dialect's base URL.
+    /// </summary>
+    public bool NamesHiddenOriginal(ImageUrl url) =>
+        Signing.AllowsUnsigned && Sources.Restriction is null && Mount.Settings.BaseUrl is { Length: > 0 }
+        && (IsOutsideBaseUrl(url.WatermarkSource) || IsOutsideBaseUrl(url.FallbackSource));
+
     /// <summary>Returns an error in the format of the dialect, or null if the dialect uses problem details.</summary>
     public TextProblem? Format(Problem problem) =>
         Mount.Dialect.FormatError(ImageUrlProblems.ToFailure(problem)) is { } error
             ? new(error.Status, error.Text, error.Headers)
             : null;
+
+    private bool IsOutsideBaseUrl(string? source) =>
+        OriginalPath.IsSource(source) && !source!.StartsWith(Rules.BaseUrl, StringComparison.Ordinal);
 }

@@ -78,6 +78,29 @@ public sealed class OriginalDeliveryTests : IDisposable
     }
 
     [Theory]
+    [InlineData("original:///public/")]
+    [InlineData("original:///public")]
+    public async Task UnsignedDialect_WithABaseUrl_RejectsOtherOriginalsAsWatermarkAndFallback(string baseUrl)
+    {
+        await using var server = await OriginalsServer.StartAsync(OriginalsServer.CreateFeed(new()
+        {
+            Dialects = [new() { Name = "imgproxy", BaseUrl = baseUrl }],
+        }));
+        await server.PutAsync("public/a.png", 100);
+        await server.PutAsync("public-not/b.png", 200);
+        var allowed = Base64Url.EncodeToString("original:///public/a.png"u8);
+        var hidden = Base64Url.EncodeToString("original:///public-not/b.png"u8);
+
+        Assert.Equal(100, (await GetAsync($"wm:1/wmu:{allowed}/plain/a.png")).Watermark);
+        Assert.Equal(100, (await GetAsync($"fiu:{allowed}/plain/missing.png")).Version);
+        Assert.InRange((await GetAsync($"fiu:{hidden}/plain/missing.png")).Status, 403, 404);
+        Assert.InRange((await GetAsync($"wm:1/wmu:{hidden}/plain/a.png")).Status, 403, 404);
+
+        Task<ImageReply> GetAsync(string rest) =>
+            server.SendAnonymouslyAsync("GET", $"/t/{KeyServer.Tenant}/unsafe/w:20/{rest}");
+    }
+
+    [Theory]
     [InlineData("thumbor", "/unsafe/64x0/{0}")]
     [InlineData("cloudflare", "/cdn-cgi/image/width=64/{0}")]
     [InlineData("nextjs", "/_next/image?w=64&q=75&url=/{0}")]
