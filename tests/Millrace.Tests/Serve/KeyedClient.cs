@@ -1,5 +1,3 @@
-using Millrace.Testing;
-
 namespace Millrace.Tests.Serve;
 
 /// <summary>Creates clients for a server that requires API keys.</summary>

@@ -75,7 +75,11 @@ public sealed class ActivityTests(ConsoleFixture console)
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         var receiver = builder.Build();
-        receiver.Run(_ => Task.FromResult(messages.Release()));
+        receiver.Run(_ =>
+        {
+            messages.Release();
+            return Task.CompletedTask;
+        });
         await receiver.StartAsync(Token);
         return receiver;
     }

@@ -132,7 +132,7 @@ internal static class UrlCommand
         if (!url.Mount.Dialect.HasSignatures)
             return RoleHost.Fail($"The dialect {url.Mount.Dialect.Name} has no signatures. Use the URL as it is.");
         var result = UrlSigner.Sign(url.Location, url.Owner);
-        if (result is not SigningResult.Done { Url.Signed: true } done)
+        if (result is not SigningResult.Done { Url.IsSigned: true } done)
             return RoleHost.Fail(result is SigningResult.Invalid invalid ? invalid.Reason : NoKeyMessage);
         Console.Out.WriteLine(done.Url.Url);
         return ExitCode.Done;

@@ -57,7 +57,6 @@ internal sealed class FastPathConverter(ImageLimits limits)
     public ConvertedImage? Convert(byte[] bytes, ImageHeader header, Transform transform, DecodeCache? shared)
     {
         var format = transform.GetOutputFormat(header.Format);
-        if (ContentHeuristics.IsGraphic(bytes.Length, header) && !PlanarEncoder.SuitsGraphics(format)) return null;
         if (!Supports(transform) || Open(bytes, header, transform, format, shared) is not { } source) return null;
         var plan = Geometry.PlanScale(transform, source.Size.Width, source.Size.Height);
         if (!IsDownscaleWithinLimits(plan, source, format)) return null;
@@ -81,6 +80,7 @@ internal sealed class FastPathConverter(ImageLimits limits)
             ImageFormat.Jpeg => JpegSource.Open(bytes, header, shared),
             _ when transform.Lossless || format is not (ImageFormat.Jpeg or ImageFormat.Webp or ImageFormat.Avif) =>
                 null,
+            _ when ContentHeuristics.IsGraphic(bytes.Length, header) && !PlanarEncoder.SuitsGraphics(format) => null,
             ImageFormat.Png when header.Frames == 1 => PngSource.Open(bytes, header),
             ImageFormat.Avif or ImageFormat.Heic => HeifSource.Open(bytes, header),
             _ => null,

@@ -30,7 +30,8 @@ public sealed record SignUrlRequest
 public sealed record SignedUrl(
     [property: Description("The URL. Equal to 'path' if no public URL is known.")] string Url,
     [property: Description("The URL without its base URL.")] string Path,
-    [property: Description("False if the URL is accepted without a signature and has none.")] bool Signed)
+    [property: Description("False if the URL is accepted without a signature and has none.")]
+    [property: JsonPropertyName("signed")] bool IsSigned)
 {
     [Description("ID of the signing pair. Omitted if the URL is not signed.")]
     public string? Pair { get; init; }

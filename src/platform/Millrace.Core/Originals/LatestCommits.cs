@@ -38,8 +38,8 @@ internal sealed class LatestCommits(CommitLog log, TimeProvider time)
     public void Record(string tenant, IndexCommit commit, long started) => Record(tenant, commit, started, null);
 
     // Completes after RefreshWait at the latest, so a hanging store delays only the requests of that period.
-    private Task RefreshAsync(string tenant, Entry entry) =>
-        Task.WhenAny(TryReadAsync(tenant, entry), Task.Delay(RefreshWait, time));
+    private async Task RefreshAsync(string tenant, Entry entry) =>
+        await Task.WhenAny(TryReadAsync(tenant, entry), Task.Delay(RefreshWait, time));
 
     private async Task TryReadAsync(string tenant, Entry entry)
     {

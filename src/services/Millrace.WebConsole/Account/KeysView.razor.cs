@@ -40,7 +40,7 @@ public sealed partial class KeysView
         else _scopes.Remove(scope);
     }
 
-    private Task CreateAsync() => IssueAsync($"{TenantPath}/keys", new
+    private async Task CreateAsync() => await IssueAsync($"{TenantPath}/keys", new
     {
         Name = _name.Trim(),
         Scopes = _scopes.Where(CanGrant).ToList(),

@@ -39,9 +39,11 @@ internal sealed class ApiForwarder(
             context => HandleAsync(context, edgePath, FindEdgeAsync));
         foreach (var api in new[] { "/v1/account", "/admin/v1" })
         {
-            routes.MapGet(managementPath + api + "/{**path}", context => HandleAsync(
-                context, managementPath, (visitor, path, _) => Task.FromResult(gateway.FindManagement(visitor, path))));
+            routes.MapGet(managementPath + api + "/{**path}", ForwardToManagementAsync);
         }
+
+        Task ForwardToManagementAsync(HttpContext context) => HandleAsync(
+            context, managementPath, (visitor, path, _) => Task.FromResult(gateway.FindManagement(visitor, path)));
     }
 
     public void Dispose() => _http.Dispose();
