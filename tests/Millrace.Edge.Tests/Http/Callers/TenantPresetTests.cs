@@ -1,11 +1,11 @@
 using System.Net;
 using System.Net.Http.Json;
-using Millrace.Edge.Tests.Http.Callers;
+using Millrace.Edge.Tests.Api.Jobs;
 using Millrace.Testing;
 
-namespace Millrace.Edge.Tests.Api.Jobs;
+namespace Millrace.Edge.Tests.Http.Callers;
 
-public sealed class PresetTests
+public sealed class TenantPresetTests
 {
     [Fact]
     public async Task Submit_WithAPreset_UsesOnlyTheCallersPresets()
