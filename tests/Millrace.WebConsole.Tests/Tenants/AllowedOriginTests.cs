@@ -10,6 +10,7 @@ public sealed class AllowedOriginTests
     [InlineData("https://example.com:443", "https://example.com")]
     [InlineData("https://bücher.example", "https://xn--bcher-kva.example")]
     [InlineData("https://example.com/photos", null)]
+    [InlineData("http://127.0.0.1", null)]
     [InlineData("ftp://example.com", null)]
     [InlineData("https://user@example.com", null)]
     public void Parse_AcceptsOnlyOrigins(string text, string? expected) =>

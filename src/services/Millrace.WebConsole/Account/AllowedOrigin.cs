@@ -16,6 +16,7 @@ public sealed record AllowedOrigin(string Scheme, string Host, int? Port)
         var prefix = text.Contains(Wildcard, StringComparison.Ordinal) ? "." : "";
         return Uri.TryCreate(text.Replace(Wildcard, "://", StringComparison.Ordinal), UriKind.Absolute, out var url)
             && url is { Scheme: "http" or "https", PathAndQuery: "/", UserInfo: "", Fragment: "" }
+            && url.HostNameType == UriHostNameType.Dns
             ? new(url.Scheme, prefix + url.IdnHost, url.IsDefaultPort ? null : url.Port)
             : null;
     }

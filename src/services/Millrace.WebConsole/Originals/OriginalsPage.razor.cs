@@ -16,6 +16,8 @@ public sealed partial class OriginalsPage
 
     private bool IsUploading => !_lastUpload.IsCompleted;
 
+    private IEnumerable<Upload> Unfinished => _uploads.Where(upload => upload.Error is null);
+
     private async Task ConfirmLeavingAsync(LocationChangingContext navigation)
     {
         if (IsUploading && !await ConfirmAsync("Leave this page?", "The unfinished uploads will stop.", "Leave"))
