@@ -60,9 +60,10 @@ public sealed class ReferenceTests : IAsyncLifetime
     {
         var page = SettingsPage.Generate().Replace(":0", ":#", StringComparison.Ordinal);
 
-        // The archive's store has the same settings as the main store, so the page lists them only once.
-        var keys = KnownSettings.All.Select(
-            setting => setting.Key.Replace("Archive:Store:", "Storage:", StringComparison.Ordinal));
+        // The other stores have the same settings as the main store, so the page lists them only once.
+        var keys = KnownSettings.All.Select(setting => setting.Key
+            .Replace("Archive:Store:", "Storage:", StringComparison.Ordinal)
+            .Replace("Storage:Originals:S3:", "Storage:S3:", StringComparison.Ordinal));
 
         Assert.All(keys, key => Assert.Contains($"| `{key}`", page, StringComparison.Ordinal));
     }

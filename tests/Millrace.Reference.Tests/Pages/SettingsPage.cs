@@ -38,6 +38,10 @@ internal static class SettingsPage
             [archived usage](../operate/billing.md#archive-old-usage). They have the same settings as
             [`Storage:Files`](#storagefiles) and [`Storage:S3`](#storages3).
             """,
+        ["Storage:Originals"] = """
+            `Storage:Originals:S3` configures a bucket of [originals](../guides/originals.md) that regions share. It has
+            the same settings as [`Storage:S3`](#storages3).
+            """,
         ["Webhooks"] = """
             These settings define the endpoints of a server that runs without the management service. See
             [Tenants and keys](../operate/tenants-and-keys.md) for an example.
