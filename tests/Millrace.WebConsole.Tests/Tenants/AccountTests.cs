@@ -50,14 +50,14 @@ public sealed class AccountTests(ConsoleFixture console)
         Assert.Contains("\"unsigned\":true", await ReadAsync("pictures"));
         await tab.CheckAsync();
 
-        await tab.GoAsync("sources");
+        await page.OpenFromMenuAsync("sources");
         await page.Field("Origin").FillAsync("https://*.Example.com:8443");
         await page.Button("Add source").ClickAsync();
         await Expect(page.Button("Remove https://*.example.com:8443")).ToBeVisibleAsync();
         Assert.Contains("\"host\":\".example.com\",\"port\":8443", await ReadAsync("sources"));
         await tab.CheckAsync();
 
-        await tab.GoAsync("presets");
+        await page.OpenFromMenuAsync("presets");
         await page.Field("Preset name").FillAsync("thumb");
         await page.Field("Transform").FillAsync("width=100");
         await page.Button("Save preset").ClickAsync();
@@ -68,6 +68,7 @@ public sealed class AccountTests(ConsoleFixture console)
         await Expect(page.Locator(".empty-state")).ToBeVisibleAsync();
         Assert.DoesNotContain("thumb", await ReadAsync("presets"));
 
+        // Loading the page again clears the earlier messages.
         await tab.GoAsync("cache");
         await tab.CheckAsync();
         await page.Field("Cache tag").FillAsync("summer");

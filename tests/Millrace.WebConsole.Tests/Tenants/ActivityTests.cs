@@ -35,39 +35,28 @@ public sealed class ActivityTests(ConsoleFixture console)
         var job = (string)(await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>(Token))!["id"]!;
         Assert.True(await messages.WaitAsync(TimeSpan.FromMinutes(1), Token));
 
-        await tab.GoAsync("jobs");
+        await page.OpenFromMenuAsync("jobs");
         await Expect(page.GetByRole(AriaRole.Row, new() { Name = job })).ToContainTextAsync("90 × 60");
         var download = await page.RunAndWaitForDownloadAsync(
             () => page.GetByRole(AriaRole.Link, new() { Name = "result" }).ClickAsync());
         Assert.Null(await download.FailureAsync());
         await tab.CheckAsync();
 
-        await tab.GoAsync("webhooks");
+        await page.OpenFromMenuAsync("webhooks");
         await page.Button($"Replay the event of job {job}").ClickAsync();
         await tab.CheckAsync();
 
-        await tab.GoAsync("invoices");
+        await page.OpenFromMenuAsync("invoices");
         await Expect(page.GetByRole(AriaRole.Heading, new() { Level = 2 })).ToHaveCountAsync(2);
         await tab.CheckAsync();
 
-        await tab.GoAsync("usage");
+        await page.OpenFromMenuAsync("usage");
         await Expect(page.GetByTestId("usage-results").Locator(".stat-value")).ToHaveTextAsync("1");
         await page.Button("By region").ClickAsync();
         await Expect(page.Locator(".chart-legend")).ToHaveTextAsync("local");
         await Expect(page.Locator(".chart-column > div")).ToHaveCountAsync(1);
         await tab.CheckAsync();
         Assert.True(await messages.WaitAsync(TimeSpan.FromMinutes(1), Token));
-    }
-
-    [Fact]
-    public async Task Usage_WithOpen_IsReadFromTheEdge()
-    {
-        await using var tab = await console.OpenAsync(await console.GetOpenServerAsync(), null, "usage");
-
-        await Expect(tab.Page.GetByTestId("usage-requests")).ToBeVisibleAsync();
-
-        await Expect(tab.Page.GetByTestId("usage-cost")).ToHaveCountAsync(0);
-        await tab.CheckAsync();
     }
 
     private static async Task<WebApplication> StartReceiverAsync(SemaphoreSlim messages)

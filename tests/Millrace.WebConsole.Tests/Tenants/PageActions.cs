@@ -29,6 +29,14 @@ internal static class PageActions
         return secrets;
     }
 
+    /// <summary>Opens a page through the menu, which is faster than loading the console again.</summary>
+    public static async Task OpenFromMenuAsync(this IPage page, string path)
+    {
+        var previous = await page.Locator("h1").TextContentAsync();
+        await page.Locator($"nav a[href='{path}']").ClickAsync();
+        await Assertions.Expect(page.Locator("h1")).Not.ToHaveTextAsync(previous!);
+    }
+
     public static async Task ChooseAsync(this IPage page, string label, string option)
     {
         await page.GetByRole(AriaRole.Combobox, new() { Name = label, Exact = true }).ClickAsync();

@@ -22,7 +22,9 @@ public sealed partial class PlaygroundTests(ConsoleFixture console)
         await using var tab = await console.OpenAsync(server, null, "");
         var page = tab.Page;
 
-        await page.Locator("input[type=file]:enabled").WaitForAsync(new() { State = WaitForSelectorState.Attached });
+        await page.ChooseFileAsync("notes.jpg", "These are notes."u8.ToArray());
+        await Expect(page.GetByTestId("photo-error")).ToContainTextAsync("notes.jpg");
+        tab.ExpectErrors("415");
         await page.EvaluateAsync(
             """
             data => {
@@ -40,6 +42,11 @@ public sealed partial class PlaygroundTests(ConsoleFixture console)
         var copied = await page.EvaluateAsync<string>("navigator.clipboard.readText()");
         Assert.Equal((ImageFormat.Webp, 300, 200), await FetchAsync(copied));
         await tab.CheckAsync();
+
+        // Without management, the usage comes from the edge and has no cost.
+        await page.OpenFromMenuAsync("usage");
+        await Expect(page.GetByTestId("usage-requests")).ToBeVisibleAsync();
+        await Expect(page.GetByTestId("usage-cost")).ToHaveCountAsync(0);
     }
 
     [Fact]
@@ -78,18 +85,6 @@ public sealed partial class PlaygroundTests(ConsoleFixture console)
         await page.Button("Effects").ClickAsync();
         await page.Field("Contrast").FillAsync("11");
         await Expect(page.GetByTestId("preview-error")).ToContainTextAsync("contrast");
-        await tab.CheckAsync();
-    }
-
-    [Fact]
-    public async Task Open_WithAFileThatIsNoImage_ShowsAnError()
-    {
-        await using var tab = await console.OpenAsync(await console.GetOpenServerAsync(), null, "playground");
-
-        await tab.Page.ChooseFileAsync("notes.jpg", "These are notes."u8.ToArray());
-
-        await Expect(tab.Page.GetByTestId("photo-error")).ToContainTextAsync("notes.jpg");
-        tab.ExpectErrors("415");
         await tab.CheckAsync();
     }
 
