@@ -66,6 +66,7 @@ public sealed class OpenServerTests(ConsoleFixture console)
     [Theory]
     [InlineData("console/_api/metrics", HttpStatusCode.NotFound)]
     [InlineData("console/_api/v1/..%2Fmetrics", HttpStatusCode.BadRequest)]
+    [InlineData("console/_API/a?/console/_api/v1/account/whoami", HttpStatusCode.BadRequest)]
     [InlineData("console/_api/console/playground", HttpStatusCode.NotFound)]
     [InlineData("console/_management/admin/v1/quarantine", HttpStatusCode.Unauthorized)]
     public async Task Forwarding_ExposesNoOtherRoutes(string path, HttpStatusCode expected)

@@ -120,7 +120,7 @@ internal sealed class ApiForwarder(
     {
         var raw = context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
         var marker = $"{ConsoleHost.Path}{prefix}/";
-        var start = raw.IndexOf(marker, StringComparison.Ordinal);
+        var start = raw.Split('?')[0].IndexOf(marker, StringComparison.Ordinal);
         var path = start < 0 ? "" : raw[(start + marker.Length)..];
         return path.Length == 0 || Uri.UnescapeDataString(path.Split('?')[0]).Split('/').Contains("..")
             ? throw new ApiException(400, null, "The API path must not be empty or contain '..'.")
