@@ -1,5 +1,5 @@
-using System.Net;
 using Microsoft.AspNetCore.Http;
+using Millrace.Core.Identity;
 using Millrace.WebConsole.Layout;
 
 namespace Millrace.WebConsole.Access;
@@ -41,15 +41,8 @@ internal sealed class BrowserGuard(RequestDelegate next, ConsoleEnvironment envi
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
     }
 
-    // Checking the host name prevents DNS rebinding. A remaining proxy header means that the client is unknown.
-    private static bool IsLocal(HttpContext context)
-    {
-        var (host, headers) = (context.Request.Host.Host, context.Request.Headers);
-        var isLocalName = host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
-            || (IPAddress.TryParse(host, out var named) && IPAddress.IsLoopback(named));
-        return isLocalName && context.Connection.RemoteIpAddress is { } peer && IPAddress.IsLoopback(peer)
-            && !headers.ContainsKey("X-Forwarded-For") && !headers.ContainsKey("Forwarded");
-    }
+    private static bool IsLocal(HttpContext context) => LocalClient.Matches(
+        context.Request.Host.Host, context.Connection.RemoteIpAddress, context.Request.Headers.ContainsKey);
 
     // Browsers send Origin with every WebSocket handshake and every request that is not GET or HEAD.
     private static bool IsAllowedOrigin(HttpRequest request)

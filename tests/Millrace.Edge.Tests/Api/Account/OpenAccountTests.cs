@@ -1,6 +1,8 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using Millrace.Edge.Delivery;
 using Millrace.Edge.Tests.Api.Jobs;
 using Millrace.Urls;
 
@@ -32,6 +34,24 @@ public sealed class OpenAccountTests
         Assert.True(explained.GetProperty("valid").GetBoolean(), explained.ToString());
         await (await PostAsync(server, "sign", new { source = 1 })).ProblemAsync(400, "bad-parameter");
         await (await PostAsync(server, "sign", new { url = "/w:x/plain/a://b" })).ProblemAsync(400, "bad-parameter");
+    }
+
+    [Theory]
+    [InlineData("Host", "images.example")]
+    [InlineData("X-Forwarded-For", "192.0.2.1")]
+    public async Task Sign_WithTheServersPair_IsOnlyForLocalClients(string header, string value)
+    {
+        var serving = new ImageServingOptions { SigningPairs = [new() { Key = "0a0b", Salt = "0c0d" }] };
+        await using var server = await EdgeServer.StartAsync(
+            services => services.AddSingleton(Options.Create(serving)));
+        var request = new { source = "local:///a" };
+
+        var local = await (await PostAsync(server, "sign", request)).JsonAsync();
+        server.Client.DefaultRequestHeaders.Add(header, value);
+        var remote = await PostAsync(server, "sign", request);
+
+        Assert.True(local.GetProperty("signed").GetBoolean());
+        await remote.ProblemAsync(400, "bad-parameter");
     }
 
     [Fact]

@@ -70,6 +70,10 @@ internal sealed class OpenAccountEndpoints(
 
     private static string GetPublicUrl(HttpRequest request) => $"{request.Scheme}://{request.Host}{request.PathBase}";
 
+    // Other servers can share the signing pair, so a signature grants more than the access to this server does.
+    private static bool IsLocal(HttpContext context) => LocalClient.Matches(
+        context.Request.Host.Host, context.Connection.RemoteIpAddress, context.Request.Headers.ContainsKey);
+
     private async Task SignAsync(HttpContext context)
     {
         if (await ReadAsync(context, InspectionJson.Default.SignUrlRequest) is not { } request) return;
@@ -80,6 +84,8 @@ internal sealed class OpenAccountEndpoints(
             : new SigningResult.Invalid(error!);
         await (result switch
         {
+            SigningResult.Done { Url.Signed: true } when !IsLocal(context) => RejectAsync(context,
+                "With --open, URLs are signed only for requests from this machine to localhost or a loopback address."),
             SigningResult.Done done => SendAsync(context, done.Url, InspectionJson.Default.SignedUrl),
             SigningResult.Invalid invalid => RejectAsync(context, invalid.Reason),
             _ => throw new InvalidOperationException("A server without API keys accepts unsigned URLs."),
