@@ -110,6 +110,21 @@ public sealed class StoredBytesBillingTests : IDisposable
     }
 
     [Fact]
+    public async Task Read_AfterTheRegionOfBillingsStoreWasRemoved_OmitsItsOriginals()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await StoreAsync(_regions.Eu, "2026-10-05T12:00:00Z", 600);
+        await StoreAsync(_regions.Us, "2026-10-05T12:00:00Z", 30);
+        await _regions.SealAsync();
+        _regions.Records[0] = _regions.Records[0] with { RemovedAt = BillingFixture.At("2026-12-15T08:00:00Z") };
+
+        var stores = await OriginalStores.OpenAsync(
+            _regions.Eu, null, _regions.Records, RegionsFixture.Month("2027-01").From, cancel);
+
+        Assert.Equal(30, (await stores.ReadAsync("hoarder", cancel)).GetPeak(new DateOnly(2027, 1, 1)));
+    }
+
+    [Fact]
     public async Task Bill_WhenThePlanStartsDuringADay_DoesNotChargeTheIncludedBytes()
     {
         _regions.PlansText = Plans.Replace(

@@ -1,3 +1,4 @@
+using Millrace.Billing.Raw;
 using Millrace.Billing.Regions;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
@@ -21,13 +22,15 @@ internal sealed class OriginalStores
         IObjectStore own, IObjectStore? shared, IEnumerable<BillingRegion> regions, DateTimeOffset from,
         CancellationToken cancellationToken)
     {
-        List<Source> all = [.. regions.Where(region => region.RemovedAt is null || region.RemovedAt > from).Select(
+        var byRemoval = regions.ToLookup(region => region.RemovedAt <= from);
+        List<Source> all = [.. byRemoval[false].Select(
             region => new Source($"The store of region {region.Name}", region.Store, region.RemovedAt))];
         if (shared is not null) all.Add(new("The shared store of originals", shared, null));
         all.Sort((one, other) => other.LastDay.CompareTo(one.LastDay));
 
         // The first entry of a store is used, so the region that was removed last determines when billing ends.
-        all.Add(new("Billing's own store", own, null));
+        var home = new Source("Billing's own store", own, null);
+        if (!await home.ReadAsync(store => WasUsedByAsync(store, byRemoval[true], cancellationToken))) all.Add(home);
         if (shared is null) await Task.WhenAll(all.Select(source => RejectSharingAsync(source, cancellationToken)));
         var identities = await Task.WhenAll(all.Select(
             source => source.ReadAsync(store => IdentifyAsync(store, cancellationToken))));
@@ -40,6 +43,15 @@ internal sealed class OriginalStores
         await Task.WhenAll(_sources.Select(async source => (
             await source.ReadAsync(store => new StoredBytesReader(store).ReadAsync(tenant, cancellationToken)),
             source.LastDay))));
+
+    // The store of a removed region may no longer exist, so its history tells whether it was billing's own store.
+    private static async Task<bool> WasUsedByAsync(
+        IObjectStore own, IEnumerable<BillingRegion> regions, CancellationToken cancellationToken)
+    {
+        var firstEvents = await Task.WhenAll(regions.Select(region => BillingKeys.RegionEvent(region.Name, 1))
+            .Select(key => RegionSerializer.ReadEventAsync(own, key, cancellationToken)));
+        return Array.Exists(firstEvents, entry => entry?.Source == UsageSource.Own.Name);
+    }
 
     private static async Task RejectSharingAsync(Source source, CancellationToken cancellationToken)
     {
