@@ -37,12 +37,12 @@ public sealed class OriginalsClient
             ClientJson.Default.UploadUrl, isRepeatable: true, cancellationToken);
     }
 
-    /// <summary>Uploads an image to a signed URL of this client's server. The client needs no API key.</summary>
+    /// <summary>Uploads an image to a signed URL, which can be on another host. The API key is not sent.</summary>
     public async Task<Original> UploadToUrlAsync(Uri url, Stream image, CancellationToken cancellationToken = default)
     {
         var body = await ImageBody.FromAsync(image, cancellationToken).ConfigureAwait(false);
-        return await _transport.GetJsonAsync(
-            () => body.CreateRequest(HttpMethod.Put, url.OriginalString), ClientJson.Default.Original,
+        return await _transport.ForSignedUrl(url).GetJsonAsync(
+            () => body.CreateRequest(HttpMethod.Put, url.AbsoluteUri), ClientJson.Default.Original,
             isRepeatable: true, cancellationToken).ConfigureAwait(false);
     }
 

@@ -17,6 +17,10 @@ internal sealed class Transport(MillraceOptions options, HttpClient http, TimePr
 
     public TimeProvider Time => time;
 
+    /// <summary>Returns a transport that has no API key, for the server of a signed URL.</summary>
+    public Transport ForSignedUrl(Uri url) => new(
+        new() { BaseUrl = url, MaxRetries = _retries.MaxRetries, RetryTimeout = _retries.Timeout }, http, time);
+
     /// <param name="isRepeatable">True if a repeat is safe. If false, the method and the headers decide.</param>
     public async Task<HttpResponseMessage> SendAsync(
         Func<HttpRequestMessage> createRequest, bool isRepeatable, CancellationToken cancellationToken)

@@ -91,6 +91,20 @@ public sealed class ClientRequestTests
     }
 
     [Fact]
+    public async Task UploadToUrl_OnTheRegionsPublicHost_SendsNoKey()
+    {
+        using var server = new ScriptedServer(
+            Respond(201, """{"path":"a","source":"","etag":"","sha256":"","contentType":""}"""));
+        var url = new Uri("https://public.example.com/upload?token=a");
+
+        await server.CreateClient().Originals.UploadToUrlAsync(url, new MemoryStream(Image), Cancel);
+
+        var sent = Assert.Single(server.Requests).Message;
+        Assert.Equal(url, sent.RequestUri);
+        Assert.Null(sent.Headers.Authorization);
+    }
+
+    [Fact]
     public async Task Wait_WhileTheJobIsUnfinished_Polls()
     {
         using var server = new ScriptedServer(RespondWithJob("working"), RespondWithJob("failed"));
