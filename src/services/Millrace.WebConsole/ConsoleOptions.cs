@@ -13,8 +13,8 @@ public sealed record ConsoleOptions : IValidatableObject
     public bool Enabled { get; init; } = true;
 
     /// <summary>
-    /// Maximum number of browser tabs that are connected to one process. One tenant or operator can use a tenth.
-    /// Range: 10 to 10,000. Default: 200.
+    /// Maximum number of browser tabs that tenants can connect to one process. Operators have a separate limit of the
+    /// same size. One tenant or operator can use a tenth. Range: 10 to 10,000. Default: 200.
     /// </summary>
     [Range(10, 10_000)]
     public int ConnectionsMax { get; init; } = 200;

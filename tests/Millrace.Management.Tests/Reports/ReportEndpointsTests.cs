@@ -33,6 +33,21 @@ public sealed class ReportEndpointsTests
     }
 
     [Fact]
+    public async Task Reports_OverTheRateLimit_AreRejectedOnlyForTheTenant()
+    {
+        await using var server = await ManagementServer.StartWithReportsAsync(new EchoReports());
+        var own = await server.CreateTenantAsync("a");
+
+        var response = await server.SendJsonAsync(HttpMethod.Get, "/v1/account/invoices", own.Key);
+        for (var sent = 1; sent < 2000 && response.Status == 200; sent++)
+            response = await server.SendJsonAsync(HttpMethod.Get, "/v1/account/invoices", own.Key);
+
+        Assert.Equal((429, "too-many-reports"), (response.Status, response.Problem));
+        var asOperator = await server.SendJsonAsync(HttpMethod.Get, $"/admin/v1/tenants/{own.Tenant}/invoices");
+        Assert.Equal(200, asOperator.Status);
+    }
+
+    [Fact]
     public async Task UsageReport_ValidatesTheRangeAndShowsTheTenantsLimit()
     {
         await using var server = await ManagementServer.StartWithReportsAsync(new EchoReports());

@@ -46,6 +46,18 @@ public sealed partial class TenantUrlTests
         await AssertAccountIsPublicAsync(tenant, admin);
     }
 
+    [Fact]
+    public async Task Check_AfterTheServerHasCrashed_UsesTheSettings()
+    {
+        using var data = new TemporaryDirectory();
+        data.Write("management.url", "http://127.0.0.1:1"u8.ToArray());
+        data.Write("millrace.json", """{"Pictures": {"AllowUnsigned": true}}"""u8.ToArray());
+
+        var explained = await RunAsync(data, 0, "check", "https://img.example/unsafe/w:40/plain/local:///a.jpg");
+
+        Assert.Contains("width=40", explained, StringComparison.Ordinal);
+    }
+
     private static async Task ConfigureAsync(HttpClient tenant, HttpClient admin)
     {
         using var photo = new ByteArrayContent(TestFiles.Photo("exif6-seeding.jpg"));

@@ -76,20 +76,25 @@ internal static class UrlCommand
     // The server's own URLs, and any URL with --key, are handled from the settings, so no server needs to be running.
     private static Task<int> RunAsync(
         ParseResult parsed, Func<ConfiguredUrl, int> local, Func<TenantUrlClient, string, Task<int>> remote,
-        CancellationToken cancellationToken) => RoleHost.GuardAsync(() =>
+        CancellationToken cancellationToken) => RoleHost.GuardAsync(async () =>
     {
         var (url, configuration) = (parsed.GetRequiredValue(Url), LoadSettings(parsed));
         var location = UrlLocation.Split(url, UrlRules.Read(configuration).PathPrefix);
-        if (!UsesManagement(parsed, location))
-            return Task.FromResult(local(Configure(parsed, location, configuration)));
-        return ConnectAsync(parsed, async client =>
+        if (!UsesManagement(parsed, location)) return local(Configure(parsed, location, configuration));
+        var tenant = GetNamedTenant(parsed, location);
+        var status = tenant is not null ? ExitCode.Done : await ConnectAsync(parsed, async client =>
         {
-            var tenant = GetNamedTenant(parsed, location)
-                ?? await TenantUrlClient.FindByHostAsync(client, location.Host, cancellationToken);
-            return tenant is null
-                ? local(Configure(parsed, location, configuration))
-                : await remote(new(client, tenant, cancellationToken), url);
+            tenant = await TenantUrlClient.FindByHostAsync(client, location.Host, cancellationToken);
+            return ExitCode.Done;
         });
+        if (tenant is not null)
+            return await ConnectAsync(parsed, client => remote(new(client, tenant, cancellationToken), url));
+        if (status != ExitCode.Done)
+        {
+            if (AdminOptions.HasConnectionOption(parsed)) return status;
+            Console.Error.WriteLine("millrace: Using the server's own settings, because the tenants are unavailable.");
+        }
+        return local(Configure(parsed, location, configuration));
     });
 
     private static string? GetNamedTenant(ParseResult parsed, UrlLocation location) =>

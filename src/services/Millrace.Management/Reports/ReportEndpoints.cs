@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
 using Microsoft.Extensions.DependencyInjection;
+using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Core.Reports;
 using Millrace.Management.Callers;
@@ -18,6 +19,9 @@ internal sealed class ReportEndpoints(
     TenantRepository tenants, PlanRepository plans, TimeProvider time, IServiceProvider services)
 {
     private const int DaysMax = 366;
+    private const int ReportsPerSecond = 5;
+    private const int ReportsBurst = 200;
+    private const int Buckets = 4096;
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
     private static readonly ProblemKind[] Failures =
@@ -25,6 +29,9 @@ internal sealed class ReportEndpoints(
 
     private static readonly Dictionary<string, string> FileTypes =
         new(StringComparer.Ordinal) { ["csv"] = "text/csv", ["html"] = "text/html" };
+
+    // Reports read the stores that all tenants share. String hashes differ in each process, so no seed is needed.
+    private readonly HashedRateLimiter _budget = new(Buckets, ReportsPerSecond, ReportsBurst, seed: 0);
 
     private IBillingReports Reports => services.GetService<IBillingReports>()
         ?? throw new BillingReportException("This server has no access to billing data.") { IsNotConfigured = true };
@@ -72,13 +79,23 @@ internal sealed class ReportEndpoints(
         });
 
         void Get(string path, Func<ApiRequest, TenantView, Task<ApiResponse>> handle, Operation operation) => map.Get(
-            path, at.Read, operation with { Problems = [ProblemKinds.ResourceNotFound, .. Failures] }, async call =>
+            path, at.Read,
+            operation with { Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.TooManyReports, .. Failures] },
+            async call =>
             {
+                if (CheckRate(call) is { } limited) return limited;
                 var (tenant, error) = await tenants.FindAsync(call.Tenant, call.RequestAborted);
                 return error is null
                     ? await GuardAsync(call, request => handle(request, tenant!))
                     : ManagementErrors.ToProblem(error);
             });
+    }
+
+    private Problem? CheckRate(ApiRequest call)
+    {
+        if (call.Caller.Key is null) return null;
+        var wait = _budget.Take((uint)call.Tenant.GetHashCode(StringComparison.Ordinal), time.GetElapsedTime(0));
+        return wait == TimeSpan.Zero ? null : Problem.Create(ProblemKinds.TooManyReports) with { RetryAfter = wait };
     }
 
     private static async Task<ApiResponse> GuardAsync(ApiRequest call, Func<ApiRequest, Task<ApiResponse>> handle)

@@ -16,6 +16,9 @@ internal sealed class SessionGate(
     private readonly CircuitSlots _slots = new(
         options.ConnectionsMax, environment.IsOpen ? options.ConnectionsMax : options.ConnectionsMax / 10);
 
+    // Operators have their own slots, so that tenants cannot lock them out.
+    private readonly CircuitSlots _operatorSlots = new(options.ConnectionsMax, options.ConnectionsMax / 10);
+
     public Task InvokeAsync(HttpContext context)
     {
         var visitor = new Visitor(ConsoleUser.From(context.User), ClientInfo.From(context));
@@ -48,7 +51,8 @@ internal sealed class SessionGate(
         }
         // A tenant can create any number of keys, so its keys share one quota.
         var owner = visitor.User?.ToString() ?? "";
-        if (lifetime.ApplicationStopping.IsCancellationRequested || !_slots.TryTake(owner))
+        var slots = visitor.User?.Operator is null ? _slots : _operatorSlots;
+        if (lifetime.ApplicationStopping.IsCancellationRequested || !slots.TryTake(owner))
         {
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
             return;
@@ -59,7 +63,7 @@ internal sealed class SessionGate(
         }
         finally
         {
-            _slots.Release(owner);
+            slots.Release(owner);
         }
     }
 }
