@@ -29,7 +29,11 @@ public sealed partial class Draining : IHostedLifecycleService, IDisposable
         // Servers behind a load balancer are stopped with SIGTERM. Ctrl-C indicates interactive use and skips the
         // delay.
         _interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => _interrupted.Cancel());
-        _stopping = lifetime.ApplicationStopping.Register(Begin);
+        _stopping = lifetime.ApplicationStopping.Register(() =>
+        {
+            // A process that failed to start has nothing to drain.
+            if (lifetime.ApplicationStarted.IsCancellationRequested) Begin();
+        });
     }
 
     /// <summary>

@@ -42,7 +42,7 @@ public sealed class ChecksTests : IDisposable
         var (exitCode, output) = await RunAsync("--skip", "simulation", "docs", "service:*", "--bench");
 
         Assert.True(exitCode == 1, output);
-        Assert.EndsWith("7 passed, 2 failed\n", output, StringComparison.Ordinal);
+        Assert.EndsWith("8 passed, 2 failed\n", output, StringComparison.Ordinal);
         Assert.Matches(@"\ncluster:billing +failed ", output);
         Assert.Matches(@"\ndrill:broken +not run ", output);
         Assert.Matches(@"\ndrill:last +passed ", output);

@@ -16,7 +16,8 @@ public sealed class TestScriptsTests : IDisposable
             _folder.Write($"artifacts/bin/{name}/debug/{name}", "#!/bin/sh\n" + program);
             _folder.Write($"artifacts/bin/{name}/debug/{name}.dll", "");
         }
-        foreach (var name in new[] { "Directory.Build.props", "global.json", "src/a", "drills/a", "docs/a" })
+        string[] sources = ["Directory.Build.props", "global.json", "src/a", "clients/dotnet/a", "drills/a", "docs/a"];
+        foreach (var name in sources)
             _folder.Write(name, "");
         _folder.Write("bin/dotnet", "#!/bin/sh\necho building >&2\n");
     }

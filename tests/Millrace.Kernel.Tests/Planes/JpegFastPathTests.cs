@@ -29,6 +29,7 @@ public sealed class JpegFastPathTests(Kernels kernels)
     [InlineData("width=300", "jpeg")]
     [InlineData("width=300", "webp")]
     [InlineData("width=420&height=300&fit=cover&gravity=north", "jpeg")]
+    [Trait("Length", "long")]
     public async Task Photographs_MatchLibvipsQuality(string transform, string format)
     {
         var gains = new SsimComparison();

@@ -26,6 +26,7 @@ public sealed class SharedDecodeTests
 
     [Theory]
     [MemberData(nameof(Photos))]
+    [Trait("Length", "long")]
     public Task SharedDecode_WithAnyPhotograph_MatchesSeparateRequests(string photo) =>
         AssertSameAsync(TestFiles.Photo(photo));
 

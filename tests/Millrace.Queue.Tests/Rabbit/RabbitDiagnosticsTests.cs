@@ -84,6 +84,7 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task CheckNodes_WhenHeartbeatIsTooShort_RecommendsSetting()
     {
         var options = _store.Options with { Heartbeat = TimeSpan.FromSeconds(2) };

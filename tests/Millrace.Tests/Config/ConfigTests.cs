@@ -178,7 +178,9 @@ public sealed partial class ConfigTests
         Assert.True(documented.Count > 150, $"Only {documented.Count} settings were found in the reference.");
         Assert.Empty(documented.Except(known));
         Assert.Empty(known.Where(key => key.Length > 0)
-            .Select(key => key.Replace("Archive:Store:", "Storage:", StringComparison.Ordinal)).Except(documented));
+            .Select(key => key.Replace("Archive:Store:", "Storage:", StringComparison.Ordinal))
+            .Select(key => key.Replace("Storage:Originals:S3:", "Storage:S3:", StringComparison.Ordinal))
+            .Except(documented));
     }
 
     // List settings are shown only if the list has elements.

@@ -37,7 +37,7 @@ internal static class RoleHost
         map(app);
         using var supervisor = new SystemdNotifier(TimeProvider.System);
         app.Lifetime.ApplicationStopping.Register(supervisor.NotifyStopping);
-        await app.StartAsync(cancellationToken);
+        await StartAsync(app, cancellationToken);
         supervisor.NotifyReady();
         Console.Out.WriteLine(greeting(app, GetListenUrls(app).First()));
         told?.MarkShown();
@@ -81,4 +81,18 @@ internal static class RoleHost
     /// <summary>Returns the listen URLs with their actual ports, public URLs first.</summary>
     public static IReadOnlyCollection<string> GetListenUrls(WebApplication app) =>
         [.. app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses];
+
+    private static async Task StartAsync(WebApplication app, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await app.StartAsync(cancellationToken);
+        }
+        catch
+        {
+            // Otherwise, the host logs the cancellation of each running background service as a failure.
+            app.Lifetime.StopApplication();
+            throw;
+        }
+    }
 }
