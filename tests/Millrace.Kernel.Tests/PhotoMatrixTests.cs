@@ -8,7 +8,7 @@ namespace Millrace.Kernel.Tests;
 /// <summary>
 /// Converts every photograph to every format with every fit mode and compares the result with ImageMagick.
 /// </summary>
-[Trait("Length", "slow")]
+[Trait("Length", "long")]
 public sealed class PhotoMatrixTests(Kernels kernels)
 {
     private const int BoxWidth = 120;

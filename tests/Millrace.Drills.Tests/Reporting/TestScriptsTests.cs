@@ -17,8 +17,7 @@ public sealed class TestScriptsTests : IDisposable
             _folder.Write($"artifacts/bin/{name}/debug/{name}.dll", "");
         }
         string[] sources = ["Directory.Build.props", "global.json", "src/a", "clients/dotnet/a", "drills/a", "docs/a"];
-        foreach (var name in sources)
-            _folder.Write(name, "");
+        foreach (var name in sources) _folder.Write(name, "");
         _folder.Write("bin/dotnet", "#!/bin/sh\necho building >&2\n");
     }
 

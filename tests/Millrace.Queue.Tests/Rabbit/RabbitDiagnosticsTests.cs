@@ -31,7 +31,7 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Length", "slow")]
+    [Trait("Length", "long")]
     public async Task CheckNodes_WhenOneWasPartitionedByHang_ReportsPartition()
     {
         var nodes = _store.Cluster.Nodes;
