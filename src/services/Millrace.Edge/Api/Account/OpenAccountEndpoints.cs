@@ -84,7 +84,7 @@ internal sealed class OpenAccountEndpoints(
             : new SigningResult.Invalid(error!);
         await (result switch
         {
-            SigningResult.Done { Url.Signed: true } when !IsLocal(context) => RejectAsync(context,
+            SigningResult.Done { Url.IsSigned: true } when !IsLocal(context) => RejectAsync(context,
                 "With --open, URLs are signed only for requests from this machine to localhost or a loopback address."),
             SigningResult.Done done => SendAsync(context, done.Url, InspectionJson.Default.SignedUrl),
             SigningResult.Invalid invalid => RejectAsync(context, invalid.Reason),
