@@ -20,8 +20,11 @@ internal sealed class EdgeServer : IAsyncDisposable
 
     public const string ConvertPath = "/v1/images:convert";
 
-    private EdgeServer(WebApplication app, LogLines log)
+    private readonly OpenRequests _requests;
+
+    private EdgeServer(WebApplication app, LogLines log, OpenRequests requests)
     {
+        _requests = requests;
         App = app;
         Log = log;
         Measured = new Measurements(app.Services);
@@ -66,11 +69,20 @@ internal sealed class EdgeServer : IAsyncDisposable
         builder.Services.AddEdge().AddEdgeOpen().AddMillraceTelemetry(builder.Configuration);
         services(builder.Services);
         var app = builder.Build();
+        var requests = new OpenRequests();
+        app.Use(requests.TrackAsync);
         app.MapEdge().MapMillraceTelemetry(isForClients: true);
         app.Services.GetService<Action<WebApplication>>()?.Invoke(app);
         await app.StartAsync(TestContext.Current.CancellationToken);
-        return new EdgeServer(app, log);
+        return new EdgeServer(app, log, requests);
     }
+
+    /// <summary>
+    /// Waits until the server has finished all requests. A client can receive a response before that, so call this
+    /// method before advancing the clock or inspecting anything that the server does after it has responded.
+    /// </summary>
+    public Task WaitUntilIdleAsync() =>
+        _requests.WhenFinished().WaitAsync(WaitTimeout, TestContext.Current.CancellationToken);
 
     /// <summary>Posts an image as the request body.</summary>
     public Task<HttpResponseMessage> ConvertAsync(

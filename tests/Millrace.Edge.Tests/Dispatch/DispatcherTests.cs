@@ -1,4 +1,6 @@
 using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Core.WorkerProtocol;
@@ -189,9 +191,10 @@ public sealed class DispatcherTests
     [Fact]
     public async Task Post_WhenSlow_IsHedgedOnceAndLateResultIsRejected()
     {
-        await using var edge = await DispatchServer.StartAsync(settings:
-            [("Edge:Dispatch:HedgeMin", "00:00:00.050"), ("Edge:Dispatch:HedgeShare", "0.5"),
-                ("Edge:Dispatch:HedgeMultiple", "1")]);
+        // On the real clock, a busy machine would also hedge some of the first requests.
+        var time = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
+        await using var edge = await DispatchServer.StartAsync(
+            services => services.AddSingleton<TimeProvider>(time), settings: ("Edge:Dispatch:HedgeShare", "0.5"));
         using var slow = await FakeWorker.JoinAsync(edge, 1);
         using var quick = await FakeWorker.JoinAsync(edge, 2);
         for (var i = 0; i < 100; i++)
@@ -206,6 +209,7 @@ public sealed class DispatcherTests
         var posting = edge.ConvertAsync();
         var ticket = await edge.Queue.TakeAsync();
         await slow.ClaimAsync(ticket);
+        time.Advance(TimeSpan.FromSeconds(1));
         var hedge = await edge.Queue.TakeAsync();
         using var same = await slow.FetchAsync(hedge);
         await quick.ClaimAsync(hedge);
@@ -249,8 +253,9 @@ public sealed class DispatcherTests
     [Fact]
     public async Task Post_WhenQueueHasNoLeader_ReturnsQueueUnavailable()
     {
+        // The request must reach the dispatcher before its deadline, even on a busy machine.
         await using var edge = await DispatchServer.StartAsync(
-            new MemoryQueue { HasLeader = false }, settings: ("Edge:Convert:RequestTimeout", "00:00:00.500"));
+            new MemoryQueue { HasLeader = false }, settings: ("Edge:Convert:RequestTimeout", "00:00:03"));
 
         await (await edge.ConvertAsync()).ProblemAsync(503, "queue-unavailable");
         await (await edge.Client.GetAsync("/health/ready", TestContext.Current.CancellationToken))

@@ -53,7 +53,6 @@ public sealed class RequestLogTests
         using var fine = await server.ConvertAsync();
         using var refused = await server.ConvertAsync("?width=none");
 
-        // Entries are written in request order, so once the second appears, the first will never be written.
         await LineAsync(server, refused);
         Assert.Null(Find(server, fine));
     }
@@ -66,6 +65,7 @@ public sealed class RequestLogTests
             time: time, settings: ("Telemetry:LinesPerSecondMax", "2"));
 
         for (var i = 0; i < 5; i++) (await server.ConvertAsync("?width=none")).Dispose();
+        await server.WaitUntilIdleAsync();
         time.Advance(TimeSpan.FromSeconds(1));
         using var later = await server.ConvertAsync("?width=none");
 
@@ -96,11 +96,8 @@ public sealed class RequestLogTests
 
     private static async Task<string> LineAsync(EdgeServer server, HttpResponseMessage answer)
     {
-        // The client can receive the response before the server finishes the request.
-        var start = TimeProvider.System.GetTimestamp();
-        while (Find(server, answer) is null && TimeProvider.System.GetElapsedTime(start) < EdgeServer.WaitTimeout)
-            await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, TestContext.Current.CancellationToken);
-        return Find(server, answer) ?? throw new TimeoutException("The request was not logged.");
+        await server.WaitUntilIdleAsync();
+        return Assert.IsType<string>(Find(server, answer));
     }
 
     private static string? Find(EdgeServer server, HttpResponseMessage answer)
