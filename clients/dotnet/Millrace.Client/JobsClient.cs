@@ -74,9 +74,10 @@ public sealed class JobsClient
         var result = job.Results.FirstOrDefault(candidate => candidate.Name == name);
         if (result?.Problem is { } problem)
             throw new MillraceException(problem.ToString(), (HttpStatusCode)problem.Status, problem);
-        var bytes = await _transport.GetBytesAsync(
-            result?.Href ?? $"{JobsPath}/{job.Id}/result/{QueryString.Escape(name)}", cancellationToken)
-            .ConfigureAwait(false);
+
+        // The result's Href would lack a path prefix that a proxy removes without telling the server.
+        var path = $"{JobsPath}/{job.Id}/result/{QueryString.Escape(name)}";
+        var bytes = await _transport.GetBytesAsync(path, cancellationToken).ConfigureAwait(false);
         return result?.Sha256 is not { } expected || Convert.ToHexStringLower(SHA256.HashData(bytes)) == expected
             ? bytes
             : throw new HttpRequestException(

@@ -106,9 +106,10 @@ export class Jobs {
 
   /** Downloads a result of a finished job, and verifies its hash. Rejects with the transform's error if it failed. */
   async download(job: Job, name = "result", { signal }: RequestOptions = {}): Promise<Uint8Array<ArrayBuffer>> {
-    const { problem, href, sha256 } = job.results.find((result) => result.name === name) ?? {};
+    const { problem, sha256 } = job.results.find((result) => result.name === name) ?? {};
     if (problem) throw new MillraceError(describeProblem(problem), problem.status, problem);
-    const response = await this.#transport.send(href ?? `${getUrl(job.id)}/result/${escape(name)}`, { signal });
+    // The result's href would lack a path prefix that a proxy removes without telling the server.
+    const response = await this.#transport.send(`${getUrl(job.id)}/result/${escape(name)}`, { signal });
     const bytes = await readBytes(response);
     if (sha256 === undefined || toHex(new Uint8Array(await crypto.subtle.digest("SHA-256", bytes))) === sha256) {
       return bytes;

@@ -101,6 +101,14 @@ test("waiting polls until the job has finished, and listing follows the cursor",
   assert.equal(new URL(requests[3]?.url ?? "").searchParams.get("cursor"), "a&b");
 });
 
+test("downloads keep the path prefix of the base URL", async (context) => {
+  const { client, requests } = script(context, [status(200)]);
+
+  await client.jobs.download({ ...job, results: [{ name: "result", href: "/v1/jobs/1/result" }] });
+
+  assert.equal(requests[0]?.url, `${baseUrl}/v1/jobs/1/result/result`);
+});
+
 test("unexpected responses, corrupt results and dot segments are errors", async (context) => {
   const { client } = script(context, [status(200), status(200), status(200)]);
   const finished = { ...job, results: [{ name: "result", href: "/r", sha256: "00" }] };

@@ -113,6 +113,18 @@ public sealed class ClientRequestTests
     }
 
     [Fact]
+    public async Task Download_WithAPathPrefixInTheBaseUrl_KeepsThePrefix()
+    {
+        using var server = new ScriptedServer(Respond(200));
+        JobResult result = new() { Name = "small", Href = $"/v1/jobs/{Guid.Empty}/result/small" };
+        var job = new Job { Id = Guid.Empty, State = "succeeded", Results = [result] };
+
+        await server.CreateClient().Jobs.DownloadAsync(job, "small", Cancel);
+
+        Assert.Equal(BaseUrl + result.Href, Assert.Single(server.Requests).Message.RequestUri!.AbsoluteUri);
+    }
+
+    [Fact]
     public async Task List_WithSeveralPages_FollowsTheCursor()
     {
         const string Item = """{"path":"a","source":"","etag":"","sha256":"","contentType":""}""";
