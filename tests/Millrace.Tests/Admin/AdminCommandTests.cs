@@ -128,13 +128,22 @@ public sealed class AdminCommandTests(ManagedServer server) : IClassFixture<Mana
     [Theory]
     [InlineData("pictures purge Nobody")]
     [InlineData("keys list nobody")]
-    [InlineData("usage export --tenant nobody --from 2026-01-01 --to 2026-01-02 --form openmeter --even-if-incomplete")]
+    [InlineData("usage export --tenant no/one --from 2026-01-01 --to 2026-01-02 --form openmeter --even-if-incomplete")]
     public async Task UnknownTenant_IsAnError(string line)
     {
         var (code, output, errors) = await server.TryRunAsync(line);
 
         Assert.Equal((1, ""), (code, output));
         Assert.Contains("tenant", errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Usage_OfAnIdThatIsNotInTheDatabase_IsShownWithAWarning()
+    {
+        var (code, _, errors) = await server.TryRunAsync("usage show --tenant guest --from 2026-01-01 --to 2026-01-02");
+
+        Assert.Equal(0, code);
+        Assert.Contains("'guest'", errors, StringComparison.Ordinal);
     }
 
     private async Task<string> CreateTenantAsync(string name)

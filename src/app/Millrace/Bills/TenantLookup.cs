@@ -1,6 +1,5 @@
 using Millrace.Connections;
 using Millrace.Core.Identity;
-using Millrace.Edge.Delivery;
 using Millrace.Hosting.Bills;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Logging;
@@ -13,7 +12,7 @@ namespace Millrace.Bills;
 /// <summary>Resolves the <c>--tenant</c> option of the commands that read stores instead of calling an API.</summary>
 internal static class TenantLookup
 {
-    /// <summary>Runs an action with the ID of a tenant, or prints an error if the tenant is unknown.</summary>
+    /// <summary>Runs an action with the ID of a tenant, or prints an error if the text cannot be resolved.</summary>
     /// <param name="tenant">A name or an ID. Null is passed on to the action.</param>
     /// <param name="stores">Where to find the management database. Without a database, only IDs work.</param>
     /// <returns>An exit code.</returns>
@@ -42,13 +41,11 @@ internal static class TenantLookup
         await using var app = builder.Build();
         await app.Services.OpenManagementStoreAsync(cancellationToken);
         var found = await app.Services.GetRequiredService<TenantNames>().ResolveAsync(tenant, cancellationToken);
-        return found.Error?.Code == ManagementErrorCode.NotFound && IsUnmanaged(tenant, stores, app.Configuration)
-            ? tenant
-            : found;
-    }
+        if (found.Error?.Code != ManagementErrorCode.NotFound || !IdentityNames.IsValid(tenant)) return found;
 
-    // The server's own tenant and the tenants of a plan file have usage without being in the management database.
-    private static bool IsUnmanaged(string tenant, BillArguments stores, IConfiguration settings) =>
-        tenant == (settings["Pictures:Tenant"] ?? new ImageServingOptions().Tenant)
-        || !string.IsNullOrEmpty(stores.PlansPath ?? settings[BillHost.PlanFileSetting]);
+        // The server's own tenant and the tenants of --open or of a plan file have usage, but are not in the database.
+        await Console.Error.WriteLineAsync(
+            $"millrace: The management database has no tenant '{tenant}'. The text is used as a tenant ID.");
+        return tenant;
+    }
 }
