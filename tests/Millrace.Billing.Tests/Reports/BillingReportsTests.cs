@@ -91,6 +91,21 @@ public sealed class BillingReportsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Preview_WhenARegionIsDeclaredLost_OmitsTheRegionAndSaysSo()
+    {
+        _regions.Records[1] = _regions.Records[1] with { Ledger = new UnreachableLedger() };
+        RegionsFixture.Disconnect(_regions.Us);
+        Assert.Empty((await _regions.DeclareLostAsync("us")).Failures);
+        using var reports = _regions.CreateReports("2026-11-30T23:30:00Z");
+
+        var preview = await reports.PreviewAsync(Tenant, Cancel);
+
+        // Half of each fee, and the 3 results, their 300 bytes and the 2 hits of region eu.
+        Assert.Equal("10.23", Assert.Single(preview.Invoices).Total);
+        Assert.Contains(preview.Notes, note => note.Contains("Region us", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Preview_WhenNothingElseHappens_EqualsTheIssuedInvoice()
     {
         using var reports = _regions.CreateReports("2026-11-30T23:30:00Z");

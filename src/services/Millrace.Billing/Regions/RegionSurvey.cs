@@ -49,6 +49,14 @@ internal sealed class RegionSurvey(IObjectStore own, IBillingRegions? directory,
         return regions;
     }
 
+    /// <summary>Returns the names of the regions that are declared lost. No region is contacted.</summary>
+    public async Task<HashSet<string>> ReadLostAsync(CancellationToken cancellationToken) =>
+    [
+        .. (await ReadHistoryAsync(cancellationToken))
+            .Select(events => new RegionState { Name = events.Key, Record = null, Events = [.. events] })
+            .Where(region => region.Lost is not null).Select(region => region.Name),
+    ];
+
     /// <summary>Records that a region is lost.</summary>
     public Task<RegionState> RecordLossAsync(
         RegionState region, RegionLoss loss, CancellationToken cancellationToken) =>

@@ -13,12 +13,19 @@ internal sealed class InvoicePreviewer(
     public async Task<InvoicePreview> PreviewAsync(string tenant, CancellationToken cancellationToken)
     {
         var month = Period.FromTime(time.GetUtcNow());
-        var regions = await reader.ListRegionsAsync(cancellationToken);
+        var all = await reader.ListRegionsAsync(cancellationToken);
+        var lost = await reader.SelectLostAsync(all, cancellationToken);
+        List<BillingRegion> regions = [.. all.Except(lost)];
+        var ledgers = lost.Count == 0
+            ? reader.SelectLedgers(all, month.From)
+            : NamedLedger.FromRegions(regions, month.From);
         var usage = new PreviewUsage(await ReadPlansAsync(tenant, month, regions, cancellationToken));
-        var freshness = await Task.WhenAll(reader.SelectLedgers(regions, month.From).Select(
+        var freshness = await Task.WhenAll(ledgers.Select(
             ledger => reader.ReadLedgerAsync(ledger, tenant, month.From, month.Until, usage.Add, cancellationToken)));
         var rows = usage.Rate();
         List<string> notes = [.. usage.GetNotes(rows)];
+        notes.AddRange(lost.Where(region => !(region.RemovedAt <= month.From)).Select(
+            region => $"Region {region.Name} is lost, so the preview can omit usage that the invoice will include."));
         if (Array.Exists(freshness, each => each.Behind.Count > 0))
             notes.Add("Some servers are late in reporting usage, so recent requests are missing from the preview.");
         var invoices = InvoiceRow.BuildInvoices(month, options.Seller, tenant, rows, () => "")

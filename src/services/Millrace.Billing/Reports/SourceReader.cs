@@ -43,6 +43,16 @@ internal sealed partial class SourceReader(ReportSources sources, TimeSpan timeo
     public Task<IReadOnlyList<BillingRegion>> ListRegionsAsync(CancellationToken cancellationToken) =>
         ReadAsync("The region records", sources.Regions.ListAsync, cancellationToken);
 
+    /// <summary>Returns those of the given regions that are declared lost.</summary>
+    public async Task<List<BillingRegion>> SelectLostAsync(
+        IReadOnlyList<BillingRegion> regions, CancellationToken cancellationToken)
+    {
+        if (regions.Count == 0 || sources.Store is null) return [];
+        var survey = new RegionSurvey(sources.Store, sources.Regions, time);
+        var lost = await ReadAsync("The history of the regions", survey.ReadLostAsync, cancellationToken);
+        return [.. regions.Where(region => lost.Contains(region.Name))];
+    }
+
     /// <summary>Returns the ledgers that can contain usage after a given time.</summary>
     public List<NamedLedger> SelectLedgers(IReadOnlyList<BillingRegion> regions, DateTimeOffset from) =>
         regions.Count == 0 ? [sources.Ledger] : NamedLedger.FromRegions(regions, from);
