@@ -1,4 +1,5 @@
 using System.Text;
+using Millrace.Billing.Plans;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
@@ -21,9 +22,11 @@ internal static class Targets
     public static IReadOnlyDictionary<string, Action<byte[]>> All { get; } = new Dictionary<string, Action<byte[]>>
     {
         ["cloudflare"] = bytes => DialectInvariants.Check(new CloudflareDialect(), Encoding.UTF8.GetString(bytes)),
+        ["inspect"] = bytes => InspectionInvariants.Check(Encoding.UTF8.GetString(bytes)),
         ["jpeg"] = Jpeg,
         ["nextjs"] = bytes => ParseDialect("nextjs", bytes),
         ["pictureurl"] = ReadImageUrl,
+        ["plans"] = ReadPlans,
         ["probe"] = Probe,
         ["svg"] = SvgInvariants.Check,
         ["thumbor"] = bytes => DialectInvariants.Check(new ThumborDialect(), Encoding.UTF8.GetString(bytes)),
@@ -96,6 +99,18 @@ internal static class Targets
             Require(!url.Source.Any(letter => letter < ' '), "the source has a control character");
             var text = url.Transform.ToString();
             Require(TransformParser.Parse(text).Transform == url.Transform, $"'{text}' is not a valid API transform");
+        }
+    }
+
+    private static void ReadPlans(byte[] bytes)
+    {
+        try
+        {
+            PlanFile.Parse(bytes, "plans.json");
+        }
+        catch (InvalidDataException exception)
+        {
+            Require(exception.Message.Contains("'plans.json'", StringComparison.Ordinal), "the error names no file");
         }
     }
 
