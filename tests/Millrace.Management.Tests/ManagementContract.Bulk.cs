@@ -11,7 +11,7 @@ public abstract partial class ManagementContract
     protected virtual int BulkTenantCount => 50_000;
 
     [Fact]
-    [Trait("Length", "slow")]
+    [Trait("Length", "long")]
     public async Task Tenants_InBulk_AreImportedListedAndPublished()
     {
         var app = await OpenWithPlanAsync();

@@ -36,7 +36,7 @@ public sealed class SimulationTests
 
     [Theory]
     [MemberData(nameof(Bugs))]
-    [Trait("Length", "slow")]
+    [Trait("Length", "long")]
     public void Sweep_WithPlantedBug_FindsItWithin1000Seeds(PlantedBug bug)
     {
         var result = Sweep.Run(Sweep.FirstSeed, BugSeeds, bug, Cancel);

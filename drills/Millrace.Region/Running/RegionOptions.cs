@@ -68,15 +68,17 @@ internal sealed record RegionOptions
     /// <summary>Additional environment variables for edges and workers.</summary>
     public IReadOnlyDictionary<string, string> RoleEnvironment { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Path of the millrace executable, or null for the debug build.</summary>
+    /// <summary>Path of the millrace executable, or null for the build in the repository.</summary>
     public string? Program { get; init; }
 
-    public string ProgramPath => Program ?? Path.Combine(Root, "artifacts/bin/Millrace/debug/millrace");
+    // TEST_NATIVE selects the precompiled programs of ./dev native, which start faster.
+    private static bool IsNative => Environment.GetEnvironmentVariable("TEST_NATIVE") == "1";
 
-    /// <summary>
-    /// Path of the kernel's test build. Uses the native build, which starts faster, if ./dev test has produced it.
-    /// </summary>
-    public string FaultyKernelPath => Path.Combine(Root, Environment.GetEnvironmentVariable("TEST_NATIVE") == "1"
+    public string ProgramPath => Program
+        ?? Path.Combine(Root, IsNative ? "artifacts/aot/millrace/millrace" : "artifacts/bin/Millrace/debug/millrace");
+
+    /// <summary>Path of the kernel's test build.</summary>
+    public string FaultyKernelPath => Path.Combine(Root, IsNative
         ? "artifacts/aot/publish/Millrace.Kernel.Faulty/release/Millrace.Kernel.Faulty"
         : "artifacts/bin/Millrace.Kernel.Faulty/debug/Millrace.Kernel.Faulty.dll");
 

@@ -7,7 +7,7 @@ namespace Millrace.Kernel.Tests.Limits;
 /// <summary>
 /// Tests the largest requests that the default limits allow. None may crash the kernel or be reported as damaged.
 /// </summary>
-[Trait("Length", "slow")]
+[Trait("Length", "long")]
 public sealed class LargestTests(Kernels kernels)
 {
     private const string Largest = "width=8650&height=5770&fit=fill&enlarge=true";

@@ -8,7 +8,7 @@ namespace Millrace.Queue.Tests.Rabbit;
 
 /// <summary>Tests node failures while tickets flow through the queue.</summary>
 [Collection(nameof(RabbitTests))]
-[Trait("Length", "slow")]
+[Trait("Length", "long")]
 public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
 {
     private RabbitStore _store = null!;

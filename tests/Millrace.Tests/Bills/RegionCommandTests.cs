@@ -15,7 +15,7 @@ using Millrace.Ledger.Dynamo;
 namespace Millrace.Tests.Bills;
 
 /// <summary>Tests that the billing and usage commands reach the stores in management's region records.</summary>
-[Trait("Length", "slow")]
+[Trait("Length", "long")]
 public sealed class RegionCommandTests : IDisposable
 {
     private static readonly DateTimeOffset Start = new(2026, 11, 24, 0, 0, 0, TimeSpan.Zero);

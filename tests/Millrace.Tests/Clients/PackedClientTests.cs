@@ -3,7 +3,7 @@ using ImageMagick;
 namespace Millrace.Tests.Clients;
 
 /// <summary>Installs the packed clients outside the checkout, and uses them against a real server.</summary>
-[Trait("Length", "slow")]
+[Trait("Length", "long")]
 public sealed partial class PackedClientTests(ClientPackages packages) : IClassFixture<ClientPackages>
 {
     private const string DotnetScript = """

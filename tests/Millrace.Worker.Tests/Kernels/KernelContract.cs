@@ -173,7 +173,7 @@ public abstract class KernelContract : IAsyncLifetime
 }
 
 /// <summary>Runs the contract tests against the kernel as a regular .NET process.</summary>
-[Trait("Length", "slow")]
+[Trait("Length", "long")]
 public sealed class ManagedKernelTests : KernelContract
 {
     protected override string Path => TestFiles.ManagedFaultyKernel;
