@@ -97,7 +97,7 @@ internal sealed partial record RegionHosts
             yield return "with one RabbitMQ host, conversions stop while it is down; three hosts tolerate one failure";
         if (Store is null)
         {
-            yield return "with store=none, durable jobs, webhooks and usage recording are disabled";
+            yield return "with store=none, durable jobs, webhooks, stored originals and usage recording are disabled";
         }
         else if (Ledger is null)
         {
@@ -177,7 +177,7 @@ internal sealed partial record RegionHosts
         var wrong = GetHosts("store") switch
         {
             [] => "The object store is missing. Specify the URL of an S3-compatible bucket, for example "
-                + $"{GetExample("store")}, or use store=none to run without durable jobs and usage recording.",
+                + $"{GetExample("store")}, or use store=none to run without jobs, originals and usage recording.",
             [None] when needsStore => "The 'webhooks', 'bill' and 'ledger' entries require a store. Specify store=URL "
                 + "or remove these entries.",
             [None] => null,
