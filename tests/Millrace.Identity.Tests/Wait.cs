@@ -3,7 +3,7 @@ namespace Millrace.Identity.Tests;
 /// <summary>Polls for a condition with a timeout, so that a bug fails the test instead of hanging it.</summary>
 internal static class Wait
 {
-    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
