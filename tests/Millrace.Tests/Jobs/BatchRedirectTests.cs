@@ -47,7 +47,7 @@ public sealed class BatchRedirectTests
         Assert.Equal(Enumerable.Repeat("Bearer mr_key", followed), keys);
     }
 
-    private static Task RespondAsync(HttpContext context) => context.Request.Path == $"/v1/jobs/{Id}/result"
+    private static Task RespondAsync(HttpContext context) => context.Request.Path == $"/v1/jobs/{Id}/result/result"
         ? context.Response.Body.WriteAsync(Result).AsTask()
         : context.Response.WriteAsync($$"""
             {"id": "{{Id}}", "state": "succeeded", "results": [{"name": "result", "href": "/v1/jobs/{{Id}}/result",
