@@ -35,6 +35,19 @@ public sealed class UrlInspectionTests
         Assert.Equal((true, source), (explained.Valid, explained.Source));
     }
 
+    [Theory]
+    [InlineData("/x/w:5/plain/local:///a b/é.jpg")]
+    [InlineData("/th/unsafe/5x5/https://a.example/a b.jpg ?")]
+    public void Sign_AUrlWithUnencodedCharacters_GivesAUrlThatAClientDoesNotChange(string text)
+    {
+        var location = UrlLocation.Split("https://a.example" + text, Owner.PathPrefix);
+
+        var url = Assert.IsType<SigningResult.Done>(UrlSigner.Sign(location, Owner)).Url.Url;
+
+        Assert.Equal(new Uri(url).AbsoluteUri, url);
+        Assert.True(Explain(url, null).Valid);
+    }
+
     [Fact]
     public void SignAndExplain_WithRandomUrls_NeverThrowAndAgree()
     {

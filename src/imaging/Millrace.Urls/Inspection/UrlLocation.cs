@@ -11,7 +11,10 @@ public sealed record UrlLocation(string Origin, string? Tenant, string Target)
     /// <summary>The lowercase host name, or an empty string if only a path was entered.</summary>
     public string Host => Uri.TryCreate(Origin, UriKind.Absolute, out var url) ? url.IdnHost : "";
 
-    /// <summary>Splits a URL. The server's path prefix is optional, and a fragment is ignored.</summary>
+    /// <summary>
+    /// Splits a URL. The server's path prefix is optional, and a fragment is ignored. Spaces and non-ASCII characters
+    /// are percent-encoded, because a signature must cover the URL as a browser sends it.
+    /// </summary>
     /// <param name="baseUrl">The server's public URL without a trailing slash, or null if it is unknown.</param>
     public static UrlLocation Split(string text, string pathPrefix, string? baseUrl = null)
     {
@@ -22,8 +25,8 @@ public sealed record UrlLocation(string Origin, string? Tenant, string Target)
             : SplitOrigin(text);
         if (target.StartsWith(pathPrefix + "/", StringComparison.Ordinal)) target = target[pathPrefix.Length..];
         return target.Split('/', 4) is ["", "t", { Length: > 0 } tenant, var rest]
-            ? new(origin, tenant, "/" + rest)
-            : new(origin, null, target);
+            ? new(origin, tenant, Encode("/" + rest))
+            : new(origin, null, Encode(target));
     }
 
     /// <summary>Returns the origin of the URLs under a base URL, which can already end with the path prefix.</summary>
@@ -34,6 +37,9 @@ public sealed record UrlLocation(string Origin, string? Tenant, string Target)
             ? origin[..^pathPrefix.Length]
             : origin;
     }
+
+    private static string Encode(string target) => string.Concat(target.EnumerateRunes().Select(
+        letter => letter.Value is > ' ' and <= '~' ? letter.ToString() : Uri.EscapeDataString(letter.ToString())));
 
     private static (string Origin, string Target) SplitOrigin(string text)
     {
