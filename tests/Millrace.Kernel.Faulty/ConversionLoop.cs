@@ -1,8 +1,10 @@
 using System.Globalization;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Conversion;
+using Millrace.Kernel.Decode;
 
 namespace Millrace.Kernel.Faulty;
 
@@ -21,7 +23,7 @@ internal static class ConversionLoop
         var limits = new ImageLimits();
         var converter = new Converter(limits, new FastPathConverter(limits).Convert);
         if (text.Contains("avif", StringComparison.Ordinal) || Path.GetExtension(path) is ".avif" or ".heic")
-            WarmUp.Run(announce: _ => { });
+            LoadSystemCodecs();
         var transform = TransformParser.Parse(text).Transform
             ?? throw new ArgumentException($"'{text}' is not a valid transform.");
         var source = File.ReadAllBytes(path);
@@ -32,5 +34,13 @@ internal static class ConversionLoop
             outcome.Image?.Dispose();
         }
         return 0;
+    }
+
+    // The kernel's complete warm-up does not finish under Valgrind.
+    private static void LoadSystemCodecs()
+    {
+        ExternalCodecs.Load();
+        OptionalCodecs.Load(OptionalCodec.HeicInput, announce: _ => { }, HeifLibrary.Load);
+        Accelerators.Load(WarmUp.CreateSample(ImageFormat.Avif), announce: _ => { });
     }
 }

@@ -17,6 +17,8 @@ public sealed partial class InstructionTests(Kernels kernels)
     private const int Once = 1;
     private const int More = 2;
 
+    private static readonly TimeSpan ValgrindTimeout = TimeSpan.FromMinutes(5);
+
     [Theory]
     [InlineData("p10-wine.jpg", "width=300", 40.8)]
     [InlineData("p01-aitzgorri.jpg", "width=400&format=webp", 49.2)]
@@ -75,10 +77,18 @@ public sealed partial class InstructionTests(Kernels kernels)
         // A fixed generation 0 size makes garbage collections equally frequent on every machine.
         start.Environment["DOTNET_GCgen0size"] = "0x4000000";
         using var process = Process.Start(start)!;
-        var said = await process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
-        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
-        Assert.True(process.ExitCode == 0, said);
-        return long.Parse(Collected().Match(said).Groups[1].ValueSpan, CultureInfo.InvariantCulture);
+        try
+        {
+            var said = await process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken)
+                .WaitAsync(ValgrindTimeout, TestContext.Current.CancellationToken);
+            await process.WaitForExitAsync(TestContext.Current.CancellationToken);
+            Assert.True(process.ExitCode == 0, said);
+            return long.Parse(Collected().Match(said).Groups[1].ValueSpan, CultureInfo.InvariantCulture);
+        }
+        finally
+        {
+            process.Kill();
+        }
     }
 
     [GeneratedRegex(@"Collected : (\d+)")]

@@ -134,7 +134,8 @@ internal static class WarmUp
     private static Transform Parse(string text) => TransformParser.Parse(text).Transform
         ?? throw new InvalidOperationException($"The warm-up transform '{text}' is invalid.");
 
-    private static byte[] CreateSample(ImageFormat format)
+    /// <summary>Encodes a small image of noise.</summary>
+    public static byte[] CreateSample(ImageFormat format)
     {
         using var noise = Image.Gaussnoise(Side, Side, sigma: 40, mean: 128);
         using var rgb = noise.Bandjoin(noise, noise);
