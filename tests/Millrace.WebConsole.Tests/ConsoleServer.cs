@@ -1,6 +1,8 @@
+using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Millrace.Testing;
 using Millrace.Tests;
 
 namespace Millrace.WebConsole.Tests;
@@ -91,6 +93,20 @@ public sealed partial class ConsoleServer : IAsyncDisposable
     /// <summary>Creates an operator and returns the token.</summary>
     public async Task<string> CreateOperatorAsync(string role, string? name = null) => (string)(await AdminAsync(
         HttpMethod.Post, "admin/v1/operators", new { name = name ?? $"{role}-{++_operators}", role }))!["token"]!;
+
+    /// <summary>Starts a shutdown, and waits until the readiness check fails.</summary>
+    public async Task BeginDrainAsync()
+    {
+        Signals.Send(ProcessId, Signals.Terminate);
+        using var client = CreateClient();
+        await Wait.UntilAsync(
+            async () =>
+            {
+                using var response = await client.GetAsync("health/ready", TestContext.Current.CancellationToken);
+                return response.StatusCode == HttpStatusCode.ServiceUnavailable;
+            },
+            "the server is draining");
+    }
 
     /// <summary>Shuts the process down gracefully and asserts that it succeeds.</summary>
     public async Task StopAsync()

@@ -73,6 +73,14 @@ public sealed class ConsoleTab : IAsyncDisposable
         }
     }
 
+    /// <summary>Runs an action, and waits until the page has reloaded itself.</summary>
+    public async Task ExpectReloadAsync(Func<Task> action)
+    {
+        await Page.EvaluateAsync("document.body.id = 'before-reload'");
+        await action();
+        await Page.Locator("body:not(#before-reload)").WaitForAsync();
+    }
+
     /// <summary>Allows the browser errors that contain one of these texts.</summary>
     public void ExpectErrors(params string[] texts) => _expectedErrors.AddRange(texts);
 

@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.WebConsole.Api;
@@ -23,10 +22,14 @@ public sealed partial class ConsoleHost : IAsyncDisposable
 
     /// <param name="services">The services of the hosting server.</param>
     /// <param name="describe">Describes the hosting server. It is called after the server has started.</param>
-    public ConsoleHost(IServiceProvider services, Func<ConsoleEnvironment> describe)
+    /// <param name="closing">
+    /// Canceled when the hosting server closes its listener. The console stays available while the server drains,
+    /// because a proxy may still send tabs to it.
+    /// </param>
+    public ConsoleHost(IServiceProvider services, Func<ConsoleEnvironment> describe, CancellationToken closing)
     {
         _log = services.GetRequiredService<ILogger<ConsoleHost>>();
-        _application = new(() => Task.Run(() => StartAsync(services, describe)));
+        _application = new(() => Task.Run(() => StartAsync(services, describe, closing)));
     }
 
     /// <summary>Adds the middleware. It must follow the proxy middleware and precede all other middleware.</summary>
@@ -56,14 +59,14 @@ public sealed partial class ConsoleHost : IAsyncDisposable
         await application.HandleAsync(context);
     }
 
-    private async Task<ConsoleApplication?> StartAsync(IServiceProvider services, Func<ConsoleEnvironment> describe)
+    private async Task<ConsoleApplication?> StartAsync(
+        IServiceProvider services, Func<ConsoleEnvironment> describe, CancellationToken closing)
     {
         try
         {
             return await ConsoleApplication.StartAsync(
                 describe(), services.GetRequiredService<IOptions<ConsoleOptions>>().Value,
-                services.GetRequiredService<ILoggerFactory>(),
-                services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
+                services.GetRequiredService<ILoggerFactory>(), closing);
         }
 #pragma warning disable CA1031 // The hosting server must survive any failure of the console.
         catch (Exception exception)

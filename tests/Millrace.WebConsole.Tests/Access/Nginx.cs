@@ -10,6 +10,9 @@ namespace Millrace.WebConsole.Tests.Access;
 /// <summary>Runs nginx with the location from the console's guide, and balances requests by round robin.</summary>
 internal sealed class Nginx : IAsyncDisposable
 {
+    /// <summary>The cookie that holds the address of the replica that received the latest WebSocket.</summary>
+    public const string ReplicaCookie = "replica";
+
     private readonly TemporaryDirectory _folder = new();
     private readonly int _port = FindFreePort();
     private readonly Process _process;
@@ -24,7 +27,12 @@ internal sealed class Nginx : IAsyncDisposable
                 client_body_temp_path body; proxy_temp_path proxy; fastcgi_temp_path fastcgi;
                 uwsgi_temp_path uwsgi; scgi_temp_path scgi;
                 upstream millrace { {{string.Concat(servers.Select(server => $"server {server.Url.Authority};"))}} }
-                server { listen 127.0.0.1:{{_port}}; {{guide.Split("```nginx")[1].Split("```")[0]}} }
+                map $http_upgrade $replica_cookie { websocket "{{ReplicaCookie}}=$upstream_addr; Path=/"; }
+                server {
+                    listen 127.0.0.1:{{_port}};
+                    add_header Set-Cookie $replica_cookie always;
+                    {{guide.Split("```nginx")[1].Split("```")[0]}}
+                }
             }
             """;
         var file = _folder.Write("nginx.conf", Encoding.UTF8.GetBytes(configuration));

@@ -39,23 +39,39 @@ public sealed class ReplicaTests(ConsoleFixture console)
         await Expect(tab.Page.GetByTestId("identity")).ToContainTextAsync("oidc:olga");
         await Expect(tab.Page).ToHaveURLAsync(tab.Url + "operator/plans");
         await tab.CheckAsync();
+        var cookies = await tab.Page.Context.CookiesAsync();
+        var session = cookies.Single(each => each.Name.StartsWith("millrace-session", StringComparison.Ordinal));
         foreach (var replica in new[] { first, second })
         {
-            var cookie = (await tab.Page.Context.CookiesAsync())
-                .Single(each => each.Name.StartsWith("millrace-session", StringComparison.Ordinal));
             using var client = replica.CreateClient();
-            client.DefaultRequestHeaders.Add("Cookie", $"{cookie.Name}={cookie.Value}");
+            client.DefaultRequestHeaders.Add("Cookie", $"{session.Name}={session.Value}");
             Assert.Contains("oidc:olga", await client.GetStringAsync("console/_management/admin/v1/whoami", Cancel),
                 StringComparison.Ordinal);
         }
 
+        var address = cookies.Single(each => each.Name == Nginx.ReplicaCookie).Value;
+        var (connected, spare) = address == first.Url.Authority ? (first, second) : (second, first);
         // A shutdown that waited for the WebSocket would time out here.
-        await first.StopAsync();
-        await tab.GoAsync("operator/plans");
+        await tab.ExpectReloadAsync(connected.StopAsync);
         await Expect(tab.Page.GetByTestId("identity")).ToContainTextAsync("oidc:olga");
-        await second.StopAsync();
+        await spare.StopAsync();
         await Expect(tab.Page.Locator("#components-reconnect-modal")).ToBeVisibleAsync();
         await tab.ScreenshotAsync("disconnected");
+    }
+
+    // A proxy keeps sending tabs to a draining replica until it notices the failed readiness check.
+    [Fact]
+    public async Task Console_OnADrainingReplica_StillOpens()
+    {
+        using var data = CreateDataDirectory();
+        await using var server = await ConsoleServer.ManageAsync(
+            data.Path, ("Management__Serving__DrainDelay", "00:01:00"));
+        await using var tab = await console.OpenAsync(server, server.OwnerToken, "operator/plans");
+
+        await server.BeginDrainAsync();
+        await tab.GoAsync("operator/tenants");
+
+        await Expect(tab.Heading).ToHaveTextAsync("Tenants");
     }
 
     [Fact]

@@ -7,6 +7,7 @@ using Millrace.Edge.Api.OpenApi;
 using Millrace.Edge.Internal;
 using Millrace.Management.Operators;
 using Millrace.Management.Store;
+using Millrace.Web;
 using Millrace.WebConsole;
 using Millrace.WebConsole.Api;
 
@@ -23,7 +24,8 @@ internal static class ConsoleHosting
         // Any invalid value is reported later, together with the other settings errors.
         var setting = builder.Configuration[$"{ConsoleOptions.Section}:{nameof(ConsoleOptions.Enabled)}"];
         if (bool.TryParse(setting, out var isEnabled) && !isEnabled) return;
-        builder.Services.AddSingleton(services => new ConsoleHost(services, () => describe(services)));
+        builder.Services.AddSingleton(services => new ConsoleHost(
+            services, () => describe(services), services.GetRequiredService<Draining>().Closing));
         builder.Services.AddSingleton(new HomePageLink(ConsoleHost.Path, "Web console"));
         builder.Services.AddOptions<KestrelServerOptions>().PostConfigure<IOptions<ConsoleOptions>>(
             (server, console) => server.Limits.MaxConcurrentUpgradedConnections = console.Value.ConnectionsMax);
