@@ -37,6 +37,7 @@ public sealed class UrlInspectionTests
 
     [Theory]
     [InlineData("/x/w:5/plain/local:///a b/é.jpg")]
+    [InlineData("/x/w:5/plain/local:///{a}|\"b\"<c>^`.jpg")]
     [InlineData("/th/unsafe/5x5/https://a.example/a b.jpg ?")]
     public void Sign_AUrlWithUnencodedCharacters_GivesAUrlThatAClientDoesNotChange(string text)
     {

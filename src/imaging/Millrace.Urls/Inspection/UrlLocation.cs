@@ -12,8 +12,8 @@ public sealed record UrlLocation(string Origin, string? Tenant, string Target)
     public string Host => Uri.TryCreate(Origin, UriKind.Absolute, out var url) ? url.IdnHost : "";
 
     /// <summary>
-    /// Splits a URL. The server's path prefix is optional, and a fragment is ignored. Spaces and non-ASCII characters
-    /// are percent-encoded, because a signature must cover the URL as a browser sends it.
+    /// Splits a URL. The server's path prefix is optional, and a fragment is ignored. Characters that a URL cannot
+    /// contain are percent-encoded, because a signature must cover the URL as a browser sends it.
     /// </summary>
     /// <param name="baseUrl">The server's public URL without a trailing slash, or null if it is unknown.</param>
     public static UrlLocation Split(string text, string pathPrefix, string? baseUrl = null)
@@ -39,7 +39,11 @@ public sealed record UrlLocation(string Origin, string? Tenant, string Target)
     }
 
     private static string Encode(string target) => string.Concat(target.EnumerateRunes().Select(
-        letter => letter.Value is > ' ' and <= '~' ? letter.ToString() : Uri.EscapeDataString(letter.ToString())));
+        letter => IsUrlCharacter(letter.Value) ? letter.ToString() : Uri.EscapeDataString(letter.ToString())));
+
+    // The characters of RFC 3986, section 2.
+    private static bool IsUrlCharacter(int code) =>
+        code is > ' ' and <= '~' and not ('"' or '<' or '>' or '\\' or '^' or '`' or '{' or '|' or '}');
 
     private static (string Origin, string Target) SplitOrigin(string text)
     {
