@@ -23,7 +23,8 @@ internal readonly record struct CpuUsage(double Edges, double Workers, double Br
         return roles with { Harness = SumTree(all.Single(each => each.Id == Environment.ProcessId)) - roles.Total };
 
         double Sum(IEnumerable<int> ids) => all.IntersectBy(ids, process => process.Id).Sum(process => process.Seconds);
-        double SumTree(ProcessTime process) => process.Seconds + children[process.Id].Sum(SumTree);
+        double SumTree(ProcessTime process) =>
+            process.Seconds + process.ExitedChildrenSeconds + children[process.Id].Sum(SumTree);
     }
 
     /// <summary>Returns the time used since an earlier reading.</summary>
@@ -39,7 +40,8 @@ internal readonly record struct CpuUsage(double Edges, double Workers, double Br
             var text = File.ReadAllText(Path.Combine(folder, "stat"));
             var fields = text[(text.LastIndexOf(')') + 2)..].Split(' ');
             return new ProcessTime(
-                id, int.Parse(fields[1], CultureInfo.InvariantCulture), Seconds(fields[11]) + Seconds(fields[12]));
+                id, int.Parse(fields[1], CultureInfo.InvariantCulture), Seconds(fields[11]) + Seconds(fields[12]),
+                Seconds(fields[13]) + Seconds(fields[14]));
         }
         catch (Exception exited) when (exited is IOException or UnauthorizedAccessException)
         {
@@ -49,5 +51,5 @@ internal readonly record struct CpuUsage(double Edges, double Workers, double Br
 
     private static double Seconds(string ticks) => long.Parse(ticks, CultureInfo.InvariantCulture) / TicksPerSecond;
 
-    private sealed record ProcessTime(int Id, int Parent, double Seconds);
+    private sealed record ProcessTime(int Id, int Parent, double Seconds, double ExitedChildrenSeconds);
 }
