@@ -98,13 +98,7 @@ internal sealed class FleetRoles(RunningRegion region, StandInKernel kernel) : I
             role, "--name", name, "--settings", settingsPath, "--urls", address, "--log", "json", "--brokers", brokers,
             "--secret-file", region.SecretPath, .. arguments,
         ];
-        // These variables let 13 .NET processes share two cores. Otherwise, the processes would recompile code for
-        // longer than the check runs, and their idle threads would spin while other processes have work.
-        var environment = new Dictionary<string, string>(region.Credentials)
-        {
-            ["DOTNET_TieredCompilation"] = "0",
-            ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
-        };
+        var environment = region.Credentials.Concat(SharedCores.Environment).ToDictionary();
         return new RoleStart(
             name, region.Options.ProgramPath, all, environment, Path.Combine(region.Folder, name + ".log"),
             new Uri(address), null);
