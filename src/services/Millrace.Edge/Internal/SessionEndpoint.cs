@@ -27,7 +27,7 @@ internal sealed partial class SessionEndpoint(
         }
         using var socket = await context.WebSockets.AcceptWebSocketAsync();
         var session = new WorkerSession(socket, open, fleet, options.Value, time);
-        if (await session.HandshakeAsync(context.RequestAborted) is not { } worker)
+        if (await session.ReceiveHelloAsync(context.RequestAborted) is not { } worker)
         {
             LogNoHello(context.Connection.RemoteIpAddress?.ToString() ?? "");
             return;

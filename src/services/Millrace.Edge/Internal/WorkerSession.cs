@@ -15,18 +15,15 @@ internal sealed class WorkerSession(
 
     private readonly byte[] _buffer = new byte[SessionMessages.LengthMax];
 
-    /// <summary>Waits for the worker's hello message and replies with a welcome message.</summary>
+    /// <summary>Waits for the worker's hello message.</summary>
     /// <returns>The worker's identity, or null if no valid hello message arrived in time.</returns>
-    public async Task<WorkerIdentity?> HandshakeAsync(CancellationToken aborted)
+    public async Task<WorkerIdentity?> ReceiveHelloAsync(CancellationToken aborted)
     {
         using var timeout = new CancellationTokenSource(options.HelloTimeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, aborted);
         try
         {
-            if (await ReceiveAsync(linked.Token) is not { } text || SessionMessages.ParseHello(text) is not { } worker)
-                return null;
-            await SendAsync(SessionMessages.FormatWelcome(time.GetUtcNow()), linked.Token);
-            return worker;
+            return await ReceiveAsync(linked.Token) is { } text ? SessionMessages.ParseHello(text) : null;
         }
         catch (Exception exception) when (exception is OperationCanceledException or WebSocketException)
         {
@@ -37,15 +34,20 @@ internal sealed class WorkerSession(
     /// <summary>Aborts the session immediately.</summary>
     public void Abort() => socket.Abort();
 
-    /// <summary>Receives the worker's messages and sends speed updates until the session ends.</summary>
+    /// <summary>
+    /// Welcomes the worker, then receives its messages and sends speed updates until the session ends. The worker must
+    /// already be in the fleet, because it claims a ticket as soon as it is welcomed.
+    /// </summary>
     /// <param name="worker">The instance ID from the hello message.</param>
     /// <param name="stopping">Signals that the edge is shutting down.</param>
     public async Task<SessionEnd> RunAsync(Guid worker, CancellationToken stopping)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        var telling = SendSpeedUpdatesAsync(worker, over.Token);
+        var telling = Task.CompletedTask;
         try
         {
+            await SendAsync(SessionMessages.FormatWelcome(time.GetUtcNow()), over.Token);
+            telling = SendSpeedUpdatesAsync(worker, over.Token);
             return await ListenAsync(worker, over.Token);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
