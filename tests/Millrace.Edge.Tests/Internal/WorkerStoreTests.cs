@@ -22,11 +22,11 @@ public sealed class WorkerStoreTests
             services => services.AddSingleton(mine).AddWorkerStores());
 
         using var same = await FakeWorker.JoinAsync(edge, 1, "one", store: mine.Text);
-        await UntilAsync(edge, "same");
+        Assert.Equal("same", await StateAsync(edge));
         using var older = await FakeWorker.JoinAsync(edge, 2, "two");
-        await UntilAsync(edge, "unverified");
+        Assert.Equal("unverified", await StateAsync(edge));
         using var other = await FakeWorker.JoinAsync(edge, 3, "three", store: StoreIdentity.None);
-        await UntilAsync(edge, "differs");
+        Assert.Equal("differs", await StateAsync(edge));
 
         Assert.Contains(edge.Log.All, line => line.Text.StartsWith("3047 Worker two", StringComparison.Ordinal));
         Assert.Contains(edge.Log.All, line => line.Text.StartsWith("3046 Worker three", StringComparison.Ordinal));
@@ -55,16 +55,6 @@ public sealed class WorkerStoreTests
         var identity = StoreIdentity.CreateUnread();
         await identity.ReadAsync(new MemoryObjectStore(), new Guid(5, 0, 0, new byte[8]), Cancel);
         return identity;
-    }
-
-    // A worker receives the welcome message shortly before the edge registers it.
-    private static async Task UntilAsync(DispatchServer edge, string expected)
-    {
-        var start = TimeProvider.System.GetTimestamp();
-        var state = await StateAsync(edge);
-        while (state != expected && TimeProvider.System.GetElapsedTime(start) < EdgeServer.WaitTimeout)
-            state = await StateAsync(edge);
-        Assert.Equal(expected, state);
     }
 
     private static async Task<string?> StateAsync(DispatchServer edge)
