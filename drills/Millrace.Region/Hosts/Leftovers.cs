@@ -10,17 +10,19 @@ namespace Millrace.Region.Hosts;
 internal static class Leftovers
 {
     /// <summary>
-    /// The variable that marks a run's processes. Its value is the harness's process ID and start time in clock ticks,
-    /// separated by a dot.
+    /// The variable that marks a run's processes. Its value is the harness's process ID, start time in clock ticks and
+    /// directory, separated by dots.
     /// </summary>
     public const string Mark = "MILLRACE_DRILL_RUN";
 
     private const int StartTimeField = 19;
 
     /// <summary>The marker value for this program's processes.</summary>
-    public static string Own => $"{Environment.ProcessId}.{StartTicks(Environment.ProcessId)}";
+    public static string Own => $"{Environment.ProcessId}.{StartTicks(Environment.ProcessId)}.{Checkout}";
 
-    /// <summary>Kills the marked processes whose harness no longer exists.</summary>
+    private static string Checkout => AppContext.BaseDirectory;
+
+    /// <summary>Kills the processes that were started from this checkout by a harness that no longer exists.</summary>
     /// <returns>The number of processes killed.</returns>
     public static int KillAll()
     {
@@ -28,7 +30,7 @@ internal static class Leftovers
         foreach (var folder in Directory.EnumerateDirectories("/proc"))
         {
             if (!int.TryParse(Path.GetFileName(folder), CultureInfo.InvariantCulture, out var id)) continue;
-            if (ReadMark(folder) is not { } mark || IsHarnessAlive(mark)) continue;
+            if (ReadMark(folder) is not { } mark || !IsLeftover(mark)) continue;
             try
             {
                 using var process = Process.GetProcessById(id);
@@ -56,12 +58,9 @@ internal static class Leftovers
         }
     }
 
-    private static bool IsHarnessAlive(string mark)
-    {
-        var parts = mark.Split('.');
-        return parts.Length == 2 && int.TryParse(parts[0], CultureInfo.InvariantCulture, out var harness)
-            && StartTicks(harness) == parts[1];
-    }
+    private static bool IsLeftover(string mark) =>
+        mark.Split('.', 3) is [var id, var started, var checkout] && checkout == Checkout
+        && int.TryParse(id, CultureInfo.InvariantCulture, out var harness) && StartTicks(harness) != started;
 
     // The command name may contain spaces. The text after it starts with field 3 of proc(5).
     private static string StartTicks(int id)

@@ -68,19 +68,19 @@ internal sealed record RegionOptions
     /// <summary>Additional environment variables for edges and workers.</summary>
     public IReadOnlyDictionary<string, string> RoleEnvironment { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Path of the millrace executable, or null for the build in the repository.</summary>
+    /// <summary>Path of the millrace executable, or null for the build of <c>./dev packaged</c>.</summary>
     public string? Program { get; init; }
 
-    // TEST_NATIVE selects the precompiled programs of ./dev native, which start faster.
+    // TEST_NATIVE selects the programs of ./dev native, which CI has already built for the tests.
     private static bool IsNative => Environment.GetEnvironmentVariable("TEST_NATIVE") == "1";
 
     public string ProgramPath => Program
-        ?? Path.Combine(Root, IsNative ? "artifacts/aot/millrace/millrace" : "artifacts/bin/Millrace/debug/millrace");
+        ?? Path.Combine(Root, IsNative ? "artifacts/aot/millrace/millrace" : "artifacts/packaged/millrace");
 
     /// <summary>Path of the kernel's test build.</summary>
     public string FaultyKernelPath => Path.Combine(Root, IsNative
         ? "artifacts/aot/publish/Millrace.Kernel.Faulty/release/Millrace.Kernel.Faulty"
-        : "artifacts/bin/Millrace.Kernel.Faulty/debug/Millrace.Kernel.Faulty.dll");
+        : "artifacts/packaged/faulty/Millrace.Kernel.Faulty");
 
     /// <summary>Returns the hosts of the given number of components of one kind.</summary>
     public IReadOnlyList<EngineHost> Hosts(string kind, int count) =>
