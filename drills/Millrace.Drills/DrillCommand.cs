@@ -15,14 +15,14 @@ internal static class DrillCommand
 
     private static readonly Option<int> Seed = new("--seed")
     {
-        Description = "Random seed that selects the targets of faults. Default: 1.",
+        Description = "Random seed that selects the faults and their targets. Default: 1.",
         DefaultValueFactory = _ => 1,
     };
 
     private static readonly Option<double> Minutes = new("--minutes")
     {
-        Description = "Repeat the drills with increasing seeds for this many minutes. The 'mix' drill runs once for "
-            + "the whole duration. Default: 0.",
+        Description = "Repeat the drills with increasing seeds for this many minutes. The drills 'mix' and 'soak' "
+            + "run once for the whole duration. Default: 20 for 'soak', otherwise 0.",
     };
 
     private static readonly Option<bool> Reports = new("--report")

@@ -34,9 +34,9 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         if (only is null) return false;
         var left = Leftovers.KillAll();
         if (left > 0) Console.Out.WriteLine($"killed {left} processes left over from an earlier run");
-        // Drills that need storage nodes or webhook senders run in separate regions, because the default region has
-        // neither.
-        var groups = wanted.GroupBy(drill => (drill.WantsStoreNodes, drill.WantsWebhooks)).ToList();
+        // Drills that need storage nodes, webhook senders or the packaged settings run in separate regions.
+        var groups = wanted.GroupBy(drill => (drill.WantsStoreNodes, drill.WantsWebhooks, drill.HasPackagedSettings))
+            .ToList();
         foreach (var group in groups)
         {
             var waiting = new Queue<Drill>(group);
@@ -76,8 +76,9 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
     {
         Root = root,
         Folder = Path.Combine(drills, "region"),
-        StorageNodes = drill.WantsStoreNodes ? DrillRegion.StorageNodes : 0,
-        SharedFiles = !drill.WantsStoreNodes,
+        StorageNodes = drill.WantsStoreNodes ? DrillRegion.StorageNodes : drill.HasPackagedSettings ? 1 : 0,
+        SharedFiles = !drill.WantsStoreNodes && !drill.HasPackagedSettings,
+        HasPackagedSettings = drill.HasPackagedSettings,
         Webhooks = drill.WantsWebhooks,
         RoleEnvironment = Sabotage is null ? [] : new Dictionary<string, string>
         {
@@ -119,22 +120,27 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
     private async Task<(string Verdict, bool Passed)> TryRunAsync(
         DrillRegion region, Drill drill, int seed, DrillRun run, CancellationToken cancellationToken)
     {
+        var folder = new RunDirectory(drills, table, drill.Name, seed, time.GetUtcNow());
         try
         {
-            var folder = new RunDirectory(drills, table, drill.Name, seed, time.GetUtcNow());
             Console.Out.WriteLine($"drill {drill.Name}, seed {seed}: {drill.Promise}");
             await using var history = folder.OpenHistory();
             var verdict = await run.RunAsync(history, cancellationToken);
-            folder.Write(verdict, region.Options.Folder, counts: Sabotage is null);
+            folder.Write(verdict, counts: Sabotage is null);
             Report.Print(verdict, folder.Path);
             return (verdict.StateText, verdict.Passed);
         }
         catch (Exception exception) when (IsEnvironmentFailure(exception))
         {
-            Console.Out.WriteLine($"drill {drill.Name} aborted: {exception.Message}");
+            Console.Out.WriteLine($"drill {drill.Name} aborted: {exception.Message}; {folder.Path}");
             var minutes = drill.UsesMinutes ? Length.TotalMinutes : 0;
             Console.Out.WriteLine($"  to reproduce: {DrillVerdict.FormatCommand(drill.Name, seed, minutes)}");
             return ("aborted", false);
+        }
+        finally
+        {
+            folder.CopyLogs(region.Options.Folder);
+            if (run.History is { } recorded) folder.WriteFailures(recorded);
         }
     }
 

@@ -29,7 +29,7 @@ class Programs:
         rabbitmq = f"{self.engines}/lib/rabbitmq/sbin:{self.engines}/lib/erlang/bin"
         return {
             "PATH": f"{self.millrace}:{rabbitmq}:/usr/sbin:/usr/bin:{self.engines}/bin:{dotnet}",
-            "DOTNET_ROOT": str(dotnet), "DOTNET_TieredPGO": "0", "AWS_EC2_METADATA_DISABLED": "true",
+            "DOTNET_ROOT": str(dotnet), "AWS_EC2_METADATA_DISABLED": "true",
         }
 
     @property

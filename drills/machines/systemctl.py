@@ -5,9 +5,14 @@ systemctl start|stop|restart|try-restart|enable|disable|is-active|daemon-reload 
 
 Supports User, Environment, EnvironmentFile, WorkingDirectory, StateDirectory, UMask and ExecStart. Startup waits for
 the service to send READY=1. Output goes through a socket, as it does with journald, to /var/log/journal.UNIT.
+
+Stopping follows systemd.kill(5), with KillMode, KillSignal, SendSIGKILL and TimeoutStopSec. The main process's
+descendants and session stand in for the unit's control group.
 """
+import contextlib
 import fnmatch
 import glob
+import math
 import os
 import pathlib
 import re
@@ -17,7 +22,7 @@ import socket
 import subprocess
 import sys
 import time
-from typing import Dict, List
+from typing import Callable, Dict, List, Set
 
 DEFAULTS = "/etc/systemd/default.environment"
 UNIT_DIRS = ["/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"]
@@ -117,13 +122,56 @@ def await_ready(name: str, process: "subprocess.Popen[bytes]", ready: socket.soc
     sys.exit(f"Job for {name}.service failed; its journal ends with:\n{log}")
 
 
-def stop(name: str) -> None:
-    process = pid_of(name)
-    if not process:
-        return
-    os.kill(process, signal.SIGTERM)
-    while pid_of(name):
+def members(leader: int, known: Set[int]) -> Set[int]:
+    """Returns a unit's running processes, and adds them to `known` so that they are still found as orphans."""
+    relatives: Dict[int, Set[int]] = {}
+    for path in glob.glob("/proc/[0-9]*/stat"):
+        with contextlib.suppress(OSError):
+            state, parent, _, session = pathlib.Path(path).read_text().rsplit(")", 1)[1].split()[:4]
+            if state != "Z":
+                relatives[int(path.split("/")[2])] = {int(parent), int(session)}
+    known.intersection_update(relatives)
+    while found := {pid for pid, ids in relatives.items() if ids & (known | {leader})} - known:
+        known.update(found)
+    return set(known)
+
+
+def parse_seconds(span: str) -> float:
+    """Parses a timeout such as "90", "1min 30s" or "infinity". Zero also disables the timeout."""
+    units = {"ms": 0.001, "": 1, "s": 1, "sec": 1, "m": 60, "min": 60, "h": 3600}
+    return sum(float(number) * units[unit] for number, unit in re.findall(r"([\d.]+) *([a-z]*)", span)) or math.inf
+
+
+def signal_and_wait(processes: Callable[[], Set[int]], number: int, seconds: float) -> None:
+    for process in processes():
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(process, number)
+            os.kill(process, signal.SIGCONT)
+    end = time.monotonic() + seconds
+    while processes() and time.monotonic() < end:
         time.sleep(0.1)
+
+
+def stop_processes(leader: int, unit: Dict[str, List[str]]) -> None:
+    known: Set[int] = set()
+
+    def group() -> Set[int]:
+        return members(leader, known)
+
+    def main_process() -> Set[int]:
+        return group() & {leader}
+
+    modes = {"control-group": (group, group), "mixed": (main_process, group), "process": (main_process, main_process)}
+    first, final = modes[unit.get("KillMode", ["control-group"])[-1]]
+    seconds = parse_seconds(unit.get("TimeoutStopSec", ["90"])[-1])
+    signal_and_wait(first, signal.Signals[unit.get("KillSignal", ["SIGTERM"])[-1]], seconds)
+    if unit.get("SendSIGKILL", ["yes"])[-1] in ("yes", "true", "on", "1"):
+        signal_and_wait(final, signal.SIGKILL, seconds)
+
+
+def stop(name: str) -> None:
+    if leader := pid_of(name):
+        stop_processes(leader, read_unit(name))
 
 
 def postgres(verb: str) -> None:
@@ -160,6 +208,7 @@ def main() -> None:
         sys.exit(0 if live else 3)
     if verb == "try-restart":
         verb, names = "restart", [each for name in names for each in running_units(name)]
+    names = [each for name in names for each in (running_units(name) if "*" in name else [name])]
     if verb not in ("start", "stop", "restart"):
         sys.exit(f"systemctl: {verb} is not supported by this stub")
     for name in names:
@@ -171,4 +220,5 @@ def running_units(pattern: str) -> List[str]:
     return [name for name in fnmatch.filter(known, pattern) if pid_of(name)]
 
 
-main()
+if __name__ == "__main__":
+    main()

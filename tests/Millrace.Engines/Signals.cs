@@ -7,6 +7,7 @@ namespace Millrace.Engines;
 /// <summary>Sends POSIX signals to individual processes.</summary>
 internal static partial class Signals
 {
+    public const int Interrupt = 2;
     public const int Kill = 9;
     public const int Terminate = 15;
     public const int Continue = 18;
@@ -20,6 +21,14 @@ internal static partial class Signals
     {
         if (process.HasExited || SendSignal(process.Id, signal) != 0)
             throw new InvalidOperationException($"Process {process.Id} has exited.");
+    }
+
+    /// <summary>Sends a signal to a descendant process. Returns false if the process has exited.</summary>
+    public static bool TrySend(int processId, int signal)
+    {
+        // Zero and negative IDs address groups of processes.
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(processId);
+        return SendSignal(processId, signal) == 0;
     }
 
     /// <summary>Returns the IDs of a process's current children, or an empty list if /proc does not exist.</summary>

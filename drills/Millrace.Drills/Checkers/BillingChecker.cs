@@ -39,7 +39,8 @@ internal static class BillingChecker
         var losses = Losses(facts);
         foreach (var entry in facts.GetEntries(Operation.Convert).Where(HistoryIndex.IsOk))
         {
-            GetOrAddCount(counts, entry).AddReceived(entry.BytesIn, entry.BytesOut);
+            if (entry.CacheHits > 0) GetOrAddCount(counts, entry).AddCacheHit();
+            else GetOrAddCount(counts, entry).AddReceived(entry.BytesIn, entry.BytesOut);
             if (losses.Exists(loss => entry.TNs >= loss.FromNs && entry.TNs <= loss.ToNs))
                 GetOrAddCount(counts, entry).AddPossiblyLost(entry.BytesIn, entry.BytesOut);
         }
@@ -71,7 +72,7 @@ internal static class BillingChecker
             var count = GetCount(counts, tenant);
             var fits = isLost
                 ? IsBetween(billed.Results, told.Results, count.Received.Results + count.Uncertain.Results)
-                : told.Results == billed.Results && told.BytesOut == billed.BytesOut && told.BytesIn >= billed.BytesIn;
+                : told with { BytesIn = billed.BytesIn } == billed && told.BytesIn >= billed.BytesIn;
             if (!fits) yield return $"{tenant}: the ledger has {told}, but the invoice has {billed}; {count}";
         }
     }
@@ -92,7 +93,8 @@ internal static class BillingChecker
     private static ClientUsageCount GetCount(IReadOnlyDictionary<string, ClientUsageCount> counts, string tenant) =>
         counts.GetValueOrDefault(tenant) ?? new ClientUsageCount();
 
-    private static BilledUsage GetUsage(HistoryEntry entry) => new(entry.Units, entry.BytesIn, entry.BytesOut);
+    private static BilledUsage GetUsage(HistoryEntry entry) =>
+        new(entry.Units, entry.BytesIn, entry.BytesOut, entry.CacheHits);
 
     private static string Text(
         IReadOnlyDictionary<string, ClientUsageCount> counts, ILookup<string, HistoryEntry> bills, int wrong)

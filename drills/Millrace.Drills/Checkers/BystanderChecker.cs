@@ -10,10 +10,9 @@ internal static class BystanderChecker
     private const double ToleranceMs = 100;
 
     /// <summary>Checks that the p99 during the fault is at most a multiple of the p99 before it, plus 100 ms.</summary>
-    /// <param name="skipped">The time after the first fault begins in which new requests are not counted.</param>
-    public static CheckResult Check(HistoryIndex facts, double factorMax, TimeSpan skipped = default)
+    public static CheckResult Check(HistoryIndex facts, double factorMax)
     {
-        var phases = Phase.From(facts, Operation.Convert, skipped);
+        var phases = Phase.From(facts, Operation.Convert);
         var (before, during) = (phases[0], phases[1]);
         return CheckResult.Expect(
             "others", during.P99Ms <= (before.P99Ms * factorMax) + ToleranceMs, string.Create(

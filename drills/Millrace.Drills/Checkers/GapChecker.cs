@@ -17,11 +17,16 @@ internal sealed record Gaps(TimeSpan LongestGap, TimeSpan? AfterHealing)
         if (well.Count == 0) return null;
         var begun = entries.Where(entry => entry.Type is EntryType.Invoke).Select(entry => entry.TNs).ToList();
         List<long> marks = [begun.Min(), .. well, Math.Max(begun.Max(), well[^1])];
-        var longest = marks.Zip(marks.Skip(1), (one, next) => next - one).Max();
+        var quiet = RequestSpan.From(facts, Operation.Quiet).ToList();
+        var longest = marks.Zip(marks.Skip(1), (one, next) => next - one - Overlap(quiet, one, next)).Max();
         var healed = facts.GetEntries(Operation.Heal).Select(entry => entry.TNs).DefaultIfEmpty(-1).Max();
-        var after = well.Where(at => at > healed).Select(at => (long?)(at - healed)).FirstOrDefault();
+        var after = well.Where(at => at > healed).Select(at => (long?)(at - healed - Overlap(quiet, healed, at)))
+            .FirstOrDefault();
         return new Gaps(Span(longest), healed < 0 || after is null ? null : Span(after.Value));
     }
+
+    private static long Overlap(List<RequestSpan> spans, long fromNs, long toNs) =>
+        spans.Sum(span => Math.Max(0, Math.Min(span.ToNs, toNs) - Math.Max(span.FromNs, fromNs)));
 
     private static TimeSpan Span(long nanoseconds) => TimeSpan.FromTicks(nanoseconds / TimeSpan.NanosecondsPerTick);
 }

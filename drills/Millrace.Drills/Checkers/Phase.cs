@@ -14,14 +14,12 @@ internal sealed record Phase(string Name, int Begun, int Failed, double P50Ms, d
     private static readonly string[] Names = ["before", "during", "after"];
 
     /// <summary>Returns three phases: before the first fault, until the last healing, and after it.</summary>
-    /// <param name="skipped">The time after the first fault begins in which new requests are not counted.</param>
-    public static IReadOnlyList<Phase> From(HistoryIndex facts, string operation, TimeSpan skipped = default)
+    public static IReadOnlyList<Phase> From(HistoryIndex facts, string operation)
     {
         var faults = facts.Entries.Where(entry => entry.F is Operation.Fault or Operation.Heal)
             .Select(entry => entry.TNs).DefaultIfEmpty(long.MaxValue).ToList();
         var (from, to) = (faults.Min(), faults.Max());
         var ends = RequestSpan.From(facts, operation)
-            .Where(span => span.FromNs < from || span.FromNs - from >= skipped.TotalNanoseconds)
             .ToLookup(span => span.ToNs < from ? "before" : span.FromNs > to ? "after" : "during");
         return [.. Names.Select(name => Create(name, [.. ends[name]]))];
     }

@@ -1,4 +1,5 @@
 using Millrace.Drills.Running;
+using Millrace.Drills.Soak;
 
 namespace Millrace.Drills.Drills;
 
@@ -13,7 +14,7 @@ internal static class AllDrills
         .. QueueDrills.All, .. DiskDrills.All, .. RoleDrills.All, .. IdentityDrills.All,
         .. PoisonDrills.All, .. LoadDrills.All, .. ClientDrills.All, .. UsageDrills.All, .. WebhookDrills.All,
         .. ImageUrlDrills.All,
-        .. MixDrill.All,
+        .. MixDrill.All, .. SoakDrill.All,
     ];
 
     /// <summary>Returns the drill with the given name, or null if there is none.</summary>

@@ -35,7 +35,7 @@ internal static class DiskDrills
         new("disk-full", "When the queue leader's disk is full, only stored work is acknowledged. Processing resumes "
             + "automatically when space is freed, and nothing is lost when an operator rebuilds the node.",
             FillAsync) { Limits = QueueDrills.OutageLimits },
-        new("edge-disk-slow", "When an edge's disk is limited to ten writes per second, the edge keeps serving and all "
+        new("edge-disk-slow", "When an edge's disk delays writes by up to 300 ms, the edge keeps serving and all "
             + "usage is billed exactly once.", SlowEdgeAsync) { IsBilled = true },
         new("edge-disk-hung", "When an edge's disk hangs for 45 s, the edge serves for 30 s and then rejects requests. "
             + "Clients move to other edges, and all usage is billed exactly once.", HangEdgeAsync)
@@ -94,10 +94,8 @@ internal static class DiskDrills
 
     private static Task SlowEdgeAsync(DrillContext context, CancellationToken cancellationToken)
     {
-        const int writesPerSecond = 10;
         var name = AnyEdge(context);
-        var fault = new SlowDiskFault(
-            context.Region.Role(name), writesPerSecond, context.Region.Disks[name].Folder, context.Time);
+        var fault = new SlowDiskFault(context.Region.Role(name), context.Region.Disks[name]);
         return context.InjectAsync(fault, 20, cancellationToken);
     }
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json.Nodes;
 using Millrace.Drills.Checkers;
 using Millrace.Drills.Faults;
 using Millrace.Drills.History;
@@ -19,9 +18,8 @@ internal static class ImageUrlDrills
     private const string Sources = "source servers hang and fail";
     private const double FailedShareMax = 0.02;
 
-    // While the slow readers connect, the source server and an edge copy eight 32 MiB files on the cores that all hosts
-    // of the drill share. Latency in that time measures the machine, so only failures count.
-    private static readonly TimeSpan ReadersStart = TimeSpan.FromSeconds(10);
+    // Edges serve some requests from the cache, and revalidate the source for others.
+    private const int SourceMaxAgeSeconds = 5;
 
     public static IReadOnlyList<Drill> All { get; } =
     [
@@ -33,8 +31,8 @@ internal static class ImageUrlDrills
             Limits = new() { FailureRateMax = FailedShareMax },
             Checks = static (_, facts) =>
             [
-                BystanderChecker.Check(facts, 1.5, ReadersStart), CheckResponses(facts), CheckUncached(facts),
-                CheckBytes(facts),
+                BystanderChecker.Check(facts, 1.5), CheckResponses(facts), CheckUncached(facts),
+                SameImageChecker.Check(facts, HealthyOperation),
             ],
         },
     ];
@@ -44,7 +42,7 @@ internal static class ImageUrlDrills
         const double perSecond = 4;
         const int underWayMax = 100;
         await using var sources = await SourceServers.StartAsync(
-            HostNetwork.ClientAddress, context.Region.Images, cancellationToken);
+            HostNetwork.ClientAddress, context.Region.Images, SourceMaxAgeSeconds, cancellationToken);
         var callers = await CallersAsync(context, sources, cancellationToken);
         using var client = new ApiClient(() => context.Region.EdgeAddresses);
         var pictures = new ImageUrlRequests(client, context.History, cancellationToken);
@@ -138,15 +136,7 @@ internal static class ImageUrlDrills
             $"pictures {context.Random.Next()}", 5, cancellationToken, async name =>
             {
                 var tenant = await management.CreateTenantAsync(name, cancellationToken);
-                var listed = new JsonArray([.. sources.Ports.Select(port => new JsonObject
-                {
-                    ["scheme"] = "http",
-                    ["host"] = HostNetwork.ClientName,
-                    ["port"] = port,
-                })]);
-                var path = $"/admin/v1/tenants/{tenant}/";
-                await management.PutAsync(path + "sources", new JsonObject { ["sources"] = listed }, cancellationToken);
-                await management.PutAsync(path + "pictures", new JsonObject { ["unsigned"] = true }, cancellationToken);
+                await context.Region.AllowSourcesAsync(tenant, sources, cancellationToken);
                 return tenant;
             });
     }
@@ -175,17 +165,6 @@ internal static class ImageUrlDrills
         return CheckResult.From(
             "readers", ends.Count, $"{failed.Count} of {ends.Count} uncached images failed during slow downloads",
             failed);
-    }
-
-    // A cache entry that was partially written when its edge was killed must never be served.
-    private static CheckResult CheckBytes(HistoryIndex facts)
-    {
-        var urls = facts.GetEntries(HealthyOperation).Where(entry => entry.Type is EntryType.Ok).GroupBy(
-            entry => entry.Key).ToList();
-        var wrong = urls.Where(url => url.Select(entry => entry.Sha256).Distinct().Count() > 1)
-            .Select(url => $"{url.Key}: {url.Select(entry => entry.Sha256).Distinct().Count()} images").ToList();
-        return CheckResult.From(
-            "bytes", urls.Count, $"{urls.Count - wrong.Count} of {urls.Count} URLs always had the same image", wrong);
     }
 
     private static string AnyEdge(DrillContext context) =>

@@ -12,8 +12,7 @@ internal static class MixedFaults
 {
     private const double Loss = 0.3;
     private const double LossEverywhere = 0.1;
-    private const double CoreFraction = 0.1;
-    private const int WritesPerSecond = 10;
+    private const double TimeFraction = 0.1;
     private const int WorkerKilobits = 500;
     private const int EdgeKilobits = 1000;
 
@@ -28,7 +27,7 @@ internal static class MixedFaults
         new(MixedPart.Broker, 20, (context, random) => SlowDisk(context, Broker(context, random))),
         new(MixedPart.Worker, 10, (context, random) => new KillFault(Worker(context, random))),
         new(MixedPart.Worker, 15, (context, random) => new PauseFault(Worker(context, random))),
-        new(MixedPart.Worker, 20, (context, random) => new CpuCapFault(Worker(context, random), CoreFraction)),
+        new(MixedPart.Worker, 20, (context, random) => new CpuCapFault(Worker(context, random), TimeFraction)),
         new(MixedPart.Worker, 20, (context, random) => PacketFault.Loss(Loss, [Worker(context, random).Host])),
         new(MixedPart.Worker, 15, (context, random) => new SlowLinkFault(Worker(context, random).Host, WorkerKilobits)),
         new(MixedPart.Worker, 3, (context, random) => Restart(context, Worker(context, random))),
@@ -76,7 +75,7 @@ internal static class MixedFaults
         new(target, context.Region.Disks[target.Host.Name]);
 
     private static SlowDiskFault SlowDisk(DrillContext context, Target target) =>
-        new(target, WritesPerSecond, context.Region.Disks[target.Host.Name].Folder, context.Time);
+        new(target, context.Region.Disks[target.Host.Name]);
 
     private static RestartFault Restart(DrillContext context, Target target) =>
         new(target.Name, () => context.Region.RestartAsync(target.Name));

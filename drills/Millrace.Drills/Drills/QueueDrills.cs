@@ -74,11 +74,9 @@ internal static class QueueDrills
 
     private static async Task<SlowDiskFault> SlowDiskAsync(DrillContext context)
     {
-        const int writesPerSecond = 10;
         var leader = await Leaders.BusiestAsync(context.Region.Region.Brokers, Lane);
         var target = context.Region.BrokerTargets.Single(broker => broker.Name == leader.Name);
-        return new SlowDiskFault(
-            target, writesPerSecond, context.Region.Disks[leader.Host.Name].Folder, context.Time);
+        return new SlowDiskFault(target, context.Region.Disks[leader.Host.Name]);
     }
 
     private static async Task KillFollowerAsync(DrillContext context, CancellationToken cancellationToken)

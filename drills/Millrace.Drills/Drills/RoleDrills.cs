@@ -23,7 +23,7 @@ internal static class RoleDrills
             IsBilled = true,
             Limits = new() { FailureRateMax = 0.05 },
         },
-        new("worker-slow", "When a worker is limited to 10% of a core, it automatically takes less work.",
+        new("worker-slow", "When a worker can run for only 10% of the time, it automatically takes less work.",
             async (context, token) => await context.InjectAsync(
                 new CpuCapFault(context.Region.Role(Any(context, "worker", DrillRegion.Workers)), 0.1), 20, token)),
         new("worker-memory", "When a worker's host runs out of memory, other workers take over the work of the killed "
@@ -166,14 +166,7 @@ internal static class RoleDrills
         foreach (var broker in context.Region.Region.Brokers.Nodes)
         {
             await context.InjectAsync(
-                new RestartFault(broker.Name, async () =>
-                {
-                    await broker.ControlAsync("stop");
-                    await broker.KillAsync();
-                    await broker.StartAsync(cancellationToken);
-                    return "stopped and restarted";
-                }),
-                1, cancellationToken);
+                new RestartFault(broker.Name, () => context.Region.RestartAsync(broker.Name)), 1, cancellationToken);
         }
     }
 }

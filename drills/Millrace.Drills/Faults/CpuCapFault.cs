@@ -1,41 +1,30 @@
 using System.Globalization;
+using Millrace.Engines;
+using Millrace.Region.Hosts;
 
 namespace Millrace.Drills.Faults;
 
-/// <summary>Limits a process and its children to a fraction of one core by using a cgroup.</summary>
-internal sealed class CpuCapFault(Target target, double share) : IFault
+/// <summary>
+/// Lets a process and its children run for only a fraction of every 100 ms, by stopping and continuing them.
+/// </summary>
+internal sealed class CpuCapFault(Target target, double share) : PeriodicFault
 {
-    private const string Root = "/sys/fs/cgroup/cpu";
-    private const int PeriodMicroseconds = 100_000;
-    private readonly string _group = Path.Combine(Root, $"millrace-drill-{Environment.ProcessId}-{target.Name}");
+    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
+    private int _stops;
 
-    public string Name => string.Create(CultureInfo.InvariantCulture, $"{target.Name} has {share * 100:0} % of a core");
+    public override string Name =>
+        string.Create(CultureInfo.InvariantCulture, $"{target.Name} runs for {share * 100:0} % of the time");
 
-    /// <exception cref="InvalidOperationException">The cgroup v1 CPU controller is not available.</exception>
-    public async Task InjectAsync(CancellationToken cancellationToken)
+    public override Task<string?> GetEvidenceAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(_stops > 0 ? $"stopped {_stops} times" : null);
+
+    protected override async Task RunCycleAsync()
     {
-        if (!Directory.Exists(Root)) throw new InvalidOperationException($"Cannot limit CPU time: {Root} is missing.");
-        Directory.CreateDirectory(_group);
-        await WriteAsync("cpu.cfs_period_us", PeriodMicroseconds);
-        await WriteAsync("cpu.cfs_quota_us", (int)(PeriodMicroseconds * share));
-        foreach (var id in ProcessTree.SelfAndDescendants(target.ProcessId())) await WriteAsync("cgroup.procs", id);
+        var ids = ProcessTree.SelfAndDescendants(target.ProcessId()).ToList();
+        foreach (var id in ids) Signals.TrySend(id, Signals.Stop);
+        await Task.Delay(Period * (1 - share), TimeProvider.System);
+        if (ProcessTree.IsStopped(ids[0])) _stops++;
+        foreach (var id in ids) Signals.TrySend(id, Signals.Continue);
+        await Task.Delay(Period * share, TimeProvider.System);
     }
-
-    public async Task<string?> GetEvidenceAsync(CancellationToken cancellationToken)
-    {
-        var stat = await File.ReadAllLinesAsync(Path.Combine(_group, "cpu.stat"), cancellationToken);
-        var line = stat.First(entry => entry.StartsWith("nr_throttled ", StringComparison.Ordinal));
-        var times = long.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture);
-        return times > 0 ? string.Create(CultureInfo.InvariantCulture, $"throttled {times} times") : null;
-    }
-
-    public async Task HealAsync(CancellationToken cancellationToken)
-    {
-        foreach (var id in await File.ReadAllLinesAsync(Path.Combine(_group, "cgroup.procs"), cancellationToken))
-            await File.WriteAllTextAsync(Path.Combine(Root, "cgroup.procs"), id, cancellationToken);
-        Directory.Delete(_group);
-    }
-
-    private Task WriteAsync(string file, int value) => File.WriteAllTextAsync(
-        Path.Combine(_group, file), value.ToString(CultureInfo.InvariantCulture));
 }

@@ -1,28 +1,33 @@
-using System.Globalization;
+using Millrace.Engines;
+using Millrace.Region.Hosts;
 
 namespace Millrace.Drills.Faults;
 
 /// <summary>Pauses processes with SIGSTOP. Healing sends SIGCONT.</summary>
 internal sealed class PauseFault(params IReadOnlyList<Target> targets) : IFault
 {
+    private List<int> _children = [];
+
+    /// <summary>Whether child processes are paused too, as when a virtual machine is paused.</summary>
+    public bool IncludesChildren { get; init; }
+
     public string Name => $"pause {Names}";
 
     private string Names => string.Join(", ", targets.Select(target => target.Name));
 
-    public Task InjectAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(targets.Select(target => target.PauseAsync()));
-
-    public async Task<string?> GetEvidenceAsync(CancellationToken cancellationToken)
+    public async Task InjectAsync(CancellationToken cancellationToken)
     {
-        foreach (var target in targets)
-        {
-            var id = target.ProcessId().ToString(CultureInfo.InvariantCulture);
-            var stat = await File.ReadAllTextAsync($"/proc/{id}/stat", cancellationToken);
-            if (!stat[(stat.LastIndexOf(')') + 2)..].StartsWith('T')) return null;
-        }
-        return $"{Names} paused";
+        await Task.WhenAll(targets.Select(target => target.PauseAsync()));
+        if (IncludesChildren) _children = [.. targets.SelectMany(target => ProcessTree.Children(target.ProcessId()))];
+        foreach (var id in _children) Signals.TrySend(id, Signals.Stop);
     }
 
-    public Task HealAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(targets.Select(target => target.ResumeAsync()));
+    public Task<string?> GetEvidenceAsync(CancellationToken cancellationToken) => Task.FromResult(
+        targets.All(target => ProcessTree.IsStopped(target.ProcessId())) ? $"{Names} paused" : null);
+
+    public Task HealAsync(CancellationToken cancellationToken)
+    {
+        foreach (var id in _children) Signals.TrySend(id, Signals.Continue);
+        return Task.WhenAll(targets.Select(target => target.ResumeAsync()));
+    }
 }

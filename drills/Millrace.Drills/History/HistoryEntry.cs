@@ -40,6 +40,9 @@ internal sealed record HistoryEntry
     /// <summary>Number of results that were requested or billed.</summary>
     public long Units { get; init; }
 
+    /// <summary>Number of responses that were received or billed as cache hits.</summary>
+    public long CacheHits { get; init; }
+
     /// <summary>Source bytes that were sent or billed.</summary>
     public long BytesIn { get; init; }
 

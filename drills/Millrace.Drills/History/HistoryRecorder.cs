@@ -9,7 +9,8 @@ internal sealed class HistoryRecorder(TextWriter lines, TimeProvider time)
     private readonly Lock _lock = new();
     private readonly List<HistoryEntry> _entries = [];
     private readonly long _start = time.GetTimestamp();
-    private readonly DateTimeOffset _startedAt = time.GetUtcNow();
+
+    public DateTimeOffset StartedAt { get; } = time.GetUtcNow();
 
     /// <summary>All entries so far, in order.</summary>
     public IReadOnlyList<HistoryEntry> Entries
@@ -34,7 +35,7 @@ internal sealed class HistoryRecorder(TextWriter lines, TimeProvider time)
     /// <exception cref="InvalidOperationException">The history is full.</exception>
     public void AppendAt(HistoryEntry entry, DateTimeOffset at)
     {
-        lock (_lock) Store(entry with { TNs = Nanoseconds(at - _startedAt) });
+        lock (_lock) Store(entry with { TNs = Nanoseconds(at - StartedAt) });
     }
 
     private void Store(HistoryEntry entry)

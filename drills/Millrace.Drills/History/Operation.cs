@@ -3,7 +3,7 @@ namespace Millrace.Drills.History;
 /// <summary>The values of <see cref="HistoryEntry.F"/>.</summary>
 internal static class Operation
 {
-    /// <summary>An interactive conversion.</summary>
+    /// <summary>An upload or image URL request of the background load.</summary>
     public const string Convert = "convert";
 
     /// <summary>Submission of a durable job with an idempotency key.</summary>
@@ -56,6 +56,18 @@ internal static class Operation
     /// none.
     /// </summary>
     public const string Fault = "fault";
+
+    /// <summary>A request for a poison image. The key is the image.</summary>
+    public const string Poison = "poison";
+
+    /// <summary>
+    /// The kernels that a poison image cost, as the units. The status is the error code that must finally reject the
+    /// image. Has only an Ok entry.
+    /// </summary>
+    public const string KernelLoss = "kernel loss";
+
+    /// <summary>A period in which clients start no requests, between the Invoke and Ok entries.</summary>
+    public const string Quiet = "quiet";
 
     /// <summary>A fault was healed. Has only an Ok entry.</summary>
     public const string Heal = "heal";

@@ -1,8 +1,7 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.Net.Sockets;
 using System.Security.Cryptography;
-using System.Text;
+using System.Security.Cryptography.X509Certificates;
 using Millrace.Engines;
 using Millrace.Region.Hosts;
 using Millrace.Region.Running;
@@ -10,8 +9,7 @@ using Millrace.Region.Running;
 namespace Millrace.Drills.Hosts;
 
 /// <summary>
-/// Runs HAProxy in front of the edges, in the clients' network namespace. It removes an edge after two failed
-/// <c>/health/ready</c> checks and never retries a request.
+/// Runs HAProxy with the packaged configuration in front of the edges, in the clients' network namespace.
 /// </summary>
 internal sealed class HaProxy : IAsyncDisposable
 {
@@ -24,25 +22,24 @@ internal sealed class HaProxy : IAsyncDisposable
     private readonly string _control;
     private Process? _process;
 
-    private HaProxy(Uri address, string control) => (Address, _control) = (address, control);
+    private HaProxy(X509Certificate2 certificate, string control) => (Certificate, _control) = (certificate, control);
 
     /// <summary>The URL that clients connect to.</summary>
-    public Uri Address { get; }
+    public Uri Address { get; } = new($"https://{HostNetwork.ClientName}");
+
+    /// <summary>The self-signed certificate that clients must trust.</summary>
+    public X509Certificate2 Certificate { get; }
 
     /// <summary>Starts HAProxy and waits until it reports every edge as ready.</summary>
-    /// <param name="folder">Directory for the configuration and log.</param>
     /// <exception cref="TimeoutException">An edge did not become ready in time.</exception>
-    public static async Task<HaProxy> StartAsync(
-        IReadOnlyList<RoleProcess> edges, string folder, CancellationToken cancellationToken)
+    public static async Task<HaProxy> StartAsync(RunningRegion region, CancellationToken cancellationToken)
     {
-        var port = FreePort.Take(new Random(RandomNumberGenerator.GetInt32(int.MaxValue)));
-        var address = new Uri(
-            string.Create(CultureInfo.InvariantCulture, $"http://{HostNetwork.ClientAddress}:{port}"));
-        var balancer = new HaProxy(address, Path.Combine(folder, "haproxy.sock"));
+        var (edges, folder) = (region.Edges, region.Folder);
+        var balancer = new HaProxy(CreateCertificate(folder), Path.Combine(folder, "haproxy.sock"));
         try
         {
             var settings = Path.Combine(folder, "haproxy.cfg");
-            await File.WriteAllTextAsync(settings, balancer.Settings(edges), cancellationToken);
+            await File.WriteAllTextAsync(settings, balancer.Settings(region), cancellationToken);
             balancer._process = await balancer._thread.StartAsync(
                 new ProcessStartInfo(Program, ["-db", "-f", settings]), Path.Combine(folder, "haproxy.log"));
             foreach (var edge in edges) await balancer.WaitUntilReadyAsync(edge.Name, cancellationToken);
@@ -75,32 +72,29 @@ internal sealed class HaProxy : IAsyncDisposable
         if (_process is not null) await _process.WaitForExitAsync();
         _process?.Dispose();
         _thread.Dispose();
+        Certificate.Dispose();
     }
 
-    private string Settings(IReadOnlyList<RoleProcess> edges)
+    private static X509Certificate2 CreateCertificate(string folder)
     {
-        var text = new StringBuilder($"""
-            global
-              stats socket {_control} mode 600 level user
-            defaults
-              mode http
-              timeout connect 2s
-              timeout client 60s
-              timeout server 60s
-              retries 0
-            frontend clients
-              bind {Address.Authority}
-              default_backend {Backend}
-            backend {Backend}
-              balance roundrobin
-              option httpchk GET /health/ready
-              default-server check inter 500ms fall 2 rise 1
-
-            """);
-        foreach (var edge in edges)
-            text.Append(CultureInfo.InvariantCulture, $"  server {edge.Name} {edge.Start.Address.Authority}\n");
-        return text.ToString();
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var now = TimeProvider.System.GetUtcNow();
+        var certificate = new CertificateRequest($"CN={HostNetwork.ClientName}", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(now.AddDays(-1), now.AddYears(1));
+        ShippedSettings.WriteSecret(
+            Path.Combine(folder, "proxy-with-key.pem"),
+            $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}");
+        return certificate;
     }
+
+    // Replaces the certificate's path and the servers, which end the file, and adds a socket for status queries.
+    private string Settings(RunningRegion region) => string.Join('\n', [
+        .. File.ReadLines(Path.Combine(region.Options.Root, "packaging/proxy/haproxy.cfg"))
+            .Where(line => !line.TrimStart().StartsWith("server ", StringComparison.Ordinal))
+            .Select(line => line.Replace("/etc/ssl/millrace", region.Folder, StringComparison.Ordinal)),
+        .. region.Edges.Select(edge => $"    server {edge.Name} {edge.Start.Address.Authority}"),
+        $"global\n    stats socket {_control} mode 600 level user\n",
+    ]);
 
     // Returns a status such as "UP", "DOWN" or "UP 1/2", or an empty string until the control socket is open.
     private async Task<string> StateAsync(string edge, CancellationToken cancellationToken)

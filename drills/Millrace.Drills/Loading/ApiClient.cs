@@ -1,5 +1,7 @@
+using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 
 namespace Millrace.Drills.Loading;
@@ -21,7 +23,8 @@ internal sealed class ApiClient : IDisposable
 
     /// <param name="edges">Returns the current public URLs of the edges.</param>
     /// <param name="timeout">The response timeout. Default: 35 s.</param>
-    public ApiClient(Func<IReadOnlyList<Uri>> edges, TimeSpan? timeout = null)
+    /// <param name="certificate">The certificate to trust for HTTPS.</param>
+    public ApiClient(Func<IReadOnlyList<Uri>> edges, TimeSpan? timeout = null, X509Certificate2? certificate = null)
     {
         _edges = edges;
         var handler = new SocketsHttpHandler
@@ -30,7 +33,17 @@ internal sealed class ApiClient : IDisposable
             UseCookies = false,
             AllowAutoRedirect = false,
             ConnectCallback = ConnectAsync,
+            EnableMultipleHttp2Connections = true,
         };
+        if (certificate is not null)
+        {
+            handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                CustomTrustStore = { certificate },
+                RevocationMode = X509RevocationMode.NoCheck,
+            };
+        }
         _client = new HttpClient(handler) { Timeout = timeout ?? DefaultTimeout };
     }
 
@@ -45,6 +58,8 @@ internal sealed class ApiClient : IDisposable
         for (var i = 0; i < edges.Count && reply.ShouldFailOver; i++)
         {
             using var request = new HttpRequestMessage(method, new Uri(edges[(int)((first + i) % edges.Count)], path));
+            // As in a browser, HTTP/2 is used only with TLS.
+            request.Version = HttpVersion.Version20;
             request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", key);
             request.Headers.Accept.ParseAdd(method == HttpMethod.Get ? "application/json, image/*" : "*/*");
             if (idempotencyKey is not null)
@@ -87,7 +102,8 @@ internal sealed class ApiClient : IDisposable
             var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
             var job = response.Headers.TryGetValues("Millrace-Job", out var ids) ? ids.First() : "";
             var code = (int)response.StatusCode < 400 ? "" : ReadErrorCode(body);
-            return new Reply((int)response.StatusCode, code, job, body);
+            var cache = response.Headers.TryGetValues("Cache-Status", out var values) ? values.First() : "";
+            return new Reply((int)response.StatusCode, code, job, body) { CacheStatus = cache };
         }
         catch (HttpRequestException exception)
         {

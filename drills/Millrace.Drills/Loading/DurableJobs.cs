@@ -28,6 +28,9 @@ internal sealed class DurableJobs(
     private readonly ConcurrentDictionary<string, (Caller Caller, TestImage Subject)> _accepted = new();
     private readonly ConcurrentDictionary<string, bool> _ended = new();
 
+    /// <summary>Whether a job may be submitted more than once.</summary>
+    public required bool Resubmits { get; init; }
+
     /// <summary>Number of accepted jobs that have not been seen to finish.</summary>
     public int Open => _accepted.Count - _ended.Count;
 
@@ -39,7 +42,7 @@ internal sealed class DurableJobs(
     {
         var key = number.ToString(CultureInfo.InvariantCulture);
         if (await SubmitAsync(key, caller, subject) is not { } job) return;
-        if (number % ResubmitEvery == 0) await SubmitAsync(key, caller, subject);
+        if (Resubmits && number % ResubmitEvery == 0) await SubmitAsync(key, caller, subject);
         try
         {
             for (var wait = FirstPollDelay; ; wait = wait < MaxPollDelay ? 2 * wait : MaxPollDelay)
@@ -78,11 +81,13 @@ internal sealed class DurableJobs(
                 _accepted.TryAdd(job, (caller, subject));
                 return job;
             }
-            if (reply.Status is >= 400 and < 409 or > 409 and < 429) return null;
+            if (!ShouldRetry(reply)) return null;
             await Task.Delay(Pause, time, CancellationToken.None);
         }
         return null;
     }
+
+    private bool ShouldRetry(Reply reply) => Resubmits && reply.Status is < 400 or 409 or >= 429;
 
     private async Task<Reply> SubmitOnceAsync(string key, Caller caller, TestImage subject)
     {
@@ -119,7 +124,12 @@ internal sealed class DurableJobs(
     {
         var reply = await client.SendAsync(
             HttpMethod.Get, $"/v1/jobs/{job}", caller.Key, null, null, CancellationToken.None);
-        if (reply.Status != 200) return false;
+        if (reply.Status != 200)
+        {
+            var entry = Entry(Operation.Poll, caller) with { JobId = job };
+            history.Append(entry with { Type = reply.Type, Status = Text(reply.Status), Error = reply.Code });
+            return false;
+        }
         using var look = JsonDocument.Parse(reply.Body);
         var state = look.RootElement.GetProperty("state").GetString()!;
         if (state is "accepted" or "working") return false;

@@ -12,15 +12,18 @@ internal sealed class ImageUrlRequests(ApiClient client, HistoryRecorder history
     /// <summary>Requests one image.</summary>
     /// <param name="picture">The path after <c>/unsafe/</c>.</param>
     /// <param name="operation">The operation name in the history.</param>
-    public async Task GetAsync(Caller caller, string picture, string operation)
+    /// <param name="image">The source, and a name that all URLs with the same result share.</param>
+    public async Task GetAsync(Caller caller, string picture, string operation, TestImage? image = null)
     {
         var number = Interlocked.Increment(ref _processes).ToString(CultureInfo.InvariantCulture);
         var entry = new HistoryEntry
         {
-            Process = $"{operation}-{number}",
+            Process = $"{operation}-url-{number}",
             F = operation,
             Key = picture,
             Tenant = caller.Tenant,
+            Image = image?.Name ?? picture,
+            BytesIn = image?.Bytes.Length ?? 0,
         };
         history.Append(entry);
         var reply = await client.SendAsync(
@@ -31,6 +34,8 @@ internal sealed class ImageUrlRequests(ApiClient client, HistoryRecorder history
             Status = reply.Status.ToString(CultureInfo.InvariantCulture),
             Error = reply.Code,
             Sha256 = reply.Status == 200 ? Convert.ToHexStringLower(SHA256.HashData(reply.Body)) : "",
+            BytesOut = reply.Status == 200 ? reply.Body.Length : 0,
+            CacheHits = reply.IsCacheHit ? 1 : 0,
         });
     }
 }

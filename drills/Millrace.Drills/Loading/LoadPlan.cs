@@ -11,4 +11,10 @@ internal sealed record LoadPlan
 
     /// <summary>Maximum requests in flight of each kind. Further requests are skipped. Default: 400.</summary>
     public int InFlightMax { get; init; } = 400;
+
+    /// <summary>How long clients wait for a response, or null for the default of <see cref="ApiClient"/>.</summary>
+    public TimeSpan? Timeout { get; init; }
+
+    /// <summary>Whether clients may submit a job more than once. Default: true.</summary>
+    public bool ResubmitsJobs { get; init; } = true;
 }

@@ -26,6 +26,13 @@ internal sealed record Reply(int Status, string Code, string Job, byte[] Body)
     /// </summary>
     public bool ShouldFailOver => FailoverCodes.Contains(Code);
 
+    /// <summary>The Cache-Status header, or an empty string.</summary>
+    public string CacheStatus { get; init; } = "";
+
+    /// <summary>Whether an image URL was served without a conversion of its own.</summary>
+    public bool IsCacheHit =>
+        Status == 200 && CacheStatus.Split("; ").Any(part => part is "hit" or "collapsed" or "fwd-status=304");
+
     /// <summary>The entry type to record in the history.</summary>
     public EntryType Type => Status switch
     {

@@ -18,10 +18,12 @@ internal sealed class SourceServers : IAsyncDisposable
     private readonly byte[] _largeFile = new byte[32 * 1024 * 1024];
     private readonly IReadOnlyList<TestImage> _images;
     private readonly List<WebApplication> _servers = [];
+    private readonly string _cacheControl;
     private int _hung;
     private int _failed;
 
-    private SourceServers(IReadOnlyList<TestImage> images) => _images = images;
+    private SourceServers(IReadOnlyList<TestImage> images, int maxAgeSeconds) =>
+        (_images, _cacheControl) = (images, $"max-age={maxAgeSeconds}");
 
     /// <summary>Number of requests that got no response.</summary>
     public int Hung => Volatile.Read(ref _hung);
@@ -36,9 +38,9 @@ internal sealed class SourceServers : IAsyncDisposable
     /// <param name="host">The local address to listen on.</param>
     /// <param name="images">Images that the healthy server serves as <c>/0.jpg</c>, <c>/1.jpg</c> and so on.</param>
     public static async Task<SourceServers> StartAsync(
-        string host, IReadOnlyList<TestImage> images, CancellationToken cancellationToken)
+        string host, IReadOnlyList<TestImage> images, int maxAgeSeconds, CancellationToken cancellationToken)
     {
-        var sources = new SourceServers(images);
+        var sources = new SourceServers(images, maxAgeSeconds);
         foreach (var answer in new RequestDelegate[] { sources.ServeAsync, sources.HangAsync, sources.FailAsync })
         {
             var builder = WebApplication.CreateEmptyBuilder(new());
@@ -57,7 +59,6 @@ internal sealed class SourceServers : IAsyncDisposable
         foreach (var server in _servers) await server.DisposeAsync();
     }
 
-    // The short max-age lets edges serve some requests from the cache without revalidation.
     private async Task ServeAsync(HttpContext context)
     {
         if (context.Request.Path.StartsWithSegments(LargeFiles, StringComparison.Ordinal))
@@ -68,7 +69,7 @@ internal sealed class SourceServers : IAsyncDisposable
         }
         var name = Path.GetFileNameWithoutExtension(context.Request.Path.Value);
         var number = int.Parse(name!, NumberStyles.None, CultureInfo.InvariantCulture);
-        context.Response.Headers.CacheControl = "max-age=5";
+        context.Response.Headers.CacheControl = _cacheControl;
         context.Response.Headers.ETag = $"\"{name}\"";
         await context.Response.Body.WriteAsync(_images[number % _images.Count].Bytes, context.RequestAborted);
     }

@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
+using Millrace.Drills.Checkers;
+using Millrace.Drills.History;
 using Millrace.Drills.Running;
 
 namespace Millrace.Drills.Reporting;
@@ -27,14 +29,23 @@ internal sealed class RunDirectory
     /// <summary>Opens the history file for writing.</summary>
     public TextWriter OpenHistory() => new StreamWriter(System.IO.Path.Combine(Path, "history.jsonl"));
 
-    /// <summary>Writes the verdict, the chart and the run table line, and copies the region's logs.</summary>
+    /// <summary>Writes the verdict, the chart and the run table line.</summary>
     /// <param name="counts">Whether to add the run to the table. False for runs with an injected bug.</param>
-    public void Write(DrillVerdict verdict, string regionFolder, bool counts)
+    public void Write(DrillVerdict verdict, bool counts)
     {
         File.WriteAllText(In("verdict.json"), JsonSerializer.Serialize(verdict, Readable));
         var title = $"{verdict.Name}, seed {verdict.Seed}: {verdict.StateText}";
         File.WriteAllText(In("picture.svg"), DrillChart.Draw(title, verdict.Facts!));
         if (counts) _table.Append(verdict);
+    }
+
+    /// <summary>Lists every failed request in failures.txt.</summary>
+    public void WriteFailures(HistoryRecorder history) => File.WriteAllLines(
+        In("failures.txt"), FailedRequests.Describe(new HistoryIndex(history.Entries), history.StartedAt));
+
+    /// <summary>Copies the region's logs, which the next region overwrites.</summary>
+    public void CopyLogs(string regionFolder)
+    {
         Directory.CreateDirectory(In("logs"));
         foreach (var log in Directory.EnumerateFiles(regionFolder, "*.log"))
             File.Copy(log, System.IO.Path.Combine(In("logs"), System.IO.Path.GetFileName(log)), overwrite: true);

@@ -22,6 +22,9 @@ internal sealed record Drill(string Name, string Promise, Func<DrillContext, Can
     /// <summary>Whether jobs send webhooks. Such drills run in a separate region with two webhook senders.</summary>
     public bool WantsWebhooks { get; init; }
 
+    /// <summary>Whether the drill runs in its own region, with the packaged settings and without a warm-up.</summary>
+    public bool HasPackagedSettings { get; init; }
+
     /// <summary>Whether clients connect through HAProxy, which checks the edges' readiness.</summary>
     public bool HasBalancer { get; init; }
 

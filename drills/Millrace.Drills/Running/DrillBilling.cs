@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Millrace.Drills.History;
 using Millrace.Drills.Loading;
 using Millrace.Region.Bills;
@@ -8,7 +9,7 @@ namespace Millrace.Drills.Running;
 
 /// <summary>
 /// Bills a drill's usage twice and records the invoices and the usage ledger's totals in the history. Billing runs on a
-/// copy of the object store, because a closed month cannot be billed again and several drills share one region.
+/// copy of a file store, because a closed month cannot be billed again and several drills share one region.
 /// </summary>
 /// <param name="lostBefore">Epochs that earlier drills lost in this region.</param>
 internal sealed class DrillBilling(
@@ -34,16 +35,11 @@ internal sealed class DrillBilling(
         var bills = new Dictionary<(string Run, string Tenant), TenantBill>();
         try
         {
-            var objects = Path.Combine(folder, "objects");
-            await Shell.RunAsync($"mkdir -p {objects}");
-            // Object contents are immutable, so hard links suffice. The index database changes and must be copied.
-            foreach (var file in Directory.EnumerateFiles(region.Options.ObjectsPath))
-                await Shell.RunAsync($"cp -a {file} {objects}");
-            await Shell.RunAsync($"cp -al {Path.Combine(region.Options.ObjectsPath, "contents")} {objects}");
+            var storage = region.Region.Store?.Settings ?? await CopyObjectsAsync(Path.Combine(folder, "objects"));
             foreach (var month in Months())
             {
                 var runner = new BillingRunner(
-                    region.Region, RegionSettings.Files(objects), Path.Combine(folder, $"{month:yyyy-MM}"), month);
+                    region.Region, storage.DeepClone(), Path.Combine(folder, $"{month:yyyy-MM}"), month);
                 if (!await BillAsync(runner, bills, cancellationToken)) return;
             }
         }
@@ -53,6 +49,16 @@ internal sealed class DrillBilling(
         }
         foreach (var caller in context.Callers) RecordInvoices(caller, bills);
         foreach (var caller in context.Callers) await ReadLedgerAsync(caller, cancellationToken);
+    }
+
+    private async Task<JsonObject> CopyObjectsAsync(string objects)
+    {
+        await Shell.RunAsync($"mkdir -p {objects}");
+        // Object contents are immutable, so hard links suffice. The index database changes and must be copied.
+        foreach (var file in Directory.EnumerateFiles(region.Options.ObjectsPath))
+            await Shell.RunAsync($"cp -a {file} {objects}");
+        await Shell.RunAsync($"cp -al {Path.Combine(region.Options.ObjectsPath, "contents")} {objects}");
+        return RegionSettings.Files(objects);
     }
 
     // A drill can span two months, and a clock that is ahead reaches the next month early.
@@ -128,7 +134,7 @@ internal sealed class DrillBilling(
         var sum = default(BilledUsage);
         foreach (var item in items)
         {
-            var use = new BilledUsage(item.Results, item.BytesIn, item.BytesOut);
+            var use = new BilledUsage(item.Results, item.BytesIn, item.BytesOut, item.CacheHits);
             sum += use;
             if (item.Job != Guid.Empty)
                 context.History.Append(Entry(Operation.Usage, caller, use) with { JobId = item.Job.ToString() });
@@ -143,6 +149,7 @@ internal sealed class DrillBilling(
         Type = EntryType.Ok,
         Tenant = caller.Tenant,
         Units = use.Results,
+        CacheHits = use.CacheHits,
         BytesIn = use.BytesIn,
         BytesOut = use.BytesOut,
     };

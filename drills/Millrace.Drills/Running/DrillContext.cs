@@ -19,6 +19,8 @@ internal sealed class DrillContext
 
     public required Conversions Conversions { get; init; }
 
+    public required ImageUrlRequests ImageUrls { get; init; }
+
     /// <summary>The tenants that generate the background load.</summary>
     public required IReadOnlyList<Caller> Callers { get; init; }
 
@@ -45,6 +47,13 @@ internal sealed class DrillContext
     /// <summary>Waits while the load continues.</summary>
     public Task WaitAsync(double seconds, CancellationToken cancellationToken) =>
         Task.Delay(TimeSpan.FromSeconds(seconds), Time, cancellationToken);
+
+    /// <summary>Waits, and returns false instead of throwing if the wait is canceled.</summary>
+    public async Task<bool> TryWaitAsync(double seconds, CancellationToken stop)
+    {
+        await WaitAsync(seconds, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return !stop.IsCancellationRequested;
+    }
 
     /// <summary>Injects a fault for the given number of seconds and then heals it.</summary>
     public Task InjectAsync(IFault fault, double seconds, CancellationToken cancellationToken) =>

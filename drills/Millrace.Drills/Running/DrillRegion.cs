@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text.Json.Nodes;
 using Millrace.Drills.Faults;
 using Millrace.Drills.Hosts;
 using Millrace.Drills.Loading;
@@ -31,6 +32,9 @@ internal sealed class DrillRegion : IAsyncDisposable
 
     // Journals preallocate 32 MB.
     private const int EdgeDiskMegabytes = 200;
+
+    // The default cache takes 4 GiB and leaves 1 GiB free. Disk images are sparse files.
+    private const int PackagedDiskMegabytes = 6000;
     private const string Query = "width=200&format=jpeg";
 
     private bool _serves = true;
@@ -86,7 +90,7 @@ internal sealed class DrillRegion : IAsyncDisposable
     private static IReadOnlyList<string> HostNames =>
     [
         .. Named("broker", Brokers), .. Named("edge", Edges), .. Named("worker", Workers), "postgres", "manage-1",
-        "ledger", "store", .. Named("store", StorageNodes), .. Named("webhooks", RunningRegion.Senders),
+        "ledger", "store", .. Named("store", StorageNodes), .. Named("webhooks", RunningRegion.Senders), "bill-1",
     ];
 
     /// <summary>Starts the region, which takes about a minute on two cores.</summary>
@@ -98,10 +102,7 @@ internal sealed class DrillRegion : IAsyncDisposable
         var disks = new HostDisks(Path.Combine(beside, "disks"));
         try
         {
-            foreach (var name in Named("broker", Brokers))
-                network.AttachDisk(name, (await disks.CreateAsync(name, name, BrokerDiskMegabytes)).Folder);
-            foreach (var name in Named("edge", Edges))
-                await disks.CreateAsync(name, Path.Combine("usage", name), EdgeDiskMegabytes);
+            await CreateDisksAsync(options, network, disks);
             options = options with
             {
                 HostOf = network.GetHost,
@@ -112,17 +113,17 @@ internal sealed class DrillRegion : IAsyncDisposable
                 HasLedger = true,
                 EarHost = HostNetwork.ClientAddress,
                 Faulty = true,
-                TracesTickets = true,
+                TracesTickets = !options.HasPackagedSettings,
                 UsageFolder = Path.Combine(disks.Folder, "usage"),
-                HasSmallEdgeDisks = true,
+                HasSmallEdgeDisks = !options.HasPackagedSettings,
             };
             var startedAt = TimeProvider.System.GetUtcNow();
             var region = new DrillRegion(
                 options, network, disks, await RunningRegion.StartAsync(options, cancellationToken), startedAt);
             var seconds = (TimeProvider.System.GetUtcNow() - startedAt).TotalSeconds;
-            Console.Out.WriteLine($"  all processes started after {seconds:0} s; warming up");
+            Console.Out.WriteLine($"  all processes started after {seconds:0} s");
             await region.BuildOracleAsync();
-            await region.WarmUpAsync(cancellationToken);
+            if (!options.HasPackagedSettings) await region.WarmUpAsync(cancellationToken);
             return region;
         }
         catch
@@ -164,7 +165,21 @@ internal sealed class DrillRegion : IAsyncDisposable
         return tenant;
     }
 
-    /// <summary>Returns the edge, worker or webhook sender with the given name as a fault target.</summary>
+    /// <summary>Lets a tenant use unsigned image URLs for the given source servers.</summary>
+    public async Task AllowSourcesAsync(string tenant, SourceServers sources, CancellationToken cancellationToken)
+    {
+        var listed = new JsonArray([.. sources.Ports.Select(port => new JsonObject
+        {
+            ["scheme"] = "http",
+            ["host"] = HostNetwork.ClientName,
+            ["port"] = port,
+        })]);
+        var (management, path) = (Region.Management!, $"/admin/v1/tenants/{tenant}/");
+        await management.PutAsync(path + "sources", new JsonObject { ["sources"] = listed }, cancellationToken);
+        await management.PutAsync(path + "pictures", new JsonObject { ["unsigned"] = true }, cancellationToken);
+    }
+
+    /// <summary>Returns the Millrace process with the given name as a fault target.</summary>
     public Target Role(string name)
     {
         return new Target(name, Network.GetHost(name), () => Find(name).Id, () => Find(name).KillAsync(), StartAsync);
@@ -172,19 +187,25 @@ internal sealed class DrillRegion : IAsyncDisposable
         Task StartAsync(CancellationToken cancellationToken) => Region.RestartAsync(Find(name), cancellationToken);
     }
 
-    /// <summary>Stops an edge or worker gracefully and restarts it.</summary>
+    /// <summary>Stops a Millrace process or a broker gracefully and restarts it.</summary>
     /// <returns>A description, or null if the process did not exit cleanly.</returns>
     public async Task<string?> RestartAsync(string name)
     {
+        if (Region.Brokers.Nodes.SingleOrDefault(node => node.Name == name) is { } broker)
+        {
+            await broker.ControlAsync("stop");
+            if (ProcessTree.IsRunning(broker.ProcessId)) await broker.KillAsync();
+            await broker.StartAsync(CancellationToken.None);
+            return "stopped and restarted";
+        }
         var role = Find(name);
         var exit = await role.StopAsync();
         await Region.RestartAsync(role, CancellationToken.None);
         return exit == 0 ? "stopped gracefully and restarted" : null;
     }
 
-    /// <summary>Returns the current process of an edge, worker or webhook sender.</summary>
-    public RoleProcess Find(string name) =>
-        Region.Edges.Concat(Region.Workers).Concat(Region.WebhookSenders).Single(role => role.Name == name);
+    /// <summary>Returns the current process of a role.</summary>
+    public RoleProcess Find(string name) => Region.Roles.Single(role => role.Name == name);
 
     /// <summary>Returns the directory in which an edge or worker stores unshipped usage.</summary>
     public RecorderDisk GetRecorderDisk(string name) => new(Path.Combine(Options.UsageFolder, name));
@@ -198,10 +219,12 @@ internal sealed class DrillRegion : IAsyncDisposable
 
     /// <summary>Stops edges and workers so that no more usage arrives during billing.</summary>
     /// <returns>The journals that were not shipped.</returns>
-    public Task<IReadOnlyList<string>> StopRecordersAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<string>> StopRecordersAsync(CancellationToken cancellationToken)
     {
         _serves = false;
-        return Recorders.StopAsync(Region, cancellationToken);
+        // The final billing run has a clock that is ahead of this process's.
+        if (Region.Billing is { } billing) await billing.StopAsync();
+        return await Recorders.StopAsync(Region, cancellationToken);
     }
 
     /// <summary>Restarts edges and workers if they were stopped.</summary>
@@ -219,6 +242,16 @@ internal sealed class DrillRegion : IAsyncDisposable
     {
         await Region.DisposeAsync();
         await EndAsync(Network, Disks);
+    }
+
+    private static async Task CreateDisksAsync(RegionOptions options, HostNetwork network, HostDisks disks)
+    {
+        foreach (var name in Named("broker", Brokers))
+            network.AttachDisk(name, (await disks.CreateAsync(name, name, BrokerDiskMegabytes)).Folder);
+        var (workers, megabytes) =
+            options.HasPackagedSettings ? (Workers, PackagedDiskMegabytes) : (0, EdgeDiskMegabytes);
+        foreach (var name in Named("edge", Edges).Concat(Named("worker", workers)))
+            await disks.CreateAsync(name, Path.Combine("usage", name), megabytes);
     }
 
     private static async Task EndAsync(HostNetwork network, HostDisks disks)

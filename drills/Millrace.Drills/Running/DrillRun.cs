@@ -23,6 +23,9 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
     private string _phase = "starting";
 
+    /// <summary>The history so far, or null before the load starts.</summary>
+    public HistoryRecorder? History { get; private set; }
+
     /// <summary>Runs the drill and returns its verdict.</summary>
     /// <param name="lines">Receives the history.</param>
     /// <param name="cancellationToken">Cancels the drill. Active faults are still healed.</param>
@@ -33,14 +36,12 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
         var callers = await region.CreateCallersAsync(
             $"{drill.Name} {seed}", Callers, cancellationToken,
             drill.WantsWebhooks ? name => region.CreateWebhookTenantAsync(name, cancellationToken) : null);
-        var history = new HistoryRecorder(lines, time);
+        var history = History = new HistoryRecorder(lines, time);
         foreach (var (name, hash) in region.Oracle)
             history.Append(new() { F = Operation.Oracle, Image = name, Sha256 = hash, Type = EntryType.Ok });
         var logs = new TicketLogs(region.Region.Edges.Concat(region.Region.Workers).Select(role => role.Start.LogPath));
-        await using var balancer = drill.HasBalancer
-            ? await HaProxy.StartAsync(region.Region.Edges, region.Options.Folder, cancellationToken)
-            : null;
-        using var client = new ApiClient(() => balancer is null ? region.EdgeAddresses : [balancer.Address]);
+        await using var balancer = drill.HasBalancer ? await HaProxy.StartAsync(region.Region, cancellationToken) : null;
+        using var client = CreateClient(balancer);
         var context = CreateContext(history, client, callers, balancer, cancellationToken);
         await RunUnderLoadAsync(context, client, cancellationToken);
         var copies = await CheckReplicasAsync(cancellationToken);
@@ -64,6 +65,9 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
         return CheckResult.Expect("replicas", dead.Count == 0, QueueReplicas.Describe(dead));
     }
 
+    private ApiClient CreateClient(HaProxy? balancer) => new(
+        () => balancer is null ? region.EdgeAddresses : [balancer.Address], drill.Load.Timeout, balancer?.Certificate);
+
     private DrillContext CreateContext(
         HistoryRecorder history, ApiClient client, IReadOnlyList<Caller> callers, HaProxy? balancer,
         CancellationToken cancellationToken) => new()
@@ -73,6 +77,7 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
             Faults = new FaultInjector(history, Log, time),
             History = history,
             Conversions = new Conversions(client, history, cancellationToken),
+            ImageUrls = new ImageUrlRequests(client, history, cancellationToken),
             Callers = callers,
             Random = new Random(seed),
             Time = time,
@@ -89,7 +94,10 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
             ? new WebhookRecorder(region.Region.WebhookReceiver!, context.History, time)
             : null;
         var jobs = new DurableJobs(
-            client, context.History, drill.WantsWebhooks ? DrillRegion.Receiver : null, time, over.Token);
+            client, context.History, drill.WantsWebhooks ? DrillRegion.Receiver : null, time, over.Token)
+        {
+            Resubmits = drill.Load.ResubmitsJobs,
+        };
         var (converting, handing) = (new Pump(drill.Load.InFlightMax, time), new Pump(drill.Load.InFlightMax, time));
         var conversions = converting.RunAsync(
             () => context.ConversionsPerSecond,

@@ -62,7 +62,7 @@ internal static class BilledMonth
             .Where(line => line.TryGetProperty("unit", out var name)
                 && string.Equals(name.GetString(), unit, StringComparison.OrdinalIgnoreCase))
             .Sum(line => line.GetProperty("units").GetInt64());
-        return new BilledUsage(Units("StandardResults"), Units("BytesIn"), Units("BytesOut"));
+        return new BilledUsage(Units("StandardResults"), Units("BytesIn"), Units("BytesOut"), Units("CacheHits"));
     }
 }
 
@@ -75,15 +75,17 @@ internal readonly record struct TenantBill(BilledUsage Use, string Sha256);
 /// <param name="Results">Number of converted images.</param>
 /// <param name="BytesIn">Total size of the source images.</param>
 /// <param name="BytesOut">Total size of the results.</param>
-internal readonly record struct BilledUsage(long Results, long BytesIn, long BytesOut)
+internal readonly record struct BilledUsage(long Results, long BytesIn, long BytesOut, long CacheHits = 0)
 {
     public static BilledUsage operator +(BilledUsage one, BilledUsage other) => new(
-        one.Results + other.Results, one.BytesIn + other.BytesIn, one.BytesOut + other.BytesOut);
+        one.Results + other.Results, one.BytesIn + other.BytesIn, one.BytesOut + other.BytesOut,
+        one.CacheHits + other.CacheHits);
 
     public static BilledUsage operator -(BilledUsage one, BilledUsage other) => new(
-        one.Results - other.Results, one.BytesIn - other.BytesIn, one.BytesOut - other.BytesOut);
+        one.Results - other.Results, one.BytesIn - other.BytesIn, one.BytesOut - other.BytesOut,
+        one.CacheHits - other.CacheHits);
 
     /// <inheritdoc/>
     public override string ToString() => string.Create(
-        CultureInfo.InvariantCulture, $"{Results} results, {BytesIn} B in, {BytesOut} B out");
+        CultureInfo.InvariantCulture, $"{Results} results, {BytesIn} B in, {BytesOut} B out, {CacheHits} cache hits");
 }

@@ -90,7 +90,7 @@ internal sealed class BillingRunner
             ["Store"] = new JsonObject
             {
                 ["Postgres"] = database,
-                ["SealFile"] = Path.Combine(region.Folder, "management.seal"),
+                ["SealFile"] = region.Options.SealPath,
             },
         },
     };

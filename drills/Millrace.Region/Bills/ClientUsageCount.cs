@@ -46,6 +46,12 @@ internal sealed class ClientUsageCount
         lock (_lock) _received += new BilledUsage(1, bytesIn, bytesOut);
     }
 
+    /// <summary>Counts a response that needed no conversion.</summary>
+    public void AddCacheHit()
+    {
+        lock (_lock) _received += new BilledUsage(0, 0, 0, CacheHits: 1);
+    }
+
     /// <summary>Counts a request whose response never arrived completely.</summary>
     public void AddUncertain(long bytesIn)
     {
@@ -66,6 +72,8 @@ internal sealed class ClientUsageCount
         var (given, doubtful, risked) = (Received, Uncertain, PossiblyLost);
         var more = billed - given;
         return IsInRange(more.Results, -risked.Results, doubtful.Results)
+            // If the request that started a conversion is interrupted, an identical request is charged for the result.
+            && IsInRange(more.CacheHits + Math.Max(more.Results, 0), 0, doubtful.Results)
             && IsInRange(more.BytesIn, -risked.BytesIn, doubtful.BytesIn)
             && IsInRange(more.BytesOut, -risked.BytesOut, doubtful.Results > 0 ? long.MaxValue : 0)
             && (risked.Results > 0 || more.Results > 0 == more.BytesOut > 0);

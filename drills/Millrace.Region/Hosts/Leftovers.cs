@@ -15,10 +15,9 @@ internal static class Leftovers
     /// </summary>
     public const string Mark = "MILLRACE_DRILL_RUN";
 
-    private const int StartTimeField = 19;
-
     /// <summary>The marker value for this program's processes.</summary>
-    public static string Own => $"{Environment.ProcessId}.{StartTicks(Environment.ProcessId)}.{Checkout}";
+    public static string Own =>
+        $"{Environment.ProcessId}.{ProcessTree.GetStartTicks(Environment.ProcessId)}.{Checkout}";
 
     private static string Checkout => AppContext.BaseDirectory;
 
@@ -60,19 +59,6 @@ internal static class Leftovers
 
     private static bool IsLeftover(string mark) =>
         mark.Split('.', 3) is [var id, var started, var checkout] && checkout == Checkout
-        && int.TryParse(id, CultureInfo.InvariantCulture, out var harness) && StartTicks(harness) != started;
-
-    // The command name may contain spaces. The text after it starts with field 3 of proc(5).
-    private static string StartTicks(int id)
-    {
-        try
-        {
-            var stat = File.ReadAllText($"/proc/{id}/stat");
-            return stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[StartTimeField];
-        }
-        catch (IOException)
-        {
-            return "";
-        }
-    }
+        && int.TryParse(id, CultureInfo.InvariantCulture, out var harness)
+        && ProcessTree.GetStartTicks(harness) != started;
 }

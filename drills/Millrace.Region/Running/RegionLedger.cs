@@ -13,6 +13,7 @@ internal sealed class RegionLedger : IAsyncDisposable
 {
     private const string Table = "usage";
     private const string JobMark = "#j#";
+    private const int CacheHitClass = 3;
     private readonly AmazonDynamoDBClient _client;
 
     private RegionLedger(DynaliteServer server) => (Server, _client) = (server, new AmazonDynamoDBClient(
@@ -82,7 +83,9 @@ internal sealed class RegionLedger : IAsyncDisposable
         var (key, job) = (item["sk"].S, Guid.Empty);
         if (key.IndexOf(JobMark, StringComparison.Ordinal) is > 0 and var at)
             job = Guid.Parse(key.AsSpan(at + JobMark.Length));
-        return new LedgerItem(job, Number("b"), Number("i"), Number("o"));
+        return Number("c") == CacheHitClass
+            ? new LedgerItem(job, 0, 0, 0, Number("a"))
+            : new LedgerItem(job, Number("b"), Number("i"), Number("o"), 0);
 
         long Number(string name) => long.Parse(item[name].N, CultureInfo.InvariantCulture);
     }
@@ -91,4 +94,4 @@ internal sealed class RegionLedger : IAsyncDisposable
 /// <summary>A ledger item: one durable job, or one batch's total for a minute.</summary>
 /// <param name="Job">The job ID, or empty for a total.</param>
 /// <param name="Results">Number of billable results.</param>
-internal readonly record struct LedgerItem(Guid Job, long Results, long BytesIn, long BytesOut);
+internal readonly record struct LedgerItem(Guid Job, long Results, long BytesIn, long BytesOut, long CacheHits);

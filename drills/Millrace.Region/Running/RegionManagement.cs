@@ -17,11 +17,13 @@ internal sealed partial class RegionManagement : IAsyncDisposable
 
     private readonly PostgresServer _database;
     private readonly EngineThread _thread;
+    private readonly string _timeouts;
     private readonly List<RoleProcess> _replicas = [];
     private readonly HashSet<string> _plans = [];
     private readonly HttpClient _client = new() { Timeout = RequestTimeout };
 
-    private RegionManagement(PostgresServer database, EngineThread thread) => (_database, _thread) = (database, thread);
+    private RegionManagement(PostgresServer database, EngineThread thread, string timeouts) =>
+        (_database, _thread, _timeouts) = (database, thread, timeouts);
 
     public IReadOnlyList<RoleProcess> Replicas => _replicas;
 
@@ -40,8 +42,7 @@ internal sealed partial class RegionManagement : IAsyncDisposable
         {
             // Pass the password in the environment, because every local user can read a command line.
             var parts = _database.ConnectionString(DatabaseName).Split(';').ToLookup(IsPassword);
-            return ($"{string.Join(';', parts[false])};Timeout=3;Command Timeout=5",
-                parts[true].Single()[PasswordField.Length..]);
+            return (string.Join(';', parts[false]) + _timeouts, parts[true].Single()[PasswordField.Length..]);
         }
     }
 
@@ -54,7 +55,7 @@ internal sealed partial class RegionManagement : IAsyncDisposable
         var management = new RegionManagement(
             await PostgresServer.StartAsync(
                 Path.Combine(options.Folder, "postgres"), options.HostOf("postgres"), cancellationToken),
-            thread);
+            thread, options.HasPackagedSettings ? "" : ";Timeout=3;Command Timeout=5");
         try
         {
             for (var i = 1; i <= options.Management; i++)
@@ -108,6 +109,12 @@ internal sealed partial class RegionManagement : IAsyncDisposable
             await _replicas[i].DisposeAsync();
             _replicas[i] = await RoleProcess.StartAsync(_replicas[i].Start, _thread, cancellationToken);
         }
+    }
+
+    /// <summary>Records the new process of a restarted role, if the role is a replica.</summary>
+    public void Replace(RoleProcess previous, RoleProcess current)
+    {
+        if (_replicas.IndexOf(previous) is >= 0 and var index) _replicas[index] = current;
     }
 
     /// <summary>Sends a request to a replica and parses the response.</summary>
@@ -191,7 +198,8 @@ internal sealed partial class RegionManagement : IAsyncDisposable
     private static JsonObject Plan(int perSecond = 10_000) => new()
     {
         ["currency"] = "EUR",
-        ["charges"] = new JsonArray(Charge("standard-results"), Charge("bytes-in"), Charge("bytes-out")),
+        ["charges"] = new JsonArray(
+            Charge("standard-results"), Charge("cache-hits"), Charge("bytes-in"), Charge("bytes-out")),
         ["limits"] = new JsonObject
         {
             ["requestsPerSecond"] = perSecond,
@@ -221,9 +229,11 @@ internal sealed partial class RegionManagement : IAsyncDisposable
         string[] arguments =
         [
             "manage", "--urls", Text(address), "--database", place,
-            "--seal-file", Path.Combine(options.Folder, "management.seal"), "--log", "json",
+            "--seal-file", options.SealPath, "--log", "json",
             .. options.ManagementArguments ?? ["--secret-file", options.SecretPath],
         ];
+        if (options.HasPackagedSettings)
+            arguments = [.. arguments, "--settings", Path.Combine(options.Root, "packaging/etc/manage.json")];
         return new RoleStart(
             name, options.ProgramPath, arguments,
             new Dictionary<string, string> { ["PGPASSWORD"] = password },

@@ -26,6 +26,12 @@ internal sealed record RegionOptions
     /// <summary>Whether edges and workers log every ticket event, so that ordering can be checked.</summary>
     public bool TracesTickets { get; init; }
 
+    /// <summary>
+    /// Whether every role, including billing, runs with its file from packaging/etc. Requires storage nodes, a usage
+    /// ledger and management.
+    /// </summary>
+    public bool HasPackagedSettings { get; init; }
+
     /// <summary>Number of object store nodes. With 0, durable jobs require <see cref="SharedFiles"/>.</summary>
     public int StorageNodes { get; init; }
 
@@ -103,4 +109,6 @@ internal sealed record RegionOptions
     public bool HasSmallEdgeDisks { get; init; }
 
     public string SecretPath => Path.Combine(Folder, "cluster.secret");
+
+    public string SealPath => Path.Combine(Folder, "management.seal");
 }

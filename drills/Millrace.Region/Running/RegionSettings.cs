@@ -3,13 +3,13 @@ using Millrace.Region.Load;
 
 namespace Millrace.Region.Running;
 
-/// <summary>Builds the JSON settings file that all roles of a region share.</summary>
+/// <summary>Builds the JSON settings files of a region's roles.</summary>
 internal static class RegionSettings
 {
     /// <summary>Number of tenants, starting at <c>tenant-0</c>, that have a webhook endpoint named "ear".</summary>
     public const int Tenants = 8;
 
-    /// <summary>Returns the settings as JSON.</summary>
+    /// <summary>Returns the test settings, which all roles share, as JSON.</summary>
     /// <param name="engines">The region's external services, which must be running.</param>
     public static string Build(RegionOptions options, RegionEngines engines)
     {
@@ -29,18 +29,27 @@ internal static class RegionSettings
             // If management is running, it provides the endpoints instead.
             if (options.Management == 0) settings["Webhooks"] = new JsonObject { ["Endpoints"] = Endpoints(listener) };
         }
-        // Allow connections to the webhook receivers and source servers.
-        settings["Outbound"] = new JsonObject
-        {
-            ["AllowHttp"] = true,
-            ["AllowedNetworks"] = new JsonArray($"{options.EarHost}/32"),
-        };
+        settings["Outbound"] = Outbound(options);
         return settings.ToJsonString();
+    }
+
+    /// <summary>Returns a role's packaged settings with this region's paths and addresses.</summary>
+    /// <param name="name">The name of the process, which selects its state directory.</param>
+    public static JsonNode ReadPackaged(RegionOptions options, RegionEngines engines, string role, string name)
+    {
+        var settings = ShippedSettings.Read(options.Root, role, options.Folder, Path.Combine(options.UsageFolder, name))
+            .WithStores(engines);
+        if (role is "edge" or "webhooks") settings["Outbound"] = Outbound(options);
+        return settings;
     }
 
     /// <summary>Returns the settings for a file object store in the given directory.</summary>
     public static JsonObject Files(string folder) =>
         new() { ["Kind"] = "Files", ["Files"] = new JsonObject { ["Folder"] = folder } };
+
+    // Allows connections to the webhook receivers and source servers.
+    private static JsonObject Outbound(RegionOptions options) =>
+        new() { ["AllowHttp"] = true, ["AllowedNetworks"] = new JsonArray($"{options.EarHost}/32") };
 
     private static JsonObject Metering(RegionOptions options)
     {

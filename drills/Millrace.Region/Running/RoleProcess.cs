@@ -11,7 +11,6 @@ internal sealed class RoleProcess : IAsyncDisposable
 {
     private const string ReadyMark = "is ready";
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(3);
-    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly Process _process;
@@ -62,20 +61,11 @@ internal sealed class RoleProcess : IAsyncDisposable
         await _process.WaitForExitAsync();
     }
 
-    /// <summary>Sends SIGTERM and waits for the process to drain. Kills the process after one minute.</summary>
+    /// <summary>Stops the process as systemd does with the packaged unit.</summary>
     /// <returns>The exit code.</returns>
     public async Task<int> StopAsync()
     {
-        if (!_process.HasExited) Signals.Send(_process, Signals.Terminate);
-        using var timeout = new CancellationTokenSource(StopTimeout, TimeProvider.System);
-        try
-        {
-            await _process.WaitForExitAsync(timeout.Token);
-        }
-        catch (OperationCanceledException)
-        {
-            await KillAsync();
-        }
+        await ServiceUnit.For(Start).StopAsync(_process);
         return _process.ExitCode;
     }
 

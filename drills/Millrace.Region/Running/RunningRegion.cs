@@ -53,6 +53,15 @@ internal sealed class RunningRegion : IAsyncDisposable
 
     public IReadOnlyList<RoleProcess> WebhookSenders => _senders;
 
+    /// <summary>The billing service, or null if the region does not use the packaged settings.</summary>
+    public RoleProcess? Billing { get; private set; }
+
+    /// <summary>All Millrace processes.</summary>
+    public IEnumerable<RoleProcess> Roles => RegionalRoles.Concat(Management?.Replicas ?? []);
+
+    private IEnumerable<RoleProcess> RegionalRoles =>
+        _workers.Concat(_edges).Concat(_senders).Append(Billing).OfType<RoleProcess>();
+
     public string SecretPath => _options.SecretPath;
 
     public string Folder => _options.Folder;
@@ -68,7 +77,8 @@ internal sealed class RunningRegion : IAsyncDisposable
             await Task.WhenAll(
                 region._engines.StartAsync(options, cancellationToken),
                 region.StartManagementAsync(cancellationToken));
-            File.WriteAllText(options.SettingsPath, RegionSettings.Build(options, region._engines));
+            if (options.HasPackagedSettings) region.WritePasswordFiles();
+            else File.WriteAllText(options.SettingsPath, RegionSettings.Build(options, region._engines));
             await region.StartRolesAsync(cancellationToken);
             return region;
         }
@@ -93,6 +103,8 @@ internal sealed class RunningRegion : IAsyncDisposable
             _workers = [.. _workers.Select(one => one == role ? again : one)];
             _edges = [.. _edges.Select(one => one == role ? again : one)];
             _senders = [.. _senders.Select(one => one == role ? again : one)];
+            if (Billing == role) Billing = again;
+            Management?.Replace(role, again);
         }
         return again;
     }
@@ -100,7 +112,7 @@ internal sealed class RunningRegion : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await Task.WhenAll(_workers.Concat(_edges).Concat(_senders).Select(role => role.DisposeAsync().AsTask()));
+        await Task.WhenAll(RegionalRoles.Select(role => role.DisposeAsync().AsTask()));
         if (Management is not null) await Management.DisposeAsync();
         await _engines.DisposeAsync();
         _thread.Dispose();
@@ -117,6 +129,7 @@ internal sealed class RunningRegion : IAsyncDisposable
         _workers = await StartAllAsync(_options.Workers, Worker, cancellationToken);
         _edges = await StartAllAsync(_options.Edges, Edge, cancellationToken);
         if (WebhookReceiver is not null) _senders = await StartAllAsync(Senders, Sender, cancellationToken);
+        if (_options.HasPackagedSettings) Billing = await RoleProcess.StartAsync(Biller(), _thread, cancellationToken);
     }
 
     // Starts the processes concurrently. If one fails to start, the others are stopped.
@@ -145,7 +158,7 @@ internal sealed class RunningRegion : IAsyncDisposable
         [
             "edge", .. GetIdentityArguments($"edge-{number}"), "--name", $"edge-{number}", "--urls", Text(address),
             "--internal-urls", Text(inside),
-            "--brokers", BrokerList(), "--secret-file", SecretPath, "--settings", _options.SettingsPath,
+            "--brokers", BrokerList(), "--secret-file", SecretPath, "--settings", PrepareSettings("edge", number),
             "--log", "json",
         ];
         return new RoleStart(
@@ -157,8 +170,9 @@ internal sealed class RunningRegion : IAsyncDisposable
         };
     }
 
-    private Dictionary<string, string> GetEdgeEnvironment(string edge) =>
-        Environment().UnionBy(RegionCache.GetEnvironment(_options, edge), pair => pair.Key).ToDictionary();
+    private Dictionary<string, string> GetEdgeEnvironment(string edge) => _options.HasPackagedSettings
+        ? Environment()
+        : Environment().UnionBy(RegionCache.GetEnvironment(_options, edge), pair => pair.Key).ToDictionary();
 
     private string[] GetIdentityArguments(string role) => Management is { } management
         ? ["--management", management.Addresses, "--identity", Path.Combine(_options.Folder, $"identity-{role}")]
@@ -171,7 +185,7 @@ internal sealed class RunningRegion : IAsyncDisposable
         List<string> arguments =
         [
             "worker", "--name", $"worker-{number}", "--urls", Text(address), "--brokers", BrokerList(),
-            "--secret-file", SecretPath, "--settings", _options.SettingsPath,
+            "--secret-file", SecretPath, "--settings", PrepareSettings("worker", number),
             "--log", "json",
         ];
         if (_options.Kernels is { } kernels)
@@ -191,12 +205,42 @@ internal sealed class RunningRegion : IAsyncDisposable
         string[] arguments =
         [
             "webhooks", .. GetIdentityArguments(name), "--urls", Text(address), "--brokers", BrokerList(),
-            "--secret-file", SecretPath, "--settings", _options.SettingsPath, "--log", "json",
+            "--secret-file", SecretPath, "--settings", PrepareSettings("webhooks", number), "--log", "json",
         ];
         return new RoleStart(name, _options.ProgramPath, arguments, Environment(), Log(name), address, null)
         {
             Host = host,
         };
+    }
+
+    private RoleStart Biller()
+    {
+        const string name = "bill-1";
+        var host = _options.HostOf(name);
+        var address = FreeAddress(host);
+        var settings = RegionSettings.ReadPackaged(_options, _engines, "bill", name);
+        var store = settings["Management"]!["Store"]!;
+        (store["Postgres"], store["SealFile"]) = (Management!.Connection.Place, _options.SealPath);
+        var path = settings.Save(Path.Combine(Folder, name + ".json"));
+        string[] arguments = ["bill", "--urls", Text(address), "--settings", path, "--log", "json"];
+        return new RoleStart(name, _options.ProgramPath, arguments, Credentials, Log(name), address, null)
+        {
+            Host = host,
+        };
+    }
+
+    // Returns the path of a process's settings file.
+    private string PrepareSettings(string role, int number) => _options.HasPackagedSettings
+        ? RegionSettings.ReadPackaged(_options, _engines, role, $"{role}-{number}")
+            .Save(Path.Combine(Folder, $"{role}-{number}.json"))
+        : _options.SettingsPath;
+
+    private void WritePasswordFiles()
+    {
+        var user = Brokers.Nodes[0].Address.UserInfo.Split(':');
+        ShippedSettings.WriteSecret(Path.Combine(Folder, "rabbit.user"), user[0]);
+        ShippedSettings.WriteSecret(Path.Combine(Folder, "rabbit.password"), user[1]);
+        ShippedSettings.WriteSecret(Path.Combine(Folder, "postgres.password"), Management!.Connection.Password);
     }
 
     /// <summary>
@@ -209,7 +253,7 @@ internal sealed class RunningRegion : IAsyncDisposable
     public Dictionary<string, string> Environment()
     {
         var user = Brokers.Nodes[0].Address.UserInfo.Split(':');
-        var environment = new Dictionary<string, string>
+        var environment = _options.HasPackagedSettings ? [] : new Dictionary<string, string>
         {
             ["MILLRACE_RABBIT_USER"] = user[0],
             ["MILLRACE_RABBIT_PASSWORD"] = user[1],
