@@ -20,7 +20,7 @@ internal sealed class LinkedWorker : IAsyncDisposable
     public LinkedWorker(
         string secret = FakeHttpEdge.Secret, Func<EdgeLinkOptions, EdgeLinkOptions>? change = null,
         long bytesMax = 1000,
-        StoreIdentity? store = null)
+        StoreIdentity? store = null, TimeProvider? time = null)
     {
         File.WriteAllText(_secretPath, secret + "\n");
         var options = new EdgeLinkOptions { SecretPath = _secretPath, ConnectTimeout = TimeSpan.FromSeconds(10) };
@@ -31,6 +31,7 @@ internal sealed class LinkedWorker : IAsyncDisposable
         if (store is not null) services.AddSingleton(store);
         services.AddKernelPool().AddWorkerLeases().AddHttpEdgeLink();
         services.AddSingleton(Options.Create(change?.Invoke(options) ?? options));
+        if (time is not null) services.AddSingleton(time);
         _services = services.BuildServiceProvider();
     }
 

@@ -22,7 +22,7 @@ public sealed class SilentEdgeTests
         await using var worker = new LinkedWorker(change: options => options with
         {
             PingInterval = TimeSpan.FromMilliseconds(50),
-            PingTimeout = TimeSpan.FromMilliseconds(200),
+            PingTimeout = TimeSpan.FromMilliseconds(100),
             RequestTimeout = TimeSpan.FromSeconds(20),
         });
         var fetch = worker.Link.FetchAsync(LinkedWorker.Ticket($"http://{listener.LocalEndpoint}"), Cancel);

@@ -64,10 +64,11 @@ internal sealed partial class InternalServer(
         var secrets = AcceptedSecrets.Read(options.Value.SecretFile);
         var check = new BearerCheck(secrets, time, logs.CreateLogger<BearerCheck>());
         app.Use(next => context => check.HandleAsync(context, next));
+        app.Use(next => context => SessionUpgrade.HandleAsync(context, next));
         app.UseWebSockets(new WebSocketOptions
         {
-            KeepAliveInterval = options.Value.PingInterval,
-            KeepAliveTimeout = options.Value.PingTimeout,
+            KeepAliveInterval = SessionStream.GetKeepAliveInterval(options.Value.PingInterval),
+            KeepAliveTimeout = SessionStream.KeepAliveTimeout,
         });
         app.UseRouting();
         app.Use(next => context => KnownQuery.HandleAsync(context, next));

@@ -1,4 +1,6 @@
+using System.Net.WebSockets;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.WorkerProtocol;
@@ -26,15 +28,30 @@ internal sealed partial class SessionEndpoint(
             return;
         }
         using var socket = await context.WebSockets.AcceptWebSocketAsync();
-        var session = new WorkerSession(socket, open, fleet, options.Value, time);
-        if (await session.ReceiveHelloAsync(context.RequestAborted) is not { } worker)
-        {
-            LogNoHello(context.Connection.RemoteIpAddress?.ToString() ?? "");
-            return;
-        }
+        var upgrade = context.Features.GetRequiredFeature<SessionUpgrade>();
+        var session = new WorkerSession(socket, upgrade, open, fleet, options.Value, time);
+        if (await ReceiveHelloAsync(session, context) is not { } worker) return;
         var store = context.Request.Headers[WorkerProtocolHttp.Store].FirstOrDefault();
         if (stores is not null) CheckStore(stores, worker.Name, store);
         await ServeAsync(session, worker with { Store = store }, stopping);
+    }
+
+    private async Task<WorkerIdentity?> ReceiveHelloAsync(WorkerSession session, HttpContext context)
+    {
+        var peer = context.Connection.RemoteIpAddress?.ToString() ?? "";
+        using var timeout = new PeerTimeout(options.Value.HelloTimeout, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.RequestAborted);
+        try
+        {
+            if (await session.ReceiveHelloAsync(linked.Token) is { } worker) return worker;
+            LogNoHello(peer);
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or WebSocketException or IOException)
+        {
+            if (timeout.Token.IsCancellationRequested) LogHelloTimeout(peer, options.Value.HelloTimeout.TotalSeconds);
+            else LogHelloAbandoned(peer);
+        }
+        return null;
     }
 
     private void CheckStore(WorkerStores stores, string worker, string? store)
@@ -62,6 +79,14 @@ internal sealed partial class SessionEndpoint(
 
     [LoggerMessage(3041, LogLevel.Warning, "{Peer} opened a worker session but did not send a valid handshake.")]
     private partial void LogNoHello(string peer);
+
+    [LoggerMessage(3048, LogLevel.Warning,
+        "The handshake of a worker session from {Peer} timed out after {Seconds} s.")]
+    private partial void LogHelloTimeout(string peer, double seconds);
+
+    [LoggerMessage(3049, LogLevel.Information,
+        "{Peer} disconnected before the handshake of a worker session. This edge may have responded too late.")]
+    private partial void LogHelloAbandoned(string peer);
 
     [LoggerMessage(
         3042, LogLevel.Information, "Worker {Worker} ({Instance}) connected with {Kernels} kernels, build {Build}.")]

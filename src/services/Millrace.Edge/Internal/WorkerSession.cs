@@ -9,27 +9,17 @@ namespace Millrace.Edge.Internal;
 /// A worker's WebSocket session, which carries the text messages defined by <see cref="SessionMessages"/>.
 /// </summary>
 internal sealed class WorkerSession(
-    WebSocket socket, Dispatcher dispatcher, Fleet fleet, InternalOptions options, TimeProvider time)
+    WebSocket socket, SessionUpgrade connection, Dispatcher dispatcher, Fleet fleet, InternalOptions options,
+    TimeProvider time)
 {
     private const double PaceChange = 0.05;
 
     private readonly byte[] _buffer = new byte[SessionMessages.LengthMax];
 
     /// <summary>Waits for the worker's hello message.</summary>
-    /// <returns>The worker's identity, or null if no valid hello message arrived in time.</returns>
-    public async Task<WorkerIdentity?> ReceiveHelloAsync(CancellationToken aborted)
-    {
-        using var timeout = new CancellationTokenSource(options.HelloTimeout, time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, aborted);
-        try
-        {
-            return await ReceiveAsync(linked.Token) is { } text ? SessionMessages.ParseHello(text) : null;
-        }
-        catch (Exception exception) when (exception is OperationCanceledException or WebSocketException)
-        {
-            return null;
-        }
-    }
+    /// <returns>The worker's identity, or null if the first message is not a valid hello message.</returns>
+    public async Task<WorkerIdentity?> ReceiveHelloAsync(CancellationToken cancellationToken) =>
+        await ReceiveAsync(cancellationToken) is { } text ? SessionMessages.ParseHello(text) : null;
 
     /// <summary>Aborts the session immediately.</summary>
     public void Abort() => socket.Abort();
@@ -42,7 +32,9 @@ internal sealed class WorkerSession(
     /// <param name="stopping">Signals that the edge is shutting down.</param>
     public async Task<SessionEnd> RunAsync(Guid worker, CancellationToken stopping)
     {
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        using var silence = new PeerTimeout(options.PingInterval + options.PingTimeout, time);
+        connection.Received += silence.Restart;
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping, silence.Token);
         var telling = Task.CompletedTask;
         try
         {
@@ -56,7 +48,7 @@ internal sealed class WorkerSession(
         }
         catch (Exception exception) when (exception is WebSocketException or OperationCanceledException or IOException)
         {
-            return SessionEnd.Broken(exception.Message);
+            return DescribeFailure(exception, silence);
         }
         finally
         {
@@ -65,6 +57,15 @@ internal sealed class WorkerSession(
             // Do not wait for the closing handshake. The worker detects the closed connection on its next read.
             socket.Abort();
         }
+    }
+
+    private static SessionEnd DescribeFailure(Exception exception, PeerTimeout silence)
+    {
+        if (silence.Token.IsCancellationRequested) return SessionEnd.Broken("The worker did not respond to pings.");
+        // A healthy worker eventually disconnects from an edge that does not respond.
+        return silence.WasStalled
+            ? SessionEnd.Orderly("The connection was closed while this edge was paused or overloaded.")
+            : SessionEnd.Broken(exception.Message);
     }
 
     private async Task<SessionEnd> ListenAsync(Guid worker, CancellationToken over)
@@ -120,7 +121,7 @@ internal sealed class WorkerSession(
 /// <summary>Describes how a session ended.</summary>
 /// <param name="Reason">A one-sentence explanation for operators.</param>
 /// <param name="IsOrderly">
-/// Whether the worker closed the session or the edge is shutting down, so that the worker does not count as lost.
+/// Whether the worker closed the session or the edge caused its end, so that the worker does not count as lost.
 /// </param>
 internal readonly record struct SessionEnd(string Reason, bool IsOrderly)
 {

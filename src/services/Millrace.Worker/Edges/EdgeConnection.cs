@@ -7,7 +7,8 @@ namespace Millrace.Worker.Edges;
 internal sealed class EdgeConnection(string source, Uri address, Func<EdgeConnection, Task<EdgeSession>> open)
 {
     private readonly Lock _lock = new();
-    private Task<EdgeSession>? _session;
+    private Task<EdgeSession>? _opening;
+    private EdgeSession? _current;
 
     public string Source => source;
 
@@ -26,19 +27,22 @@ internal sealed class EdgeConnection(string source, Uri address, Func<EdgeConnec
     {
         get
         {
-            lock (_lock) return _session is { IsCompletedSuccessfully: true } ? GetCompletedSession(_session) : null;
+            lock (_lock) return _current;
         }
     }
 
-    /// <summary>Returns the open session, opening one if necessary. Concurrent callers share one attempt.</summary>
+    /// <summary>
+    /// Returns a responsive session, opening one if necessary. Concurrent callers share one attempt.
+    /// </summary>
     /// <exception cref="IOException">The session cannot be opened.</exception>
     public async Task<EdgeSession> GetSessionAsync(CancellationToken cancellationToken)
     {
         Task<EdgeSession> session;
         lock (_lock)
         {
-            if (NeedsNewSession(_session)) _session = open(this);
-            session = _session!;
+            if (_opening is null || (_opening.IsCompleted && _current is not { IsResponsive: true }))
+                _opening = ReplaceSessionAsync();
+            session = _current is { IsResponsive: true } ? Task.FromResult(_current) : _opening;
         }
         var opened = await session.WaitAsync(cancellationToken);
         opened.ResetIdleTimeout();
@@ -50,15 +54,18 @@ internal sealed class EdgeConnection(string source, Uri address, Func<EdgeConnec
     {
         lock (_lock)
         {
-            if (_session is { IsCompletedSuccessfully: true } && GetCompletedSession(_session) == session)
-                _session = null;
+            if (_current == session) _current = null;
         }
         await session.DisposeAsync();
     }
 
-    private static bool NeedsNewSession(Task<EdgeSession>? session) =>
-        session is null
-            || (session.IsCompleted && (!session.IsCompletedSuccessfully || !GetCompletedSession(session).IsOpen));
-
-    private static EdgeSession GetCompletedSession(Task<EdgeSession> completed) => completed.GetAwaiter().GetResult();
+    // The previous session stays open until the edge has moved its claims to the new one.
+    private async Task<EdgeSession> ReplaceSessionAsync()
+    {
+        var opened = await open(this);
+        EdgeSession? previous;
+        lock (_lock) (previous, _current) = (_current, opened);
+        if (previous is not null) await previous.DisposeAsync();
+        return opened;
+    }
 }

@@ -30,11 +30,14 @@ internal sealed class EdgeConnections(int edgesMax, Func<EdgeConnection, Task<Ed
         lock (_lock) return _connections.TryGetValue(source, out var line) ? line.Current : null;
     }
 
-    /// <summary>Returns the addresses of the edges that have an open session.</summary>
+    /// <summary>Returns the addresses of the edges that have a responsive session.</summary>
     public IReadOnlyList<Uri> GetConnectedEdges()
     {
         lock (_lock)
-            return [.. _connections.Values.Where(one => one.Current is { IsOpen: true }).Select(one => one.Address)];
+        {
+            var responsive = _connections.Values.Where(one => one.Current is { IsResponsive: true });
+            return [.. responsive.Select(one => one.Address)];
+        }
     }
 
     /// <summary>Closes all sessions.</summary>

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Options;
 using Millrace.Core.WorkerProtocol;
@@ -19,25 +20,22 @@ internal sealed class EdgeConnector : IDisposable
 
     private readonly EdgeLinkOptions _options;
     private readonly LocalWorker _worker;
+    private readonly TimeProvider _time;
+    private readonly SslClientAuthenticationOptions _tls;
     private readonly HttpMessageInvoker _calls;
 
     /// <summary>Loads the cluster secret and the certificates.</summary>
     /// <exception cref="IOException">A file cannot be read.</exception>
     /// <exception cref="InvalidDataException">The secret is invalid.</exception>
-    public EdgeConnector(IOptions<EdgeLinkOptions> options, LocalWorker worker)
+    public EdgeConnector(IOptions<EdgeLinkOptions> options, LocalWorker worker, TimeProvider time)
     {
         _options = options.Value;
         _worker = worker;
+        _time = time;
         Secret = ClusterSecret.Read(_options.SecretPath);
-        Sessions = new HttpMessageInvoker(CreateHandler(_options.EdgesMax));
-        _calls = new HttpMessageInvoker(CreateHandler(_options.ConnectionsMax));
+        _tls = CreateTlsOptions();
+        _calls = new HttpMessageInvoker(CreateHandler());
     }
-
-    /// <summary>
-    /// The invoker for WebSocket sessions. It has a separate connection pool, so that long-lived sessions do not use up
-    /// the connections for image transfers.
-    /// </summary>
-    public HttpMessageInvoker Sessions { get; }
 
     /// <summary>The secret that authenticates this worker to edges.</summary>
     public ClusterSecret Secret { get; }
@@ -69,28 +67,54 @@ internal sealed class EdgeConnector : IDisposable
         return await _calls.SendAsync(request, cancellationToken);
     }
 
-    public void Dispose()
+    /// <summary>Creates the invoker for one session, whose connection is not part of the pool for images.</summary>
+    /// <param name="onReceived">Called whenever data arrives from the edge.</param>
+    public HttpMessageInvoker CreateSessionInvoker(Action onReceived)
     {
-        Sessions.Dispose();
-        _calls.Dispose();
+        var handler = CreateHandler();
+        handler.PlaintextStreamFilter = (context, _) => new(new SessionStream(context.PlaintextStream, onReceived));
+        return new HttpMessageInvoker(handler);
     }
+
+    public void Dispose() => _calls.Dispose();
 
     private bool RequiresTls => (_options.CertificatePath ?? _options.AuthorityPath) is not null;
 
-    private SocketsHttpHandler CreateHandler(int connectionsMax) => new()
+    private SocketsHttpHandler CreateHandler() => new()
     {
         AllowAutoRedirect = false,
         AutomaticDecompression = DecompressionMethods.None,
-        ConnectTimeout = _options.ConnectTimeout,
-        MaxConnectionsPerServer = connectionsMax,
+        ConnectCallback = ConnectAsync,
+        ConnectTimeout = _options.ConnectTimeout + _options.RequestTimeout,
+        MaxConnectionsPerServer = _options.ConnectionsMax,
         MaxResponseHeadersLength = HeaderKilobytesMax,
         PooledConnectionIdleTimeout = IdleTimeout,
         PooledConnectionLifetime = Lifetime,
         UseCookies = false,
         UseProxy = false,
         ActivityHeadersPropagator = null,
-        SslOptions = CreateTlsOptions(),
+        SslOptions = _tls,
     };
+
+    // The handler's own timeout also counts the time in which this process is stalled, so it is only an upper limit.
+    private async ValueTask<Stream> ConnectAsync(
+        SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    {
+        using var timeout = new PeerTimeout(_options.ConnectTimeout, _time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(context.DnsEndPoint, linked.Token);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            if (timeout.Token.IsCancellationRequested) throw new SocketException((int)SocketError.TimedOut);
+            throw;
+        }
+    }
 
     private SslClientAuthenticationOptions CreateTlsOptions()
     {

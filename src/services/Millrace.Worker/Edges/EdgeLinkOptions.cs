@@ -61,8 +61,8 @@ public sealed record EdgeLinkOptions
     public TimeSpan PingInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Timeout for a ping response or for sending a message, after which the session is considered lost. Range: 10 ms
-    /// to 1 minute. Default: 3 seconds.
+    /// Timeout for a ping response or for sending a message, after which the worker tries to replace the session.
+    /// Range: 10 ms to 1 minute. Default: 3 seconds.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:01:00")]
     public TimeSpan PingTimeout { get; init; } = TimeSpan.FromSeconds(3);

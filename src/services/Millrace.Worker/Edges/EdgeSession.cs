@@ -8,11 +8,18 @@ namespace Millrace.Worker.Edges;
 
 /// <summary>
 /// A WebSocket session with one edge. The edge considers this worker alive while the session is open. The session ends
-/// when the edge stops responding, closes the socket, or sends no tickets within the idle timeout. Thread-safe.
+/// when the edge stays silent, closes the socket, or sends no tickets within the idle timeout. Thread-safe.
 /// </summary>
 internal sealed class EdgeSession : IAsyncDisposable
 {
     private const int MessageBytesMax = 4 * SessionMessages.LengthMax;
+
+    /// <summary>
+    /// A silent session stays open for this many ping timeouts. The edge may only be stalled, and closing the session
+    /// would make it repeat all of this worker's conversions.
+    /// </summary>
+    private const int SilentTimeoutsMax = 10;
+
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
 
     private readonly ClientWebSocket _socket = new();
@@ -21,18 +28,25 @@ internal sealed class EdgeSession : IAsyncDisposable
     private readonly EdgeLinkOptions _options;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _end;
+    private readonly PeerTimeout _silence;
+    private readonly HttpMessageInvoker _invoker;
     private volatile bool _ended;
     private Task _listening = Task.CompletedTask;
 
-    private EdgeSession(EdgeLinkOptions options, TimeProvider time)
+    private EdgeSession(EdgeConnector connector, EdgeLinkOptions options, TimeProvider time)
     {
         _options = options;
         _time = time;
         _end = new CancellationTokenSource(options.IdleTimeout, time);
+        _silence = new PeerTimeout(options.PingInterval + (SilentTimeoutsMax * options.PingTimeout), time);
+        _invoker = connector.CreateSessionInvoker(_silence.Restart);
     }
 
     /// <summary>Whether the session is open, as far as this worker knows.</summary>
     public bool IsOpen => !_ended;
+
+    /// <summary>Whether the session is open and no response to a ping is overdue.</summary>
+    public bool IsResponsive => IsOpen && _silence.Elapsed < _options.PingInterval + _options.PingTimeout;
 
     /// <summary>The edge's current time as reported in its welcome message.</summary>
     public DateTimeOffset EdgeTimeAtWelcome { get; private set; }
@@ -49,7 +63,7 @@ internal sealed class EdgeSession : IAsyncDisposable
         Uri edge, WorkerIdentity self, EdgeConnector connector, EdgeLinkOptions options, Action<double?> told,
         TimeProvider time, CancellationToken cancellationToken)
     {
-        var session = new EdgeSession(options, time);
+        var session = new EdgeSession(connector, options, time);
         try
         {
             await session.ConnectAsync(edge, connector, self.Store, cancellationToken);
@@ -57,8 +71,7 @@ internal sealed class EdgeSession : IAsyncDisposable
         }
         catch (Exception exception)
         {
-            session._ended = true;
-            session._socket.Dispose();
+            session.Abort();
             if (exception is WebSocketException or HttpRequestException) throw session.CreateOpenException(exception);
             throw;
         }
@@ -78,7 +91,7 @@ internal sealed class EdgeSession : IAsyncDisposable
     /// </summary>
     public async ValueTask SendAsync(string message)
     {
-        using var timeout = new CancellationTokenSource(_options.PingTimeout, _time);
+        using var timeout = new PeerTimeout(_options.PingTimeout, _time);
         try
         {
             await SendAsync(message, timeout.Token);
@@ -110,13 +123,13 @@ internal sealed class EdgeSession : IAsyncDisposable
         Uri edge, EdgeConnector connector, string? store, CancellationToken cancellationToken)
     {
         _socket.Options.CollectHttpResponseDetails = true;
-        _socket.Options.KeepAliveInterval = _options.PingInterval;
-        _socket.Options.KeepAliveTimeout = _options.PingTimeout;
+        _socket.Options.KeepAliveInterval = SessionStream.GetKeepAliveInterval(_options.PingInterval);
+        _socket.Options.KeepAliveTimeout = SessionStream.KeepAliveTimeout;
         _socket.Options.SetRequestHeader("Authorization", connector.Secret.Authorization);
         if (store is not null) _socket.Options.SetRequestHeader(WorkerProtocolHttp.Store, store);
         var scheme = edge.Scheme == Uri.UriSchemeHttps ? Uri.UriSchemeWss : Uri.UriSchemeWs;
         var address = new UriBuilder(new Uri(edge, WorkerProtocolHttp.SessionPath)) { Scheme = scheme }.Uri;
-        await _socket.ConnectAsync(address, connector.Sessions, cancellationToken);
+        await _socket.ConnectAsync(address, _invoker, cancellationToken);
     }
 
     private async Task HandshakeAsync(WorkerIdentity self, CancellationToken cancellationToken)
@@ -144,21 +157,29 @@ internal sealed class EdgeSession : IAsyncDisposable
 
     private async Task ListenAsync(Action<double?> told)
     {
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(_end.Token, _silence.Token);
         try
         {
             // Unknown messages from a newer edge are ignored.
-            while (await ReceiveAsync(_end.Token) is { } text)
+            while (await ReceiveAsync(linked.Token) is { } text)
             {
                 if (SessionMessages.ParsePace(text) is { } pace) told(pace);
             }
         }
         catch (Exception exception) when (IsConnectionFailure(exception))
         {
-            // The connection was lost or the idle timeout elapsed.
+            // The connection was lost or a timeout elapsed.
         }
+        Abort();
+        told(null);
+    }
+
+    private void Abort()
+    {
         _ended = true;
         _socket.Abort();
-        told(null);
+        _silence.Dispose();
+        _invoker.Dispose();
     }
 
     /// <summary>

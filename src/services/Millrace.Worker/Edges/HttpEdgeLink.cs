@@ -41,7 +41,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         _connections = new EdgeConnections(_options.EdgesMax, OpenAsync);
     }
 
-    /// <summary>The addresses of the edges that have an open session.</summary>
+    /// <summary>The addresses of the edges that have a responsive session.</summary>
     public IReadOnlyList<Uri> ConnectedEdges => _connections.GetConnectedEdges();
 
     public async Task<ClaimResult> FetchAsync(Ticket ticket, CancellationToken cancellationToken)
@@ -118,7 +118,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         where T : class
     {
         using var use = _connections.Acquire(ticket.Source, address);
-        using var timeout = new CancellationTokenSource(_options.RequestTimeout, _time);
+        using var timeout = new PeerTimeout(_options.RequestTimeout, _time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
@@ -182,7 +182,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
 
     private async Task<EdgeSession> OpenAsync(EdgeConnection line)
     {
-        using var timeout = new CancellationTokenSource(_options.ConnectTimeout * 2, _time);
+        using var timeout = new PeerTimeout(_options.ConnectTimeout * 2, _time);
         try
         {
             var session = await EdgeSession.OpenAsync(

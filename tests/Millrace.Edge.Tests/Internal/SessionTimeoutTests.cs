@@ -1,0 +1,65 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+using Millrace.Edge.Dispatch;
+using Millrace.Edge.Tests.Dispatch;
+using Millrace.Edge.Tests.Http.Callers;
+
+namespace Millrace.Edge.Tests.Internal;
+
+public sealed class SessionTimeoutTests
+{
+    private const string InvalidHandshake = "3041 ";
+    private const string Disconnected = "3043 ";
+
+    [Theory]
+    [InlineData("00:00:00.100", false, "3048 ")]
+    [InlineData("00:01:00", true, "3049 ")]
+    public async Task Handshake_WithoutAnyMessage_IsNotReportedAsInvalid(string timeout, bool disconnects, string id)
+    {
+        await using var edge = await DispatchServer.StartAsync(settings: [("Edge:Internal:HelloTimeout", timeout)]);
+        using var worker = FakeWorker.Create(edge, 1);
+
+        await worker.ConnectAsync();
+        if (disconnects) worker.Socket.Abort();
+
+        await KeyServer.UntilAsync(() => HasLogged(edge, id) || HasLogged(edge, InvalidHandshake), "the log entry");
+        Assert.False(HasLogged(edge, InvalidHandshake));
+    }
+
+    [Fact]
+    public async Task Session_WithOnlyPongs_OutlastsSilentSession()
+    {
+        await using var edge = await DispatchServer.StartAsync(settings:
+            [("Edge:Internal:PingInterval", "00:00:00.050"), ("Edge:Internal:PingTimeout", "00:00:01")]);
+        using var idle = await FakeWorker.JoinAsync(edge, 1);
+        // A WebSocket responds to pings only while it is being read.
+        _ = idle.ReceiveMessageAsync();
+        using var silent = await FakeWorker.JoinAsync(edge, 2);
+        var fleet = edge.App.Services.GetRequiredService<Fleet>();
+
+        await KeyServer.UntilAsync(() => fleet.Find(silent.Identity.Instance) is null, "the ping timeout");
+
+        Assert.NotNull(fleet.Find(idle.Identity.Instance));
+    }
+
+    [Fact]
+    public async Task Session_WhenWorkerDisconnectsFromStalledEdge_RecordsNoStrike()
+    {
+        var time = new FakeTimeProvider();
+        await using var edge = await DispatchServer.StartAsync(services => services.AddSingleton<TimeProvider>(time));
+        using var worker = await FakeWorker.JoinAsync(edge, 1);
+        _ = edge.ConvertAsync();
+        var ticket = await edge.Queue.TakeAsync();
+        await worker.ClaimAsync(ticket);
+        await worker.NotifyStartedAsync(ticket);
+
+        time.Advance(TimeSpan.FromSeconds(5));
+        worker.Socket.Abort();
+
+        await KeyServer.UntilAsync(() => HasLogged(edge, Disconnected), "the end of the session");
+        Assert.Empty(edge.Ledger.List());
+    }
+
+    private static bool HasLogged(DispatchServer edge, string id) =>
+        edge.Log.All.Any(line => line.Text.StartsWith(id, StringComparison.Ordinal));
+}
