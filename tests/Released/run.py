@@ -26,6 +26,8 @@ import v0_1.client.suite
 import v0_1.stored.suite
 import v0_2.client.suite
 import v0_2.stored.suite
+import v0_3.client.suite
+import v0_3.stored.suite
 from harness.checks import results, run_section
 from harness.clock import find_libfaketime, restart_on_real_clock
 from harness.server import stop_all
@@ -35,6 +37,8 @@ SUITES = {
     "0.1-client": v0_1.client.suite.run,
     "0.2-stored": v0_2.stored.suite.run,
     "0.2-client": v0_2.client.suite.run,
+    "0.3-stored": v0_3.stored.suite.run,
+    "0.3-client": v0_3.client.suite.run,
 }
 
 

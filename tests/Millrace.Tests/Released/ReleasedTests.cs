@@ -14,11 +14,13 @@ public sealed class ReleasedTests
     [Theory]
     [InlineData("0.1-stored")]
     [InlineData("0.2-stored")]
+    [InlineData("0.3-stored")]
     public Task StoredData_FromEarlierRelease_IsReadUnchanged(string suite) => AssertPassesAsync(suite);
 
     [Theory]
     [InlineData("0.1-client")]
     [InlineData("0.2-client")]
+    [InlineData("0.3-client")]
     public Task Client_ForEarlierRelease_StillWorks(string suite) => AssertPassesAsync(suite);
 
     private static async Task AssertPassesAsync(string suite)

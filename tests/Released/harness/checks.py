@@ -3,9 +3,9 @@ from __future__ import annotations
 
 import threading
 import traceback
-from typing import Callable
+from typing import Any, Callable, Sequence
 
-from harness.polling import wait_for
+from harness.polling import retry, wait_for
 
 
 class Results:
@@ -48,9 +48,39 @@ def check_eventually(label: str, read: Callable[[], object], expected: object) -
     check_equal(label, expected if wait_for(lambda: read() == expected, 20) else read(), expected)
 
 
+def find_mismatch(expected: Any, found: Any, where: str = "") -> str:
+    """Describes the first difference, or returns "". An object may have more fields than expected."""
+    if isinstance(expected, dict) and isinstance(found, dict):
+        pairs = [(value, found.get(name), f"{where}.{name}") for name, value in expected.items()]
+    elif isinstance(expected, (list, tuple)) and isinstance(found, (list, tuple)) and len(expected) == len(found):
+        pairs = [(value, found[index], f"{where}[{index}]") for index, value in enumerate(expected)]
+    elif expected == found or (isinstance(expected, type) and isinstance(found, expected)):
+        return ""
+    else:
+        return f"{where} expected {ascii(expected)[:200]}, found {ascii(found)[:300]}".strip()
+    return next(filter(None, (find_mismatch(*pair) for pair in pairs)), "")
+
+
+def check_match(label: str, actual: object, expected: object) -> bool:
+    """Like check_equal, but ignores additional fields. A type in the expected value matches any value of that type."""
+    difference = find_mismatch(expected, actual)
+    return check(ascii(label)[1:-1][:120], not difference, difference)
+
+
+def check_soon(label: str, read: Callable[[], object], expected: object) -> None:
+    """Checks that read() returns a value that check_match accepts within 30 seconds."""
+    check_match(label, retry(read, lambda actual: not find_mismatch(expected, actual), 30), expected)
+
+
 def run_section(section: Callable[..., None], *arguments: object) -> None:
     """Runs a group of checks. An exception counts as one failure and does not prevent later groups from running."""
     try:
         section(*arguments)
     except Exception:
         check(f"{section.__module__}.{section.__name__} completes", False, traceback.format_exc()[-2000:])
+
+
+def run_sections(sections: Sequence[Callable[..., None]], *arguments: object) -> None:
+    """Runs several groups of checks in order, with the same arguments."""
+    for section in sections:
+        run_section(section, *arguments)

@@ -1,14 +1,22 @@
-"""Reads and extracts fixture files."""
+"""Reads, writes and extracts fixture files."""
 from __future__ import annotations
 
 import os
 import tarfile
-from typing import Any, Dict
+from typing import Any, Dict, Union
 
 
 def read_text(*path: str) -> str:
     with open(os.path.join(*path), encoding="utf-8") as file:
         return file.read()
+
+
+def write_file(path: str, content: Union[str, bytes]) -> str:
+    """Writes a file, and returns its path."""
+    os.makedirs(os.path.dirname(path), exist_ok=True)
+    with open(path, "wb") as file:
+        file.write(content.encode() if isinstance(content, str) else content)
+    return path
 
 
 def extract_data(release_directory: str, destination: str) -> None:

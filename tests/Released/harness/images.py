@@ -35,6 +35,14 @@ def png(width: int, height: int, shift: int = 0, alpha: bool = False, depth: int
     return b"\x89PNG\r\n\x1a\n" + b"".join(chunks)
 
 
+def striped_png(width: int, height: int, level: int = 9) -> bytes:
+    """Returns a PNG image of colored stripes. Level 0 leaves it uncompressed."""
+    row = b"\0" + b"".join(bytes((x * 255 // width, (x // 8 % 2) * 200, height % 256)) for x in range(width))
+    header = png_chunk(b"IHDR", struct.pack(">IIBBBBB", width, height, 8, 2, 0, 0, 0))
+    pixels = png_chunk(b"IDAT", zlib.compress(row * height, level))
+    return b"\x89PNG\r\n\x1a\n" + header + pixels + png_chunk(b"IEND", b"")
+
+
 def gif(side: int, frames: int, loop: bool = True) -> bytes:
     """Creates a square animation. The LZW dictionary is cleared before it can grow, so each code is one byte."""
     out = b"GIF89a" + struct.pack("<HHBBB", side, side, 0xF6, 0, 0)

@@ -11,16 +11,17 @@ Variables = Optional[Mapping[str, str]]
 
 
 class Program:
-    """The millrace executable and the clock that its processes use."""
+    """The millrace executable, and the clock and variables that its processes use."""
 
-    def __init__(self, path: str, clock: Clock) -> None:
+    def __init__(self, path: str, clock: Clock, variables: Variables = None) -> None:
         self.path, self.clock = path, clock
+        self._variables = {"AWS_EC2_METADATA_DISABLED": "true", **(variables or {})}
 
     def environment(self, extra: Variables = None) -> Dict[str, str]:
-        """Returns the environment of a child process. The caller's own Millrace and imgproxy variables are omitted."""
-        ignored = ("IMGPROXY_", "MILLRACE_", "FAKETIME", "NO_FAKE_STAT")
+        """Returns the environment of a child process, without the caller's Millrace, imgproxy and AWS variables."""
+        ignored = ("IMGPROXY_", "MILLRACE_", "AWS_", "FAKETIME", "NO_FAKE_STAT")
         inherited = {name: value for name, value in os.environ.items() if not name.startswith(ignored)}
-        return {**inherited, **self.clock.environment(), **(extra or {})}
+        return {**inherited, **self.clock.environment(), **self._variables, **(extra or {})}
 
     def run(self, *arguments: str, env: Variables = None) -> subprocess.CompletedProcess[str]:
         """Runs a command and returns its output as text. Times out after five minutes."""

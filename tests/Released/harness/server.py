@@ -66,8 +66,33 @@ class Process:
         return self._process.wait()
 
 
-class Server(Process):
-    """`millrace serve` on a free port. The constructor returns when the server is ready, or raises RuntimeError.
+class Service(Process):
+    """A process that listens at a URL. The constructor returns when the service is ready, or raises RuntimeError."""
+
+    def __init__(
+        self, program: Program, base: str, log_path: str, arguments: Sequence[str], env: Variables = None
+    ) -> None:
+        self.base = base
+        super().__init__(program, arguments, log_path, env)
+        if not wait_for(lambda: self.has_exited() or self._is_ready(), 180) or self.has_exited():
+            raise RuntimeError("The server did not start: " + self.output()[-1500:])
+
+    def _is_ready(self) -> bool:
+        # The server prints its first line after it has written the operator files to the data directory.
+        try:
+            return bool(self.stdout()) and self.get("/health/ready").status == 200
+        except OSError:
+            return False
+
+    def get(self, path: str, headers: Headers = None, key: str = "") -> Response:
+        return self.call("GET", path, None, headers, key)
+
+    def call(self, method: str, path: str, body: Body = None, headers: Headers = None, key: str = "") -> Response:
+        return request(self.base, method, path, body, headers, key)
+
+
+class Server(Service):
+    """`millrace serve` on a free port.
 
     If env contains IMGPROXY_BIND, the address is passed in that variable instead of --urls.
     """
@@ -78,16 +103,7 @@ class Server(Process):
             env = {**env, "IMGPROXY_BIND": self.base.replace("http://", "")}
         else:
             flags = ("--urls", self.base, *flags)
-        super().__init__(program, ["serve", "--data", data, *flags], data, env)
-        if not wait_for(lambda: self.has_exited() or self._is_ready(), 180) or self.has_exited():
-            raise RuntimeError("The server did not start: " + self.output()[-1500:])
-
-    def _is_ready(self) -> bool:
-        # The server prints its first line after it has written the operator files to the data directory.
-        try:
-            return bool(self.stdout()) and self.get("/health/ready").status == 200
-        except OSError:
-            return False
+        super().__init__(program, self.base, data, ["serve", "--data", data, *flags], env)
 
     @property
     def management_url(self) -> str:
@@ -100,10 +116,6 @@ class Server(Process):
     @property
     def operator_secret(self) -> str:
         return read_text(self.data, "operator.secret").strip()
-
-    def get(self, path: str, headers: Headers = None) -> Response:
-        """Sends an unauthenticated GET request."""
-        return request(self.base, "GET", path, headers=headers)
 
     def manage(self, method: str, path: str, body: Body = None, key: str = "") -> Response:
         """Calls the management API, as the owner unless a key is given. A PUT sends the current ETag in If-Match."""

@@ -14,6 +14,14 @@ Headers = Optional[Mapping[str, str]]
 PROBLEM_PREFIX = "urn:millrace:problem:"
 
 
+def parse_json(text: Union[str, bytes]) -> Any:
+    """Parses JSON. Returns an empty object for any other text."""
+    try:
+        return json.loads(text)
+    except ValueError:
+        return {}
+
+
 class Response:
     """A complete HTTP response. Header names are in lower case."""
 
@@ -25,10 +33,7 @@ class Response:
     @property
     def json(self) -> Any:
         """The parsed body, or an empty dictionary if the body is not JSON."""
-        try:
-            return json.loads(self.body)
-        except ValueError:
-            return {}
+        return parse_json(self.body)
 
     @property
     def problem_type(self) -> Optional[str]:
@@ -52,6 +57,11 @@ class Response:
     def size(self) -> Size:
         """The width and height of a PNG, GIF or JPEG body."""
         return image_size(self.body)
+
+    @property
+    def is_hit(self) -> bool:
+        """Whether the Cache-Status header reports a cache hit."""
+        return "hit" in self.headers.get("cache-status", "").replace(" ", "").split(";")
 
     def __repr__(self) -> str:
         return f"{self.status} {self.headers.get('content-type')} {self.size or self.body[:300]!r}"

@@ -5,8 +5,8 @@ import json
 import os
 
 from harness.checks import check, check_equal
+from harness.signing import sign
 from v0_2.client.site import PAIR, PHOTO_SOURCE, Site
-from v0_2.signing import sign
 
 SETTINGS = {
     "Pictures:Tenant": "site", "Pictures:SigningPairs:0:Key": "ab", "Pictures:SigningPairs:0:Salt": "cd",

@@ -7,11 +7,11 @@ import os
 from harness.checks import check, check_equal
 from harness.images import PHOTO
 from harness.server import Server
+from harness.signing import sign
 from harness.web import Headers, Response
 from v0_2.client.outcomes import AVIF, BAD_SIGNATURE, NOT_FOUND, PNG, WEBP
 from v0_2.client.samples import FILES, MARK, is_progressive
 from v0_2.client.site import BASE_SETTINGS, PAIR, PHOTO_SOURCE, Site
-from v0_2.signing import sign
 
 # These variables (without the IMGPROXY_ prefix) are only checked for being recognized.
 RECOGNIZED = {

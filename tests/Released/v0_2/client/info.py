@@ -6,9 +6,9 @@ from typing import Any, Dict
 
 from harness.checks import check, check_equal
 from harness.images import PHOTO
+from harness.signing import sign
 from v0_2.client.outcomes import BAD_SIGNATURE
 from v0_2.client.site import PAIR, PHOTO_SOURCE, Site, spellings
-from v0_2.signing import sign
 
 
 def check_info(site: Site) -> None:

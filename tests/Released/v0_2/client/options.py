@@ -5,10 +5,10 @@ import hashlib
 
 from harness.checks import check, check_equal
 from harness.images import PHOTO
+from harness.signing import base64url
 from v0_2.client.outcomes import JPEG, NOT_FOUND, PNG
 from v0_2.client.samples import is_progressive
 from v0_2.client.site import Site, spellings
-from v0_2.signing import base64url
 
 # Output sizes for a 320 x 200 source. A vertical bar separates the aliases of an option.
 SIZES = {

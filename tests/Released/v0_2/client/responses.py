@@ -2,10 +2,10 @@
 from __future__ import annotations
 
 from harness.checks import check, check_equal
+from harness.signing import base64url, sign
 from harness.web import request
 from v0_2.client.outcomes import BAD_SIGNATURE, JPEG, PNG, WEBP
 from v0_2.client.site import PAIR, PHOTO_SOURCE, Site, spellings
-from v0_2.signing import base64url, sign
 
 
 def check_responses(site: Site) -> None:

@@ -9,10 +9,10 @@ from harness.images import PHOTO
 from harness.polling import wait_for
 from harness.program import Program
 from harness.server import NO_DRAIN_DELAY, Server, free_url
+from harness.signing import sign
 from harness.web import Headers, Response, request
 from v0_2.client.origin import Origin
 from v0_2.client.samples import FILES, with_exif
-from v0_2.signing import sign
 
 PHOTO_SOURCE = "/plain/local:///photo.png"
 PAIR = {"key": "a1" * 32, "salt": "b2" * 32}

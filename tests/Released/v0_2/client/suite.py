@@ -2,9 +2,8 @@
 from __future__ import annotations
 
 import threading
-from typing import Callable
 
-from harness.checks import run_section
+from harness.checks import run_sections
 from harness.clock import Clock
 from harness.program import Program
 from v0_2.client.cache import check_cache
@@ -23,17 +22,12 @@ from v0_2.client.tenants import check_tenants
 RELEASE_DAY = "2026-12-25T12:10:00Z"
 
 
-def run_sections(site: Site, *sections: Callable[[Site], None]) -> None:
-    for section in sections:
-        run_section(section, site)
-
-
 def run(binary: str, directory: str) -> None:
     site = Site(Program(binary, Clock(RELEASE_DAY)), directory)
     # These sections send no requests to the main server, so they can run concurrently with the others.
     independent = (check_commands, check_variables, check_open_server)
-    background = threading.Thread(target=run_sections, args=(site, *independent), daemon=True)
+    background = threading.Thread(target=run_sections, args=(independent, site), daemon=True)
     background.start()
-    run_sections(site, check_options, check_formats, check_responses, check_info, check_conversions)
-    run_sections(site, check_cache, check_tenants, check_monitoring)
+    run_sections((check_options, check_formats, check_responses, check_info, check_conversions), site)
+    run_sections((check_cache, check_tenants, check_monitoring), site)
     background.join()

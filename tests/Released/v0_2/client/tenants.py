@@ -5,10 +5,10 @@ from typing import Any, Dict, Tuple
 
 from harness.checks import check, check_equal, check_eventually
 from harness.images import PHOTO
+from harness.signing import sign
 from harness.web import Headers, Response, request
 from v0_2.client.outcomes import BAD_SIGNATURE, NOT_FOUND, PNG, SOURCE_REJECTED
 from v0_2.client.site import PAIR, PHOTO_SOURCE, Site
-from v0_2.signing import sign
 
 
 def check_tenants(site: Site) -> None:

@@ -8,7 +8,7 @@ from typing import Any
 
 from harness.checks import check_equal, check_eventually
 from harness.server import Server
-from v0_2.signing import sign
+from harness.signing import sign
 
 
 def check_purges(server: Server, expected: Any) -> None:

@@ -1,0 +1,1 @@
+"""Verifies that a build reads the data directory that release 0.3 wrote."""
