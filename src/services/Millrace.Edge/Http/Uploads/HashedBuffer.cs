@@ -28,6 +28,7 @@ internal sealed class HashedBuffer : IDisposable
     private readonly bool _hasExpectedLength;
     private byte[] _array;
     private int _length;
+    private bool _isAbandoned;
 
     /// <summary>Creates an empty buffer.</summary>
     /// <param name="bytesMax">The maximum number of bytes to accept.</param>
@@ -78,16 +79,16 @@ internal sealed class HashedBuffer : IDisposable
         { ClosesConnection = true };
 
     /// <summary>
-    /// Drops the array without returning it to the pool. Use this method if another thread may still be reading the
-    /// data.
+    /// Prevents the array from returning to the pool. Use this method if another thread may read the data after the
+    /// buffer is disposed. <see cref="Bytes"/> remains valid.
     /// </summary>
-    public void Abandon() => _array = [];
+    public void Abandon() => _isAbandoned = true;
 
     public void Dispose()
     {
         _hash.Dispose();
-        ReturnToPool();
-        Abandon();
+        if (!_isAbandoned) ReturnToPool();
+        _array = [];
     }
 
     private Problem? Grow(long heldBefore, IByteGrant grant)
