@@ -27,6 +27,9 @@ internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStor
     /// <summary>If set, each put awaits this callback before it stores the object.</summary>
     public Func<ObjectKey, Task>? OnPut { get; set; }
 
+    /// <summary>Each head request waits for this task.</summary>
+    public Task HeadGate { get; set; } = Task.CompletedTask;
+
     public IReadOnlyList<string> Keys
     {
         get
@@ -73,14 +76,15 @@ internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStor
         }
     }
 
-    public Task<ObjectHead?> HeadAsync(ObjectKey key, CancellationToken cancellationToken)
+    public async Task<ObjectHead?> HeadAsync(ObjectKey key, CancellationToken cancellationToken)
     {
+        await HeadGate.WaitAsync(cancellationToken);
         ThrowIfReadFails();
         lock (_lock)
         {
-            return Task.FromResult<ObjectHead?>(_objects.TryGetValue(key.ToString(), out var found)
+            return _objects.TryGetValue(key.ToString(), out var found)
                 ? new ObjectHead(key, found.Bytes.Length, found.At)
-                : null);
+                : null;
         }
     }
 

@@ -1,6 +1,9 @@
 using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
+using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Tests.Api.Jobs;
 
 namespace Millrace.Edge.Tests.Admission;
@@ -34,6 +37,48 @@ public sealed class JobLimitsTests
         var third = await server.SubmitAsync();
 
         Assert.Equal(HttpStatusCode.Accepted, third.StatusCode);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(20)]
+    public async Task Submit_AfterManyJobsFinish_AcceptsAsManyNewJobs(int slowJobs)
+    {
+        await using var server = await StartAsync(FakeCallerSource.Ample with { JobsOpen = 100 });
+        for (var i = 0; i < 100; i++)
+        {
+            await server.SubmitAsync();
+            var ticket = await server.Queue.TakeAsync();
+            if (i >= slowJobs) await server.EndAsync(ticket);
+        }
+
+        for (var i = slowJobs; i < 100; i++)
+            Assert.Equal(HttpStatusCode.Accepted, (await server.SubmitAsync()).StatusCode);
+
+        await (await server.SubmitAsync()).ProblemAsync(429, "jobs-open-limited");
+    }
+
+    [Fact]
+    public async Task Check_WhileAnotherRequestReadsTheStore_WaitsEvenIfThatRequestIsCanceled()
+    {
+        var limits = FakeCallerSource.Ample with { JobsOpen = 1 };
+        await using var server = await StartAsync(limits);
+        await server.SubmitAsync();
+        var ticket = await server.Queue.TakeAsync();
+        await server.EndAsync(ticket);
+        var limiter = server.App.Services.GetRequiredService<OpenJobLimiter>();
+        var (caller, gate) = (new Caller(ticket.Tenant, "k", KeyScopes.All, limits, null), new TaskCompletionSource());
+        server.Store.HeadGate = gate.Task;
+        using var disconnect = new CancellationTokenSource();
+
+        var first = limiter.CheckAsync(caller, disconnect.Token).AsTask();
+        var others = Task.WhenAll(Enumerable.Range(0, 5).Select(
+            _ => limiter.CheckAsync(caller, TestContext.Current.CancellationToken).AsTask()));
+        await disconnect.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
+        gate.SetResult();
+
+        Assert.All(await others, problem => Assert.Null(problem));
     }
 
     [Fact]

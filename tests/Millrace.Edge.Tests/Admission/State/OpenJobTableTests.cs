@@ -38,17 +38,22 @@ public sealed class OpenJobTableTests
     public void TakeJobsToCheck_WhenRepeated_CyclesThroughAllJobs()
     {
         var table = new OpenJobTable();
-        for (var i = 1; i <= 20; i++) table.Add("a", Id(i));
+        for (var i = 1; i <= 100; i++) table.Add("a", Id(i));
 
-        var first = table.TakeJobsToCheck("a", TimeSpan.Zero);
-        var tooSoon = table.TakeJobsToCheck("a", TimeSpan.FromMilliseconds(999));
-        foreach (var id in first.Take(3)) table.End(id);
-        var second = table.TakeJobsToCheck("a", TimeSpan.FromSeconds(1));
+        var first = Check("a", TimeSpan.Zero);
+        var tooSoon = Check("a", TimeSpan.FromMilliseconds(999));
+        table.End(Id(65));
+        var second = Check("a", TimeSpan.FromSeconds(1));
 
-        Assert.Equal(Enumerable.Range(1, 16).Select(Id), first);
+        Assert.Equal(Ids(1, 64), first);
         Assert.Empty(tooSoon);
-        Assert.Equal([Id(17), Id(18), Id(19), Id(20), Id(4)], second.Take(5));
-        Assert.Empty(table.TakeJobsToCheck("b", TimeSpan.Zero));
+        Assert.Equal([.. Ids(1, 16), .. Ids(66, 100), .. Ids(17, 29)], second);
+        Assert.Empty(Check("b", TimeSpan.Zero));
+
+        List<Guid> Check(string tenant, TimeSpan now) =>
+            [.. Enumerable.Range(0, 10).SelectMany(batch => table.TakeJobsToCheck(tenant, batch, now))];
+
+        static IEnumerable<Guid> Ids(int from, int to) => Enumerable.Range(from, to - from + 1).Select(Id);
     }
 
     private static Guid Id(int number) => new(number, 0, 0, new byte[8]);

@@ -9,10 +9,13 @@ namespace Millrace.Edge.Admission.State;
 /// </param>
 public sealed class OpenJobTable(int jobsMax = 100_000)
 {
-    /// <summary>The maximum number of jobs in one status check.</summary>
+    /// <summary>The maximum number of jobs whose status is read concurrently.</summary>
     public const int CheckBatchSize = 16;
 
-    /// <summary>The minimum interval between two status checks of a tenant's jobs.</summary>
+    /// <summary>The maximum number of batches in one status check.</summary>
+    public const int CheckBatchesMax = 4;
+
+    /// <summary>The delay after a status check that found no finished job.</summary>
     public static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<string, OpenJobs> _tenants = new(StringComparer.Ordinal);
@@ -42,28 +45,33 @@ public sealed class OpenJobTable(int jobsMax = 100_000)
     {
         if (!_jobs.Remove(id, out var node)) return;
         var (tenant, _) = node.Value;
-        node.List!.Remove(node);
-        if (_tenants[tenant].Jobs.Count == 0) _tenants.Remove(tenant);
+        var open = _tenants[tenant];
+        if (open.Cursor == node) open.Cursor = node.Next;
+        open.Jobs.Remove(node);
+        if (open.Jobs.Count == 0) _tenants.Remove(tenant);
     }
 
     /// <summary>
-    /// Returns the tenant's jobs whose status should be checked next, least recently checked first. Returns an empty
-    /// list if the previous check was less than <see cref="CheckInterval"/> ago.
+    /// Returns a batch of the tenant's jobs whose status should be checked. The first batch has the oldest jobs, which
+    /// usually finish first. Further batches cycle through the other jobs, so that slow jobs do not hide finished ones.
     /// </summary>
+    /// <param name="batch">The number of batches in this check so far, none of which had a finished job.</param>
     /// <param name="now">The current time, as an offset from an arbitrary origin.</param>
-    public IReadOnlyList<Guid> TakeJobsToCheck(string tenant, TimeSpan now)
+    /// <returns>An empty list if the check is over. No check then starts for <see cref="CheckInterval"/>.</returns>
+    public IReadOnlyList<Guid> TakeJobsToCheck(string tenant, int batch, TimeSpan now)
     {
         if (!_tenants.TryGetValue(tenant, out var open) || now < open.NextCheckAt) return [];
-        open.NextCheckAt = now + CheckInterval;
-        var looked = new List<Guid>();
-        for (var i = Math.Min(CheckBatchSize, open.Jobs.Count); i > 0; i--)
-        {
-            var first = open.Jobs.First!;
-            open.Jobs.RemoveFirst();
-            open.Jobs.AddLast(first);
-            looked.Add(first.Value.Id);
-        }
-        return looked;
+        var count = Math.Min(CheckBatchSize, open.Jobs.Count - (batch * CheckBatchSize));
+        if (batch == 0) return [.. open.Jobs.Take(count).Select(job => job.Id)];
+        if (batch < CheckBatchesMax && count > 0) return [.. Enumerable.Range(0, count).Select(_ => open.TakeNext())];
+        Pause(tenant, now);
+        return [];
+    }
+
+    /// <summary>Prevents checks of the tenant's jobs for <see cref="CheckInterval"/>.</summary>
+    public void Pause(string tenant, TimeSpan now)
+    {
+        if (_tenants.TryGetValue(tenant, out var open)) open.NextCheckAt = now + CheckInterval;
     }
 
     private readonly record struct OpenJob(string Tenant, Guid Id);
@@ -73,5 +81,15 @@ public sealed class OpenJobTable(int jobsMax = 100_000)
         public LinkedList<OpenJob> Jobs { get; } = new();
 
         public TimeSpan NextCheckAt { get; set; } = TimeSpan.MinValue;
+
+        /// <summary>The next job in the cycle, or null to restart after the batch of the oldest jobs.</summary>
+        public LinkedListNode<OpenJob>? Cursor { get; set; }
+
+        public Guid TakeNext()
+        {
+            var node = Cursor ?? Jobs.Find(Jobs.ElementAt(CheckBatchSize))!;
+            Cursor = node.Next;
+            return node.Value.Id;
+        }
     }
 }

@@ -20,6 +20,7 @@ internal sealed class OpenJobLimiter
     private readonly long _start;
     private readonly Lock _lock = new();
     private readonly OpenJobTable _table = new();
+    private readonly Dictionary<string, Task<bool>> _checks = new(StringComparer.Ordinal);
 
     public OpenJobLimiter(
         IObjectStore store, LiveEdges edges, AdmissionMetrics metrics, IMeterFactory meters, TimeProvider time)
@@ -43,20 +44,14 @@ internal sealed class OpenJobLimiter
     public async ValueTask<Problem?> CheckAsync(Caller caller, CancellationToken cancellationToken)
     {
         if (caller.Limits is not { } limits) return null;
-        var most = TenantQuota.From(limits, _edges()).JobsOpen;
-        IReadOnlyList<Guid> looks;
-        lock (_lock)
+        var quota = TenantQuota.From(limits, _edges()).JobsOpen;
+        for (var mayCheck = true; ; mayCheck = await JoinCheckAsync(caller.Tenant, cancellationToken))
         {
-            if (_table.GetCount(caller.Tenant) < most) return null;
-            looks = _table.TakeJobsToCheck(caller.Tenant, _time.GetElapsedTime(_start));
-        }
-        foreach (var id in await FindFinishedAsync(caller.Tenant, looks, cancellationToken))
-        {
-            lock (_lock) _table.End(id);
-        }
-        lock (_lock)
-        {
-            if (_table.GetCount(caller.Tenant) < most) return null;
+            lock (_lock)
+            {
+                if (_table.GetCount(caller.Tenant) < quota) return null;
+            }
+            if (!mayCheck) break;
         }
         var problem = PlanErrors.OpenJobsExceeded(limits);
         _metrics.Rejected(problem);
@@ -70,11 +65,46 @@ internal sealed class OpenJobLimiter
         lock (_lock) _table.Add(caller.Tenant, id);
     }
 
-    private async Task<IEnumerable<Guid>> FindFinishedAsync(
-        string tenant, IReadOnlyList<Guid> jobs, CancellationToken cancellationToken)
+    // Concurrent requests share one check. Returns whether another check could find finished jobs.
+    private async Task<bool> JoinCheckAsync(string tenant, CancellationToken cancellationToken)
     {
-        var heads = await Task.WhenAll(
-            jobs.Select(id => _store.HeadAsync(JobKeys.Outcome(tenant, id), cancellationToken)));
-        return jobs.Where((_, number) => heads[number] is not null);
+        var own = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task<bool>? running;
+        lock (_lock) running = _checks.TryAdd(tenant, own.Task) ? null : _checks[tenant];
+        if (running is not null) return await running.WaitAsync(cancellationToken);
+
+        // If this request is canceled, a waiting request takes over.
+        var shouldRetry = true;
+        try
+        {
+            shouldRetry = await RemoveFinishedAsync(tenant, cancellationToken);
+            return shouldRetry;
+        }
+        catch (ObjectStoreException)
+        {
+            lock (_lock) _table.Pause(tenant, _time.GetElapsedTime(_start));
+            throw;
+        }
+        finally
+        {
+            lock (_lock) _checks.Remove(tenant);
+            own.SetResult(shouldRetry);
+        }
+    }
+
+    // Stops after the first batch that has a finished job. Returns false if there is no such batch.
+    private async Task<bool> RemoveFinishedAsync(string tenant, CancellationToken cancellationToken)
+    {
+        for (var batch = 0; ; batch++)
+        {
+            IReadOnlyList<Guid> jobs;
+            lock (_lock) jobs = _table.TakeJobsToCheck(tenant, batch, _time.GetElapsedTime(_start));
+            if (jobs.Count == 0) return false;
+            var outcomes = await Task.WhenAll(
+                jobs.Select(id => _store.HeadAsync(JobKeys.Outcome(tenant, id), cancellationToken)));
+            var finished = jobs.Where((_, index) => outcomes[index] is not null).ToList();
+            lock (_lock) finished.ForEach(_table.End);
+            if (finished.Count > 0) return true;
+        }
     }
 }
