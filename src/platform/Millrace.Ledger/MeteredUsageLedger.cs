@@ -12,6 +12,10 @@ internal sealed class MeteredUsageLedger(IUsageLedger ledger, LedgerMetrics metr
         string tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
         ledger.ReadAsync(tenant, from, until, cancellationToken);
 
+    public IAsyncEnumerable<UsageSum> ReadDaysAsync(
+        string tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
+        ledger.ReadDaysAsync(tenant, from, until, cancellationToken);
+
     public Task PutEpochAsync(UsageEpoch epoch, CancellationToken cancellationToken) =>
         MeasureAsync("epoch", 1, () => ledger.PutEpochAsync(epoch, cancellationToken));
 

@@ -26,6 +26,16 @@ internal readonly record struct MinuteRange(long From, long Until)
             ToMinuteNumber(UsagePeriods.Ceiling(from, Minute)), ToMinuteNumber(UsagePeriods.Ceiling(until, Minute)));
     }
 
+    /// <summary>Returns the minutes of a range of whole days.</summary>
+    /// <exception cref="ArgumentException">The range includes part of a day, or is longer than 400 days.</exception>
+    public static MinuteRange BetweenDays(DateTimeOffset from, DateTimeOffset until)
+    {
+        var range = Between(from, until);
+        return range.From % Day == 0 && range.Until % Day == 0
+            ? range
+            : throw new ArgumentException("The range must start and end at midnight UTC.", nameof(from));
+    }
+
     /// <summary>Returns the number of the minute that contains the specified time.</summary>
     public static long ToMinuteNumber(DateTimeOffset at) => ToMinuteNumber(GetMinuteStart(at).ToUnixTimeSeconds());
 

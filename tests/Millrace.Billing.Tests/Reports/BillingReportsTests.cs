@@ -128,6 +128,18 @@ public sealed class BillingReportsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Preview_WhenThePlanChangesDuringADay_PricesEachPartWithItsPlan()
+    {
+        _regions.PlansText = Plans.Replace("2026-11-16T00:00", "2026-11-30T22:25", StringComparison.Ordinal);
+        using var reports = _regions.CreateReports("2026-11-30T23:30:00Z");
+
+        var preview = Assert.Single((await reports.PreviewAsync(Tenant, Cancel)).Invoices);
+
+        // Only the new plan charges for results. They were at 22:30, 22:40 and 22:45.
+        Assert.Equal(3, Assert.Single(preview.Lines, line => line.Unit == "standard-results").Units);
+    }
+
+    [Fact]
     public async Task GetStatus_FollowsAMonthFromBlockedToBilledAndWritesNothing()
     {
         using var reports = _regions.CreateReports("2026-12-01T00:20:00Z");

@@ -43,6 +43,10 @@ public sealed class History
         foreach (var tenant in Tenants)
         {
             Assert.Equal(Sums(tenant), await ledger.ReadAsync(tenant, From, Until));
+            var day = From - From.TimeOfDay;
+            Assert.Equal(
+                await UsagePeriods.SumByDayAsync(Sums(tenant).ToAsyncEnumerable()).ToListAsync(),
+                await ledger.Ledger.ReadDaysAsync(tenant, day, day.AddDays(2), CancellationToken.None).ToListAsync());
         }
     }
 

@@ -22,6 +22,16 @@ public interface IUsageLedger
         string tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken);
 
     /// <summary>
+    /// Returns the totals of <see cref="ReadAsync"/> by day. A persistent ledger reads them from stored daily totals,
+    /// so that the cost does not grow with the tenant's traffic.
+    /// </summary>
+    /// <param name="from">The start of the first day, in UTC.</param>
+    /// <param name="until">The end of the last day, at most 400 days after the start.</param>
+    IAsyncEnumerable<UsageSum> ReadDaysAsync(
+        string tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
+        UsagePeriods.SumByDayAsync(ReadAsync(tenant, from, until, cancellationToken));
+
+    /// <summary>
     /// Registers an epoch (one run of an edge or worker) or updates its delivery checkpoint. An older checkpoint never
     /// replaces a newer one.
     /// </summary>

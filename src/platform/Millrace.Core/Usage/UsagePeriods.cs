@@ -51,6 +51,10 @@ public static class UsagePeriods
         Pixels = one.Pixels + other.Pixels,
     });
 
+    /// <summary>Aggregates chronologically ordered totals by day, lane and class.</summary>
+    public static IAsyncEnumerable<UsageSum> SumByDayAsync(IAsyncEnumerable<UsageSum> sums) =>
+        AggregateAsync(sums, UsageGranularity.Day).SelectMany(day => day);
+
     /// <summary>
     /// Aggregates totals by interval and yields one list per interval, ordered by lane and class. Only one interval is
     /// held in memory at a time.

@@ -9,7 +9,7 @@ namespace Millrace.Ledger.Dynamo;
 /// Maps usage rows, epoch checkpoints and the daily tenant index to and from DynamoDB items. The partition key
 /// <c>pk</c> and the sort key <c>sk</c> are both strings.
 /// </summary>
-internal static class DynamoItems
+internal static partial class DynamoItems
 {
     public const string Partition = "pk";
     public const string Sort = "sk";
@@ -52,13 +52,7 @@ internal static class DynamoItems
         var minute = MinuteRange.ToMinuteNumber(sum.Minute);
         var item = CreateItem(GetUsagePartitionKey(sum.Tenant, minute),
             FormatInvariant($"{GetSortKeyPrefix(minute, isEnd: false)}#{row.Key}"));
-        item["l"] = Number((int)sum.Lane);
-        item["c"] = Number((int)sum.Class);
-        item["a"] = Number(sum.Answers);
-        item["b"] = Number(sum.Billable);
-        item["i"] = Number(sum.BytesIn);
-        item["o"] = Number(sum.BytesOut);
-        item["p"] = Number(sum.Pixels);
+        WriteSum(item, sum);
         item[Expires] = Number((sum.Minute + keep).ToUnixTimeSeconds());
         if (row.Counts is not { } counts) return item;
         item[Avif] = Number(counts.Avif);
@@ -83,6 +77,7 @@ internal static class DynamoItems
         item["d"] = Number(epoch.Delivered);
         item["t"] = Number(epoch.Reaches.ToUnixTimeMilliseconds());
         item["f"] = Number(epoch.HasEnded ? 1 : 0);
+        item[InvalidatesTotals] = Number(1);
 
         // Only ended epochs expire. An unfinished epoch must remain visible, because its usage may be incomplete.
         if (epoch.HasEnded) item[Expires] = Number((epoch.Reaches + keep).ToUnixTimeSeconds());
@@ -96,23 +91,8 @@ internal static class DynamoItems
         var sort = item[Sort].S;
         var ofDay = (60 * int.Parse(sort.AsSpan(0, 2), CultureInfo.InvariantCulture))
             + int.Parse(sort.AsSpan(2, 2), CultureInfo.InvariantCulture);
-        return new LedgerRow(
-            sort[5..],
-            new UsageSum
-            {
-                Tenant = tenant,
-                Minute = MinuteRange.GetMinuteStart(day - (day % MinuteRange.Day) + ofDay),
-                Lane = (Lane)Number(item, "l"),
-                Class = (UsageClass)Number(item, "c"),
-                Answers = Number(item, "a"),
-                Billable = Number(item, "b"),
-                BytesIn = Number(item, "i"),
-                BytesOut = Number(item, "o"),
-                Pixels = Number(item, "p"),
-            })
-        {
-            Counts = ReadCounts(item),
-        };
+        var minute = day - (day % MinuteRange.Day) + ofDay;
+        return new LedgerRow(sort[5..], ReadSum(item, tenant, minute)) { Counts = ReadCounts(item) };
     });
 
     /// <summary>Converts an item to an epoch checkpoint.</summary>
@@ -120,6 +100,31 @@ internal static class DynamoItems
     public static UsageEpoch ToEpoch(Dictionary<string, AttributeValue> item) => Read(item, () => new UsageEpoch(
         item["r"].S, Number(item, "n"), ReadTime(item, "s"), Number(item, "d"), ReadTime(item, "t"),
         Number(item, "f") != 0));
+
+    private static Dictionary<string, AttributeValue> WriteSum(Dictionary<string, AttributeValue> item, UsageSum sum)
+    {
+        item["l"] = Number((int)sum.Lane);
+        item["c"] = Number((int)sum.Class);
+        item["a"] = Number(sum.Answers);
+        item["b"] = Number(sum.Billable);
+        item["i"] = Number(sum.BytesIn);
+        item["o"] = Number(sum.BytesOut);
+        item["p"] = Number(sum.Pixels);
+        return item;
+    }
+
+    private static UsageSum ReadSum(Dictionary<string, AttributeValue> item, string tenant, long minute) => new()
+    {
+        Tenant = tenant,
+        Minute = MinuteRange.GetMinuteStart(minute),
+        Lane = (Lane)Number(item, "l"),
+        Class = (UsageClass)Number(item, "c"),
+        Answers = Number(item, "a"),
+        Billable = Number(item, "b"),
+        BytesIn = Number(item, "i"),
+        BytesOut = Number(item, "o"),
+        Pixels = Number(item, "p"),
+    };
 
     private static ResultCounts? ReadCounts(Dictionary<string, AttributeValue> item)
     {
@@ -129,7 +134,7 @@ internal static class DynamoItems
     }
 
     // Uses FNV-1a because, unlike string.GetHashCode, it returns the same value in every process.
-    private static int GetShard(string tenant) => (int)(tenant.Aggregate(
+    public static int GetShard(string tenant) => (int)(tenant.Aggregate(
         2166136261u, (hash, one) => (hash ^ one) * 16777619u) % TenantShards);
 
     private static Dictionary<string, AttributeValue> CreateItem(string partition, string sort) => new()

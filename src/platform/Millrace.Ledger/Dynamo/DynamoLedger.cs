@@ -21,7 +21,6 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
 
     private readonly DynamoLedgerOptions _options;
     private readonly AmazonDynamoDBClient _client;
-    private readonly StoreRetryPolicy _retries;
     private readonly DynamoTable _table;
     private readonly DynamoWriter _writes;
     private readonly DynamoReader _reads;
@@ -38,13 +37,19 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
     {
         _options = options.Value;
         _client = DynamoClientFactory.Create(_options, credentials);
-        _retries = new StoreRetryPolicy(
+        var retries = new StoreRetryPolicy(
             new RetrySettings(_options.TryTimeout, _options.RetryDelay, _options.TriesMax), DynamoFailure.Classify,
             metrics.RecordRetry, time, new Jitter(new Random(seed)));
-        _table = new DynamoTable(_client, _retries, _options, time);
-        _writes = new DynamoWriter(_client, _retries, _options);
-        _reads = new DynamoReader(_client, _retries, _options);
+        _table = new DynamoTable(_client, retries, _options, time);
+        _reads = new DynamoReader(_client, retries, _options);
+        _writes = new DynamoWriter(_client, _reads, retries, _options);
+        Totals = new DailyTotals(_reads, _writes, _options);
     }
+
+    internal DailyTotals Totals { get; }
+
+    /// <summary>Whether this process has stored a checkpoint. Other processes may lack write access.</summary>
+    internal bool IsRecorder { get; private set; }
 
     /// <summary>
     /// Verifies that the table exists and has the expected keys, and creates the table if necessary. A successful
@@ -84,6 +89,10 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
         string tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
         ReadSumsAsync(tenant, MinuteRange.Between(from, until), cancellationToken);
 
+    public IAsyncEnumerable<UsageSum> ReadDaysAsync(
+        string tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
+        Totals.ReadAsync(tenant, MinuteRange.BetweenDays(from, until), cancellationToken);
+
     public IAsyncEnumerable<UsageRow> ReadRowsAsync(
         string? tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
         RowsAsync(tenant, MinuteRange.Between(from, until), cancellationToken);
@@ -102,8 +111,8 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
                 [":t"] = item["t"],
             },
         };
-        await _retries.RunAsync(
-            "store a checkpoint", silence => TryPutAsync(request, silence.Token), cancellationToken);
+        await _writes.TryPutAsync("store a checkpoint", () => request, cancellationToken);
+        IsRecorder = true;
     }
 
     public async IAsyncEnumerable<UsageEpoch> ListEpochsAsync(
@@ -121,19 +130,6 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
     private async Task EnsureTableAsync(CancellationToken cancellationToken)
     {
         if (await CheckAsync(cancellationToken) is { } misfit) throw new UsageLedgerException(misfit);
-    }
-
-    private async Task<AttemptProgress> TryPutAsync(PutItemRequest request, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await _client.PutItemAsync(request, cancellationToken);
-        }
-        catch (ConditionalCheckFailedException)
-        {
-            // A newer checkpoint is already stored, or an earlier attempt stored this one and its response was lost.
-        }
-        return AttemptProgress.Done;
     }
 
     // Rows arrive in chronological order, so only one minute's totals are held in memory at a time.

@@ -23,6 +23,7 @@ public static class DynamoLedgerServices
             provider.GetRequiredService<LedgerMetrics>(), provider.GetRequiredService<TimeProvider>(),
             RandomNumberGenerator.GetInt32(int.MaxValue)));
         services.AddHostedService<DynamoStartupCheck>();
+        services.AddHostedService<DailyTotalsUpdater>();
         return services;
     }
 }

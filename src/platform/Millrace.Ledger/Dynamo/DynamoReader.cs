@@ -12,6 +12,7 @@ internal sealed class DynamoReader(AmazonDynamoDBClient client, StoreRetryPolicy
     private const int FirstItems = 250;
 
     private const string All = "pk = :pk";
+    private const string One = "pk = :pk AND sk = :sk";
     private const string Between = "pk = :pk AND sk BETWEEN :from AND :until";
 
     /// <summary>
@@ -45,13 +46,40 @@ internal sealed class DynamoReader(AmazonDynamoDBClient client, StoreRetryPolicy
     {
         for (var shard = 0; shard < DynamoItems.TenantShards; shard++)
         {
-            var request = CreateRequest(DynamoItems.GetTenantIndexKey(day, shard), All);
-            request.ConsistentRead = true;
-            await foreach (var item in QueryItemsAsync(request, "list tenants", cancellationToken))
+            await foreach (var item in ListIndexAsync(day, shard, cancellationToken))
             {
                 yield return item[DynamoItems.Sort].S;
             }
         }
+    }
+
+    /// <summary>Lists the items in one shard of a day's tenant index.</summary>
+    public IAsyncEnumerable<Dictionary<string, AttributeValue>> ListIndexAsync(
+        long day, int shard, CancellationToken cancellationToken)
+    {
+        var request = CreateRequest(DynamoItems.GetTenantIndexKey(day, shard), All);
+        request.ConsistentRead = true;
+        return QueryItemsAsync(request, "list tenants", cancellationToken);
+    }
+
+    /// <summary>Returns a tenant's item in a day's index, or null if the tenant has no usage on that day.</summary>
+    public ValueTask<Dictionary<string, AttributeValue>?> FindIndexItemAsync(
+        string tenant, long day, CancellationToken cancellationToken)
+    {
+        // GetItem would require a permission that existing installations have not granted.
+        var request = CreateRequest(DynamoItems.GetTenantIndexKey(day, DynamoItems.GetShard(tenant)), One);
+        request.ConsistentRead = true;
+        request.ExpressionAttributeValues[":sk"] = ToAttribute(tenant);
+        return QueryItemsAsync(request, "read daily totals", cancellationToken).FirstOrDefaultAsync(cancellationToken);
+    }
+
+    /// <summary>Returns the highest watermark, or 0 if no daily totals have been computed.</summary>
+    public ValueTask<long> ReadWatermarkAsync(CancellationToken cancellationToken)
+    {
+        var request = CreateRequest(DynamoItems.Watermarks, All);
+        request.ConsistentRead = true;
+        return QueryItemsAsync(request, "read the watermarks", cancellationToken).Select(DynamoItems.ToWatermark)
+            .DefaultIfEmpty().MaxAsync(cancellationToken: cancellationToken);
     }
 
     /// <summary>

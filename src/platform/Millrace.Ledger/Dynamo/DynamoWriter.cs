@@ -10,7 +10,8 @@ namespace Millrace.Ledger.Dynamo;
 /// progress of an interrupted batch is remembered; otherwise, a throttled table might never store a large batch within
 /// the timeout.
 /// </summary>
-internal sealed class DynamoWriter(AmazonDynamoDBClient client, StoreRetryPolicy tries, DynamoLedgerOptions options)
+internal sealed class DynamoWriter(
+    AmazonDynamoDBClient client, DynamoReader reader, StoreRetryPolicy tries, DynamoLedgerOptions options)
 {
     /// <summary>
     /// The API's limit on items per batch write. Ledger items are about 0.3 KB, far below the 400 KB item limit.
@@ -30,9 +31,7 @@ internal sealed class DynamoWriter(AmazonDynamoDBClient client, StoreRetryPolicy
 
     private readonly Lock _lock = new();
     private readonly HashSet<TenantDay> _known = [];
-
-    // The indexes of the stored chunks of each batch. A retried batch has the same rows in the same order.
-    private readonly Dictionary<string, ConcurrentDictionary<int, bool>> _begun = [];
+    private readonly Dictionary<string, BatchProgress> _begun = [];
 
     /// <summary>
     /// Writes all rows of a batch. If the call is cancelled or fails, the next call for the batch resumes the work.
@@ -42,9 +41,15 @@ internal sealed class DynamoWriter(AmazonDynamoDBClient client, StoreRetryPolicy
         string batch, IReadOnlyCollection<LedgerRow> rows, CancellationToken cancellationToken)
     {
         await ForEachChunkAsync(GetUnindexedTenants(rows).Chunk(ItemsMax), PutDaysAsync, cancellationToken);
-        var stored = GetStoredChunks(batch);
-        var left = rows.Chunk(ItemsMax).Index().Where(chunk => !stored.ContainsKey(chunk.Index));
+        var stored = GetProgress(batch);
+        var left = rows.Chunk(ItemsMax).Index().Where(chunk => !stored.Chunks.ContainsKey(chunk.Index));
         await ForEachChunkAsync(left, PutRowsAsync, cancellationToken);
+
+        // Rewriting an index item discards its daily totals. The watermark must be read after the rows are stored.
+        var watermark = MinuteRange.GetMinuteStart(await reader.ReadWatermarkAsync(cancellationToken));
+        var outdated = rows.Where(row => row.Sum.Minute < watermark).Select(TenantDay.FromRow).Distinct()
+            .Where(day => !stored.Days.ContainsKey(day));
+        await ForEachChunkAsync(outdated.Chunk(ItemsMax), InvalidateAsync, cancellationToken);
         lock (_lock) _begun.Remove(batch);
 
         async Task PutDaysAsync(TenantDay[] days, CancellationToken token)
@@ -53,12 +58,38 @@ internal sealed class DynamoWriter(AmazonDynamoDBClient client, StoreRetryPolicy
             MarkIndexed(days);
         }
 
+        async Task InvalidateAsync(TenantDay[] days, CancellationToken token)
+        {
+            await PutDaysAsync(days, token);
+            foreach (var day in days) stored.Days[day] = true;
+        }
+
         async Task PutRowsAsync((int Index, LedgerRow[] Rows) chunk, CancellationToken token)
         {
             await PutAsync(chunk.Rows.Select(row => DynamoItems.ToItem(row, options.Keep)), token);
-            stored[chunk.Index] = true;
+            stored.Chunks[chunk.Index] = true;
         }
     }
+
+    /// <summary>
+    /// Stores one item. Returns false if the request's condition was not met, which can also mean that an earlier
+    /// attempt stored the item and its response was lost.
+    /// </summary>
+    /// <param name="createRequest">Called for each attempt.</param>
+    public Task<bool> TryPutAsync(
+        string operation, Func<PutItemRequest> createRequest, CancellationToken cancellationToken) =>
+        tries.RunAsync(operation, async timeout =>
+        {
+            try
+            {
+                await client.PutItemAsync(createRequest(), timeout.Token);
+                return true;
+            }
+            catch (ConditionalCheckFailedException)
+            {
+                return false;
+            }
+        }, cancellationToken);
 
     private Task ForEachChunkAsync<T>(
         IEnumerable<T> chunks, Func<T, CancellationToken, Task> put, CancellationToken cancellationToken)
@@ -90,13 +121,13 @@ internal sealed class DynamoWriter(AmazonDynamoDBClient client, StoreRetryPolicy
         }
     }
 
-    private ConcurrentDictionary<int, bool> GetStoredChunks(string batch)
+    private BatchProgress GetProgress(string batch)
     {
         lock (_lock)
         {
             if (_begun.TryGetValue(batch, out var stored)) return stored;
             if (_begun.Count == BegunMax) _begun.Clear();
-            return _begun[batch] = new ConcurrentDictionary<int, bool>();
+            return _begun[batch] = new BatchProgress();
         }
     }
 
@@ -112,5 +143,14 @@ internal sealed class DynamoWriter(AmazonDynamoDBClient client, StoreRetryPolicy
             if (_known.Count + days.Length > KnownMax) _known.Clear();
             _known.UnionWith(days);
         }
+    }
+
+    private sealed class BatchProgress
+    {
+        /// <summary>The indexes of the stored chunks. A retried batch has the same rows in the same order.</summary>
+        public ConcurrentDictionary<int, bool> Chunks { get; } = new();
+
+        /// <summary>The days whose totals were invalidated after all rows had been stored.</summary>
+        public ConcurrentDictionary<TenantDay, bool> Days { get; } = new();
     }
 }

@@ -59,6 +59,10 @@ public sealed partial class SqliteLedger : IUsageLedger, IUsageRows, IHostedServ
         string tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
         _reading.ReadSumsAsync(tenant, MinuteRange.Between(from, until), cancellationToken);
 
+    public IAsyncEnumerable<UsageSum> ReadDaysAsync(
+        string tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
+        _reading.ReadDaysAsync(tenant, MinuteRange.BetweenDays(from, until), cancellationToken);
+
     public IAsyncEnumerable<UsageRow> ReadRowsAsync(
         string? tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
         _reading.ReadRowsAsync(tenant, from, until, cancellationToken);

@@ -20,6 +20,11 @@ internal sealed class SqliteLedgerReader(string folder) : IUsageRows
         GROUP BY minute, lane, class ORDER BY minute, lane, class
         """;
 
+    private const string DaysSql = $"""
+        SELECT tenant, minute, '', {Columns} FROM daily
+        WHERE tenant = $tenant AND minute >= $from AND minute < $until ORDER BY minute, lane, class
+        """;
+
     private const string RowsOfTenantSql = $"""
         SELECT tenant, minute, key, {Columns} FROM usage
         WHERE tenant = $tenant AND minute < $until AND (minute, key) > ($from, $key) ORDER BY minute, key LIMIT $most
@@ -53,6 +58,22 @@ internal sealed class SqliteLedgerReader(string folder) : IUsageRows
                 file, SumsSql, ReadRow, ("$tenant", tenant), ("$from", part.From), ("$until", part.Until));
             foreach (var row in sums) yield return row.Sum;
         }
+    }
+
+    /// <summary>
+    /// Implements <see cref="IUsageLedger.ReadDaysAsync"/>. Adds up the usage rows if the writer has not created the
+    /// <see cref="DailyTable"/> yet.
+    /// </summary>
+    public async IAsyncEnumerable<UsageSum> ReadDaysAsync(
+        string tenant, MinuteRange days, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await Task.Yield();
+        using var file = LedgerFile.OpenForReading(folder);
+        var sums = Query(file, DailyTable.ExistsSql, reader => reader.GetBoolean(0))[0]
+            ? Query(file, DaysSql, ReadRow, ("$tenant", tenant), ("$from", days.From), ("$until", days.Until))
+                .Select(row => row.Sum).ToAsyncEnumerable()
+            : UsagePeriods.SumByDayAsync(ReadSumsAsync(tenant, days, cancellationToken));
+        await foreach (var sum in sums) yield return sum;
     }
 
     public IAsyncEnumerable<UsageRow> ReadRowsAsync(

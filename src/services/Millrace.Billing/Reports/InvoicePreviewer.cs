@@ -20,8 +20,9 @@ internal sealed class InvoicePreviewer(
             ? reader.SelectLedgers(all, month.From)
             : NamedLedger.FromRegions(regions, month.From);
         var usage = new PreviewUsage(await ReadPlansAsync(tenant, month, regions, cancellationToken));
-        var freshness = await Task.WhenAll(ledgers.Select(
-            ledger => reader.ReadLedgerAsync(ledger, tenant, month.From, month.Until, usage.Add, cancellationToken)));
+        var freshness = await Task.WhenAll(ledgers.Select(ledger => reader.ReadLedgerAsync(
+            ledger, month.From, (source, token) => usage.ReadAsync(source, tenant, token), usage.Add,
+            cancellationToken)));
         var rows = usage.Rate();
         List<string> notes = [.. usage.GetNotes(rows)];
         notes.AddRange(lost.Where(region => !(region.RemovedAt <= month.From)).Select(

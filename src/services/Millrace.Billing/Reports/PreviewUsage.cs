@@ -19,7 +19,23 @@ internal sealed class PreviewUsage(MonthPlans plans)
     private bool _hasUnpricedUsage;
     private bool _hasSplitMinute;
 
-    /// <summary>Adds a minute's totals to the plan period that applied at the end of the minute.</summary>
+    /// <summary>Reads the month by day, except that a day during which a plan starts is read by minute.</summary>
+    public IAsyncEnumerable<UsageSum> ReadAsync(IUsageLedger ledger, string tenant, CancellationToken cancellationToken)
+    {
+        var splitDays = _starts.Select(DateTimeOffset.FromUnixTimeMilliseconds)
+            .Where(start => start > plans.Month.From && start < plans.Month.Until && start.TimeOfDay > TimeSpan.Zero)
+            .Select(start => start - start.TimeOfDay).Distinct();
+        var (sums, from) = (AsyncEnumerable.Empty<UsageSum>(), plans.Month.From);
+        foreach (var day in splitDays)
+        {
+            sums = sums.Concat(ledger.ReadDaysAsync(tenant, from, day, cancellationToken));
+            from = day.AddDays(1);
+            sums = sums.Concat(ledger.ReadAsync(tenant, day, from, cancellationToken));
+        }
+        return sums.Concat(ledger.ReadDaysAsync(tenant, from, plans.Month.Until, cancellationToken));
+    }
+
+    /// <summary>Adds totals to the plan period that applied at the end of their first minute.</summary>
     public void Add(UsageSum sum)
     {
         var minute = sum.Minute.ToUnixTimeMilliseconds();

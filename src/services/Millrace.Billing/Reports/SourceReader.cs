@@ -57,16 +57,17 @@ internal sealed partial class SourceReader(ReportSources sources, TimeSpan timeo
     public List<NamedLedger> SelectLedgers(IReadOnlyList<BillingRegion> regions, DateTimeOffset from) =>
         regions.Count == 0 ? [sources.Ledger] : NamedLedger.FromRegions(regions, from);
 
-    /// <summary>Passes a tenant's totals by minute to a callback, and returns how complete they are.</summary>
+    /// <summary>Passes the totals that a query returns to a callback, and returns how complete they are.</summary>
     public Task<UsageFreshness> ReadLedgerAsync(
-        NamedLedger region, string tenant, DateTimeOffset from, DateTimeOffset until, Action<UsageSum> add,
+        NamedLedger region, DateTimeOffset from,
+        Func<IUsageLedger, CancellationToken, IAsyncEnumerable<UsageSum>> query, Action<UsageSum> add,
         CancellationToken cancellationToken) => ReadAsync($"The usage ledger of region {region.Region}", async token =>
         {
             var ledger = region.Ledger ?? throw new BillingReportException(
                 $"No usage ledger is configured for region {region.Region}.")
             { IsNotConfigured = true };
             var epochs = await ledger.ListEpochsAsync(from, token).ToListAsync(token);
-            await foreach (var sum in ledger.ReadAsync(tenant, from, until, token)) add(sum);
+            await foreach (var sum in query(ledger, token)) add(sum);
             return UsageFreshness.Compute(epochs, time.GetUtcNow());
         }, cancellationToken);
 

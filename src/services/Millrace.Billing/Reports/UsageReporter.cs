@@ -31,7 +31,9 @@ internal sealed class UsageReporter(SourceReader reader, TimeProvider time)
         try
         {
             var freshness = await reader.ReadLedgerAsync(
-                ledger, tenant, GetStart(from), GetStart(until), Add, cancellationToken);
+                ledger, GetStart(from),
+                (source, token) => source.ReadDaysAsync(tenant, GetStart(from), GetStart(until), token), Add,
+                cancellationToken);
             return (
                 new(ledger.Region, SourceStatus.Included, null, freshness.CompleteUntil),
                 [.. days.Values.Select(sum => ToDailyUsage(ledger.Region, sum))]);

@@ -167,7 +167,10 @@ internal sealed partial class UsageEndpoint(
     {
         foreach (var (from, until) in query.GetChunks())
         {
-            await foreach (var sum in ledger.ReadAsync(tenant, from, until, cancellationToken)) yield return sum;
+            var sums = query.Granularity == UsageGranularity.Day
+                ? ledger.ReadDaysAsync(tenant, from, until, cancellationToken)
+                : ledger.ReadAsync(tenant, from, until, cancellationToken);
+            await foreach (var sum in sums) yield return sum;
         }
     }
 
