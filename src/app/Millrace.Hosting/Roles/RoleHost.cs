@@ -24,6 +24,7 @@ internal static class RoleHost
         WebApplicationBuilder builder, Action<WebApplication> map, Func<WebApplication, string, string> greeting,
         CancellationToken cancellationToken, FirstSecret? told = null)
     {
+        ThreadReserve.Apply();
         Proxies.Add(builder);
         if (Settings.Validate(builder.Services) is { Count: > 0 } failures) return Fail([.. failures]);
         await using var app = builder.Build();
