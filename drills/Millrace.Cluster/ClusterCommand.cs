@@ -20,7 +20,7 @@ internal static class ClusterCommand
 
     private static readonly Option<string?> ProgramPath = new("--program")
     {
-        Description = "Path of the millrace executable. Default: the debug build.",
+        Description = "Path of the millrace executable. Default: the build of ./dev packaged.",
     };
 
     private static readonly Option<int> Edges = Count("--edges", "Number of edges.", 3);
@@ -79,11 +79,35 @@ internal static class ClusterCommand
         var failed = 0;
         foreach (var check in names.Select(name => Check.All.Single(check => check.Name == name)))
         {
-            var verdict = await check.RunAsync(CreateOptions(parsed), cancellationToken);
-            verdict.Print();
-            if (!verdict.Passed) failed = 1;
+            if (!await RunCheckAsync(check, CreateOptions(parsed), cancellationToken)) failed = 1;
         }
         return failed;
+    }
+
+    private static async Task<bool> RunCheckAsync(
+        Check check, RegionOptions options, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var verdict = await check.RunAsync(options, cancellationToken);
+            verdict.Print();
+            if (!verdict.Passed) KeepLogs(check, options.Folder);
+            return verdict.Passed;
+        }
+        catch (Exception) when (!cancellationToken.IsCancellationRequested && Directory.Exists(options.Folder))
+        {
+            KeepLogs(check, options.Folder);
+            throw;
+        }
+    }
+
+    // The next run empties the directory.
+    private static void KeepLogs(Check check, string folder)
+    {
+        var now = TimeProvider.System.GetUtcNow();
+        var target = $"{Path.TrimEndingDirectorySeparator(folder)}-failed-{check.Name}-{now:yyyyMMdd-HHmmss}";
+        Directory.Move(folder, target);
+        Console.Out.WriteLine($"The logs of the failed check are in {target}.");
     }
 
     private static async Task<int> RunUntilCanceledAsync(RegionOptions options, CancellationToken cancellationToken)

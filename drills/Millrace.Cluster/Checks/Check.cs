@@ -48,13 +48,11 @@ internal sealed record Check(
     public static IReadOnlyList<Check> All { get; } =
     [
         new("queue", "Stop a broker, a worker and an edge during 2,000 conversions, then send poison images.",
-            options => options with { Faulty = true, TracesTickets = true, RoleEnvironment = SharedCores.Environment },
-            QueueCheck.RunAsync),
+            options => options with { Faulty = true, TracesTickets = true }, QueueCheck.RunAsync),
         new("failover", "Kill and then pause the queue leader at 100 requests per second.",
-            options => options with { RoleEnvironment = SharedCores.Environment }, FailoverCheck.RunAsync),
+            options => options, FailoverCheck.RunAsync),
         new("jobs", "Kill a broker, a worker and a storage node during 5,000 durable jobs with webhooks.",
-            options => options with { StorageNodes = StorageNodes, RoleEnvironment = SharedCores.Environment },
-            JobsCheck.RunAsync),
+            options => options with { StorageNodes = StorageNodes }, JobsCheck.RunAsync),
         new("identity", "Kill PostgreSQL and management at 20 requests per second, then create and revoke keys.",
             options => options with { Management = Replicas }, IdentityCheck.RunAsync),
         new("billing", "Kill edges, workers and the ledger under load from 50 tenants, then bill the month.",

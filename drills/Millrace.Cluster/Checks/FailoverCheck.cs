@@ -9,8 +9,6 @@ internal static class FailoverCheck
     private const int PerSecond = 100;
     private const int Seconds = 30;
     private const int Tenants = 50;
-    private const int WarmUpRequests = 1000;
-    private const int WarmUpConcurrency = 4;
     private const string Query = "width=200";
     private static readonly TimeSpan FaultAt = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan HangFor = TimeSpan.FromSeconds(15);
@@ -23,7 +21,7 @@ internal static class FailoverCheck
     public static async Task<Verdict> RunAsync(CheckContext context, CancellationToken cancellationToken)
     {
         var verdict = new Verdict("failover");
-        await WarmUpAsync(context, cancellationToken);
+        await WarmUp.RunAsync(context, verdict, cancellationToken);
         await PartAsync("killed", KilledWorst, async () =>
         {
             var leader = await Leaders.BusiestAsync(context.Region.Brokers);
@@ -57,16 +55,5 @@ internal static class FailoverCheck
             verdict.Expect(failed == 0, $"leader {harm}: {failed} of {answers.Count} requests failed");
             verdict.Expect(worst <= worstMax, $"leader {harm}: the slowest request took {worst.TotalSeconds:0.0} s");
         }
-    }
-
-    // Warm up first, so that JIT compilation does not distort the failover latency.
-    private static async Task WarmUpAsync(CheckContext context, CancellationToken cancellationToken)
-    {
-        using var balancer = new Balancer(() => context.EdgeAddresses, RequestTimeout, context.Time);
-        var answers = await ClosedLoop.RunAsync(
-            WarmUpRequests, WarmUpConcurrency,
-            index => balancer.ConvertAsync(
-                context.Photos.Smallest, Query, $"tenant-{index % Tenants}", cancellationToken));
-        Console.Out.WriteLine($"warm-up: {Summary.Format(answers)}");
     }
 }

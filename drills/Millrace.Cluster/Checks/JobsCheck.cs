@@ -23,6 +23,7 @@ internal static class JobsCheck
     public static async Task<Verdict> RunAsync(CheckContext context, CancellationToken cancellationToken)
     {
         var verdict = new Verdict("jobs");
+        await WarmUp.RunAsync(context, verdict, cancellationToken);
         using var client = new JobClient(() => context.EdgeAddresses, RequestTimeout, context.Time);
         var expected = await GetExpectedHashesAsync(context, client, cancellationToken);
         var jobs = await SubmitAsync(context, client, verdict, cancellationToken);

@@ -45,6 +45,8 @@ internal static class FleetCheck
         FleetReport.Print(samples, history);
         var verdict = new Verdict("fleet");
         ExpectCapacity(verdict, samples, history, roles);
+        var lostSessions = roles.CountLostSessions();
+        verdict.Expect(lostSessions == 0, $"the edges lost {lostSessions} worker sessions");
         var plan = new FleetPlan(
             region.Options.ProgramPath, samples.Calibration, history.GetRate(samples.Calibration.Window));
         await ExpectPredictionAsync("kernel-bound", FleetScenario.LongSleep, samples.Steady);

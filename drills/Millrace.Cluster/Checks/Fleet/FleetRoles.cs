@@ -16,6 +16,7 @@ internal sealed class FleetRoles(RunningRegion region, StandInKernel kernel) : I
 
     private static readonly TimeSpan ReadyTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly string[] LostSessionEvents = ["3041", "3043", "3048", "3049"];
 
     private readonly EngineThread _thread = new();
     private readonly List<Task<RoleProcess>> _starts = [];
@@ -35,6 +36,10 @@ internal sealed class FleetRoles(RunningRegion region, StandInKernel kernel) : I
         (Edges, Workers) = (roles[..EdgeCount], roles[EdgeCount..]);
         foreach (var edge in Edges) await WaitForTenantsAsync(edge, cancellationToken);
     }
+
+    /// <summary>Counts the worker sessions that have ended or whose handshake failed, from the edges' logs.</summary>
+    public int CountLostSessions() => Edges.SelectMany(edge => File.ReadLines(edge.Start.LogPath)).Count(
+        line => LostSessionEvents.Any(id => line.Contains($"\"EventId\":{id},", StringComparison.Ordinal)));
 
     public async ValueTask DisposeAsync()
     {
@@ -98,7 +103,7 @@ internal sealed class FleetRoles(RunningRegion region, StandInKernel kernel) : I
             role, "--name", name, "--settings", settingsPath, "--urls", address, "--log", "json", "--brokers", brokers,
             "--secret-file", region.SecretPath, .. arguments,
         ];
-        var environment = region.Credentials.Concat(SharedCores.Environment).ToDictionary();
+        var environment = region.Credentials.ToDictionary();
         return new RoleStart(
             name, region.Options.ProgramPath, all, environment, Path.Combine(region.Folder, name + ".log"),
             new Uri(address), null);

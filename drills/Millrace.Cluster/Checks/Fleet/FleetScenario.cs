@@ -18,6 +18,7 @@ internal sealed class FleetScenario(FleetRoles roles, FleetClient client, FleetM
 
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan ShortSettle = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan WarmUpRamp = TimeSpan.FromSeconds(20);
 
     // After this time, every request that was sent before a change has ended.
     private static readonly TimeSpan LongSettle = LongSleep * 1.4;
@@ -26,7 +27,7 @@ internal sealed class FleetScenario(FleetRoles roles, FleetClient client, FleetM
     {
         UseEdges(FleetRoles.EdgeCount);
         Console.Out.WriteLine("warming up");
-        await RunShortAsync(2 * LightClientsPerCore, cancellationToken);
+        await WarmUpAsync(cancellationToken);
         Console.Out.WriteLine("measuring CPU time per request");
         var light = await RunShortAsync(LightClientsPerCore, cancellationToken);
         var cpuBound = await RunShortAsync(CpuBoundClientsPerCore, cancellationToken);
@@ -45,6 +46,14 @@ internal sealed class FleetScenario(FleetRoles roles, FleetClient client, FleetM
         var afterKill = await SettleAndMeasureAsync(LongSettle, cancellationToken);
         await load.DrainAsync(cancellationToken);
         return new FleetSamples(light, calibration, cpuBound, oneEdge, steady, killedAt, afterKill);
+    }
+
+    private async Task WarmUpAsync(CancellationToken cancellationToken)
+    {
+        var clients = Math.Min(CalibrationClientsPerCore * Environment.ProcessorCount, SaturatingClients);
+        await using var load = new FleetLoad(client, clients, ShortSleep, ramp: WarmUpRamp);
+        await CompilerMonitor.WaitUntilFinishedAsync([.. roles.Edges, .. roles.Workers], cancellationToken);
+        await load.DrainAsync(cancellationToken);
     }
 
     private async Task<FleetSample> RunShortAsync(int clientsPerCore, CancellationToken cancellationToken)

@@ -49,10 +49,10 @@ internal sealed record PlanFigures
     public double BusyPercent { get; init; } = 70;
 
     /// <summary>CPU time of an edge per request.</summary>
-    public double EdgeMs { get; init; } = 2.7;
+    public double EdgeMs { get; init; } = 1.4;
 
     /// <summary>CPU time of a worker per conversion, excluding its kernels.</summary>
-    public double WorkerMs { get; init; } = 2.8;
+    public double WorkerMs { get; init; } = 0.75;
 
     /// <summary>CPU time of a kernel per conversion.</summary>
     public double KernelMs { get; init; } = 6;
