@@ -10,6 +10,7 @@ internal abstract class PeriodicFault : IFault
 
     public Task InjectAsync(CancellationToken cancellationToken)
     {
+        _isHealed = false;
         _cycles = RepeatAsync();
         return Task.CompletedTask;
     }

@@ -15,6 +15,7 @@ internal sealed class HaProxy : IAsyncDisposable
 {
     private const string Program = "/usr/sbin/haproxy";
     private const string Backend = "edges";
+    private const string SampleAddress = "edge-1:8080";
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
@@ -87,12 +88,16 @@ internal sealed class HaProxy : IAsyncDisposable
         return certificate;
     }
 
-    // Replaces the certificate's path and the servers, which end the file, and adds a socket for status queries.
+    // Replaces the certificate's path and the servers, and adds a socket for status queries.
     private string Settings(RunningRegion region) => string.Join('\n', [
         .. File.ReadLines(Path.Combine(region.Options.Root, "packaging/proxy/haproxy.cfg"))
-            .Where(line => !line.TrimStart().StartsWith("server ", StringComparison.Ordinal))
-            .Select(line => line.Replace("/etc/ssl/millrace", region.Folder, StringComparison.Ordinal)),
-        .. region.Edges.Select(edge => $"    server {edge.Name} {edge.Start.Address.Authority}"),
+            .Select(line => line.Replace("/etc/ssl/millrace", region.Folder, StringComparison.Ordinal))
+            .Where(line => !line.Contains("edge-2:", StringComparison.Ordinal))
+            .SelectMany(line => line.Contains(SampleAddress, StringComparison.Ordinal)
+                ? region.Edges.Select(edge => line
+                    .Replace(SampleAddress, edge.Start.Address.Authority, StringComparison.Ordinal)
+                    .Replace("edge-1", edge.Name, StringComparison.Ordinal))
+                : [line]),
         $"global\n    stats socket {_control} mode 600 level user\n",
     ]);
 

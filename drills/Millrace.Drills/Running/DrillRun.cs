@@ -40,7 +40,8 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
         foreach (var (name, hash) in region.Oracle)
             history.Append(new() { F = Operation.Oracle, Image = name, Sha256 = hash, Type = EntryType.Ok });
         var logs = new TicketLogs(region.Region.Edges.Concat(region.Region.Workers).Select(role => role.Start.LogPath));
-        await using var balancer = drill.HasBalancer ? await HaProxy.StartAsync(region.Region, cancellationToken) : null;
+        await using var balancer =
+            drill.HasBalancer ? await HaProxy.StartAsync(region.Region, cancellationToken) : null;
         using var client = CreateClient(balancer);
         var context = CreateContext(history, client, callers, balancer, cancellationToken);
         await RunUnderLoadAsync(context, client, cancellationToken);

@@ -80,6 +80,11 @@ internal sealed class Proxy : IAsyncDisposable
             response.Headers.CacheControl?.MaxAge, (await response.Content.ReadAsByteArrayAsync(Cancel)).Length);
     }
 
+    /// <summary>Waits until the proxy has logged a text.</summary>
+    public Task WaitForLogAsync(string text) => Wait.UntilAsync(
+        () => Task.FromResult(_log.Any(line => line?.Contains(text, StringComparison.Ordinal) == true)),
+        $"{_sample} has logged '{text}'");
+
     /// <summary>Runs the documented purge command.</summary>
     public async Task PurgeAsync(string path)
     {

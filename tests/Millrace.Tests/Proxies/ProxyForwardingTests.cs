@@ -15,6 +15,16 @@ public sealed class ProxyForwardingTests(ImageService images) : IClassFixture<Im
 
     public static TheoryData<ProxySample> Samples => [.. Enum.GetValues<ProxySample>()];
 
+    [Fact]
+    public async Task Get_WhenNoEdgeIsReady_IsStillForwardedByHaProxy()
+    {
+        await using var proxy = await Proxy.StartAsync(ProxySample.PackagedHaProxy, images);
+        proxy.Upstream.HealthStatus = 503;
+        await proxy.WaitForLogAsync(" 0 active and ");
+
+        Assert.Equal(200, (await proxy.GetAsync("/v1/service")).Status);
+    }
+
     [Theory]
     [MemberData(nameof(Samples))]
     public async Task Get_WithAnySpellingOfAPrivatePath_IsNotForwarded(ProxySample sample)

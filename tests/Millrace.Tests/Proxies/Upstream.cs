@@ -34,6 +34,9 @@ internal sealed class Upstream : IAsyncDisposable
     /// <summary>The requests so far, except for the proxy's health checks.</summary>
     public ConcurrentQueue<ForwardedRequest> Requests { get; } = new();
 
+    /// <summary>The response to the proxy's health checks.</summary>
+    public int HealthStatus { get; set; } = StatusCodes.Status200OK;
+
     /// <summary>If set, handles requests instead of the service.</summary>
     public Action<HttpContext>? Override { get; set; }
 
@@ -61,7 +64,11 @@ internal sealed class Upstream : IAsyncDisposable
     private async Task HandleAsync(HttpContext context)
     {
         var headers = context.Request.Headers;
-        if (headers.UserAgent != Proxy.UserAgent) return;
+        if (headers.UserAgent != Proxy.UserAgent)
+        {
+            context.Response.StatusCode = HealthStatus;
+            return;
+        }
         var target = context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
         Requests.Enqueue(new(target, string.Join('\n', headers.Select(header => $"{header.Key}: {header.Value}"))));
         if (Override is { } handle) handle(context);
