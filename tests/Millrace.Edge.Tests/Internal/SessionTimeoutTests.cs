@@ -34,30 +34,30 @@ public sealed class SessionTimeoutTests
         using var idle = await FakeWorker.JoinAsync(edge, 1);
         // A WebSocket responds to pings only while it is being read.
         _ = idle.ReceiveMessageAsync();
-        using var silent = await FakeWorker.JoinAsync(edge, 2);
         var fleet = edge.App.Services.GetRequiredService<Fleet>();
 
-        await KeyServer.UntilAsync(() => fleet.Find(silent.Identity.Instance) is null, "the ping timeout");
+        // The first silent session started at almost the same time as the idle one, so either could time out first.
+        for (var number = 2; number <= 3; number++)
+        {
+            using var silent = await FakeWorker.JoinAsync(edge, number);
+            await KeyServer.UntilAsync(() => fleet.Find(silent.Identity.Instance) is null, "the ping timeout");
+        }
 
         Assert.NotNull(fleet.Find(idle.Identity.Instance));
     }
 
     [Fact]
-    public async Task Session_WhenWorkerDisconnectsFromStalledEdge_RecordsNoStrike()
+    public async Task Session_WhenWorkerDisconnectsFromStalledEdge_DoesNotCountWorkerAsLost()
     {
         var time = new FakeTimeProvider();
         await using var edge = await DispatchServer.StartAsync(services => services.AddSingleton<TimeProvider>(time));
         using var worker = await FakeWorker.JoinAsync(edge, 1);
-        _ = edge.ConvertAsync();
-        var ticket = await edge.Queue.TakeAsync();
-        await worker.ClaimAsync(ticket);
-        await worker.NotifyStartedAsync(ticket);
 
         time.Advance(TimeSpan.FromSeconds(5));
         worker.Socket.Abort();
 
         await KeyServer.UntilAsync(() => HasLogged(edge, Disconnected), "the end of the session");
-        Assert.Empty(edge.Ledger.List());
+        Assert.False(edge.App.Services.GetRequiredService<Dispatcher>().LostWorkerWithin(TimeSpan.MaxValue));
     }
 
     private static bool HasLogged(DispatchServer edge, string id) =>
