@@ -171,3 +171,21 @@ tests:
           - exp_labels: { severity: critical }
             exp_annotations: { summary: "2 processes cannot read the poison ledger and have not repaired it automatically; check the RabbitMQ nodes" }
       - { alertname: MillracePoisonLedgerBehind, eval_time: 12m }
+
+  - interval: 1m
+    input_series:
+      - { series: 'millrace_dispatch_held_total{instance="edge-1"}', values: "0x20 1x40" }
+      - { series: 'millrace_dispatch_quarantined_total{instance="edge-1"}', values: "0x40 1x20" }
+    alert_rule_test:
+      - alertname: MillraceImagesHeld
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: "Requests fail because their images are on hold after repeated losses of workers or kernels" }
+      - { alertname: MillraceImagesQuarantined, eval_time: 22m }
+      - { alertname: MillraceImagesHeld, eval_time: 42m }
+      - alertname: MillraceImagesQuarantined
+        eval_time: 42m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: "Requests are rejected because their images crashed a kernel and are quarantined" }

@@ -35,6 +35,14 @@ groups:
         expr: sum by (instance) (increase(millrace_worker_kernel_deaths_total{cause!="retired"}[10m])) > 10
         labels: { severity: warning }
         annotations: { summary: "{{ $value | humanize }} conversion processes (kernels) on {{ $labels.instance }} exited unexpectedly in the last 10 minutes" }
+      - alert: MillraceImagesHeld
+        expr: sum(increase(millrace_dispatch_held_total[10m])) > 0
+        labels: { severity: warning }
+        annotations: { summary: "Requests fail because their images are on hold after repeated losses of workers or kernels" }
+      - alert: MillraceImagesQuarantined
+        expr: sum(increase(millrace_dispatch_quarantined_total[10m])) > 0
+        labels: { severity: warning }
+        annotations: { summary: "Requests are rejected because their images crashed a kernel and are quarantined" }
       - alert: MillraceUsageNotShipped
         expr: max by (instance) (millrace_metering_unshipped_age_seconds) > 3600
         for: 5m

@@ -1,8 +1,8 @@
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
+using Millrace.Imaging.Conversions;
 using Millrace.Simulation.Bugs;
 using Millrace.Simulation.Checkers;
-using Millrace.Simulation.Ports;
 using Millrace.Simulation.Processes;
 using Millrace.Simulation.VirtualTime;
 
@@ -103,7 +103,8 @@ internal sealed class Scenario : IDisposable
         }
         ScheduleInHealthyPhase(() => _traffic.SendValid(SimImageKind.Harmless, true));
         var kind = _line.Hits(0.6) ? SimImageKind.Crashes
-            : _line.Hits(0.5) ? SimImageKind.Hangs : SimImageKind.KillsWorker;
+            : _line.Hits(0.5) ? SimImageKind.KillsWorker
+            : _line.Hits(0.5) ? SimImageKind.Spins : SimImageKind.Hangs;
         if (_line.Hits(0.15))
             ScheduleInHealthyPhase(() => _traffic.SendPoisonSequentially(SimImageKind.KillsWorkerByTurns));
         else if (_line.Hits(0.5)) ScheduleInHealthyPhase(() => _traffic.SendPoisonConcurrently(kind));
@@ -210,7 +211,8 @@ internal sealed class Scenario : IDisposable
             {
                 CheckResult(id, request, result.Key);
             }
-            else if (request.Picture.Kind == SimImageKind.Harmless && !_region.IsBlamed(request.Picture))
+            else if (request.Picture.Kind == SimImageKind.Harmless
+                && (transform.Failure!.Failure.Kind() != FailureKind.Service || !_region.IsBlamed(request.Picture)))
             {
                 _region.Checker.ReportViolation(
                     "bystander", $"job {id:N} has a harmless image but failed: {transform.Failure}");

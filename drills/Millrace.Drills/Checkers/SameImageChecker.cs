@@ -1,4 +1,3 @@
-using Millrace.Drills.History;
 
 namespace Millrace.Drills.Checkers;
 

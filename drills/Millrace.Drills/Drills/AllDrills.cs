@@ -6,14 +6,15 @@ namespace Millrace.Drills.Drills;
 /// <summary>The catalog of drills.</summary>
 internal static class AllDrills
 {
-    /// <summary>The drills that run by default and in CI. They take four minutes, including region startup.</summary>
-    public static readonly IReadOnlyList<string> Short = ["leader-kill", "worker-kill", "ledger-down"];
+    /// <summary>The drills that run by default and in CI. They take five minutes, including region startup.</summary>
+    public static readonly IReadOnlyList<string> Short =
+        ["leader-kill", "worker-kill", "poison-bystander", "ledger-down"];
 
     public static IReadOnlyList<Drill> List { get; } =
     [
         .. QueueDrills.All, .. DiskDrills.All, .. RoleDrills.All, .. IdentityDrills.All,
         .. PoisonDrills.All, .. LoadDrills.All, .. ClientDrills.All, .. UsageDrills.All, .. WebhookDrills.All,
-        .. ImageUrlDrills.All,
+        .. ImageUrlDrills.All, BystanderDrill.Drill,
         .. MixDrill.All, .. SoakDrill.All,
     ];
 

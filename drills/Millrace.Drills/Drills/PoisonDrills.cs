@@ -24,6 +24,9 @@ internal static class PoisonDrills
     private static readonly TimeSpan StreamDelay = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan CountedWithin = TimeSpan.FromSeconds(2);
 
+    // The earliest ends of an image's first holds, in seconds after its first request.
+    private static readonly int[] HoldEnds = [10, 50, 210];
+
     // Both limits are the Worker:Pool defaults plus a margin, because the worker checks them only periodically. The
     // deadline is 20 s of CPU time, and three hanging images share two cores with all other processes.
     private static readonly TimeSpan DeadlineMax = TimeSpan.FromSeconds(45);
@@ -44,14 +47,14 @@ internal static class PoisonDrills
             Limits = new() { FailureRateMax = 0.01 },
             Checks = CheckResourceLimits,
         },
-        new("poison-worker", "An image that crashes a whole worker is quarantined after crashing at most two workers. "
+        new("poison-worker", "An image that crashes a whole worker is held after crashing at most two workers. "
             + "No other request fails.", LoseWorkersAsync)
         {
             Checks = static (context, facts) => CheckLostWorkers(context, facts, SequentialCrashes),
         },
         new("poison-stream-torn", "While the poison stream is corrupt, edges stay ready and a poison image crashes at "
-            + "most two workers per edge. The stream is replaced automatically and only once, and its strikes are "
-            + "restored.", CorruptStreamAsync)
+            + "most two workers per edge, plus one after each hold. The stream is replaced automatically and only "
+            + "once, and its strikes are restored.", CorruptStreamAsync)
         {
             HasBalancer = true,
             Limits = QueueDrills.OutageLimits,
@@ -102,16 +105,16 @@ internal static class PoisonDrills
         context.Measurements["delayed at once"] = after - between;
     }
 
-    private static byte[] CreatePoisonImage(DrillContext context, string fault, int variant) =>
-        context.Region.Photos.CreatePoisonImage(fault, variant);
+    private static TestImage CreatePoisonImage(DrillContext context, string fault, int variant) =>
+        new(fault, context.Region.Photos.CreatePoisonImage(fault, variant), "");
 
     private static Task SendAsync(
-        DrillContext context, IReadOnlyList<Caller> callers, byte[] poison, int count, int concurrency) =>
+        DrillContext context, IReadOnlyList<Caller> callers, TestImage poison, int count, int concurrency) =>
             Parallel.ForAsync(
             0, count, new ParallelOptions { MaxDegreeOfParallelism = concurrency },
             async (number, _) => await context.Conversions.ConvertAsync(
                 callers[number % callers.Count],
-                new TestImage(Name, poison, FormattableString.Invariant($"width={100 + number}")), Name));
+                poison with { Query = FormattableString.Invariant($"width={100 + number}") }, Name));
 
     // A crash is counted only when the kernel is reaped, and the metrics page is cached briefly.
     private static async Task<double> CountCrashesAsync(
@@ -152,7 +155,7 @@ internal static class PoisonDrills
         context.Faults.Record(Name, EntryType.Invoke, "");
         var (eaten, hung) = (
             await CountCrashesAsync(context, "memory", cancellationToken),
-            await CountCrashesAsync(context, "deadline", cancellationToken));
+            await CountCrashesAsync(context, "stalled", cancellationToken));
         var peak = new MemoryPeak(context.Region.Region.Workers.Select(worker => worker.Id), context.Time);
         var variant = context.Random.Next();
         await BackgroundActivity.RunAsync(
@@ -165,7 +168,7 @@ internal static class PoisonDrills
             cancellationToken);
         context.Measurements["peak"] = peak.Bytes;
         context.Measurements["eaten"] = await CountCrashesAsync(context, "memory", cancellationToken) - eaten;
-        context.Measurements["hung"] = await CountCrashesAsync(context, "deadline", cancellationToken) - hung;
+        context.Measurements["hung"] = await CountCrashesAsync(context, "stalled", cancellationToken) - hung;
         var bit = context.Measurements["eaten"] > 0 && context.Measurements["hung"] > 0;
         context.Faults.Record(Name, bit ? EntryType.Ok : EntryType.Info, string.Create(
             CultureInfo.InvariantCulture,
@@ -208,14 +211,19 @@ internal static class PoisonDrills
         {
             // Wait for the lanes to elect their leaders.
             await context.WaitAsync(15, cancellationToken);
+            foreach (var edge in context.Region.Region.Edges)
+                await context.Balancer!.WaitUntilReadyAsync(edge.Name, cancellationToken);
             var before = Failed();
             await context.WaitAsync(5, cancellationToken);
             context.Measurements["failed"] = Failed() - before;
             // Let killed workers restart before the next request, because two per edge is more workers than the region
             // has.
             context.Measurements["workers"] = 0;
+            var start = context.Time.GetTimestamp();
             for (var copy = 0; copy < Copies; copy++)
                 context.Measurements["workers"] += await CountKilledWorkersAsync(context, poison, 1, cancellationToken);
+            context.Measurements["holds"] =
+                HoldEnds.Count(end => end <= context.Time.GetElapsedTime(start).TotalSeconds);
         }
 
         int Failed() => new HistoryIndex(context.History.Entries).GetEntries(Operation.Convert)
@@ -226,12 +234,14 @@ internal static class PoisonDrills
     [
         CheckResult.Expect("served", context.Measurements["failed"] == 0,
             $"{context.Measurements["failed"]} failures without the stream"),
-        .. CheckLostWorkers(context, facts, SequentialCrashes * DrillRegion.Edges),
+        .. CheckLostWorkers(
+            context, facts, (SequentialCrashes + (int)context.Measurements["holds"]) * DrillRegion.Edges),
         CheckResult.Expect("replaced", context.Measurements["replaced"] == 1,
             $"the stream was replaced {context.Measurements["replaced"]} times"),
         CheckResult.Expect("restored", context.Measurements["forgotten"] == 0,
             $"an image that was quarantined before the damage crashed {context.Measurements["forgotten"]} kernels"),
-        CheckResult.Expect("remembered", context.Measurements["after"] == 0,
+        // The last hold may have ended, which costs one worker. A forgotten image would cost two.
+        CheckResult.Expect("remembered", context.Measurements["after"] <= 1,
             $"{context.Measurements["after"]} workers lost after the repair"),
     ];
 
@@ -246,7 +256,7 @@ internal static class PoisonDrills
     }
 
     private static async Task<int> CountKilledWorkersAsync(
-        DrillContext context, byte[] poison, int copies, CancellationToken cancellationToken)
+        DrillContext context, TestImage poison, int copies, CancellationToken cancellationToken)
     {
         var callers = await context.Region.CreateCallersAsync(
             $"lost {context.Random.Next()}", Tenants, cancellationToken);
@@ -266,15 +276,16 @@ internal static class PoisonDrills
         yield return CheckErrorResponses(facts);
     }
 
+    // An image that hangs without using the CPU, or whose worker is lost, gives no evidence for a 422.
     private static CheckResult CheckErrorResponses(HistoryIndex facts)
     {
         var ends = facts.GetEntries(Name).Where(entry => entry.Type is not EntryType.Invoke).ToList();
-        var wrong = ends.Where(entry => entry.Status != "422")
+        var wrong = ends.Where(entry => entry.Status != (entry.Image == "hang" ? "503" : "422"))
             .Select(entry => $"{entry.Status} {entry.Error}").ToList();
         var names = string.Join(", ", ends.CountBy(entry => entry.Error).Select(name => $"{name.Value} {name.Key}"));
         return CheckResult.From(
             "poison errors", ends.Count, string.Create(
                 CultureInfo.InvariantCulture,
-                $"{wrong.Count} of {ends.Count} poison requests had a status other than 422: {names}"), wrong);
+                $"{wrong.Count} of {ends.Count} poison requests had the wrong status: {names}"), wrong);
     }
 }

@@ -219,7 +219,7 @@ internal sealed class RunningRegion : IAsyncDisposable
         var host = _options.HostOf(name);
         var address = FreeAddress(host);
         var settings = RegionSettings.ReadPackaged(_options, _engines, "bill", name);
-        var store = settings["Management"]!["Store"]!;
+        var store = settings[nameof(Management)]![nameof(Store)]!;
         (store["Postgres"], store["SealFile"]) = (Management!.Connection.Place, _options.SealPath);
         var path = settings.Save(Path.Combine(Folder, name + ".json"));
         string[] arguments = ["bill", "--urls", Text(address), "--settings", path, "--log", "json"];

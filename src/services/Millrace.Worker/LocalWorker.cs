@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Options;
 using Millrace.Core.Objects;
 using Millrace.Core.WorkerProtocol;
-using Millrace.Worker.Leases;
 using Millrace.Worker.Pool;
 
 namespace Millrace.Worker;

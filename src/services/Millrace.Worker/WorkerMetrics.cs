@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Millrace.Core.Poison;
 using Millrace.Core.Telemetry;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
@@ -14,6 +15,8 @@ public sealed class WorkerMetrics
     private readonly Histogram<double> _conversion;
     private readonly Histogram<double> _start;
     private readonly Counter<long> _deaths;
+    private readonly Counter<long> _strikes;
+    private readonly Counter<long> _acquittals;
 
     public WorkerMetrics(IMeterFactory factory)
     {
@@ -28,6 +31,14 @@ public sealed class WorkerMetrics
         _deaths = _meter.CreateCounter<long>(
             "millrace.worker.kernel.deaths", "{kernel}", "Number of decoder processes (kernels) that exited, by cause.")
             .InitializeToZero("cause", Enum.GetValues<KernelTerminationCause>().Select(ToTagValue));
+        _strikes = _meter.CreateCounter<long>(
+            "millrace.worker.strikes", "{strike}", "Number of crashes attributed to source images, by cause.")
+            .InitializeToZero("cause", Enum.GetValues<CrashCause>().Select(ToTagValue).Distinct());
+        _acquittals = _meter.CreateCounter<long>(
+            "millrace.worker.acquittals", "{acquittal}",
+            "Number of times an image suspected of crashing a worker was later converted successfully in an "
+            + "isolated process.")
+            .InitializeToZero();
     }
 
     /// <summary>Registers the gauges for waiting images, running kernels and kernel memory.</summary>
@@ -39,6 +50,26 @@ public sealed class WorkerMetrics
         _meter.CreateObservableGauge(
             "millrace.worker.kernel.memory", () => kernels().Bytes, "By", "Resident memory of all decoder processes.");
     }
+
+    /// <summary>Registers the gauges for lease credit, relative slowness and quarantine kernels in use.</summary>
+    internal void Observe(Func<int> credit, Func<double> pace, Func<int> quarantined)
+    {
+        _meter.CreateObservableGauge(
+            "millrace.worker.lease.credit", credit, "{lease}",
+            "Maximum number of conversions that the worker may take from the queue at a time.");
+        _meter.CreateObservableGauge(
+            "millrace.worker.pace", pace, "1",
+            "This worker's conversion time per megapixel, divided by the median of all workers.");
+        _meter.CreateObservableGauge(
+            "millrace.worker.quarantine.kernels", quarantined, "{kernel}",
+            "Number of isolated decoder processes (quarantine kernels) that are converting images suspected "
+            + "of causing crashes.");
+    }
+
+    internal void RecordStrike(CrashCause cause) =>
+        _strikes.Add(1, new KeyValuePair<string, object?>("cause", ToTagValue(cause)));
+
+    internal void RecordAcquittal() => _acquittals.Add(1);
 
     internal void RecordQueueWait(TimeSpan time) => _queueWait.Record(time.TotalSeconds);
 
@@ -58,10 +89,21 @@ public sealed class WorkerMetrics
         KernelTerminationCause.Signal => "signal",
         KernelTerminationCause.Exit => "exit",
         KernelTerminationCause.Deadline => "deadline",
+        KernelTerminationCause.Stalled => "stalled",
         KernelTerminationCause.Memory => "memory",
         KernelTerminationCause.Protocol => "protocol",
         KernelTerminationCause.Starved => "starved",
         KernelTerminationCause.MemoryPressure => "memory_pressure",
         _ => "retired",
+    };
+
+    private static string ToTagValue(CrashCause cause) => cause switch
+    {
+        CrashCause.Signal => "signal",
+        CrashCause.Deadline => "deadline",
+        CrashCause.Memory => "memory",
+        CrashCause.Protocol => "protocol",
+        CrashCause.Stall => "stall",
+        _ => "worker",
     };
 }

@@ -12,7 +12,9 @@ using Millrace.Imaging.Formats;
 using Millrace.Worker.Edges;
 using Millrace.Worker.Jobs;
 using Millrace.Worker.Leases;
+using Millrace.Worker.Poison;
 using Millrace.Worker.Pool;
+using Millrace.Worker.Scheduling;
 
 namespace Millrace.Worker;
 

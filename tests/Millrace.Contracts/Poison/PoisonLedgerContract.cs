@@ -149,13 +149,14 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
         var ledger = await CreateAsync();
         var loss = NextLoss(Image(1));
         await AddStrikeAsync(ledger, loss);
-        Assert.Equal([loss.Id], ledger.GetLiftableStrikes(Image(1), loss.Request!.Value).Select(strike => strike.Id));
+        Assert.Equal(
+            [loss.Id], ledger.GetHistory(Image(1)).GetLiftable(loss.Request!.Value).Select(strike => strike.Id));
 
         Assert.Equal(PoisonVerdict.Clear, await AcquitAsync(ledger, loss));
         Assert.Equal(PoisonVerdict.Clear, await AcquitAsync(ledger, loss));
 
         Assert.Empty(ledger.List());
-        Assert.Empty(ledger.GetLiftableStrikes(Image(1), loss.Request!.Value));
+        Assert.Empty(ledger.GetHistory(Image(1)).GetLiftable(loss.Request!.Value));
         Assert.Equal(PoisonVerdict.Suspect, await StrikeAsync(ledger, Image(1)));
     }
 

@@ -56,7 +56,7 @@ public abstract class SharedPoisonLedgerContract : PoisonLedgerContract
         await AddStrikeAsync(one, loss);
         await Deadline.Until(() => GetVerdict(other, Image(1)) == PoisonVerdict.Suspect, "the strike is replicated");
 
-        await AcquitAsync(other, Assert.Single(other.GetLiftableStrikes(Image(1), loss.Request!.Value)));
+        await AcquitAsync(other, Assert.Single(other.GetHistory(Image(1)).GetLiftable(loss.Request!.Value)));
 
         await Deadline.Until(() => GetVerdict(one, Image(1)) == PoisonVerdict.Clear, "the acquittal is replicated");
     }

@@ -21,7 +21,7 @@ public sealed class AcquittalTests
 
         Assert.Equal(PoisonVerdict.Clear, GetVerdict(state, 1, Minute * 3));
         Assert.Empty(state.List(Start + Minute * 3));
-        Assert.Empty(state.GetLiftableStrikes(Image(1), Request(1, 1)!.Value, Start + Minute * 3));
+        Assert.Empty(state.GetHistory(Image(1), Start + Minute * 3).GetLiftable(Request(1, 1)!.Value));
     }
 
     [Fact]
@@ -39,8 +39,8 @@ public sealed class AcquittalTests
     {
         var state = Fold([Strike(1, 1, 1, Minute), Loss(2, image: 2, request: 0, Minute)]);
 
-        Assert.Empty(state.GetLiftableStrikes(Image(1), Request(1, 1)!.Value, Start + Minute));
-        Assert.Empty(state.GetLiftableStrikes(Image(2), Request(2, 1)!.Value, Start + Minute));
+        Assert.Empty(state.GetHistory(Image(1), Start + Minute).GetLiftable(Request(1, 1)!.Value));
+        Assert.Empty(state.GetHistory(Image(2), Start + Minute).GetLiftable(Request(2, 1)!.Value));
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class AcquittalTests
     public void Acquittal_KeepsStrikesRecordedAfterAttemptStarted()
     {
         var state = Fold([Loss(1, 1, 1, Minute)]);
-        var known = state.GetLiftableStrikes(Image(1), Request(1, 1)!.Value, Start + Minute * 2);
+        var known = state.GetHistory(Image(1), Start + Minute * 2).GetLiftable(Request(1, 1)!.Value);
 
         // The second strike comes from a clock that is behind, so it has the earlier timestamp.
         state = state.Apply(Loss(2, 1, 1, TimeSpan.Zero));
@@ -68,7 +68,8 @@ public sealed class AcquittalTests
 
         Assert.Equal(1, state.CountStrikes(Image(1), Start + Minute * 4));
         Assert.Equal(
-            Id(2), Assert.Single(state.GetLiftableStrikes(Image(1), Request(1, 1)!.Value, Start + Minute * 4)).Id);
+            Id(2),
+            Assert.Single(state.GetHistory(Image(1), Start + Minute * 4).GetLiftable(Request(1, 1)!.Value)).Id);
     }
 
     [Theory]
@@ -99,8 +100,8 @@ public sealed class AcquittalTests
         var spent = Fold([.. log, Loss(30, 1, 1, Minute * 10)]);
         var anew = Fold([.. log, Loss(30, 1, 1, Day + Minute * 10)]);
 
-        Assert.Empty(spent.GetLiftableStrikes(Image(1), Request(1, 1)!.Value, Start + Minute * 10));
-        Assert.Single(anew.GetLiftableStrikes(Image(1), Request(1, 1)!.Value, Start + Day + Minute * 10));
+        Assert.Empty(spent.GetHistory(Image(1), Start + Minute * 10).GetLiftable(Request(1, 1)!.Value));
+        Assert.Single(anew.GetHistory(Image(1), Start + Day + Minute * 10).GetLiftable(Request(1, 1)!.Value));
     }
 
     [Fact]
@@ -156,13 +157,13 @@ public sealed class AcquittalTests
             var (with, without) = (Fold(told), Fold(told.Where(happened => happened is not PoisonEvent.Acquitted)));
             var (left, all) = (with.CountStrikes(Image(image), now), without.CountStrikes(Image(image), now));
             var losses = all - Fold(told.Where(happened => happened is not PoisonEvent.Acquitted
-                and not PoisonEvent.Struck { Strike.Cause: CrashCause.Worker })).CountStrikes(Image(image), now);
+                and not PoisonEvent.Struck { Strike.IsCrash: false })).CountStrikes(Image(image), now);
 
             Assert.InRange(all - left, 0, Math.Min(losses, Rules.AcquittalsMax));
         });
 
     private static PoisonState Succeed(PoisonState state, int image, int request, TimeSpan after) =>
-        state.GetLiftableStrikes(Image(image), Request(image, request)!.Value, Start + after)
+        state.GetHistory(Image(image), Start + after).GetLiftable(Request(image, request)!.Value)
             .Aggregate(
                 state, (known, loss) => known.Apply(PoisonEvent.Acquitted.Create(loss, "worker", Start + after)));
 

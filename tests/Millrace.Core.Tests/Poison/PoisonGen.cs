@@ -47,6 +47,9 @@ internal static class PoisonGen
 
     public static Fingerprint Image(int number) => Fingerprint.ForImage(Hash(number), "kernel 1");
 
+    public static int CountStrikes(this PoisonState state, Fingerprint fingerprint, DateTimeOffset now) =>
+        state.GetHistory(fingerprint, now).Active.Count;
+
     public static string Tenant(int number) => $"tenant-{number}";
 
     public static Guid Id(int number) => new(number, 0, 0, new byte[8]);

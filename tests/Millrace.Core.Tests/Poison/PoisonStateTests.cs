@@ -174,7 +174,7 @@ public sealed class PoisonStateTests
                 .Where(struck => struck.Subject == Image(image)).Select(struck => struck.Strike)
                 .OrderBy(strike => strike.At).ThenBy(strike => strike.Id).TakeLast(PoisonRules.StrikesCountedMax)
                 .Where(strike => strike.At > now - Day).ToList();
-            var acquitted = living.Count(strike => strike.Cause == CrashCause.Worker
+            var acquitted = living.Count(strike => !strike.IsCrash
                 && told.OfType<PoisonEvent.Acquitted>().Any(
                     word => word.StrikeId == strike.Id && word.Request == strike.Request));
 

@@ -112,6 +112,8 @@ internal sealed class DispatchServer : IAsyncDisposable
         var all = new Dictionary<string, string?> { ["Edge:Serving:DrainDelay"] = "00:00:00" };
         if (!isEmbedded) all["Edge:Internal:Urls"] = "http://127.0.0.1:0";
         all["Edge:Internal:SecretFile"] = secretFile;
+        // A FakeWorker responds to pings only while it waits for a message.
+        all["Edge:Internal:PingTimeout"] = "00:01:00";
         foreach (var (key, value) in settings) all[key] = value;
         return all;
     }

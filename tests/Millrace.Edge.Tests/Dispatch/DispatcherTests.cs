@@ -74,7 +74,7 @@ public sealed class DispatcherTests
     }
 
     [Fact]
-    public async Task Post_WhenImageCrashesTwoWorkers_IsQuarantined()
+    public async Task Post_WhenImageCrashesTwoWorkers_IsHeld()
     {
         await using var edge = await DispatchServer.StartAsync();
         using var first = await FakeWorker.JoinAsync(edge, 1);
@@ -87,8 +87,8 @@ public sealed class DispatcherTests
         var again = await edge.Queue.TakeAsync();
         await second.CrashDuringAsync(again);
 
-        await (await posting).ProblemAsync(422, "quarantined");
-        await (await edge.ConvertAsync()).ProblemAsync(422, "quarantined");
+        await (await posting).ProblemAsync(503, "image-held");
+        await (await edge.ConvertAsync()).ProblemAsync(503, "image-held");
         Assert.Equal((2, 1), (again.Attempt, again.Strikes));
         var entry = Assert.Single(edge.Ledger.List());
         Assert.Equal(Fingerprint.ForImage(ticket.ContentHash, DispatchServer.Build), entry.Fingerprint);
@@ -108,9 +108,8 @@ public sealed class DispatcherTests
         var again = await edge.Queue.TakeAsync();
         await second.ClaimAsync(again);
         // Records the acquittal that a worker writes after converting the image in a quarantine kernel.
-        var loss = Assert.Single(edge.Ledger.GetLiftableStrikes(
-            Fingerprint.ForImage(again.ContentHash, DispatchServer.Build),
-            Fingerprint.ForRequest(again.ContentHash, DispatchServer.Build, again.Transform)));
+        var loss = Assert.Single(edge.Ledger.GetHistory(Fingerprint.ForImage(again.ContentHash, DispatchServer.Build))
+            .GetLiftable(Fingerprint.ForRequest(again.ContentHash, DispatchServer.Build, again.Transform)));
         await edge.Ledger.AddAsync(
             PoisonEvent.Acquitted.Create(loss, "w", loss.At), TestContext.Current.CancellationToken);
         (await second.DeliverAsync(again)).Dispose();

@@ -33,10 +33,7 @@ internal sealed class MemoryLedger : IPoisonLedger
     public PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work) =>
         _state.GetVerdict(image, request, tenant, work, Now);
 
-    public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request) =>
-        _state.GetLiftableStrikes(image, request, Now);
-
-    public IReadOnlyList<Strike> GetStrikes(Fingerprint fingerprint) => _state.GetStrikes(fingerprint, Now);
+    public StrikeHistory GetHistory(Fingerprint fingerprint) => _state.GetHistory(fingerprint, Now);
 
     public IReadOnlyList<PoisonEntry> List() => _state.List(Now);
 

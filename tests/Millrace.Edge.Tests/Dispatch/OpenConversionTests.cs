@@ -32,6 +32,21 @@ public sealed class OpenConversionTests
         Assert.DoesNotContain(TimeSpan.Zero, time.DueTimes);
     }
 
+    [Fact]
+    public async Task Deadline_WhileClaimed_ReportsTimeSinceClaimAsConverting()
+    {
+        var time = new ManualTimeProvider();
+        var dispatcher = CreateDispatcher(time, new MemoryQueue());
+        var running = dispatcher.ConvertAsync(Order(), TestContext.Current.CancellationToken);
+        time.Now = TimeSpan.FromSeconds(2).Ticks;
+        dispatcher.Fetch(Order().Id, Ann, isHedge: false).Dispose();
+
+        time.Now = TimeSpan.FromSeconds(11).Ticks;
+        time.Fire();
+
+        Assert.Equal(new(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(9), 0), (await running).Timing);
+    }
+
     [Theory]
     [InlineData(true, 0, true)]
     [InlineData(true, 1, false)]

@@ -22,8 +22,8 @@ public sealed class PoisonLedgerOutageTests
         await KillAsync(edge, first);
         await KillAsync(edge, second);
 
-        Assert.Equal(HttpStatusCode.UnprocessableEntity, (await posting).StatusCode);
-        Assert.Equal(HttpStatusCode.UnprocessableEntity, (await edge.ConvertAsync()).StatusCode);
+        await (await posting).ProblemAsync(503, "image-held");
+        await (await edge.ConvertAsync()).ProblemAsync(503, "image-held");
     }
 
     [Theory]

@@ -50,7 +50,8 @@ public sealed class SessionTimeoutTests
     public async Task Session_WhenWorkerDisconnectsFromStalledEdge_DoesNotCountWorkerAsLost()
     {
         var time = new FakeTimeProvider();
-        await using var edge = await DispatchServer.StartAsync(services => services.AddSingleton<TimeProvider>(time));
+        await using var edge = await DispatchServer.StartAsync(
+            services => services.AddSingleton<TimeProvider>(time), settings: ("Edge:Internal:PingTimeout", "00:00:03"));
         using var worker = await FakeWorker.JoinAsync(edge, 1);
 
         time.Advance(TimeSpan.FromSeconds(5));

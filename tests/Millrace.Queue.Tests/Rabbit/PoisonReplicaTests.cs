@@ -8,7 +8,7 @@ public sealed class PoisonReplicaTests
     private readonly PoisonReplica _replica = new(new PoisonRules());
     private readonly PoisonEvent.Struck _struck = new(PoisonStrike.Create(1));
 
-    private int Strikes => _replica.Known.CountStrikes(_struck.Subject, _struck.Time);
+    private int Strikes => _replica.Known.GetHistory(_struck.Subject, _struck.Time).Active.Count;
 
     private List<PoisonEvent> Pending => [.. _replica.GetPending().Events.Select(pending => pending.Event)];
 

@@ -32,6 +32,9 @@ public enum PlantedBug
     /// <summary>Quarantine requires four strikes instead of two.</summary>
     FourStrikes,
 
+    /// <summary>Two lost workers or interrupted kernels quarantine an image.</summary>
+    LossIsEvidence,
+
     /// <summary>The poison ledger acknowledges an acquittal without storing it.</summary>
     AcquittalLost,
 

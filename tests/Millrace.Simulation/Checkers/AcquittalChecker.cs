@@ -4,7 +4,7 @@ using Millrace.Simulation.VirtualTime;
 namespace Millrace.Simulation.Checkers;
 
 /// <summary>
-/// Checks acquittals. If all strikes of an image are worker losses within the acquittal limit, and the image is
+/// Checks acquittals. If all strikes of an image are interruptions within the acquittal limit, and the image is
 /// converted twice after faults stop, then the image must end with no strikes. Two successes are required because
 /// another image can crash the worker before it reports the first.
 /// </summary>
@@ -69,6 +69,6 @@ internal sealed class AcquittalChecker(InvariantChecker checker, Timeline line, 
         public int Successes { get; set; }
 
         public bool IsLiftable => Strikes.Count <= Rules.AcquittalsMax
-            && Strikes.Values.All(strike => strike is { Cause: CrashCause.Worker, Request: not null });
+            && Strikes.Values.All(strike => strike is { IsCrash: false, Request: not null });
     }
 }

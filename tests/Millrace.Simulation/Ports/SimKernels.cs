@@ -14,6 +14,7 @@ internal sealed class SimKernels(
     SimProcess process, FaultModel faults, SimImageCatalog images, PoisonChecker checker, double slowness)
     : IKernelProvider, IQuarantineKernel
 {
+    private const int SignalSegfault = 11;
     private static readonly TimeSpan HangsFor = TimeSpan.FromSeconds(5);
 
     public Task<KernelCallResult> ConvertOnceAsync(ConversionRequest request) => ConvertAsync(request);
@@ -36,30 +37,30 @@ internal sealed class SimKernels(
         switch (image.Kind)
         {
             case SimImageKind.Crashes:
-                RecordCrash(image);
-                return CreateCrashResult(KernelTerminationCause.Signal);
-            case SimImageKind.Hangs:
+                checker.RecordCrash(image, process);
+                return CreateCrashResult(KernelTerminationCause.Signal, SignalSegfault);
+            case SimImageKind.Spins or SimImageKind.Hangs:
                 await Task.Delay(HangsFor, process.Time);
-                RecordCrash(image);
-                return CreateCrashResult(KernelTerminationCause.Deadline);
+                checker.RecordCrash(image, process);
+                return CreateCrashResult(image.Kind == SimImageKind.Spins
+                    ? KernelTerminationCause.Deadline
+                    : KernelTerminationCause.Stalled);
             case SimImageKind.KillsWorkerByTurns when isSecond:
                 return new(CreateOutcome(image), null, Held: true);
             case SimImageKind.KillsWorker or SimImageKind.KillsWorkerByTurns:
-                RecordCrash(image);
+                checker.RecordCrash(image, process);
                 process.Kill("crashed by a poison image");
                 return await new TaskCompletionSource<KernelCallResult>().Task;
         }
         if (!faults.KillsKernel()) return new(CreateOutcome(image), null, Held: true);
-        process.Log($"the kernel converting {image.Hash[..6]} is killed externally");
-        image.ExternalKills++;
-        return CreateCrashResult(KernelTerminationCause.Signal);
+        process.Log($"the kernel converting {image.Hash[..6]} is killed externally or stalls");
+        image.Interruptions++;
+        return CreateCrashResult(
+            process.Line.Hits(0.5) ? KernelTerminationCause.Signal : KernelTerminationCause.Stalled);
     }
 
-    private void RecordCrash(SimImage image) => checker.RecordCrash(
-        image.Hash, process, image.IsSequential, image.Kind == SimImageKind.KillsWorkerByTurns);
-
-    private static KernelCallResult CreateCrashResult(KernelTerminationCause cause) =>
-        new(null, new KernelTermination(cause, null, ""), Held: true);
+    private static KernelCallResult CreateCrashResult(KernelTerminationCause cause, int signal = Posix.SignalKill) =>
+        new(null, new KernelTermination(cause, new ChildExit(signal, 0), ""), Held: true);
 
     private static ConversionOutcome CreateOutcome(SimImage image) => ConversionOutcome.From(
         new ConvertedImage(image.ExpectedResult, ImageFormat.Webp, 300, 300, 1, SimImage.Header, null), default);

@@ -1,12 +1,11 @@
 using Millrace.Core.Poison;
 using Millrace.Simulation.Bugs;
-using Millrace.Simulation.Checkers;
 using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Ports;
 
 /// <summary>The shared poison log. Appended events are durable, and every member reads them in order.</summary>
-internal sealed class SimPoisonLog(SimProcess broker, AcquittalChecker checker)
+internal sealed class SimPoisonLog(SimProcess broker, Action<PoisonEvent> appended)
 {
     private readonly List<byte[]> _events = [];
     private readonly List<SimLedger> _members = [];
@@ -28,7 +27,7 @@ internal sealed class SimPoisonLog(SimProcess broker, AcquittalChecker checker)
     {
         if (IsDown) throw new IOException("The poison ledger is unavailable.");
         _events.Add(text);
-        checker.RecordEvent(PoisonEventSerializer.Read(text).Event!);
+        appended(PoisonEventSerializer.Read(text).Event!);
         foreach (var member in _members) member.Notify();
         await Task.Delay(broker.Line.Between(0.5, 5), broker.Time);
         return true;
@@ -47,6 +46,7 @@ internal sealed class SimLedger : IPoisonLedger
     private readonly SimNetwork _network;
     private readonly SimProcess _process;
     private readonly PlantedBug _bug;
+    private readonly PoisonState _empty;
     private PoisonState _state;
     private int _read;
     private bool _reading;
@@ -56,7 +56,7 @@ internal sealed class SimLedger : IPoisonLedger
         (_log, _network, _process, _bug) = (log, network, process, bug);
         var strikes = bug == PlantedBug.FourStrikes ? 4 : new PoisonRules().StrikesToQuarantine;
         var acquittals = bug == PlantedBug.AcquitsForEver ? int.MaxValue : new PoisonRules().AcquittalsMax;
-        _state = new PoisonState(new PoisonRules { StrikesToQuarantine = strikes, AcquittalsMax = acquittals });
+        _state = _empty = new(new PoisonRules { StrikesToQuarantine = strikes, AcquittalsMax = acquittals });
         log.Join(this);
         process.Died += () => log.Leave(this);
         Notify();
@@ -64,29 +64,34 @@ internal sealed class SimLedger : IPoisonLedger
 
     public string? LagReason => _read < _log.Events.Count ? "The log has unread events." : null;
 
-    public int CountStrikes(Fingerprint fingerprint) => _state.CountStrikes(fingerprint, _process.Time.GetUtcNow());
+    public int CountStrikes(Fingerprint fingerprint) => GetHistory(fingerprint).Active.Count;
 
     public async Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
         _process.Log($"reports {happened.Subject.ContentHash[..6]}: {Describe(happened)}");
         var isLost = happened is PoisonEvent.Struck ? PlantedBug.StrikeLost : PlantedBug.AcquittalLost;
         if (_bug == isLost) return PoisonVerdict.Suspect;
+        if (_bug == PlantedBug.LossIsEvidence && happened is PoisonEvent.Struck { Strike: var strike })
+            happened = new PoisonEvent.Struck(strike with { Attempt = null });
         while (!await TryAppendAsync(happened, cancellationToken))
             await Task.Delay(RetryDelay, _process.Time, cancellationToken);
-        _state = _state.Apply(happened);
-        return _state.GetVerdictForEvent(happened, _process.Time.GetUtcNow());
+
+        // As with the real stream, an event counts as stored once the log has been read up to that event.
+        var prefix = _log.Events.Select(text => PoisonEventSerializer.Read(text).Event!)
+            .TakeWhile(each => each.EventId != happened.EventId).Append(happened).ToList();
+        _state = prefix.Aggregate(_state, (state, each) => state.Apply(each));
+        return prefix.Where(each => each.Subject == happened.Subject)
+            .Aggregate(_empty, (state, each) => state.Apply(each))
+            .GetVerdictForEvent(happened, _process.Time.GetUtcNow());
     }
 
     public PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work) =>
         _state.GetVerdict(image, request, tenant, work, _process.Time.GetUtcNow());
 
-    public IReadOnlyList<Strike> GetStrikes(Fingerprint fingerprint) =>
-        _state.GetStrikes(fingerprint, _process.Time.GetUtcNow());
+    public StrikeHistory GetHistory(Fingerprint fingerprint) =>
+        _state.GetHistory(fingerprint, _process.Time.GetUtcNow());
 
     public IReadOnlyList<PoisonEntry> List() => _state.List(_process.Time.GetUtcNow());
-
-    public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request) =>
-        _state.GetLiftableStrikes(image, request, _process.Time.GetUtcNow());
 
     /// <summary>Notifies this member that the log has new events.</summary>
     public void Notify()

@@ -6,6 +6,7 @@ using Millrace.Edge.Api.Jobs;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Transforms;
 using Millrace.Simulation.Bugs;
+using Millrace.Simulation.Checkers;
 using Millrace.Simulation.Ports;
 using Millrace.Simulation.VirtualTime;
 

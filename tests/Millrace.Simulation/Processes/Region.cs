@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Simulation.Bugs;
 using Millrace.Simulation.Checkers;
@@ -31,7 +32,7 @@ internal sealed class Region : IMeterFactory
         Usage = new UsageChecker(Checker);
         Broker = new SimBroker(line, CellCount, Checker, Order, bug);
         Acquittals = new AcquittalChecker(Checker, line, Faults);
-        PoisonLog = new SimPoisonLog(Broker.Process, Acquittals);
+        PoisonLog = new SimPoisonLog(Broker.Process, RecordPoisonEvent);
         Bucket = new SimBucket(line, Checker, bug);
         Management = new SimManagement(line, Checker, bug);
         Keys = new KeyChecker(Checker, Management);
@@ -99,7 +100,7 @@ internal sealed class Region : IMeterFactory
     /// <summary>Creates a process with a random clock skew.</summary>
     public SimProcess NewProcess(string name)
     {
-        var skew = Line.Between(-20_000, 20_000);
+        var skew = Line.Between(-PoisonChecker.SkewMaxMs, PoisonChecker.SkewMaxMs);
         return new SimProcess(Line, name, skew)
         {
             OnUnexpectedException = fault => Checker.ReportException(name, fault),
@@ -125,7 +126,7 @@ internal sealed class Region : IMeterFactory
     /// Returns whether an image may have received a strike through no fault of its own: its kernel was killed
     /// externally, or a worker that had started it was lost.
     /// </summary>
-    public bool IsBlamed(SimImage image) => image.ExternalKills > 0
+    public bool IsBlamed(SimImage image) => image.Interruptions > 0
         || (_started.TryGetValue(image, out var workers)
             && workers.Any(worker => !worker.IsAlive || PartitionedWorkers.Contains(worker.Name)));
 
@@ -140,5 +141,11 @@ internal sealed class Region : IMeterFactory
     public void Dispose()
     {
         foreach (var meter in _meters) meter.Dispose();
+    }
+
+    private void RecordPoisonEvent(PoisonEvent happened)
+    {
+        Acquittals.RecordEvent(happened);
+        Poison.CheckEvent(happened, Images.Find(happened.Subject.ContentHash));
     }
 }

@@ -1,7 +1,7 @@
 using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
-using Millrace.Simulation.Ports;
+using Millrace.Simulation.Checkers;
 using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Processes;
@@ -106,7 +106,7 @@ internal sealed class Traffic(Region region)
         var kind = _line.Chance.Next(20) switch
         {
             0 => SimImageKind.Crashes,
-            1 => SimImageKind.Hangs,
+            1 => _line.Hits(0.5) ? SimImageKind.Spins : SimImageKind.Hangs,
             2 => SimImageKind.KillsWorker,
             _ => SimImageKind.Harmless,
         };
@@ -254,11 +254,11 @@ internal sealed class Traffic(Region region)
     {
         if (request.Picture.Kind != SimImageKind.Harmless) return;
         var isPoison = word is "KernelCrashed" or "KernelDeadline" or "KernelOutOfMemory" or "Quarantined";
-        if (isPoison && !region.IsBlamed(request.Picture))
+        if (isPoison)
             region.Checker.ReportViolation("bystander", $"{request.Id:N} has a harmless image but failed with {word}");
-        // After recovery, the only acceptable failure is three worker losses. A request that times out now had part of
+        // After recovery, only repeated interruptions may fail a request. A request that times out now had part of
         // its time without faults.
-        if (!isPoison && region.Faults.IsSettled && (word != "WorkerLost" || !region.IsBlamed(request.Picture)))
+        if (region.Faults.IsSettled && (word is not ("WorkerLost" or "Held") || !region.IsBlamed(request.Picture)))
         {
             region.Checker.ReportViolation(
                 "service", $"{request.Id:N} has a harmless image but failed after recovery: {word}");

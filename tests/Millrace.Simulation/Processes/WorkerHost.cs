@@ -9,7 +9,9 @@ using Millrace.Worker;
 using Millrace.Worker.Edges;
 using Millrace.Worker.Jobs;
 using Millrace.Worker.Leases;
+using Millrace.Worker.Poison;
 using Millrace.Worker.Pool;
+using Millrace.Worker.Scheduling;
 
 namespace Millrace.Simulation.Processes;
 
@@ -57,15 +59,15 @@ internal sealed class WorkerHost(Region region, int number)
         var slowness = region.Line.Hits(0.1) ? 4 : 1;
         var kernels = new SimKernels(process, region.Faults, region.Images, region.Poison, slowness);
 
-        var places = new KernelSlots(Pool, paces, metrics, time, new SimLog<KernelSlots>(process));
+        var places = new KernelSlots(Pool, paces, workerMetrics, time, new SimLog<KernelSlots>(process));
         var health = new LeaseHealth(pool, queue, leases, time);
         var pending = new PendingStrikes(ledger, jitter, leases, time, new SimLog<PendingStrikes>(process));
         var witness = new PoisonDetector(
-            ledger, pending, self, metrics, leases, time, process.NewId, new SimLog<PoisonDetector>(process));
-        var turns = new KernelScheduler(pool, kernels, witness, link, workerMetrics, time);
+            ledger, pending, self, workerMetrics, leases, time, process.NewId, new SimLog<PoisonDetector>(process));
+        var turns = new KernelScheduler(pool, kernels, witness, workerMetrics, time);
         var calls = new RetryingEdgeClient(link, metrics, jitter, time, new SimLog<RetryingEdgeClient>(process));
         var bytes = new JobImageStore(new SimStore(region.Bucket, network, process), metrics, time);
-        var conversion = new JobConversion(turns, witness, places, self, bytes, health);
+        var conversion = new JobConversion(turns, witness, places, self, bytes, health, time);
         var jobs = new JobHandler(
             new JobRepository(new SimStore(region.Bucket, network, process)), bytes, conversion, places,
             new JobFollowUps(queue, jitter, Jobs, time), self, region.Usage, Jobs, time, process.NewId,

@@ -17,7 +17,7 @@ public sealed class FaultTests
         await using var service = await Service.StartAsync(Settings(), (Switch, "1"));
         (string Fault, string Code)[] faults =
         [
-            ("crash", "kernel-crashed"), ("exit", "kernel-crashed"), ("hang", "kernel-deadline"),
+            ("crash", "kernel-crashed"), ("exit", "kernel-crashed"), ("hang", "image-held"),
             ("spin", "kernel-deadline"), ("memory", "kernel-out-of-memory"), ("babble", "kernel-protocol"),
         ];
         foreach (var (fault, code) in faults)
@@ -27,7 +27,7 @@ public sealed class FaultTests
             // Use a separate tenant for each fault, because a tenant that exceeds its crash budget is moved to
             // quarantine kernels.
             var problem = await service.GetProblemAsync(BadImage.Faulty(fault), tenant: "with-" + fault);
-            Assert.Equal((fault, (422, code)), (fault, problem));
+            Assert.Equal((fault, (fault == "hang" ? 503 : 422, code)), (fault, problem));
 
             await Task.WhenAll(bystanders);
             await service.ConvertToBytesAsync(Photo);
@@ -55,7 +55,7 @@ public sealed class FaultTests
             Pool = new
             {
                 KernelPath = TestFiles.FaultyKernel,
-                ConversionTimeout = "00:00:03",
+                ConversionTimeout = "00:00:02",
                 MemoryBytesMax = 300 << 20,
             },
         },

@@ -66,13 +66,13 @@ public sealed class JobAttemptLimitTests
     // The hold timeout fires just as the outcome is being stored. Only the spinning kernel has used CPU time.
     [Theory]
     [InlineData("spin", 1)]
-    [InlineData("hang", 0)]
+    [InlineData("babble", 0)]
     public async Task Job_AfterHoldTimeout_CountsAttemptOnlyIfItUsedCpu(string fault, int starts)
     {
         var hold = TimeSpan.FromMilliseconds(501);
         var time = new ManualTimeoutProvider(hold);
         await using var worker = await JobWorker.StartAsync(
-            new JobOptions { HoldTimeout = hold }, RunningWorker.Faulty with { ConversionTimeout = hold }, time);
+            new JobOptions { HoldTimeout = hold }, RunningWorker.Faulty with { ConversionTimeout = 3 * hold }, time);
         var record = worker.Accept(BadImage.Faulty(fault), ["width=100"]);
         worker.Store.OnPut = key =>
         {

@@ -39,13 +39,13 @@ public sealed class JobExpiryTests
         Assert.Equal(new ResponseCounts(Good: 0, Bad: 0, Shed: 1, Unheard: 0), worker.Counts);
     }
 
-    // The kernel hangs until its deadline, which is after the job expires.
+    // The kernels spin until their deadlines, which end after the job expires.
     [Fact]
     public async Task Job_WhenExpiredDuringConversion_IsExpiredAndNotBillable()
     {
         await using var worker = await JobWorker.StartAsync(
-            pool: RunningWorker.Faulty with { ConversionTimeout = TimeSpan.FromSeconds(2) });
-        var record = worker.Accept(BadImage.Faulty("hang"), ["width=100"], keep: TimeSpan.FromSeconds(1.5));
+            pool: RunningWorker.Faulty with { ConversionTimeout = TimeSpan.FromSeconds(1) });
+        var record = worker.Accept(BadImage.Faulty("spin"), ["width=100"], keep: TimeSpan.FromSeconds(1.5));
 
         var outcome = await worker.EndAsync(record);
 

@@ -28,10 +28,9 @@ public sealed class SharedDecodeJobTests
     }
 
     [Theory]
-    [InlineData("next-crash", null)]
-    [InlineData("next-hang", ConversionFailure.KernelDeadline)]
-    public async Task Job_WhenLaterTransformKillsKernel_KeepsOtherResultsWithOneStrike(
-        string fault, ConversionFailure? failure)
+    [InlineData("next-crash")]
+    [InlineData("next-hang")]
+    public async Task Job_WhenLaterTransformKillsKernel_KeepsOtherResultsWithOneStrike(string fault)
     {
         await using var worker = await JobWorker.StartAsync(
             pool: RunningWorker.Faulty with { ConversionTimeout = TimeSpan.FromSeconds(2) });
@@ -39,9 +38,8 @@ public sealed class SharedDecodeJobTests
 
         var outcome = await worker.EndAsync(record);
 
-        // The fault never affects a kernel's first transform. A crash may be an external kill, so the transform is
-        // retried alone and then succeeds.
-        Assert.Equal([null, failure, null], outcome.Transforms.Select(transform => transform.Failure?.Failure));
+        // The fault never affects a kernel's first transform, so the retry in isolation succeeds.
+        Assert.Equal([null, null, null], outcome.Transforms.Select(transform => transform.Failure?.Failure));
         var (hash, build) = (record.Source.ContentHash, worker.Pool.Build);
         Assert.Equal(
             fault == "next-hang" ? Fingerprint.ForRequest(hash, build, "width=99") : Fingerprint.ForImage(hash, build),
@@ -49,7 +47,7 @@ public sealed class SharedDecodeJobTests
     }
 
     [Fact]
-    public async Task Job_WhenLaterTransformCrashesWhileLedgerIsDown_IsNotRetried()
+    public async Task Job_WhenLaterTransformCrashesWhileLedgerIsDown_IsRetriedInIsolation()
     {
         await using var worker = await JobWorker.StartAsync();
         worker.Ledger.WriteError = new IOException("The ledger is unavailable.");
@@ -57,7 +55,7 @@ public sealed class SharedDecodeJobTests
         var outcome = await worker.EndAsync(worker.Accept(BadImage.Faulty("next-crash"), ["width=100", "width=99"]));
 
         var failures = outcome.Transforms.Select(transform => transform.Failure?.Failure);
-        Assert.Equal([null, ConversionFailure.KernelCrashed], failures);
+        Assert.Equal([null, null], failures);
     }
 
     [Fact]

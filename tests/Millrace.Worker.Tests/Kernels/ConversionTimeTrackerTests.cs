@@ -15,8 +15,8 @@ public sealed class ConversionTimeTrackerTests
     [InlineData(0.1, 121, KernelTerminationCause.Starved)]
     [InlineData(0.003, 119, null)]
     [InlineData(0.001, 19, null)]
-    [InlineData(0.001, 21, KernelTerminationCause.Deadline)]
-    [InlineData(0.0, 21, KernelTerminationCause.Deadline)]
+    [InlineData(0.001, 21, KernelTerminationCause.Stalled)]
+    [InlineData(0.0, 21, KernelTerminationCause.Stalled)]
     [InlineData(2.0, 11, KernelTerminationCause.Deadline)]
     public void CheckLimits_WithFractionOfCpu_CountsOnlyCpuTimeUsed(double share, int seconds, object? expected)
     {
@@ -44,7 +44,7 @@ public sealed class ConversionTimeTrackerTests
         Assert.Null(time.CheckLimits(Allowed));
         for (var at = 34.0; at <= 36; at += 0.02) time.Sample(at * Second, Before + (15 * Second));
 
-        Assert.Equal(KernelTerminationCause.Deadline, time.CheckLimits(Allowed));
+        Assert.Equal(KernelTerminationCause.Stalled, time.CheckLimits(Allowed));
     }
 
     private static ConversionTimeTracker CreateSampledTracker(double share, int seconds)

@@ -5,8 +5,8 @@ using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Info;
 using Millrace.Testing;
-using Millrace.Worker.Leases;
 using Millrace.Worker.Pool;
+using Millrace.Worker.Scheduling;
 
 namespace Millrace.Worker.Tests.Leases;
 

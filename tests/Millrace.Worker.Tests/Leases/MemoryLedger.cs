@@ -33,7 +33,8 @@ internal sealed class MemoryLedger : IPoisonLedger
     public Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
         if (WriteError is not null) throw WriteError;
-        lock (_lock) _state = _state.Apply(happened);
+        PoisonState state;
+        lock (_lock) _state = state = _state.Apply(happened);
         if (happened is PoisonEvent.Acquitted { StrikeId: var lifted })
         {
             Acquitted.Enqueue(lifted);
@@ -44,7 +45,7 @@ internal sealed class MemoryLedger : IPoisonLedger
             Strikes.Enqueue(strike);
             OnStrike?.Invoke(strike);
         }
-        return Task.FromResult(_state.GetVerdictForEvent(happened, Now));
+        return Task.FromResult(state.GetVerdictForEvent(happened, Now));
     }
 
     public PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work)
@@ -53,10 +54,7 @@ internal sealed class MemoryLedger : IPoisonLedger
         return verdict == PoisonVerdict.Clear && tenant == OverBudgetTenant ? PoisonVerdict.Suspect : verdict;
     }
 
-    public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request) =>
-        _state.GetLiftableStrikes(image, request, Now);
-
-    public IReadOnlyList<Strike> GetStrikes(Fingerprint fingerprint) => _state.GetStrikes(fingerprint, Now);
+    public StrikeHistory GetHistory(Fingerprint fingerprint) => _state.GetHistory(fingerprint, Now);
 
     public IReadOnlyList<PoisonEntry> List() => _state.List(Now);
 }

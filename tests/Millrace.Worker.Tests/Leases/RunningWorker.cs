@@ -11,6 +11,7 @@ using Millrace.Testing;
 using Millrace.Worker.Edges;
 using Millrace.Worker.Leases;
 using Millrace.Worker.Pool;
+using Millrace.Worker.Scheduling;
 
 namespace Millrace.Worker.Tests.Leases;
 
@@ -97,10 +98,13 @@ internal sealed class RunningWorker : IAsyncDisposable
     /// <summary>Enqueues a ticket, then waits until the edge has the outcome and the lease is completed.</summary>
     public async Task<ConversionOutcome> ConvertAsync(Ticket ticket, int deliveries = 1)
     {
-        var lease = Queue.Put(ticket, deliveries);
-        var outcome = await Edge.WaitForOutcomeAsync(ticket);
-        Assert.Null(await lease.End);
-        return outcome;
+        // Like a real queue, redeliver a ticket that has waited too long for a kernel.
+        while (await Queue.Put(ticket, deliveries++).End is { } delay)
+        {
+            Assert.Equal(TimeSpan.Zero, delay);
+            Assert.InRange(deliveries, 1, new LeaseOptions().DeliveriesMax);
+        }
+        return await Edge.WaitForOutcomeAsync(ticket);
     }
 
     /// <summary>Waits until every terminated regular kernel has been replaced.</summary>
@@ -110,6 +114,8 @@ internal sealed class RunningWorker : IAsyncDisposable
         while (Pool.ProcessIds.Count <= Pool.Concurrency)
             await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, impatient.Token);
     }
+
+    public void BeginShutdown() => _host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
 
     public Task StopAsync() => _host.StopAsync(CancellationToken.None);
 

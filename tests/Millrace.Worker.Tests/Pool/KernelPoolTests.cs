@@ -61,20 +61,19 @@ public sealed partial class KernelPoolTests
         Assert.All(outcomes, outcome => Assert.Null(outcome.Failure));
     }
 
-    public static TheoryData<string, ConversionFailure, int> Deadly() => new()
+    public static TheoryData<string, ConversionFailure> Deadly() => new()
     {
-        { "crash", ConversionFailure.KernelCrashed, 2 },
-        { "exit", ConversionFailure.KernelCrashed, 2 },
-        { "hang", ConversionFailure.KernelDeadline, 1 },
-        { "spin", ConversionFailure.KernelDeadline, 1 },
-        { "memory", ConversionFailure.KernelOutOfMemory, 1 },
-        { "babble", ConversionFailure.KernelProtocol, 1 },
+        { "crash", ConversionFailure.KernelCrashed },
+        { "exit", ConversionFailure.KernelCrashed },
+        { "hang", ConversionFailure.WorkerLost },
+        { "spin", ConversionFailure.KernelDeadline },
+        { "memory", ConversionFailure.KernelOutOfMemory },
+        { "babble", ConversionFailure.KernelProtocol },
     };
 
     [Theory]
     [MemberData(nameof(Deadly))]
-    public async Task Convert_PoisonImage_ReportsFailureWithoutAffectingOthers(
-        string fault, ConversionFailure failure, int attempts)
+    public async Task Convert_PoisonImage_ReportsFailureWithoutAffectingOthers(string fault, ConversionFailure failure)
     {
         var options = Faulty with { ConversionTimeout = TimeSpan.FromSeconds(3), MemoryBytesMax = 300L << 20 };
         await using var running = await RunningPool.StartAsync(options);
@@ -83,7 +82,7 @@ public sealed partial class KernelPoolTests
         var deadly = await running.ConvertAsync(BadImage.Faulty(fault)).WaitAsync(WaitTimeout, Cancel);
         bystanders.AddRange(Enumerable.Range(0, 20).Select(_ => running.ConvertAsync(Good)));
 
-        Assert.Equal((failure, attempts), (deadly.Failure, deadly.Timing.Attempts));
+        Assert.Equal((failure, 2), (deadly.Failure, deadly.Timing.Attempts));
         Assert.All(await Task.WhenAll(bystanders), outcome => Assert.Null(outcome.Failure));
     }
 
@@ -99,7 +98,8 @@ public sealed partial class KernelPoolTests
         };
         await using var running = await RunningPool.StartAsync(options);
 
-        var first = running.ConvertAsync(BadImage.Faulty("hang"), large);
+        var first = ((IKernelProvider)running.Pool).ConvertOnceAsync(
+            TestKernel.Request(BadImage.Faulty("hang"), large));
         var small = await running.ConvertAsync(Good);
         var wasFirstUnderWay = !first.IsCompleted;
         var second = await running.ConvertAsync(Good, large);
@@ -107,7 +107,7 @@ public sealed partial class KernelPoolTests
         Assert.True(first.IsCompleted, "Two large conversions ran concurrently.");
         Assert.True(wasFirstUnderWay, "A small conversion waited for a large one.");
         Assert.Equal((null, null), (small.Failure, second.Failure));
-        Assert.Equal(ConversionFailure.KernelDeadline, (await first).Failure);
+        Assert.Equal(KernelTerminationCause.Stalled, (await first).Death?.Cause);
     }
 
     [Fact]
@@ -147,6 +147,7 @@ public sealed partial class KernelPoolTests
         var options = Faulty with
         {
             Kernels = 1,
+            Spares = 2,
             QueueTimeout = TimeSpan.FromMilliseconds(100),
             ConversionTimeout = TimeSpan.FromSeconds(2),
         };
@@ -158,7 +159,7 @@ public sealed partial class KernelPoolTests
         var next = await running.ConvertAsync(Good);
 
         Assert.Equal(ConversionFailure.QueueDeadline, refused.Failure);
-        Assert.Equal(ConversionFailure.KernelDeadline, after.Failure);
+        Assert.Equal(ConversionFailure.WorkerLost, after.Failure);
         Assert.Null(next.Failure);
     }
 

@@ -38,8 +38,10 @@ internal static class LogCategories
         ["Millrace.Storage.S3.S3StartupCheck"] = "Millrace.Storage.S3.S3Start",
         ["Millrace.Webhooks.Retries.DueAttemptScanner"] = "Millrace.Webhooks.Later.DueScan",
         ["Millrace.Webhooks.Retries.RetryScheduler"] = "Millrace.Webhooks.Later.RetryScheduler",
-        ["Millrace.Worker.Leases.KernelSlots"] = "Millrace.Worker.Leases.KernelPlaces",
         ["Millrace.Worker.Leases.RetryingEdgeClient"] = "Millrace.Worker.Leases.EdgeRequests",
+        ["Millrace.Worker.Poison.PendingStrikes"] = "Millrace.Worker.Leases.PendingStrikes",
+        ["Millrace.Worker.Poison.PoisonDetector"] = "Millrace.Worker.Leases.PoisonDetector",
+        ["Millrace.Worker.Scheduling.KernelSlots"] = "Millrace.Worker.Leases.KernelPlaces",
     };
 
     /// <summary>Returns the category under which a class logs.</summary>

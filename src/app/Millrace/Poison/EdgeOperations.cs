@@ -37,12 +37,14 @@ internal sealed class EdgeOperations(MillraceClient client, Uri address)
             "fingerprint", "strikes", "state", "tenant", "cause", "witness", "last", "until");
         foreach (var entry in (await response.Content.ReadFromJsonAsync<JsonElement[]>(cancellationToken))!)
         {
+            // Older edges do not send heldUntil.
+            var isHeld = entry.TryGetProperty("heldUntil", out var until) && until.ValueKind != JsonValueKind.Null;
             table.AddRow([.. new[]
             {
                 GetText(entry, "fingerprint"), GetText(entry, "strikes"),
-                entry.GetProperty("quarantined").GetBoolean() ? "quarantined" : "suspect",
+                entry.GetProperty("quarantined").GetBoolean() ? "quarantined" : isHeld ? "held" : "suspect",
                 GetText(entry, "tenant"), GetText(entry, "cause"), GetText(entry, "witness"), GetText(entry, "lastAt"),
-                GetText(entry, "expiresAt"),
+                GetText(entry, isHeld ? "heldUntil" : "expiresAt"),
             }.Select(Markup.Escape)]);
         }
         ConsoleTable.Write(table);

@@ -67,7 +67,7 @@ public enum ConversionFailure
     /// <summary>No kernel could be started.</summary>
     NoKernel = 33,
 
-    /// <summary>Every worker that attempted the conversion failed or disconnected, and no attempts remain.</summary>
+    /// <summary>Every attempt was interrupted by the loss of its worker or kernel.</summary>
     WorkerLost = 34,
 
     /// <summary>The queue did not accept the ticket in time because it has no leader or is unreachable.</summary>
@@ -75,4 +75,10 @@ public enum ConversionFailure
 
     /// <summary>No worker completed the durable job within its time limit or attempt limit.</summary>
     NotWorkedOn = 36,
+
+    /// <summary>
+    /// The image is rejected temporarily because its conversions were interrupted repeatedly. Older releases cannot
+    /// read this value, so it is neither sent to an edge nor stored.
+    /// </summary>
+    Held = 37,
 }

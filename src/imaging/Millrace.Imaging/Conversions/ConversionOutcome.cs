@@ -8,6 +8,17 @@ namespace Millrace.Imaging.Conversions;
 public sealed record ConversionOutcome(
     ConvertedImage? Image, ConversionFailure? Failure, string Reason, ConversionTiming Timing)
 {
+    /// <summary>The time until a <see cref="ConversionFailure.Held"/> image is accepted again, or null.</summary>
+    public TimeSpan? RetryAfter { get; private init; }
+
+    /// <summary>Creates the outcome for a held image. The time is rounded up to whole seconds.</summary>
+    public static ConversionOutcome FromHold(TimeSpan remaining) =>
+        new(null, ConversionFailure.Held,
+            "The image is on hold because its conversion was interrupted repeatedly. Try again later.", default)
+        {
+            RetryAfter = TimeSpan.FromSeconds(Math.Max(1, Math.Ceiling(remaining.TotalSeconds))),
+        };
+
     /// <summary>Creates a successful outcome.</summary>
     public static ConversionOutcome From(ConvertedImage image, ConversionTiming timing) => new(image, null, "", timing);
 

@@ -21,6 +21,10 @@ public abstract record PoisonEvent
     /// <summary>The time of the event, according to the clock of the process that reported it.</summary>
     public abstract DateTimeOffset Time { get; }
 
+    /// <summary>Returns the same event ID in every process that describes the event with the same text.</summary>
+    public static Guid DeriveId(string description) =>
+        new(SHA256.HashData(Encoding.UTF8.GetBytes(description)).AsSpan(0, 16));
+
     /// <summary>Records a kernel or worker crash.</summary>
     public sealed record Struck(Strike Strike) : PoisonEvent
     {
@@ -56,18 +60,30 @@ public abstract record PoisonEvent
         public override DateTimeOffset Time => At;
 
         /// <summary>
-        /// Creates the event that stops a crash from counting against an image. The event ID is derived from the crash
+        /// Whether the image cannot have caused the strike. A withdrawal needs no matching request, and does not count
+        /// toward <see cref="PoisonRules.AcquittalsMax"/>. Older releases read it as an ordinary acquittal.
+        /// </summary>
+        public bool IsWithdrawal { get; init; }
+
+        /// <summary>
+        /// Creates the event that lifts a strike after a success in isolation. The event ID is derived from the strike
         /// ID, so reports from several workers count once.
         /// </summary>
-        /// <param name="loss">A crash returned by <see cref="IPoisonLedger.GetLiftableStrikes"/>.</param>
+        /// <param name="loss">A strike returned by <see cref="StrikeHistory.GetLiftable"/>.</param>
         /// <param name="witness">The name of the worker that observed the success.</param>
-        public static Acquitted Create(Strike loss, string witness, DateTimeOffset now)
-        {
-            const int idBytes = 16;
-            var id = SHA256.HashData(Encoding.UTF8.GetBytes($"acquittal of {loss.Id}")).AsSpan(0, idBytes);
-            return new Acquitted(
-                new Guid(id), loss.Id, loss.Fingerprint, loss.Request!.Value, witness, now > loss.At ? now : loss.At);
-        }
+        public static Acquitted Create(Strike loss, string witness, DateTimeOffset now) =>
+            Create(loss, witness, now, isWithdrawal: loss.Cause == CrashCause.Killed);
+
+        /// <summary>Creates the event that withdraws a strike because its worker is still running.</summary>
+        public static Acquitted CreateWithdrawal(Strike loss, string witness, DateTimeOffset now) =>
+            Create(loss, witness, now, isWithdrawal: true);
+
+        private static Acquitted Create(Strike loss, string witness, DateTimeOffset now, bool isWithdrawal) =>
+            new(DeriveId($"{(isWithdrawal ? "withdrawal" : "acquittal")} of {loss.Id}"), loss.Id, loss.Fingerprint,
+                loss.Request ?? loss.Fingerprint, witness, now > loss.At ? now : loss.At)
+            {
+                IsWithdrawal = isWithdrawal,
+            };
     }
 
     /// <summary>Records that an operator cleared all crashes counted against a fingerprint.</summary>

@@ -41,6 +41,22 @@ internal sealed class PoisonEventDto
     [JsonPropertyName("strike"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Guid? StrikeId { get; set; }
 
+    [JsonPropertyName("round"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Round { get; set; }
+
+    [JsonPropertyName("isolated"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Isolated { get; set; }
+
+    /// <summary>
+    /// Marks <see cref="CrashCause.Killed"/>, which is stored as <see cref="CrashCause.Worker"/> because older builds
+    /// lift strikes only for that cause.
+    /// </summary>
+    [JsonPropertyName("killed"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Killed { get; set; }
+
+    [JsonPropertyName("withdrawn"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Withdrawn { get; set; }
+
     public static PoisonEventDto From(PoisonEvent happened)
     {
         var form = new PoisonEventDto
@@ -56,10 +72,13 @@ internal sealed class PoisonEventDto
                 (form.Kind, form.By, form.Tenant, form.Cause) =
                     (Strike, strike.Witness, strike.Tenant, (int)strike.Cause);
                 (form.Request, form.Work) = (strike.Request?.Text, strike.Work?.Text);
+                (form.Round, form.Isolated) = strike.Attempt.GetValueOrDefault();
+                if (strike.Cause == CrashCause.Killed) (form.Cause, form.Killed) = ((int)CrashCause.Worker, true);
                 break;
             case PoisonEvent.Acquitted acquitted:
                 (form.Kind, form.By, form.Request, form.StrikeId) =
                     (Acquittal, acquitted.Witness, acquitted.Request.Text, acquitted.StrikeId);
+                form.Withdrawn = acquitted.IsWithdrawal;
                 break;
             case PoisonEvent.Released released:
                 (form.Kind, form.By) = (Release, released.OperatorName);
@@ -84,14 +103,17 @@ internal sealed class PoisonEventDto
             Strike when string.IsNullOrEmpty(Tenant) || Cause is null =>
                 PoisonEventSerializer.Fail("The decoder crash event has no tenant or no cause."),
             Strike => new(new PoisonEvent.Struck(
-                new(Id!.Value, subject, Tenant!, ToKnownCause(Cause!.Value), By!, at, GetRequestFingerprint(),
-                    GetWorkKind())), ""),
+                new(Id!.Value, subject, Tenant!, GetCause(), By!, at, GetRequestFingerprint(),
+                    GetWorkKind(), GetAttempt())), ""),
             Acquittal when StrikeId is null || GetRequestFingerprint() is null =>
                 PoisonEventSerializer.Fail(
                     "The event that clears a recorded crash has no 'strike' field (the crash ID) "
                     + "or no valid request fingerprint."),
             Acquittal => new(
-                new PoisonEvent.Acquitted(Id!.Value, StrikeId!.Value, subject, GetRequestFingerprint()!.Value, By!, at),
+                new PoisonEvent.Acquitted(Id!.Value, StrikeId!.Value, subject, GetRequestFingerprint()!.Value, By!, at)
+                {
+                    IsWithdrawal = Withdrawn,
+                },
                 ""),
             Release => new(new PoisonEvent.Released(Id!.Value, subject, By!, at), ""),
             _ => PoisonEventSerializer.Fail($"The event kind '{Kind}' is unknown."),
@@ -114,12 +136,17 @@ internal sealed class PoisonEventDto
     // A value that is too long is treated as missing, as it is in events from older builds.
     private WorkKind? GetWorkKind() => Work is { Length: <= WorkKind.LengthMax } ? new WorkKind(Work) : null;
 
+    private StrikeAttempt? GetAttempt() => Round is > 0 and < int.MaxValue ? new(Round, Isolated) : null;
+
     private static bool IsFingerprint(string? text) =>
         text is { Length: >= 64 and <= Poison.Fingerprint.LengthMax };
 
     // An unknown cause from a newer build is still a crash and must be counted.
-    private static CrashCause ToKnownCause(int cause) =>
-        Enum.IsDefined((CrashCause)cause) ? (CrashCause)cause : CrashCause.Signal;
+    private CrashCause GetCause() => (CrashCause)Cause!.Value switch
+    {
+        CrashCause.Worker when Killed => CrashCause.Killed,
+        var cause => Enum.IsDefined(cause) ? cause : CrashCause.Signal,
+    };
 }
 
 [JsonSerializable(typeof(PoisonEventDto))]

@@ -10,6 +10,10 @@ public static class PoisonLedgerExtensions
         this IPoisonLedger ledger, Strike strike, CancellationToken cancellationToken) =>
         ledger.AddAsync(new PoisonEvent.Struck(strike), cancellationToken);
 
+    /// <summary>Returns whether a tenant has exceeded its crash limit. The empty fingerprint has no strikes.</summary>
+    public static bool IsOverBudget(this IPoisonLedger ledger, string tenant, WorkKind? work) =>
+        ledger.GetVerdict(default, default, tenant, work) != PoisonVerdict.Clear;
+
     /// <summary>
     /// Clears the crashes counted against a fingerprint at an operator's request, and waits until the change is stored.
     /// </summary>

@@ -6,8 +6,8 @@ namespace Millrace.Core.Poison;
 public sealed record PoisonRules
 {
     /// <summary>
-    /// Number of crashes after which an image is quarantined (no longer processed). Minimum: 1. Default: 2, because an
-    /// image can succeed on a retry after one crash, and a third attempt would only crash another kernel.
+    /// Number of strikes after which an image is quarantined, if one of them is a crash in isolation. Minimum: 1.
+    /// Default: 2, because an image can succeed on a retry, and a third attempt would only crash another kernel.
     /// </summary>
     public int StrikesToQuarantine { get; init; } = 2;
 
@@ -19,10 +19,10 @@ public sealed record PoisonRules
     public TimeSpan StrikeLifetime { get; init; } = TimeSpan.FromHours(24);
 
     /// <summary>
-    /// Maximum number of worker crashes per image that later successful conversions can clear within
-    /// <see cref="StrikeLifetime"/>. Further crashes always count. Minimum: 0. Default: 2, so an image that crashes its
-    /// worker only occasionally is quarantined after four crashes, while a valid image is unaffected by two unrelated
-    /// worker crashes per day.
+    /// Maximum number of rounds of lost workers or stalled kernels per fingerprint that later successes can clear
+    /// within <see cref="StrikeLifetime"/>. Further rounds always count. Minimum: 0. Default: 2, so an image that
+    /// crashes its worker only occasionally is held after four losses, while a valid image is unaffected by two
+    /// unrelated losses per day.
     /// </summary>
     public int AcquittalsMax { get; init; } = 2;
 
@@ -59,9 +59,22 @@ public sealed record PoisonRules
     /// </summary>
     public int EventsMax { get; init; } = 100_000;
 
-    /// <summary>Maximum number of crashes retained per fingerprint. Older crashes are discarded.</summary>
+    /// <summary>Maximum number of rounds retained per fingerprint, and of strikes per round.</summary>
     public const int StrikesCountedMax = 16;
 
     /// <summary>The age after which an event no longer affects how any image is processed.</summary>
     public TimeSpan EventLifetime => StrikeLifetime > TenantWindow ? StrikeLifetime : TenantWindow;
+
+    /// <summary>
+    /// How long an image stays <see cref="PoisonVerdict.Unconfirmed"/>. This is the default wall-clock limit of the one
+    /// conversion that can confirm the crashes.
+    /// </summary>
+    public static TimeSpan ConfirmationTime { get; } = TimeSpan.FromMinutes(2);
+
+    /// <summary>
+    /// Returns the duration of an image's nth hold: 10 seconds, and then four times as long each time, up to 11.4
+    /// hours. The longest hold is less than half of a strike's lifetime, so a strike outlasts the following hold.
+    /// </summary>
+    public static TimeSpan GetHoldDuration(int number) =>
+        TimeSpan.FromSeconds(10) * Math.Pow(4, Math.Min(number, 7) - 1);
 }

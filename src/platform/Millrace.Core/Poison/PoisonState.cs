@@ -39,8 +39,8 @@ public sealed class PoisonState
     private RecentMap<(string Tenant, WorkKind? Work), CrashHistory> Tenants { get; init; }
 
     // The crashes that a later success has cleared. They are stored separately, because the event that clears a crash
-    // can arrive before the report of the crash.
-    private RecentMap<(Guid StrikeId, Fingerprint Request), bool> Acquittals { get; init; }
+    // can arrive before the report of the crash. Request is null for a withdrawal.
+    private RecentMap<(Guid StrikeId, Fingerprint? Request), bool> Acquittals { get; init; }
 
     private RecentMap<Guid, bool> Events { get; init; }
 
@@ -56,7 +56,8 @@ public sealed class PoisonState
             PoisonEvent.Struck struck => ApplyStrike(struck.Strike with { At = ToMilliseconds(struck.Strike.At) }),
             PoisonEvent.Acquitted acquitted => new PoisonState(this)
             {
-                Acquittals = Acquittals.Set((acquitted.StrikeId, acquitted.Request), true),
+                Acquittals = Acquittals.Set(
+                    (acquitted.StrikeId, acquitted.IsWithdrawal ? null : acquitted.Request), true),
                 Events = Events.Set(acquitted.EventId, true),
             },
             _ => new PoisonState(this)
@@ -81,9 +82,11 @@ public sealed class PoisonState
     public PoisonVerdict GetVerdict(
         Fingerprint image, Fingerprint request, string tenant, WorkKind? work, DateTimeOffset now)
     {
-        var strikes = Math.Max(CountStrikes(image, now), CountStrikes(request, now));
-        if (strikes >= _rules.StrikesToQuarantine) return PoisonVerdict.Quarantined;
-        return strikes > 0 || IsOverBudget(tenant, work, now) ? PoisonVerdict.Suspect : PoisonVerdict.Clear;
+        var verdict = (PoisonVerdict)Math.Max((int)GetOwnVerdict(image), (int)GetOwnVerdict(request));
+        return verdict == PoisonVerdict.Clear && IsOverBudget(tenant, work, now) ? PoisonVerdict.Suspect : verdict;
+
+        PoisonVerdict GetOwnVerdict(Fingerprint fingerprint) =>
+            Fingerprints.ContainsKey(fingerprint) ? GetHistory(fingerprint, now).Verdict : PoisonVerdict.Clear;
     }
 
     /// <summary>
@@ -104,69 +107,29 @@ public sealed class PoisonState
     public bool IsOverBudget(string tenant, WorkKind? work, DateTimeOffset now) =>
         IsBudgetExceeded((tenant, null), now) || (work is not null && IsBudgetExceeded((tenant, work), now));
 
-    /// <summary>
-    /// Returns the number of crashes that currently count against a fingerprint, at most
-    /// <see cref="PoisonRules.StrikesCountedMax"/>.
-    /// </summary>
-    public int CountStrikes(Fingerprint fingerprint, DateTimeOffset now) =>
-        Fingerprints.ContainsKey(fingerprint) ? GetActiveStrikes(fingerprint, now).Count() : 0;
-
-    /// <summary>Returns the crashes that currently count against a fingerprint, oldest first.</summary>
-    public IReadOnlyList<Strike> GetStrikes(Fingerprint fingerprint, DateTimeOffset now) =>
-        [.. GetActiveStrikes(fingerprint, now)];
-
-    /// <summary>
-    /// Returns the crashes that would no longer count if this request succeeded in an isolated process. The list is
-    /// empty once <see cref="PoisonRules.AcquittalsMax"/> crashes have been cleared in this way.
-    /// </summary>
-    /// <param name="image">The fingerprint that the crashes count against.</param>
-    /// <param name="request">The fingerprint from <see cref="Fingerprint.ForRequest"/>.</param>
-    public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request, DateTimeOffset now) =>
-        GetUnexpiredStrikes(image, now).Count(IsAcquitted) >= _rules.AcquittalsMax
-            ? []
-            : [.. GetUnexpiredStrikes(image, now).Where(
-                strike => IsWorkerLossFor(strike, request) && !IsAcquitted(strike))];
+    /// <summary>Returns the current strikes of a fingerprint.</summary>
+    public StrikeHistory GetHistory(Fingerprint fingerprint, DateTimeOffset now) =>
+        new(Fingerprints.TryGet(fingerprint, out var strikes) ? strikes : [], this, _rules, now);
 
     /// <summary>Returns all fingerprints that currently have crashes counted against them, most recent first.</summary>
     public IReadOnlyList<PoisonEntry> List(DateTimeOffset now) =>
-        [.. Fingerprints.Keys.Select(fingerprint => GetActiveStrikes(fingerprint, now).ToList())
-            .Where(strikes => strikes.Count > 0)
-            .Select(CreateEntry)
+        [.. Fingerprints.Keys.Select(fingerprint => GetHistory(fingerprint, now))
+            .Where(history => history.Active.Count > 0)
+            .Select(history => CreateEntry(history, now))
             .OrderByDescending(entry => entry.LastAt)
             .ThenBy(entry => entry.Fingerprint.Text, StringComparer.Ordinal)];
 
-    // Omits up to AcquittalsMax crashes that a later success has cleared. The earliest are omitted first, so the result
-    // does not depend on the order in which events arrived.
-    private IEnumerable<Strike> GetActiveStrikes(Fingerprint fingerprint, DateTimeOffset now)
-    {
-        var left = _rules.AcquittalsMax;
-        foreach (var strike in GetUnexpiredStrikes(fingerprint, now))
-        {
-            if (left > 0 && IsAcquitted(strike)) left--;
-            else yield return strike;
-        }
-    }
+    internal bool IsAcquitted(Strike strike) =>
+        strike is { IsCrash: false, Request: { } request } && Acquittals.ContainsKey((strike.Id, request));
 
-    private IEnumerable<Strike> GetUnexpiredStrikes(Fingerprint fingerprint, DateTimeOffset now) =>
-        Fingerprints.TryGet(fingerprint, out var strikes)
-            ? strikes.Where(strike => strike.At > now - _rules.StrikeLifetime)
-            : [];
-
-    private bool IsAcquitted(Strike strike) =>
-        strike.Request is { } request && IsWorkerLossFor(strike, request)
-            && Acquittals.ContainsKey((strike.Id, request));
-
-    // Only a worker failure can be cleared by a later success. A crash of the kernel process itself cannot, even if its
-    // record names a request.
-    private static bool IsWorkerLossFor(Strike strike, Fingerprint request) =>
-        strike.Cause == CrashCause.Worker && strike.Request == request;
+    internal bool IsWithdrawn(Guid strike) => Acquittals.ContainsKey((strike, null));
 
     private PoisonState ApplyStrike(Strike strike)
     {
         var held = Fingerprints.TryGet(strike.Fingerprint, out var strikes) ? strikes : [];
         return new PoisonState(this)
         {
-            Fingerprints = Fingerprints.Set(strike.Fingerprint, TakeLatest(held.Add(strike))),
+            Fingerprints = Fingerprints.Set(strike.Fingerprint, [.. StrikeHistory.TakeLatest(held.Add(strike))]),
             Tenants = strike.Work == WorkKind.None ? Tenants : ChargeBudget((strike.Tenant, strike.Work), strike.At),
             Events = Events.Set(strike.Id, true),
         };
@@ -182,15 +145,13 @@ public sealed class PoisonState
     private bool IsBudgetExceeded((string, WorkKind?) budget, DateTimeOffset now) =>
         Tenants.TryGet(budget, out var deaths) && deaths.IsPast && now - deaths.Last < _rules.TenantWindow;
 
-    private static ImmutableArray<Strike> TakeLatest(ImmutableArray<Strike> strikes) =>
-        [.. strikes.OrderBy(strike => strike.At).ThenBy(strike => strike.Id).TakeLast(PoisonRules.StrikesCountedMax)];
-
-    private PoisonEntry CreateEntry(List<Strike> counting)
+    private PoisonEntry CreateEntry(StrikeHistory history, DateTimeOffset now)
     {
-        var latest = counting[^1];
+        var (latest, verdict) = (history.Active[^1], history.Verdict);
         return new(
-            latest.Fingerprint, counting.Count, counting.Count >= _rules.StrikesToQuarantine, latest.Tenant,
-            latest.Cause, latest.Witness, latest.At, latest.At + _rules.StrikeLifetime);
+            latest.Fingerprint, history.Active.Count, verdict == PoisonVerdict.Quarantined, latest.Tenant,
+            latest.Cause, latest.Witness, latest.At, latest.At + _rules.StrikeLifetime,
+            verdict == PoisonVerdict.Held ? now + history.RemainingHold : null);
     }
 
     // Timestamps are serialized in milliseconds. Truncating them here ensures that the reporting process makes the same

@@ -6,10 +6,11 @@ namespace Millrace.Core.Status;
 /// </summary>
 /// <param name="Name">The edge's display name, which does not have to be unique.</param>
 /// <param name="IntervalSeconds">The time until the next report.</param>
+/// <param name="Blocked">Null in the reports of release 0.3.</param>
 public sealed record EdgeReport(
     string Name, string Version, DateTimeOffset StartedAt, double IntervalSeconds, TrafficReport Traffic,
     IReadOnlyList<LaneReport> Lanes, IReadOnlyList<WorkerReport> Workers, IReadOnlyList<QuarantineReport> Quarantined,
-    IReadOnlyList<string> Warnings)
+    IReadOnlyList<string> Warnings, BlockedImages? Blocked = null)
 {
     /// <summary>The maximum number of workers in a report.</summary>
     public const int WorkersMax = 256;

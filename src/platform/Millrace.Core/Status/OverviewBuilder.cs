@@ -39,7 +39,12 @@ public sealed class OverviewBuilder(RegionReports region, DateTimeOffset now)
     {
         var minutes = SumMinutes();
         var recent = ToWindow("5m", Sum(minutes.Take(ShortWindowMinutes + 1)));
+        var blocked = new BlockedImages(
+            _current.Max(report => report.Blocked?.Held ?? 0),
+            _current.Max(report => report.Blocked?.Quarantined ?? report.Quarantined.Count));
         List<string> warnings = [.. GetWarnings(recent, overview.Edges)];
+        if (blocked.Held > 0)
+            warnings.Add("Images are on hold because workers or kernels keep failing. Run 'millrace poison list'.");
         return overview with
         {
             State = warnings.Count == 0 ? "healthy" : "degraded",
@@ -48,6 +53,7 @@ public sealed class OverviewBuilder(RegionReports region, DateTimeOffset now)
             Traffic = GetTraffic(minutes),
             Queue = [.. GetLanes()],
             Workers = [.. GetWorkers()],
+            BlockedImages = blocked,
         };
     }
 

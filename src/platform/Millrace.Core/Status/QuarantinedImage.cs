@@ -10,7 +10,8 @@ public sealed record QuarantinedImage(
     [property: Description("Regions that reject the image. Empty if the installation has no region records.")]
     IReadOnlyList<string> Regions,
     [property: Description("Tenant whose request caused the latest crash.")] string Tenant,
-    [property: Description("Cause of the latest crash: signal, deadline, memory, protocol or worker.")] string Cause,
+    [property: Description("Cause of the latest strike: signal, deadline, memory, protocol, worker, stall or killed.")]
+    string Cause,
     [property: Description("Number of crashes.")] int Strikes,
     [property: Description("Time of the latest crash.")] DateTimeOffset LastAt,
     [property: Description("Time at which the latest crash stops counting.")] DateTimeOffset ExpiresAt,

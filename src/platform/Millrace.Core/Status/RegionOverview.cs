@@ -41,6 +41,9 @@ public sealed record RegionOverview
         + "conversion. Null if no edge is reporting.")]
     public IReadOnlyList<RegionWorker>? Workers { get; init; }
 
+    [Description("Images that the region rejects. Null if no edge is reporting.")]
+    public BlockedImages? BlockedImages { get; init; }
+
     [Description("Error responses of about the last hour by error code, newest first.")]
     public required IReadOnlyList<RegionError> Errors { get; init; }
 }
@@ -52,6 +55,10 @@ public sealed record AvailabilityWindow(
     [property: Description("Requests rejected because of overload, which do not affect availability.")] long Shed,
     [property: Description("good / (good + bad). Null if there were no requests.")] double? Availability,
     [property: Description("Unused fraction of the error budget. Negative if exceeded.")] double? BudgetRemaining);
+
+public sealed record BlockedImages(
+    [property: Description("Images that get 503 because their conversion was interrupted repeatedly.")] int Held,
+    [property: Description("Images that get 422 because they crashed a kernel in isolation.")] int Quarantined);
 
 public sealed record RegionTraffic(
     [property: Description("Request rate in the last one to two minutes.")] double RequestsPerSecond,

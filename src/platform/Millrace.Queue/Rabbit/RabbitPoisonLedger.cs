@@ -49,11 +49,8 @@ public sealed class RabbitPoisonLedger : IPoisonLedger, IAsyncDisposable
     public PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work) =>
         _replica.Known.GetVerdict(image, request, tenant, work, _time.GetUtcNow());
 
-    public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request) =>
-        _replica.Known.GetLiftableStrikes(image, request, _time.GetUtcNow());
-
-    public IReadOnlyList<Strike> GetStrikes(Fingerprint fingerprint) =>
-        _replica.Known.GetStrikes(fingerprint, _time.GetUtcNow());
+    public StrikeHistory GetHistory(Fingerprint fingerprint) =>
+        _replica.Known.GetHistory(fingerprint, _time.GetUtcNow());
 
     public IReadOnlyList<PoisonEntry> List() => _replica.Known.List(_time.GetUtcNow());
 

@@ -86,28 +86,27 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
     /// </exception>
     public async Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
-        await StoreAsync(happened, cancellationToken);
-        return _state.GetVerdictForEvent(happened, _time.GetUtcNow());
+        var state = await StoreAsync(happened, cancellationToken);
+        return state.GetVerdictForEvent(happened, _time.GetUtcNow());
     }
 
     public PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work) =>
         _state.GetVerdict(image, request, tenant, work, _time.GetUtcNow());
 
-    public IReadOnlyList<Strike> GetLiftableStrikes(Fingerprint image, Fingerprint request) =>
-        _state.GetLiftableStrikes(image, request, _time.GetUtcNow());
-
-    public IReadOnlyList<Strike> GetStrikes(Fingerprint fingerprint) =>
-        _state.GetStrikes(fingerprint, _time.GetUtcNow());
+    public StrikeHistory GetHistory(Fingerprint fingerprint) =>
+        _state.GetHistory(fingerprint, _time.GetUtcNow());
 
     public IReadOnlyList<PoisonEntry> List() => _state.List(_time.GetUtcNow());
 
-    private async Task StoreAsync(PoisonEvent happened, CancellationToken cancellationToken)
+    private async Task<PoisonState> StoreAsync(PoisonEvent happened, CancellationToken cancellationToken)
     {
         var disk = _writer ?? throw new InvalidOperationException("The poison ledger is not open.");
-        if (_state.HasApplied(happened.EventId)) return;
+        var state = _state;
+        if (state.HasApplied(happened.EventId)) return state;
         var body = PoisonEventSerializer.Write(happened);
-        var change = new Change<bool>(() => Insert(happened, body), _ => _state = _state.Apply(happened));
+        var change = new Change<bool>(() => Insert(happened, body), _ => _state = state = _state.Apply(happened));
         await disk.ExecuteAsync(change, cancellationToken);
+        return state;
     }
 
     // Runs only on the writer thread, so the counter needs no lock.

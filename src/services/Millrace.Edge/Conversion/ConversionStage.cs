@@ -40,7 +40,9 @@ internal sealed partial class ConversionStage(
     {
         if (call.Info is null && written.Check(call) is { } unwritten) return new(null, unwritten);
         var outcome = await ConvertAsync(call, upload, aborted, cancellationToken);
-        admitted.Converted = call.Timing.Converted;
+
+        // The duration of a hung or retried conversion does not predict how long other requests will wait.
+        if (call.Timing.Attempts == 1) admitted.Converted = call.Timing.Converted;
         if (admitted.Pin() is { } shed)
         {
             outcome.Image?.Dispose();
@@ -95,7 +97,11 @@ internal sealed partial class ConversionStage(
         if (failure.Kind() == FailureKind.Death) LogKernelDied(kind.Code, call.Job);
         var problem = Problem.Create(kind, outcome.Reason);
         return kind.Status == StatusCodes.Status503ServiceUnavailable
-            ? problem with { RetryAfter = gate.RetryAfter(), ClosesConnection = failure == ConversionFailure.Stopping }
+            ? problem with
+            {
+                RetryAfter = outcome.RetryAfter ?? gate.RetryAfter(),
+                ClosesConnection = failure == ConversionFailure.Stopping,
+            }
             : problem;
     }
 

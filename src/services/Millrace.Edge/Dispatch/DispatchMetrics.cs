@@ -18,6 +18,7 @@ internal sealed class DispatchMetrics
     private readonly Counter<long> _gateWaits;
     private readonly Counter<long> _lost;
     private readonly Counter<long> _quarantined;
+    private readonly Counter<long> _held;
 
     public DispatchMetrics(IMeterFactory meters, Fleet fleet, FirstSightGate gate)
     {
@@ -45,6 +46,9 @@ internal sealed class DispatchMetrics
         _quarantined = _meter.CreateCounter<long>(
             "millrace.dispatch.quarantined", "{request}",
             "Requests rejected because the image is quarantined.").InitializeToZero();
+        _held = _meter.CreateCounter<long>(
+            "millrace.dispatch.held", "{request}",
+            "Requests rejected because the image is on hold.").InitializeToZero();
         _meter.CreateObservableUpDownCounter(
             "millrace.dispatch.workers", () => fleet.Count, "{worker}", "Workers connected to this edge.");
         _meter.CreateObservableUpDownCounter(
@@ -83,4 +87,7 @@ internal sealed class DispatchMetrics
 
     /// <summary>Counts a request that was rejected because its image is quarantined.</summary>
     public void RejectedQuarantined() => _quarantined.Add(1);
+
+    /// <summary>Counts a request that was rejected because its image is on hold.</summary>
+    public void RejectedHeld() => _held.Add(1);
 }

@@ -64,18 +64,18 @@ internal sealed partial class Dispatcher : IConverter
 
     public async Task<ConversionOutcome> ConvertAsync(ConversionOrder order, CancellationToken cancellationToken)
     {
-        if (Poison.GetVerdict(order) == PoisonVerdict.Quarantined) return Quarantined();
+        if (RejectIfBlocked(order, Poison.GetVerdict(order)) is { } blocked) return blocked;
         var arrivedAt = Time.GetTimestamp();
         var entering = _gate.EnterAsync(order.ContentHash, order.Id, cancellationToken);
         if (!entering.IsCompleted) Metrics.WaitedAtGate();
         if (await entering is not { } permit) return Reject(ConversionFailure.QueueFull);
         var waited = Time.GetElapsedTime(arrivedAt);
         var verdict = Poison.GetVerdict(order);
-        if (verdict == PoisonVerdict.Quarantined)
+        if (RejectIfBlocked(order, verdict) is { } rejection)
         {
-            // No ticket was sent. Let the next request that waits for this image proceed to the same quarantine check.
+            // No ticket was sent. Let the next request that waits for this image proceed to the same check.
             permit.End(FirstSightOutcome.Unknown);
-            return Quarantined();
+            return rejection;
         }
         var losses = verdict == PoisonVerdict.Suspect ? Poison.GetUnreplicatedLosses(order) : [];
         var outcome = await SendAsync(order, permit, waited, verdict, cancellationToken);
@@ -174,7 +174,23 @@ internal sealed partial class Dispatcher : IConverter
         var conversion = new OpenConversion(order with { Remaining = order.Remaining - waited }, permit, this);
         var outcome = await conversion.RunAsync(verdict == PoisonVerdict.Clear ? 0 : 1, cancellationToken);
         if (outcome.Failure == ConversionFailure.QueueUnavailable) LogUnavailable(order.Id, DescribeUnhealthyCells());
-        return outcome;
+
+        // If the loss started a hold, the client needs to know when the hold ends.
+        var hold = outcome.Failure == ConversionFailure.WorkerLost ? Poison.GetRemainingHold(order) : TimeSpan.Zero;
+        return hold > TimeSpan.Zero ? Held(hold) with { Timing = outcome.Timing } : outcome;
+    }
+
+    private ConversionOutcome? RejectIfBlocked(ConversionOrder order, PoisonVerdict verdict) => verdict switch
+    {
+        PoisonVerdict.Quarantined => Quarantined(),
+        PoisonVerdict.Held => Held(Poison.GetRemainingHold(order)),
+        _ => null,
+    };
+
+    private ConversionOutcome Held(TimeSpan remaining)
+    {
+        Metrics.RejectedHeld();
+        return ConversionOutcome.FromHold(remaining);
     }
 
     private ConversionOutcome Quarantined()

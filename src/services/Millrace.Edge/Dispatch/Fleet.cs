@@ -19,6 +19,9 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
     private int _kernels;
     private TimeSpan _firstJoinAt;
 
+    /// <summary>Raised after a worker has opened a session.</summary>
+    public event EventHandler<WorkerIdentity>? Joined;
+
     /// <summary>The distinct kernel builds of the connected workers.</summary>
     public IReadOnlyList<string> Builds => _builds;
 
@@ -75,6 +78,7 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
             UpdateTotals();
         }
         before?.Replaced();
+        Joined?.Invoke(this, worker);
         return joined;
     }
 

@@ -23,6 +23,7 @@ internal sealed partial class OpenConversion
     private TimeSpan _unclaimedDue = TimeSpan.MaxValue;
     private TimeSpan _hedgeDue = TimeSpan.MaxValue;
     private TimeSpan _repeatDue = TimeSpan.MaxValue;
+    private TimeSpan _claimedAt;
     private long _enqueuedAt;
     private long _storedAt;
     private int _cell;
@@ -176,7 +177,8 @@ internal sealed partial class OpenConversion
     /// </summary>
     private FirstSightOutcome GetFirstSightResult(ConversionOutcome outcome)
     {
-        var isDeath = outcome.Failure?.Kind() is FailureKind.Death or FailureKind.Quarantine;
+        var isDeath = outcome.Failure?.Kind() is FailureKind.Death or FailureKind.Quarantine
+            || outcome.Failure == ConversionFailure.WorkerLost;
         if (isDeath || outcome.Timing.Attempts > 1 || _state.Strikes > _strikesBefore) return FirstSightOutcome.Death;
         return outcome.Timing.Attempts == 1 ? FirstSightOutcome.Harmless : FirstSightOutcome.Unknown;
     }

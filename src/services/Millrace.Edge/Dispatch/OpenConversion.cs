@@ -21,6 +21,7 @@ internal sealed partial class OpenConversion : IDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationToken _stopped;
     private readonly List<Task> _enqueues = [];
+    private readonly Dictionary<Guid, StrikeAttempt> _attempts = [];
     private DispatchState _state;
     private FirstSightOutcome _sightEnd = FirstSightOutcome.Unknown;
     private int _strikesBefore;
@@ -83,6 +84,7 @@ internal sealed partial class OpenConversion : IDisposable
         lock (_lock)
         {
             step = _state.Fetch(worker, isHedge);
+            if (_state.IsUnclaimed) _claimedAt = Now();
             _state = step.State;
             if (step.Answer == ClaimStatus.Granted)
             {
@@ -99,8 +101,12 @@ internal sealed partial class OpenConversion : IDisposable
     /// <summary>Records that the worker has passed the image to a kernel.</summary>
     public void Started(Guid worker)
     {
+        lock (_lock)
+        {
+            _state = _state.Started(worker);
+            _attempts[worker] = _dispatcher.Poison.DescribeAttempt(Order, worker, _state.Strikes > 0);
+        }
         _dispatcher.Trace.Started(Order.Id, worker);
-        lock (_lock) _state = _state.Started(worker);
     }
 
     /// <summary>Records that the worker has released its claim and returned the ticket to the queue.</summary>
@@ -151,8 +157,9 @@ internal sealed partial class OpenConversion : IDisposable
         var step = Transition(state => state.WorkerLost(worker.Instance));
         if (step.IsStrike)
         {
-            lock (_lock) _sightEnd = FirstSightOutcome.Death;
-            var verdict = await _dispatcher.Poison.StrikeAsync(Order, worker);
+            StrikeAttempt attempt;
+            lock (_lock) (_sightEnd, attempt) = (FirstSightOutcome.Death, _attempts[worker.Instance]);
+            var verdict = await _dispatcher.Poison.StrikeAsync(Order, worker, attempt);
             step = Transition(state => state.StrikeCounted(verdict));
         }
         ApplyEffects(step, "worker_lost");
@@ -240,8 +247,10 @@ internal sealed partial class OpenConversion : IDisposable
         if (failure is ConversionFailure.QueueDeadline or ConversionFailure.QueueUnavailable)
             _dispatcher.Metrics.Expired();
         if (failure is ConversionFailure.Quarantined) _dispatcher.Metrics.RejectedQuarantined();
-        _completion.TrySetResult(
-            ConversionOutcome.From(failure, Dispatcher.GetFailureMessage(failure), WithQueueTime(default)));
+
+        // No worker has reported its timing, so the time since the claim counts as conversion time.
+        var timing = WithQueueTime(new(default, IsClaimed ? Now() - _claimedAt : TimeSpan.Zero, Attempts: 0));
+        _completion.TrySetResult(ConversionOutcome.From(failure, Dispatcher.GetFailureMessage(failure), timing));
     }
 
     private async Task CloseAsync()

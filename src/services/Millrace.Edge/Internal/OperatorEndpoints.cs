@@ -87,7 +87,7 @@ internal sealed partial class OperatorEndpoints(
 
     private static PoisonEntryResponse ToResponse(PoisonEntry entry) => new(
         entry.Fingerprint.Text, entry.Strikes, entry.IsQuarantined, entry.Tenant,
-        entry.Cause.ToString().ToLowerInvariant(), entry.Witness, entry.LastAt, entry.ExpiresAt);
+        entry.Cause.ToString().ToLowerInvariant(), entry.Witness, entry.LastAt, entry.ExpiresAt, entry.HeldUntil);
 
     private static WorkerStatusResponse ToResponse(FleetMember member) => new(
         member.Worker.Name, member.Worker.Instance, member.Worker.Build, member.Worker.Kernels, member.Pace,

@@ -6,7 +6,7 @@ namespace Millrace.Edge.Internal;
 /// <summary>An entry in the poison ledger: an image fingerprint and the crashes recorded against it.</summary>
 internal sealed record PoisonEntryResponse(
     string Fingerprint, int Strikes, bool Quarantined, string Tenant, string Cause, string Witness,
-    DateTimeOffset LastAt, DateTimeOffset ExpiresAt);
+    DateTimeOffset LastAt, DateTimeOffset ExpiresAt, DateTimeOffset? HeldUntil);
 
 /// <summary>An edge's view of its workers, queue and conversions.</summary>
 internal sealed record EdgeStatusResponse(

@@ -21,12 +21,14 @@ internal sealed class EdgeReportFactory(
     public EdgeReport Create(DateTimeOffset since)
     {
         var cells = queue.Health;
-        var quarantined = ledger.List().Where(entry => entry.IsQuarantined).ToList();
+        var entries = ledger.List();
+        var quarantined = entries.Where(entry => entry.IsQuarantined).ToList();
         return new EdgeReport(
             dispatch.Value.Name, Version, traffic.StartedAt, options.Value.Interval.TotalSeconds, traffic.Read(since),
             [.. GetLanes(cells)], [.. fleet.List().Take(EdgeReport.WorkersMax).Select(ToReport)],
             [.. quarantined.Take(EdgeReport.ItemsMax).Select(ToReport)],
-            [.. GetWarnings(cells, quarantined.Count).Take(WarningsMax)]);
+            [.. GetWarnings(cells, quarantined.Count).Take(WarningsMax)],
+            new BlockedImages(entries.Count(entry => entry.HeldUntil is not null), quarantined.Count));
     }
 
     // The backlog of an unhealthy cell is unknown.

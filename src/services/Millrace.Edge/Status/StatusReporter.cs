@@ -70,7 +70,7 @@ internal sealed partial class StatusReporter(
     private async Task ApplyAsync(QuarantineRelease release, CancellationToken cancellationToken)
     {
         var fingerprint = new Fingerprint(release.Fingerprint);
-        if (ledger.GetStrikes(fingerprint) is not [.., var latest] || latest.At > release.LastAt) return;
+        if (ledger.GetHistory(fingerprint).Active is not [.., var latest] || latest.At > release.LastAt) return;
         if (await ledger.ReleaseAsync(fingerprint, release.Operator, time.GetUtcNow(), cancellationToken))
             LogReleased(release.Fingerprint, release.Operator);
     }

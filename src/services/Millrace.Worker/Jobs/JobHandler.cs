@@ -6,6 +6,7 @@ using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
 using Millrace.Imaging.Conversions;
 using Millrace.Worker.Leases;
+using Millrace.Worker.Scheduling;
 
 namespace Millrace.Worker.Jobs;
 

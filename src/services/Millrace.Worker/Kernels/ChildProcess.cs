@@ -120,6 +120,11 @@ internal sealed class ChildProcess
             _ = Posix.sigfillset(signals);
             _ = Posix.posix_spawnattr_setsigdefault(attributes, signals);
             _ = Posix.sigemptyset(signals);
+
+            // A service manager may signal all processes of the service, but the child must keep working while the
+            // service drains. Unlike a handler, the mask also covers the child's startup.
+            _ = Posix.sigaddset(signals, Posix.SignalTerminate);
+            _ = Posix.sigaddset(signals, Posix.SignalInterrupt);
             _ = Posix.posix_spawnattr_setsigmask(attributes, signals);
             _ = Posix.posix_spawn_file_actions_adddup2(actions, socket, 0);
             _ = Posix.posix_spawn_file_actions_addopen(actions, 1, "/dev/null", WriteOnly, 0);

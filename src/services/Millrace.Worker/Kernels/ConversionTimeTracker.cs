@@ -41,7 +41,8 @@ internal sealed class ConversionTimeTracker(TimeSpan before)
     /// </summary>
     public KernelTerminationCause? CheckLimits(KernelLimits allowed)
     {
-        if (CpuTime > allowed.Processor || _stalled > allowed.Still) return KernelTerminationCause.Deadline;
+        if (CpuTime > allowed.Processor) return KernelTerminationCause.Deadline;
+        if (_stalled > allowed.Still) return KernelTerminationCause.Stalled;
         return _elapsed > allowed.Elapsed ? KernelTerminationCause.Starved : null;
     }
 }

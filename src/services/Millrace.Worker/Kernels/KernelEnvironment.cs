@@ -10,6 +10,9 @@ namespace Millrace.Worker.Kernels;
 /// </summary>
 internal static class KernelEnvironment
 {
+    /// <summary>The stacks of <see cref="FixedThreads"/>, which count toward RLIMIT_DATA even if unused.</summary>
+    public const long StackBytes = 64L << 20;
+
     private const string FaultSwitch = "MILLRACE_KERNEL_FAULTS";
 
     /// <summary>
@@ -17,6 +20,12 @@ internal static class KernelEnvironment
     /// not allow opening files.
     /// </summary>
     private const string DisableTempFiles = "VIPS_DISC_THRESHOLD=1024g";
+
+    /// <summary>
+    /// Gives libvips a fixed set of threads. By default, a thread exits after 15 idle seconds, and a task that arrives
+    /// at that moment never runs. A conversion needs three threads, plus one for each nested evaluation.
+    /// </summary>
+    private const string FixedThreads = "VIPS_MAX_THREADS=8";
 
     /// <summary>
     /// glibc malloc tuning that reduces page faults: use transparent huge pages where available, and retain up to 64
@@ -36,7 +45,7 @@ internal static class KernelEnvironment
         string[] always =
         [
             "DOTNET_EnableDiagnostics=0", "DOTNET_TieredPGO=0", .. MallocTuning, "LC_ALL=C", "VIPS_WARNING=0",
-            DisableTempFiles,
+            DisableTempFiles, FixedThreads,
         ];
         if (skippedCodecs is { Count: > 0 })
             always = [.. always, $"{OptionalCodec.SkipVariable}={string.Join(',', skippedCodecs)}"];

@@ -33,6 +33,7 @@ internal sealed class KernelProcess : IAsyncDisposable
     private Task<bool> _nextHeader;
     private readonly Lazy<Task<KernelTermination>> _death;
     private volatile bool _closed;
+    private volatile bool _hasUnreadInput;
     private int _killedFor = NotKilled;
     private ulong _sequence;
     private ActiveConversion? _work;
@@ -166,7 +167,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         }
         return Answer(await EndAsync());
 
-        KernelCallResult Answer(KernelTermination? death) => new(made.FirstOrDefault(), death, held)
+        KernelCallResult Answer(KernelTermination? death) => new(made.FirstOrDefault(), death, held && !_hasUnreadInput)
         {
             Further = [.. made.Skip(1)],
             CpuTime = processor + work.Time.CpuTime,
@@ -294,7 +295,9 @@ internal sealed class KernelProcess : IAsyncDisposable
         }
         catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
         {
-            // The kernel exited and the connection was reset, or the worker closed the socket during termination.
+            // The kernel exited, or the worker closed the socket during termination. A reset means that the kernel had
+            // not read its whole request, for example because it was already dying or stopped.
+            _hasUnreadInput = closed is SocketException { SocketErrorCode: SocketError.ConnectionReset };
         }
         _closed |= target.Length > 0;
         return target.Length == 0;

@@ -13,8 +13,11 @@ internal enum KernelTerminationCause
     /// <summary>The kernel exited unexpectedly.</summary>
     Exit,
 
-    /// <summary>The kernel was killed because an image exceeded the CPU time limit or stalled for that long.</summary>
+    /// <summary>The kernel was killed because an image exceeded the CPU time limit.</summary>
     Deadline,
+
+    /// <summary>The worker killed the kernel because it hung without using the CPU.</summary>
+    Stalled,
 
     /// <summary>The kernel exceeded its memory limit. Either the worker killed it or an allocation failed.</summary>
     Memory,
@@ -38,23 +41,29 @@ internal enum KernelTerminationCause
 internal sealed record KernelTermination(KernelTerminationCause Cause, ChildExit? Exit, string Stderr)
 {
     private const int SignalCpuLimit = 24;
-    private const int SignalTerminate = 15;
+
+    /// <summary>
+    /// The signals that a kernel can cause: SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV, SIGXCPU, SIGXFSZ and
+    /// SIGSYS.
+    /// </summary>
+    private static readonly int[] OwnSignals = [4, 5, 6, 7, 8, 11, SignalCpuLimit, 25, 31];
 
     /// <summary>Text that GLib, the C++ runtime and .NET write to stderr when an allocation fails.</summary>
     private static readonly string[] OutOfMemoryMessages = ["failed to allocate", "Out of memory", "std::bad_alloc",
         "OutOfMemoryException"];
 
-    /// <summary>
-    /// Whether the image may be retried. Signals, unexpected exits and memory pressure can have external causes.
-    /// </summary>
-    public bool MayRetry =>
-        Cause is KernelTerminationCause.Signal or KernelTerminationCause.Exit or KernelTerminationCause.MemoryPressure;
+    /// <summary>Whether another kernel of this worker may succeed.</summary>
+    public bool MayRetry => Cause is not (KernelTerminationCause.Retired or KernelTerminationCause.Starved);
 
-    /// <summary>
-    /// Whether an operator or the OOM killer terminated the kernel. An image cannot cause SIGKILL or SIGTERM.
-    /// </summary>
-    public bool IsExternalKill => Cause == KernelTerminationCause.Signal
-        && Exit is { Signal: Posix.SignalKill or SignalTerminate };
+    /// <summary>Whether another process, such as an operator's or the OOM killer, terminated the kernel.</summary>
+    public bool IsExternalKill => Cause == KernelTerminationCause.Signal && !IsOwnExit(Exit);
+
+    /// <summary>Whether the termination is a reason to isolate the image, but not evidence against it.</summary>
+    public bool IsInterruption => IsExternalKill || Cause == KernelTerminationCause.Stalled;
+
+    /// <summary>Whether the kernel reached a time or memory limit, which depends on the transform.</summary>
+    public bool IsAtLimit =>
+        Cause is KernelTerminationCause.Deadline or KernelTerminationCause.Stalled or KernelTerminationCause.Memory;
 
     /// <summary>
     /// Whether the service, rather than the image, caused the termination. In that case, no crash is recorded against
@@ -73,6 +82,7 @@ internal sealed record KernelTermination(KernelTerminationCause Cause, ChildExit
         KernelTerminationCause.Starved => ConversionFailure.QueueDeadline,
         KernelTerminationCause.MemoryPressure => ConversionFailure.QueueFull,
         KernelTerminationCause.Retired => ConversionFailure.Stopping,
+        _ when IsInterruption => ConversionFailure.WorkerLost,
         _ => ConversionFailure.KernelCrashed,
     };
 
@@ -85,6 +95,8 @@ internal sealed record KernelTermination(KernelTerminationCause Cause, ChildExit
         KernelTerminationCause.Starved => "The server was too busy to convert the image in time. Try again later.",
         KernelTerminationCause.MemoryPressure => "The server is temporarily out of memory. Try again later.",
         KernelTerminationCause.Retired => "The server shut down before the conversion finished. Retry the request.",
+        KernelTerminationCause.Stalled => "The decoder stopped responding. Try again later.",
+        _ when IsExternalKill => "Another process killed the decoder. Try again later.",
         _ => "The image crashed the decoder.",
     };
 
@@ -97,11 +109,15 @@ internal sealed record KernelTermination(KernelTerminationCause Cause, ChildExit
     public static KernelTerminationCause DetermineCause(ChildExit? exit, string stderr, bool wasShort)
     {
         if (wasShort && exit is { Signal: Posix.SignalKill }) return KernelTerminationCause.MemoryPressure;
+        if (!IsOwnExit(exit)) return KernelTerminationCause.Signal;
         if (OutOfMemoryMessages.Any(words => stderr.Contains(words, StringComparison.Ordinal)))
             return KernelTerminationCause.Memory;
         if (exit is { Signal: SignalCpuLimit }) return KernelTerminationCause.Deadline;
         return exit is { Signal: 0 } ? KernelTerminationCause.Exit : KernelTerminationCause.Signal;
     }
+
+    private static bool IsOwnExit(ChildExit? exit) =>
+        exit is { Signal: var signal } && (signal == 0 || OwnSignals.Contains(signal));
 }
 
 /// <summary>
@@ -113,7 +129,7 @@ internal sealed record KernelTermination(KernelTerminationCause Cause, ChildExit
 /// </param>
 /// <param name="Death">The termination, or null if the kernel is still running.</param>
 /// <param name="Held">
-/// Whether the whole image was sent to the kernel. If not, the image cannot have caused the termination.
+/// Whether the kernel has read the whole image. If not, the image cannot have caused the termination.
 /// </param>
 internal readonly record struct KernelCallResult(ConversionOutcome? Outcome, KernelTermination? Death, bool Held)
 {
@@ -125,4 +141,7 @@ internal readonly record struct KernelCallResult(ConversionOutcome? Outcome, Ker
 
     /// <summary>The CPU time that the kernel used for all transforms, as of the last sample.</summary>
     public TimeSpan CpuTime { get; init; }
+
+    /// <summary>Creates a result for an outcome that no kernel produced.</summary>
+    public static KernelCallResult From(ConversionOutcome outcome) => new(outcome, null, Held: false);
 }

@@ -11,7 +11,9 @@ internal static partial class Posix
     public const int FamilyUnix = 1;
     public const int SocketStream = 1;
     public const int CloseOnExec = 0x80000;
+    public const int SignalInterrupt = 2;
     public const int SignalKill = 9;
+    public const int SignalTerminate = 15;
     public const int WaitNoHang = 1;
     public const short SpawnSetGroup = 0x02;
     public const short SpawnSetSignalDefault = 0x04;
@@ -89,4 +91,7 @@ internal static partial class Posix
 
     [LibraryImport("libc")]
     public static unsafe partial int sigemptyset(byte* signals);
+
+    [LibraryImport("libc")]
+    public static unsafe partial int sigaddset(byte* signals, int signal);
 }

@@ -7,6 +7,8 @@ using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 using Millrace.Worker.Edges;
+using Millrace.Worker.Poison;
+using Millrace.Worker.Scheduling;
 
 namespace Millrace.Worker.Leases;
 
@@ -15,7 +17,7 @@ namespace Millrace.Worker.Leases;
 /// the source image, converts it and delivers the outcome to the edge. Thread-safe.
 /// </summary>
 internal sealed partial class LeaseHandler(
-    KernelScheduler scheduler, KernelSlots places, LocalWorker worker, EdgeClocks clocks, RetryingEdgeClient edge,
+    KernelScheduler scheduler, KernelSlots slots, LocalWorker worker, EdgeClocks clocks, RetryingEdgeClient edge,
     LeaseMetrics metrics, Jitter jitter, IOptions<LeaseOptions> options, TimeProvider time,
     ILogger<LeaseHandler> logger, IDurableJobHandler? durable = null)
 {
@@ -34,7 +36,7 @@ internal sealed partial class LeaseHandler(
     public async Task HandleAsync(ILease lease, CancellationToken stopping)
     {
         using var span = WorkerActivities.StartLeaseActivity(lease.Ticket);
-        places.Refresh();
+        slots.Refresh();
         var end = await ProcessAsync(lease, stopping);
         if (end.Delay is { } delay) await lease.ReleaseAsync(delay);
         else if (!await lease.CompleteAsync()) LogLeaseLost(lease.Ticket.Id);
@@ -66,85 +68,80 @@ internal sealed partial class LeaseHandler(
         if (ticket.Lane.IsDurable()) return HandleUnsupportedLane(ticket.Lane);
         var left = clocks.GetRemainingTime(ticket);
         if (left <= TimeSpan.Zero) return LeaseResult.Complete(LeaseOutcome.Expired);
-        using var deadline = new CancellationTokenSource(ClampTimeout(left ?? ticket.Remaining), time);
+        return await FetchAndConvertAsync(lease, left ?? ticket.Remaining, stopping);
+    }
+
+    private async Task<LeaseResult> FetchAndConvertAsync(ILease lease, TimeSpan remaining, CancellationToken stopping)
+    {
+        var ticket = lease.Ticket;
+        using var deadline = new CancellationTokenSource(ClampTimeout(remaining), time);
         using var wait = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stopping);
-        var mayGoBack = lease.Deliveries < _options.DeliveriesMax;
-        var waitLimit = new KernelWaitLimit(mayGoBack ? _options.TurnPatience : null, time, wait.Token);
-        using var image = new LeasedImage(
-            ticket, PoisonSuspect.Create(lease, worker.Build),
-            new KernelSlot(places, ticket.Lane, wait.Token, waitLimit));
+        var canRequeue = lease.Deliveries < _options.DeliveriesMax;
+        using var slot = new KernelSlot(
+            slots, ticket.Lane, time, wait.Token, canRequeue ? _options.TurnPatience : null);
+        var suspect = PoisonSuspect.Create(lease, worker.Build);
+        var isClaimed = false;
         try
         {
-            return await FetchAndConvertAsync(lease, image, deadline, wait.Token);
-        }
-        catch (OperationCanceledException) when (!deadline.IsCancellationRequested)
-        {
-            if (image.IsClaimed) await edge.ReleaseClaimAsync(ticket);
-            return LeaseResult.Release(LeaseOutcome.Released, TimeSpan.Zero);
+            // If the quarantine queue is full and the ticket cannot be requeued again, continue with the fetch, because
+            // the worker must claim the ticket to report the error to the edge.
+            if (!await scheduler.EnterAsync(suspect, slot) && canRequeue)
+                return LeaseResult.Release(LeaseOutcome.Released, jitter.Around(_options.UnreachableDelay));
+            var fetch = await edge.FetchAsync(ticket, wait.Token);
+            if (fetch.Fetched is not { } fetched) return HandleFetchFailure(lease, fetch.IsHopeless);
+            if (fetched.Status != ClaimStatus.Granted) return HandleFetchRejection(fetched.Status);
+            isClaimed = true;
+            clocks.Update(ticket.Source, ticket.Deadline - fetched.Remaining);
+            deadline.CancelAfter(ClampTimeout(fetched.Remaining));
+            using var result = await ConvertAsync(ticket, suspect, fetched, slot, stopping);
+            return await FinishAsync(lease, result.Outcome, slot, deadline.Token);
         }
         catch (OperationCanceledException)
         {
             // Release the claim. Otherwise, the edge would keep waiting for this ticket and would block other requests
             // for the same image.
-            if (image.IsClaimed) await edge.ReleaseClaimAsync(ticket);
-            return LeaseResult.Complete(LeaseOutcome.Expired);
+            if (isClaimed) await edge.ReleaseClaimAsync(ticket);
+            return deadline.IsCancellationRequested
+                ? LeaseResult.Complete(LeaseOutcome.Expired)
+                : LeaseResult.Release(LeaseOutcome.Released, TimeSpan.Zero);
         }
     }
 
-    private async Task<LeaseResult> FetchAndConvertAsync(
-        ILease lease, LeasedImage image, CancellationTokenSource deadline, CancellationToken wait)
+    /// <summary>Converts the fetched image, and then releases its buffers.</summary>
+    private async Task<KernelWorkResult> ConvertAsync(
+        Ticket ticket, PoisonSuspect suspect, ClaimResult fetched, KernelSlot slot, CancellationToken stopping)
     {
-        // If the quarantine queue is full and the ticket cannot be requeued again, continue with the fetch, because the
-        // worker must claim the ticket to report the error to the edge.
-        if (!await scheduler.EnterAsync(image) && lease.Deliveries < _options.DeliveriesMax)
-            return LeaseResult.Release(LeaseOutcome.Released, jitter.Around(_options.UnreachableDelay));
-        image.Slot.Pause();
-        var fetch = await edge.FetchAsync(lease.Ticket, wait);
-        image.Slot.Resume();
-        if (fetch.Fetched is not { } fetched) return HandleFetchFailure(lease, fetch.IsHopeless);
-        ConversionOutcome? outcome;
-        using (fetched)
-        {
-            if (fetched.Status != ClaimStatus.Granted) return HandleFetchRejection(fetched.Status);
-            image.IsClaimed = true;
-            clocks.Update(lease.Ticket.Source, lease.Ticket.Deadline - fetched.Remaining);
-            deadline.CancelAfter(ClampTimeout(fetched.Remaining));
-            outcome = await ConvertAsync(image, fetched, wait);
-        }
-        if (outcome is null)
-        {
-            await edge.ReleaseClaimAsync(lease.Ticket);
-            return LeaseResult.Release(LeaseOutcome.Released, TimeSpan.Zero);
-        }
-        if (outcome.Failure == ConversionFailure.QueueFull && lease.Deliveries < _options.DeliveriesMax)
-        {
-            // This worker has no capacity for the image, but another worker may have.
-            await edge.ReleaseClaimAsync(lease.Ticket);
-            return LeaseResult.Release(LeaseOutcome.Released, jitter.Around(_options.UnreachableDelay));
-        }
-        image.Slot.ReleaseSlots();
-        using (outcome.Image) return await DeliverAsync(lease.Ticket, outcome, deadline.Token);
-    }
-
-    private async Task<ConversionOutcome?> ConvertAsync(LeasedImage image, ClaimResult fetched, CancellationToken wait)
-    {
-        var request = OperationSerializer.Read(image.Ticket.Transform, fetched.Source, fetched.Watermark);
+        using var buffers = fetched;
+        var request = OperationSerializer.Read(ticket.Transform, fetched.Source, fetched.Watermark);
         if (request is not { Transform.Format: not OutputFormat.Auto })
         {
-            LogNoTransform(image.Ticket.Id);
-            return ConversionOutcome.From(
-                ConversionFailure.TransformImpossible, "The transform could not be parsed.");
+            LogNoTransform(ticket.Id);
+            return new(
+                ConversionOutcome.From(ConversionFailure.TransformImpossible, "The transform could not be parsed."));
         }
-        image.Request = request;
         if (HeaderProbe.DetectFormat(fetched.Source.Span) is { } format)
-            image.Suspect = image.Suspect.WithWorkKind(format, request.Workload);
-        return await scheduler.ConvertAsync(image, wait);
+            suspect = suspect.WithWorkKind(format, request.Workload);
+        var work = new KernelWork(request, suspect, () => edge.NotifyStartedAsync(ticket));
+        return await scheduler.ConvertAsync(work, slot, stopping);
     }
 
-    private async Task<LeaseResult> DeliverAsync(
-        Ticket ticket, ConversionOutcome outcome, CancellationToken deadline)
+    private async Task<LeaseResult> FinishAsync(
+        ILease lease, ConversionOutcome? outcome, KernelSlot slot, CancellationToken deadline)
     {
-        var taken = await edge.DeliverAsync(ticket, outcome, deadline);
+        // If this worker has no capacity for the image, another worker may have.
+        var isFull = outcome?.Failure == ConversionFailure.QueueFull && lease.Deliveries < _options.DeliveriesMax;
+        if (outcome is null || isFull)
+        {
+            await edge.ReleaseClaimAsync(lease.Ticket);
+            return LeaseResult.Release(
+                LeaseOutcome.Released, isFull ? jitter.Around(_options.UnreachableDelay) : TimeSpan.Zero);
+        }
+        slot.ReleaseSlots();
+
+        // Older edges cannot read Held. Newer ones find the hold in their own copy of the ledger.
+        if (outcome.Failure == ConversionFailure.Held)
+            outcome = outcome with { Failure = ConversionFailure.WorkerLost };
+        var taken = await edge.DeliverAsync(lease.Ticket, outcome, deadline);
         if (!taken) return LeaseResult.Complete(LeaseOutcome.Gone);
         return LeaseResult.Complete(outcome.Failure?.Kind() switch
         {

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Millrace.Core.Retries;
 using Millrace.Core.Tickets;
 using Millrace.Worker.Pool;
+using Millrace.Worker.Scheduling;
 
 namespace Millrace.Worker.Leases;
 

@@ -67,6 +67,9 @@ internal sealed partial class RetryingEdgeClient(
         return false;
     }
 
+    /// <inheritdoc cref="IEdgeLink.NotifyStartedAsync"/>
+    public Task NotifyStartedAsync(Ticket ticket) => link.NotifyStartedAsync(ticket).AsTask();
+
     /// <summary>Releases the claim on a ticket, if there is one.</summary>
     public ValueTask ReleaseClaimAsync(Ticket ticket) => link.ReleaseClaimAsync(ticket);
 

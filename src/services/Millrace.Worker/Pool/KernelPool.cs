@@ -9,12 +9,10 @@ namespace Millrace.Worker.Pool;
 
 /// <summary>
 /// Converts images in a pool of kernels, in FIFO order and with limits on queue length and wait time. A warm spare
-/// takes over while a crashed kernel is replaced. An image is retried once if the crash may have had an external cause.
+/// takes over while a crashed kernel is replaced.
 /// </summary>
 public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKernelProvider
 {
-    private const int AttemptsMax = 2;
-
     private readonly KernelPoolOptions _options;
     private readonly WorkerMetrics _metrics;
     private readonly TimeProvider _time;
@@ -125,7 +123,11 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         if (place is null) return CreateRejection(refusal, queued);
         using (place)
         {
-            var outcome = await ConvertWithRetryAsync(request, queued, further);
+            var attempts = new KernelAttempts(_time);
+            var result = await attempts.RunAsync(() => attempts.CallAsync(
+                ((IKernelProvider)this).ConvertOnceAsync, request, attempts.IsRetry ? TimeSpan.Zero : queued));
+            further?.AddRange(result.Further);
+            var outcome = attempts.GetOutcome(result);
             _metrics.RecordConversion(outcome);
             return outcome;
         }
@@ -154,7 +156,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         catch (OperationCanceledException)
         {
             var refusal = CreateRejection(ConversionFailure.QueueDeadline, _options.ConversionElapsedMax);
-            return new KernelCallResult(refusal, null, Held: false);
+            return KernelCallResult.From(refusal);
         }
         try
         {
@@ -183,7 +185,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
             _supervisor.Replace(kernel);
             if (answer.Held || !answer.Death.MayRetry) return answer;
         }
-        return new KernelCallResult(CreateRejection(ConversionFailure.NoKernel, TimeSpan.Zero), null, Held: false);
+        return KernelCallResult.From(CreateRejection(ConversionFailure.NoKernel, TimeSpan.Zero));
     }
 
     /// <summary>
@@ -227,25 +229,6 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         {
             return (null, ConversionFailure.QueueDeadline);
         }
-    }
-
-    private async Task<ConversionOutcome> ConvertWithRetryAsync(
-        ConversionRequest request, TimeSpan queued, List<ConversionOutcome>? further)
-    {
-        var start = _time.GetTimestamp();
-        var attempts = 0;
-        while (true)
-        {
-            var answer = await RunWithMemoryLimitAsync(request, SendToKernelAsync);
-            if (answer.Held) attempts++;
-            further?.AddRange(answer.Further);
-            if (answer.Outcome is { } outcome) return outcome with { Timing = Timing(attempts) };
-            var death = answer.Death!;
-            if (attempts >= AttemptsMax || !death.MayRetry)
-                return ConversionOutcome.From(death.Failure, death.Reason, Timing(attempts));
-        }
-
-        ConversionTiming Timing(int attempts) => new(queued, _time.GetElapsedTime(start), attempts);
     }
 
     internal static ConversionOutcome CreateRejection(ConversionFailure failure, TimeSpan queued) =>

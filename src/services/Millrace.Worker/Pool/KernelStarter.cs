@@ -16,7 +16,7 @@ internal sealed partial class KernelStarter(
     private readonly KernelSettings _settings = new()
     {
         Limits = options.GetEffectiveImageLimits(limits),
-        DataBytesMax = options.GetKernelLimits(isLarge: true).MemoryBytes * 3 / 2,
+        DataBytesMax = (options.GetKernelLimits(isLarge: true).MemoryBytes * 3 / 2) + KernelEnvironment.StackBytes,
         CpuSecondsMax = (int)Math.Ceiling(options.GetKernelLimits(isLarge: true).Processor.TotalSeconds) + 10,
     };
 

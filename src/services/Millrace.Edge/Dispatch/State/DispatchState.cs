@@ -141,9 +141,12 @@ public readonly record struct DispatchState
     public DispatchStep StrikeCounted(PoisonVerdict verdict)
     {
         var counted = this with { PendingStrikes = PendingStrikes - 1, Strikes = Strikes + 1 };
-        return verdict == PoisonVerdict.Quarantined && !HasEnded
-            ? counted.End(ConversionFailure.Quarantined)
-            : counted.Retry();
+        return verdict switch
+        {
+            PoisonVerdict.Quarantined when !HasEnded => counted.End(ConversionFailure.Quarantined),
+            PoisonVerdict.Held when counted.IsIdle => counted.End(ConversionFailure.WorkerLost),
+            _ => counted.Retry(),
+        };
     }
 
     /// <summary>Sends a hedge ticket because the hedge delay has elapsed without a result.</summary>

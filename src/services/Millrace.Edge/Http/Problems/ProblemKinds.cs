@@ -245,6 +245,10 @@ public static class ProblemKinds
     public static ProblemKind WorkerLost { get; } = new(503, "worker-lost",
         "The workers processing the image became unavailable", "Retry after the delay in the Retry-After header.");
 
+    public static ProblemKind Held { get; } = new(503, "image-held",
+        "The image is on hold because its conversion was interrupted repeatedly",
+        "Retry after the delay in the Retry-After header.");
+
     /// <summary>The queue did not accept the ticket before the timeout.</summary>
     public static ProblemKind QueueUnavailable { get; } = new(503, "queue-unavailable",
         "The conversion queue is unavailable", "Retry after the delay in the Retry-After header.");
@@ -308,7 +312,7 @@ public static class ProblemKinds
         RateLimited, InFlightLimited, JobsOpenLimited,
         TooManyWrongKeys, HeadersTooLarge, InternalError, SourceFailed,
         RequestsFull, BytesFull, WaitTooLong, Shed, QueueFull,
-        QueueDeadline, Stopping, IdentityUnavailable, NoKernel, WorkerLost, QueueUnavailable,
+        QueueDeadline, Stopping, IdentityUnavailable, NoKernel, WorkerLost, Held, QueueUnavailable,
         NotWorkedOn, StoreUnavailable, StoreFull, LedgerUnavailable, UsageUnrecorded, PartNotReady, NotProgressing,
         TrialFailed, SourceTimedOut, .. OriginalProblems.All,
     ];
@@ -341,6 +345,7 @@ public static class ProblemKinds
             [ConversionFailure.Stopping] = Stopping,
             [ConversionFailure.NoKernel] = NoKernel,
             [ConversionFailure.WorkerLost] = WorkerLost,
+            [ConversionFailure.Held] = Held,
             [ConversionFailure.QueueUnavailable] = QueueUnavailable,
             [ConversionFailure.NotWorkedOn] = NotWorkedOn,
         }.ToFrozenDictionary();

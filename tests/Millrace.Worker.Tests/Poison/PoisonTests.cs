@@ -3,24 +3,24 @@ using Millrace.Core.Poison;
 using Millrace.Imaging.Conversions;
 using Millrace.Testing;
 using Millrace.Worker.Kernels;
-using Millrace.Worker.Leases;
 using Millrace.Worker.Tests.Kernels;
+using Millrace.Worker.Tests.Leases;
 
-namespace Millrace.Worker.Tests.Leases;
+namespace Millrace.Worker.Tests.Poison;
 
 /// <summary>Tests, on real kernels, how a worker contains poison images and which failures it reports.</summary>
 public sealed partial class PoisonTests
 {
     private const int SignalKill = 9;
+    private const int SignalStop = 19;
     private static readonly byte[] Good = TestFiles.Photo("p16-fossa.jpg");
     private static readonly byte[] PoisonImage = BadImage.Faulty("crash");
 
     [Theory]
-    [InlineData("crash", ConversionFailure.KernelCrashed, 1)]
-    [InlineData("exit", ConversionFailure.KernelCrashed, 1)]
-    [InlineData("babble", ConversionFailure.KernelProtocol, 2)]
-    public async Task PoisonImage_WhenRepeated_IsQuarantinedAfterTwoCrashes(
-        string fault, ConversionFailure first, int killers)
+    [InlineData("crash", ConversionFailure.KernelCrashed)]
+    [InlineData("exit", ConversionFailure.KernelCrashed)]
+    [InlineData("babble", ConversionFailure.KernelProtocol)]
+    public async Task PoisonImage_WhenRepeated_IsQuarantinedAfterTwoCrashes(string fault, ConversionFailure first)
     {
         await using var worker = await RunningWorker.StartAsync();
         var pill = BadImage.Faulty(fault);
@@ -32,16 +32,16 @@ public sealed partial class PoisonTests
         }
 
         Assert.Equal(2, worker.Ledger.Strikes.Count);
-        Assert.All(outcomes.Take(killers), outcome => Assert.Equal(first, outcome.Failure));
-        Assert.All(outcomes.Skip(killers), outcome => Assert.Equal(ConversionFailure.Quarantined, outcome.Failure));
-        Assert.All(outcomes.Skip(killers), outcome => Assert.Equal(0, outcome.Timing.Attempts));
+        Assert.Equal(first, outcomes[0].Failure);
+        Assert.All(outcomes.Skip(1), outcome => Assert.Equal(ConversionFailure.Quarantined, outcome.Failure));
+        Assert.All(outcomes.Skip(1), outcome => Assert.Equal(0, outcome.Timing.Attempts));
         Assert.Single(worker.Ledger.Strikes.Select(strike => strike.Fingerprint).Distinct());
     }
 
     [Theory]
-    [InlineData("hang", 1, ConversionFailure.KernelDeadline, CrashCause.Deadline)]
+    [InlineData("spin", 1, ConversionFailure.KernelDeadline, CrashCause.Deadline)]
     [InlineData("memory", 30, ConversionFailure.KernelOutOfMemory, CrashCause.Memory)]
-    public async Task DeadlineAndMemory_AreNotRetriedAndCountAgainstRequest(
+    public async Task DeadlineAndMemory_AreConfirmedInIsolationAndCountAgainstRequest(
         string fault, int seconds, ConversionFailure failure, CrashCause cause)
     {
         var pool = RunningWorker.Faulty with
@@ -54,10 +54,11 @@ public sealed partial class PoisonTests
 
         var outcome = await worker.ConvertAsync(ticket);
 
-        var strike = Assert.Single(worker.Ledger.Strikes);
-        Assert.Equal((failure, 1), (outcome.Failure, outcome.Timing.Attempts));
-        Assert.Equal(Fingerprint.ForRequest(ticket.ContentHash, worker.Pool.Build, "width=100"), strike.Fingerprint);
-        Assert.Equal(cause, strike.Cause);
+        var entry = Assert.Single(worker.Ledger.List());
+        Assert.Equal([false, true], worker.Ledger.Strikes.Select(strike => strike.Attempt!.Value.IsIsolated));
+        Assert.Equal((failure, 2), (outcome.Failure, outcome.Timing.Attempts));
+        Assert.Equal(Fingerprint.ForRequest(ticket.ContentHash, worker.Pool.Build, "width=100"), entry.Fingerprint);
+        Assert.Equal((cause, true), (entry.Cause, entry.IsQuarantined));
     }
 
     [Fact]
@@ -143,11 +144,11 @@ public sealed partial class PoisonTests
     public async Task Image_WhenAllKernelsHang_IsRequeuedUpToDeliveryLimit()
     {
         var leases = new LeaseOptions { TurnPatience = TimeSpan.FromSeconds(2), DeliveriesMax = 2 };
-        var pool = RunningWorker.Faulty with { ConversionTimeout = TimeSpan.FromSeconds(8) };
+        var pool = RunningWorker.Faulty with { ConversionTimeout = TimeSpan.FromSeconds(8), DrainTimeout = default };
         await using var worker = await RunningWorker.StartAsync(pool, leases);
         var pills = Enumerable.Range(0, worker.Pool.Concurrency)
             .Select(number => worker.Ticket(BadImage.Faulty("hang"), $"width={100 + number}")).ToList();
-        var hanging = pills.ConvertAll(pill => worker.ConvertAsync(pill));
+        var hanging = pills.ConvertAll(pill => worker.Queue.Put(pill).End);
         await Task.WhenAll(pills.Select(worker.Edge.WaitForStartAsync));
 
         // Queues more tickets than can be fetched concurrently. The wait limit must start when a ticket is leased. If
@@ -156,7 +157,7 @@ public sealed partial class PoisonTests
         var released = await Task.WhenAll(behind.Select(lease => lease.End));
         var stillHang = hanging.All(pill => !pill.IsCompleted);
         var last = await worker.ConvertAsync(worker.Ticket(Good), deliveries: 2);
-        await Task.WhenAll(hanging);
+        await worker.StopAsync();
 
         Assert.All(released, delay => Assert.Equal(TimeSpan.Zero, delay));
         Assert.True(stillHang);
@@ -181,7 +182,7 @@ public sealed partial class PoisonTests
         // An external kill counts against the image only until it succeeds in quarantine, and is not charged to any
         // kind of work.
         Assert.All(worker.Ledger.Strikes, strike => Assert.Equal(
-            (CrashCause.Worker, WorkKind.None), (strike.Cause, strike.Work)));
+            (CrashCause.Killed, WorkKind.None), (strike.Cause, strike.Work)));
         Assert.Equal(worker.Ledger.Strikes.Select(strike => strike.Id), worker.Ledger.Acquitted);
     }
 
@@ -279,28 +280,56 @@ public sealed partial class PoisonTests
         await stored.Task.WaitAsync(Doubles.WaitTimeout, TestContext.Current.CancellationToken);
 
         Assert.Equal(
-            [ConversionFailure.KernelCrashed, ConversionFailure.KernelCrashed, ConversionFailure.Quarantined],
+            [ConversionFailure.KernelCrashed, ConversionFailure.Quarantined, ConversionFailure.Quarantined],
             new[] { first.Failure, second.Failure, third.Failure });
-        Assert.Equal(1, second.Timing.Attempts);
+        Assert.Equal(2, first.Timing.Attempts);
         Assert.Equal(2, worker.Ledger.Strikes.Select(strike => strike.Id).Distinct().Count());
     }
 
-    [Fact]
-    public async Task HangingRequest_WhileLedgerIsDown_IsQuarantinedAfterTwoTimeouts()
+    [Theory]
+    [InlineData("spin", ConversionFailure.KernelDeadline, ConversionFailure.Quarantined)]
+    [InlineData("hang", ConversionFailure.WorkerLost, ConversionFailure.WorkerLost)]
+    public async Task EndlessConversion_WhileLedgerIsDown_IsRejectedAfterTwoKernels(
+        string fault, ConversionFailure failure, ConversionFailure rejection)
     {
         await using var worker = await RunningWorker.StartAsync(
-            RunningWorker.Faulty with { ConversionTimeout = TimeSpan.FromSeconds(1) });
+            RunningWorker.Faulty with { ConversionTimeout = TimeSpan.FromSeconds(2) });
         worker.Ledger.WriteError = new IOException("The ledger is unavailable.");
-        var hanging = BadImage.Faulty("hang");
 
-        var first = await worker.ConvertAsync(worker.Ticket(hanging));
-        var second = await worker.ConvertAsync(worker.Ticket(hanging));
-        var third = await worker.ConvertAsync(worker.Ticket(hanging));
+        var first = await worker.ConvertAsync(worker.Ticket(BadImage.Faulty(fault)));
+        var second = await worker.ConvertAsync(worker.Ticket(BadImage.Faulty(fault)));
 
-        Assert.Equal(
-            [ConversionFailure.KernelDeadline, ConversionFailure.KernelDeadline, ConversionFailure.Quarantined],
-            new[] { first.Failure, second.Failure, third.Failure });
-        Assert.Equal(0, third.Timing.Attempts);
+        Assert.Equal((failure, 2), (first.Failure, first.Timing.Attempts));
+        Assert.Equal((rejection, 0), (second.Failure, second.Timing.Attempts));
+    }
+
+    [Fact]
+    public async Task Interruption_DuringShutdown_RecordsNoStrike()
+    {
+        await using var worker = await RunningWorker.StartAsync(
+            RunningWorker.Faulty with { ConversionTimeout = TimeSpan.FromSeconds(2) });
+        worker.BeginShutdown();
+
+        var outcome = await worker.ConvertAsync(worker.Ticket(BadImage.Faulty("hang")));
+
+        Assert.Equal(ConversionFailure.WorkerLost, outcome.Failure);
+        Assert.Empty(worker.Ledger.Strikes);
+    }
+
+    [Fact]
+    public async Task Kernel_KilledBeforeItReadsTheImage_DoesNotCountAsAttempt()
+    {
+        await using var kernel = await TestKernel.StartAsync(
+            TestFiles.FaultyKernel, TestContext.Current.CancellationToken);
+        Assert.Equal(0, kill(kernel.ProcessId, SignalStop));
+        Assert.True(SpinWait.SpinUntil(
+            () => File.ReadAllText($"/proc/{kernel.ProcessId}/stat").Contains(") T ", StringComparison.Ordinal),
+            Doubles.WaitTimeout));
+
+        var converting = kernel.ConvertAsync(TestKernel.Request(Good[..1000]));
+        Assert.Equal(0, kill(kernel.ProcessId, SignalKill));
+
+        Assert.False((await converting).Held);
     }
 
     [Fact]

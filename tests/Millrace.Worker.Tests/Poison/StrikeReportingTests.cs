@@ -1,7 +1,8 @@
 using Millrace.Core.Poison;
 using Millrace.Testing;
+using Millrace.Worker.Tests.Leases;
 
-namespace Millrace.Worker.Tests.Leases;
+namespace Millrace.Worker.Tests.Poison;
 
 /// <summary>
 /// When a client receives the response for a crash, every edge knows the image's strikes, however far the edge lags
@@ -54,7 +55,7 @@ public sealed class StrikeReportingTests
 
         await worker.ConvertAsync(worker.Ticket(PoisonImage));
 
-        Assert.Equal(1, Assert.Single(worker.OtherEdge.Known.List()).Strikes);
+        Assert.True(Assert.Single(worker.OtherEdge.Known.List()).IsQuarantined);
     }
 
     [Fact]

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Millrace.Imaging.Formats;
 
-namespace Millrace.Simulation.Ports;
+namespace Millrace.Simulation.Checkers;
 
 /// <summary>The effect of an image on the kernel that decodes it.</summary>
 internal enum SimImageKind
@@ -11,7 +11,10 @@ internal enum SimImageKind
     /// <summary>Crashes the kernel.</summary>
     Crashes,
 
-    /// <summary>Hangs the kernel until the deadline kills it.</summary>
+    /// <summary>Keeps the kernel busy until the deadline kills it.</summary>
+    Spins,
+
+    /// <summary>Hangs the kernel without using the CPU.</summary>
     Hangs,
 
     /// <summary>Crashes the whole worker.</summary>
@@ -48,8 +51,8 @@ internal sealed class SimImage
     /// <summary>The number of conversion attempts.</summary>
     public int Attempts { get; set; }
 
-    /// <summary>The number of kernels that fault injection killed while they were converting this image.</summary>
-    public int ExternalKills { get; set; }
+    /// <summary>The number of kernels that faults interrupted while they were converting this image.</summary>
+    public int Interruptions { get; set; }
 }
 
 /// <summary>All images of a simulated region, with lookup by content or hash.</summary>

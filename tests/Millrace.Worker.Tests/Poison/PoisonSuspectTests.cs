@@ -2,13 +2,14 @@ using Millrace.Core.Poison;
 using Millrace.Imaging.Formats;
 using Millrace.Testing;
 using Millrace.Worker.Kernels;
-using Millrace.Worker.Leases;
+using Millrace.Worker.Poison;
 
-namespace Millrace.Worker.Tests.Leases;
+namespace Millrace.Worker.Tests.Poison;
 
 /// <summary>Tests which kernel terminations count against a tenant's crash budget.</summary>
 public sealed class PoisonSuspectTests
 {
+    private const int Hangup = 1;
     private const int Killed = 9;
     private const int Fault = 11;
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
@@ -18,6 +19,7 @@ public sealed class PoisonSuspectTests
         { "Signal", Fault, "width=100", "jpeg/jpeg" },
         { "Signal", Fault, "format=avif", "jpeg/avif" },
         { "Signal", Killed, "width=100", "" },
+        { "Signal", Hangup, "width=100", "" },
         { "Protocol", Killed, "width=100", "jpeg/jpeg" },
         { "Deadline", Killed, "width=100", "jpeg/jpeg" },
         { "Deadline", Killed, "format=avif&effort=9", "" },
@@ -31,7 +33,7 @@ public sealed class PoisonSuspectTests
         string cause, int signal, string transform, string expected)
     {
         var request = TestKernel.Request(Photo, transform);
-        var judged = new PoisonSuspect(default, default, "tenant", IsTold: false)
+        var judged = new PoisonSuspect(default, default, "tenant", IsFlagged: false)
             .WithWorkKind(ImageFormat.Jpeg, request.Transform);
 
         var blamed = judged.GetChargedWorkKind(

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Poison;
 using Millrace.Core.Retries;
 
-namespace Millrace.Worker.Leases;
+namespace Millrace.Worker.Poison;
 
 /// <summary>
 /// Buffers crash records (strikes) that the poison ledger has not stored yet and retries the writes in the background.
@@ -18,9 +18,6 @@ internal sealed partial class PendingStrikes(
     IPoisonLedger ledger, Jitter jitter, IOptions<LeaseOptions> options, TimeProvider time,
     ILogger<PendingStrikes> logger) : BackgroundService
 {
-    /// <summary>The number of buffered crash records at which an image is treated as quarantined.</summary>
-    public const int QuarantineThreshold = 2;
-
     private const int AttemptsMax = 200;
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LastBackoff = TimeSpan.FromSeconds(15);
@@ -47,10 +44,13 @@ internal sealed partial class PendingStrikes(
         lock (_lock) _strikes.Remove(strike.Id);
     }
 
-    /// <summary>Returns the number of buffered crash records for a fingerprint.</summary>
-    public int Count(Fingerprint fingerprint)
+    /// <summary>Returns the strikes of a fingerprint, both stored and buffered.</summary>
+    public StrikeHistory GetHistory(Fingerprint fingerprint)
     {
-        lock (_lock) return _strikes.Count == 0 ? 0 : _strikes.Values.Count(kept => kept.Fingerprint == fingerprint);
+        // Read the buffer first. A strike leaves it only after the ledger has applied the strike.
+        Strike[] buffered;
+        lock (_lock) buffered = [.. _strikes.Values.Where(strike => strike.Fingerprint == fingerprint)];
+        return ledger.GetHistory(fingerprint).With(buffered);
     }
 
     /// <summary>
@@ -147,10 +147,8 @@ internal sealed partial class PendingStrikes(
         }
     }
 
-    // No crashes are recorded against an empty fingerprint, so looking one up shows only whether the tenant has
-    // exceeded its crash limit.
-    private bool IsOverBudget(Strike? strike) => strike?.Work is { Text.Length: > 0 } work
-        && ledger.GetVerdict(default, default, strike.Tenant, work) != PoisonVerdict.Clear;
+    private bool IsOverBudget(Strike? strike) =>
+        strike?.Work is { Text.Length: > 0 } work && ledger.IsOverBudget(strike.Tenant, work);
 
     [LoggerMessage(2026, LogLevel.Warning,
         "Tenant {Tenant} has caused too many decoder crashes with {Work} conversions (source/output format). These "

@@ -2,9 +2,10 @@ using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Imaging.Conversions;
 using Millrace.Testing;
-using Millrace.Worker.Leases;
+using Millrace.Worker.Scheduling;
+using Millrace.Worker.Tests.Leases;
 
-namespace Millrace.Worker.Tests.Leases;
+namespace Millrace.Worker.Tests.Poison;
 
 /// <summary>Tests, on real kernels, when the strike against an image for a lost worker is lifted.</summary>
 public sealed class AcquittalTests
@@ -36,7 +37,7 @@ public sealed class AcquittalTests
     [Fact]
     public async Task Success_WhileIdenticalRequestsWait_MovesThemToRegularKernels()
     {
-        await using var worker = await RunningWorker.StartAsync();
+        await using var worker = await RunningWorker.StartAsync(leases: new() { TurnPatience = Doubles.WaitTimeout });
         var alone = WatchKernels(worker);
         await AddWorkerLossAsync(worker, worker.Ticket(Good));
 
@@ -53,7 +54,8 @@ public sealed class AcquittalTests
     {
         await using var worker = await RunningWorker.StartAsync();
         var (line, known) = (worker.Slots.Quarantine, new TaskCompletionSource());
-        using var place = new KernelSlot(worker.Slots, Lane.Interactive, TestContext.Current.CancellationToken);
+        using var place = new KernelSlot(
+            worker.Slots, Lane.Interactive, TimeProvider.System, TestContext.Current.CancellationToken);
         await place.TryEnterQuarantineAsync();
 
         place.KeepQuarantineUntil(known.Task);
@@ -135,7 +137,7 @@ public sealed class AcquittalTests
         await acquitted;
 
         Assert.Null(outcome.Failure);
-        var left = Assert.Single(worker.Ledger.GetLiftableStrikes(meanwhile.Fingerprint, meanwhile.Request!.Value));
+        var left = Assert.Single(worker.Ledger.GetHistory(meanwhile.Fingerprint).GetLiftable(meanwhile.Request!.Value));
         Assert.Equal(meanwhile.Id, left.Id);
     }
 

@@ -1,8 +1,9 @@
 using CsCheck;
 using Millrace.Core.Tickets;
-using Millrace.Worker.Leases;
+using Millrace.Worker.Scheduling;
+using Millrace.Worker.Tests.Leases;
 
-namespace Millrace.Worker.Tests.Leases;
+namespace Millrace.Worker.Tests.Scheduling;
 
 public sealed class LaneLimiterTests
 {

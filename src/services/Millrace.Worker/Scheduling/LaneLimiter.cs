@@ -1,6 +1,6 @@
 using Millrace.Core.Tickets;
 
-namespace Millrace.Worker.Leases;
+namespace Millrace.Worker.Scheduling;
 
 /// <summary>
 /// A concurrency limiter that grants slots in the order chosen by <see cref="LaneScheduler"/> and reserves one slot

@@ -5,18 +5,18 @@ using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 using Millrace.Worker.Kernels;
 
-namespace Millrace.Worker.Leases;
+namespace Millrace.Worker.Poison;
 
 /// <summary>The data used to look up a leased image in the poison ledger.</summary>
 /// <param name="Image">The fingerprint of the image, regardless of the transform.</param>
 /// <param name="Request">The fingerprint of the image with this transform.</param>
-/// <param name="IsTold">
+/// <param name="IsFlagged">
 /// Whether the ticket itself indicates that the image may cause crashes, because the ticket reports an earlier crash or
 /// has been delivered many times. The ledger may not know about the crash yet.
 /// </param>
 /// <param name="Work">The combination of source and output format, or null until the source format is known.</param>
 internal sealed record PoisonSuspect(
-    Fingerprint Image, Fingerprint Request, string Tenant, bool IsTold, WorkKind? Work = null)
+    Fingerprint Image, Fingerprint Request, string Tenant, bool IsFlagged, WorkKind? Work = null)
 {
     /// <summary>
     /// The delivery count at which a ticket's image is converted in isolation, because the image may have crashed
@@ -37,14 +37,14 @@ internal sealed record PoisonSuspect(
     /// <param name="source">The source format, or null if it is not known yet.</param>
     public static PoisonSuspect Create(Ticket ticket, int starts, string build, ImageFormat? source = null)
     {
-        var judged = new PoisonSuspect(
+        var suspect = new PoisonSuspect(
             Fingerprint.ForImage(ticket.ContentHash, build),
             Fingerprint.ForRequest(ticket.ContentHash, build, ticket.Transform),
             ticket.Tenant,
-            IsTold: ticket.Strikes > 0 || starts >= SuspectDeliveries);
+            IsFlagged: ticket.Strikes > 0 || starts >= SuspectDeliveries);
         return source is { } format && OperationSerializer.Read(ticket.Transform, default, default) is { } request
-            ? judged.WithWorkKind(format, request.Workload)
-            : judged;
+            ? suspect.WithWorkKind(format, request.Workload)
+            : suspect;
     }
 
     /// <summary>Returns a copy that includes the source and output formats, once the source format is known.</summary>
@@ -52,23 +52,12 @@ internal sealed record PoisonSuspect(
         transform.Format == OutputFormat.Auto ? this : this with { Work = WorkKind.From(source, transform) };
 
     /// <summary>
-    /// Returns the fingerprint that a crash counts against. If a watermark was involved or a time or memory limit was
-    /// exceeded, the crash counts only against this combination of image and transform, so that an attacker cannot get
-    /// another user's image quarantined.
-    /// </summary>
-    public Fingerprint GetStrikeFingerprint(KernelTerminationCause cause, bool hasWatermark) =>
-        hasWatermark || cause is KernelTerminationCause.Deadline or KernelTerminationCause.Memory ? Request : Image;
-
-    /// <summary>
     /// Returns the combination of source and output format under which a crash counts toward the tenant's crash limit.
     /// An external kill is not counted. Neither is an expensive request that exceeded a time or memory limit, because
     /// legitimate images can do that too.
     /// </summary>
-    public WorkKind GetChargedWorkKind(KernelTermination death, ConversionRequest request)
-    {
-        var isCostly = death.Cause is KernelTerminationCause.Deadline or KernelTerminationCause.Memory;
-        return death.IsExternalKill || (isCostly && !RequestSize.IsBrief(request))
+    public WorkKind GetChargedWorkKind(KernelTermination death, ConversionRequest request) =>
+        death.IsExternalKill || (death.IsAtLimit && !RequestSize.IsBrief(request))
             ? WorkKind.None
             : Work ?? WorkKind.None;
-    }
 }

@@ -3,13 +3,13 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Microsoft.Extensions.Time.Testing;
-using Millrace.Core.Availability;
 using Millrace.Core.Tickets;
 using Millrace.Worker.Edges;
-using Millrace.Worker.Leases;
 using Millrace.Worker.Pool;
+using Millrace.Worker.Scheduling;
+using Millrace.Worker.Tests.Leases;
 
-namespace Millrace.Worker.Tests.Leases;
+namespace Millrace.Worker.Tests.Scheduling;
 
 /// <summary>Tests how kernel slots are acquired and released, without starting kernels.</summary>
 public sealed class KernelSlotsTests : IDisposable
@@ -79,25 +79,23 @@ public sealed class KernelSlotsTests : IDisposable
         var lent = await limiter.EnterAsync(Lane.Bulk, Cancel);
         var next = limiter.EnterAsync(Lane.Bulk, Cancel);
 
-        new KernelSlot(_slots, Lane.Bulk, Cancel, lent: lent).Dispose();
+        new KernelSlot(_slots, Lane.Bulk, _time, Cancel, lent: lent).Dispose();
         Assert.False(next.IsCompleted);
-        using var suspect = new KernelSlot(_slots, Lane.Bulk, Cancel, lent: lent);
+        using var suspect = new KernelSlot(_slots, Lane.Bulk, _time, Cancel, lent: lent);
         await suspect.TryEnterQuarantineAsync();
 
         (await next.WaitAsync(Doubles.WaitTimeout, Cancel)).Dispose();
     }
 
     [Fact]
-    public async Task AcquireKernelSlot_TimesOutExcludingPausedTime()
+    public async Task AcquireKernelSlot_TimesOutExcludingFetchTime()
     {
         var most = TimeSpan.FromSeconds(2);
         for (var kernel = 0; kernel < Kernels; kernel++)
             await CreateSlot().AcquireKernelSlotAsync(isBrief: false, isBegun: false);
-        using var place = new KernelSlot(
-            _slots, Lane.Interactive, Cancel, new KernelWaitLimit(most, _time, Cancel));
-        place.Pause();
+        using var place = new KernelSlot(_slots, Lane.Interactive, _time, Cancel, most);
+        await place.AcquireMemorySlotAsync();
         _time.Advance(10 * most);
-        place.Resume();
         var waiting = place.AcquireKernelSlotAsync(isBrief: false, isBegun: false);
         _time.Advance(most - TimeSpan.FromMilliseconds(1));
         Assert.False(waiting.IsCompleted);
@@ -119,7 +117,7 @@ public sealed class KernelSlotsTests : IDisposable
         for (var conversion = 0; conversion < 5_000; conversion++)
         {
             _time.Advance(TimeSpan.FromMilliseconds(conversionMs / kernels));
-            using var slot = new KernelSlot(slots, Lane.Interactive, Cancel);
+            using var slot = new KernelSlot(slots, Lane.Interactive, _time, Cancel);
             slot.ReleaseSlots();
         }
 
@@ -133,9 +131,9 @@ public sealed class KernelSlotsTests : IDisposable
     private KernelSlots CreateSlots(int kernels) => new(
         Options.Create(new KernelPoolOptions { Kernels = kernels, QuarantineQueueMax = 0 }),
         new EdgePaces(),
-        new LeaseMetrics(_services.GetRequiredService<IMeterFactory>(), new ResponseCounters(_time)),
+        new WorkerMetrics(_services.GetRequiredService<IMeterFactory>()),
         _time,
         NullLogger<KernelSlots>.Instance);
 
-    private KernelSlot CreateSlot() => new(_slots, Lane.Interactive, Cancel);
+    private KernelSlot CreateSlot() => new(_slots, Lane.Interactive, _time, Cancel);
 }

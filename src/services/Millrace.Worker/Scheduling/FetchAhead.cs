@@ -1,4 +1,4 @@
-namespace Millrace.Worker.Leases;
+namespace Millrace.Worker.Scheduling;
 
 /// <summary>
 /// Decides how many tickets a worker leases in addition to one per kernel. Receiving a ticket and fetching its image

@@ -2,10 +2,11 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Poison;
 using Millrace.Core.Retries;
-using Millrace.Worker.Leases;
+using Millrace.Worker.Poison;
 using Millrace.Worker.Tests.Edges;
+using Millrace.Worker.Tests.Leases;
 
-namespace Millrace.Worker.Tests.Leases;
+namespace Millrace.Worker.Tests.Poison;
 
 public sealed class PendingStrikesTests
 {

@@ -1,6 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 
-namespace Millrace.Worker.Leases;
+namespace Millrace.Worker;
 
 /// <summary>A worker's settings for leased tickets, from the configuration section <c>Worker:Leases</c>.</summary>
 public sealed record LeaseOptions

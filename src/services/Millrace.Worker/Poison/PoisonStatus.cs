@@ -1,0 +1,22 @@
+using Millrace.Core.Poison;
+using Millrace.Imaging.Conversions;
+
+namespace Millrace.Worker.Poison;
+
+/// <summary>
+/// What this worker knew about an image at one moment. A conversion keeps the status from its start, which determines
+/// the round of its strike and the strikes that its success lifts.
+/// </summary>
+internal sealed record PoisonStatus(
+    PoisonSuspect Suspect, PoisonVerdict Verdict, StrikeHistory Image, StrikeHistory Request)
+{
+    /// <summary>Returns the outcome for an image that must not reach a kernel, or null for any other image.</summary>
+    public ConversionOutcome? GetRejection() => Verdict switch
+    {
+        PoisonVerdict.Quarantined => ConversionOutcome.From(
+            ConversionFailure.Quarantined, "The image is quarantined because it previously crashed the decoder."),
+        PoisonVerdict.Held or PoisonVerdict.Unconfirmed =>
+            ConversionOutcome.FromHold(new[] { Image.RemainingHold, Request.RemainingHold }.Max()),
+        _ => null,
+    };
+}

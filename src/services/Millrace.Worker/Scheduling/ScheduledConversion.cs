@@ -1,0 +1,138 @@
+using Millrace.Core.Poison;
+using Millrace.Imaging.Conversions;
+using Millrace.Worker.Kernels;
+using Millrace.Worker.Poison;
+using Millrace.Worker.Pool;
+
+namespace Millrace.Worker.Scheduling;
+
+/// <summary>
+/// Runs one conversion in the kind of kernel that its poison verdict requires. If the kernel dies, the strike is stored
+/// and the conversion is retried in isolation. Only a crash in isolation is reported as the image's fault.
+/// </summary>
+internal sealed class ScheduledConversion(
+    KernelWork work, KernelSlot slot, IKernelProvider kernels, PoisonDetector detector, WorkerMetrics metrics,
+    TimeProvider time, CancellationToken stopping)
+{
+    // How often the verdict may change while the image waits for a kernel.
+    private const int VerdictChangesMax = 8;
+
+    // How long the next image in the quarantine queue waits for the ledger to store this image's acquittal.
+    private static readonly TimeSpan AcquittalWait = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ConfirmationWait = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ConfirmationPoll = TimeSpan.FromMilliseconds(50);
+
+    private readonly KernelAttempts _attempts = new(time);
+    private bool _isConfirming = work.IsConfirming;
+
+    public async Task<KernelWorkResult> RunAsync()
+    {
+        var result = await _attempts.RunAsync(AttemptAsync);
+        var mustRequeue = result is { Outcome: null, Death: { } death } && (!result.Held || death.IsCausedByService);
+        return new(mustRequeue ? null : _attempts.GetOutcome(result))
+        {
+            Further = result.Further,
+            CpuTime = _attempts.CpuTime,
+            IsConfirming = _isConfirming,
+        };
+    }
+
+    private async Task<KernelCallResult> AttemptAsync()
+    {
+        for (var change = 0; change < VerdictChangesMax; change++)
+        {
+            var status = await WaitForConfirmationAsync();
+            if (status.GetRejection() is { } rejection) return KernelCallResult.From(rejection);
+            var call = status.Verdict == PoisonVerdict.Clear
+                ? await CallRegularKernelAsync()
+                : await CallQuarantineKernelAsync();
+            if (call is not null) return await FinishAsync(call);
+        }
+        return Reject(ConversionFailure.NoKernel).Result;
+    }
+
+    private PoisonStatus GetStatus()
+    {
+        var status = detector.GetStatus(work.Suspect);
+        var isIsolated = (status.Verdict == PoisonVerdict.Clear && _attempts.IsRetry)
+            || (status.Verdict == PoisonVerdict.Unconfirmed && _isConfirming);
+        return isIsolated ? status with { Verdict = PoisonVerdict.Suspect } : status;
+    }
+
+    private async ValueTask<PoisonStatus> WaitForConfirmationAsync()
+    {
+        var (status, start) = (GetStatus(), time.GetTimestamp());
+        while (status.Verdict == PoisonVerdict.Unconfirmed && time.GetElapsedTime(start) < ConfirmationWait)
+        {
+            await slot.DelayAsync(ConfirmationPoll);
+            status = GetStatus();
+        }
+        return status;
+    }
+
+    /// <returns>Null if the verdict changed during the wait.</returns>
+    private async Task<KernelCall?> CallRegularKernelAsync()
+    {
+        var start = time.GetTimestamp();
+        if (slot.IsQuarantined) slot.LeaveQuarantine();
+        using var permit = await slot.AcquireKernelSlotAsync(work.IsBrief, work.IsJobStarted);
+        return GetStatus() is { Verdict: PoisonVerdict.Clear } status
+            ? await CallAsync(kernels.ConvertOnceAsync, work.Request, status, start)
+            : null;
+    }
+
+    /// <returns>Null if the verdict changed during the wait.</returns>
+    private async Task<KernelCall?> CallQuarantineKernelAsync()
+    {
+        var start = time.GetTimestamp();
+
+        // Other requests wait for the confirmation, so it continues after the client's deadline.
+        if (!await slot.TryEnterQuarantineAsync(_isConfirming ? stopping : null))
+            return Reject(ConversionFailure.QueueFull);
+        if (GetStatus().Verdict != PoisonVerdict.Suspect) return null;
+        await using var kernel = await kernels.TakeQuarantineKernelAsync(stopping);
+        if (kernel is null) return Reject(ConversionFailure.NoKernel);
+        if (GetStatus() is not { Verdict: PoisonVerdict.Suspect } status) return null;
+
+        // Run only one transform, so that a crash can be attributed to it.
+        var call = await CallAsync(kernel.ConvertAsync, work.Request with { Further = [] }, status, start);
+        if (call.Result.Outcome?.Image is not null)
+        {
+            slot.KeepQuarantineUntil(Task.WhenAny(
+                detector.AcquitAsync(status), Task.Delay(AcquittalWait, time, CancellationToken.None)));
+        }
+        return call;
+    }
+
+    // A strike is recorded before the slot is released, so that the next image's verdict includes it.
+    private async Task<KernelCall> CallAsync(
+        Func<ConversionRequest, Task<KernelCallResult>> kernel, ConversionRequest request, PoisonStatus status,
+        long waitingSince)
+    {
+        var queued = time.GetElapsedTime(waitingSince);
+        metrics.RecordQueueWait(queued);
+        var further = work.FurtherSuspects.Select(each => detector.GetStatus(each) with { Verdict = status.Verdict })
+            .ToList();
+        await work.OnStarting();
+        using var span = WorkerActivities.StartKernelActivity();
+        var result = await _attempts.CallAsync(kernel, request, queued);
+        if (result is not { Held: true, Death: { IsCausedByService: false } death }) return new(result, null);
+        var failed = result.Outcome is null ? status : further[result.Further.Count];
+        return new(result, detector.RecordStrike(failed, death, request));
+    }
+
+    // Stores the strike, and gives the result an outcome if it must not be retried here. Memory pressure is reported as
+    // a full queue, so that a worker with more free memory gets the ticket.
+    private async Task<KernelCallResult> FinishAsync(KernelCall call)
+    {
+        if (call.Strike is { } strike) _isConfirming |= await detector.StoreAsync(strike);
+        var isFinal = call.Strike is { Cause: not CrashCause.Killed, Attempt.IsIsolated: true }
+            || call.Result.Death?.Cause == KernelTerminationCause.MemoryPressure;
+        return isFinal ? call.Result with { Outcome = _attempts.GetOutcome(call.Result) } : call.Result;
+    }
+
+    private static KernelCall Reject(ConversionFailure failure) =>
+        new(KernelCallResult.From(KernelPool.CreateRejection(failure, TimeSpan.Zero)), null);
+
+    private sealed record KernelCall(KernelCallResult Result, Strike? Strike);
+}

@@ -1,0 +1,80 @@
+using Millrace.Testing;
+using Millrace.Tests.Serve;
+
+namespace Millrace.Tests.Poison;
+
+/// <summary>Routine events must not fail a photo that is being converted to several widths, as for a srcset.</summary>
+public sealed class HarmlessImageTests
+{
+    private const int Interrupt = 2;
+    private const int Stop = 19;
+    private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
+
+    [Fact]
+    public async Task Photo_WhenServiceAndKernelsGetSigterm_IsServedBeforeAndAfterRestart()
+    {
+        await using var service = await Service.StartAsync();
+        var (responses, _) = await StartSrcsetAsync(service);
+
+        foreach (var kernel in service.Process.GetKernels())
+            Assert.True(Signals.Send(kernel, Signals.Terminate) && Signals.Send(kernel, Interrupt));
+        Assert.True(Signals.Send(service.Process.Id, Signals.Terminate));
+
+        await responses;
+        Assert.Equal(0, await service.Process.WaitForExitAsync());
+        Assert.DoesNotContain("[2001]", service.Process.Errors, StringComparison.Ordinal);
+        await service.KillAndRestartAsync();
+        await service.ConvertToBytesAsync(Photo);
+    }
+
+    [Theory]
+    [InlineData(Signals.Kill)]
+    [InlineData(Stop)]
+    public async Task Photo_WhenTwoBusyKernelsGetSignal_IsServed(int signal)
+    {
+        await using var service = await Service.StartAsync(
+            """{ "Worker": { "Pool": { "ConversionTimeout": "00:00:05" } } }""");
+        var (responses, busy) = await StartSrcsetAsync(service);
+
+        Assert.All(busy, kernel => Assert.True(Signals.Send(kernel, signal)));
+
+        await responses;
+        await service.ConvertToBytesAsync(Photo);
+        await Wait.UntilAsync(
+            () => service.Process.Errors.Contains("[2025]", StringComparison.Ordinal), "a strike is lifted");
+    }
+
+    // A request that arrives while libvips' idle threads exit hangs, so the threads must outlive their 15 s timeout.
+    [Fact]
+    [Trait("Length", "slow")]
+    public async Task LibvipsThreads_WhenIdle_NeverExit()
+    {
+        await using var service = await Service.StartAsync();
+        var kernels = await service.WarmKernelsAsync();
+        var before = ListThreads();
+
+        await Task.Delay(TimeSpan.FromSeconds(17), TimeProvider.System, TestContext.Current.CancellationToken);
+
+        Assert.NotEmpty(before);
+        Assert.Equal(before, ListThreads());
+        await service.ConvertToBytesAsync(Photo, "width=32&format=png&rotate=90");
+
+        string[] ListThreads() => [.. kernels.SelectMany(kernel => Directory.GetDirectories($"/proc/{kernel}/task"))
+            .Where(thread => File.ReadAllText($"{thread}/comm").StartsWith("libvips", StringComparison.Ordinal))];
+    }
+
+    private static async Task<(Task Responses, int[] BusyKernels)> StartSrcsetAsync(Service service)
+    {
+        var kernels = await service.WarmKernelsAsync();
+
+        // Until an image has been converted once, its requests run one at a time.
+        await service.ConvertToBytesAsync(Photo);
+        var idle = kernels.ToDictionary(kernel => kernel, Signals.CpuTicks);
+        var responses = Task.WhenAll(Enumerable.Range(700, 2)
+            .Select(width => service.ConvertToBytesAsync(Photo, $"width={width}&format=avif&effort=3")));
+        await Wait.UntilAsync(() => GetBusy().Length >= 2, "two kernels are busy");
+        return (responses, GetBusy());
+
+        int[] GetBusy() => [.. kernels.Where(kernel => Signals.CpuTicks(kernel) > idle[kernel] + 3)];
+    }
+}
