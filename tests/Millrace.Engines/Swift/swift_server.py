@@ -16,6 +16,11 @@ from typing import Any, List
 
 SERVERS = ["object", "container", "account"]
 
+# Tests of failover cannot wait for Swift's default timeouts. A single node has no replacement, so it keeps the defaults.
+FAST_FAILOVER = """node_timeout = 4
+recoverable_node_timeout = 2
+error_suppression_limit = 2"""
+
 PROXY = """[DEFAULT]
 bind_ip = {proxy}
 bind_port = {port}
@@ -31,10 +36,8 @@ pipeline = catch_errors gatekeeper healthcheck cache listing_formats s3api tempa
 use = egg:swift#proxy
 account_autocreate = true
 conn_timeout = 1
-node_timeout = 4
-recoverable_node_timeout = 2
 error_suppression_interval = 3
-error_suppression_limit = 2
+{failover}
 [filter:catch_errors]
 use = egg:swift#catch_errors
 [filter:gatekeeper]
@@ -107,7 +110,9 @@ def init(root: str, port: int, proxy: str, addresses: List[str]) -> None:
     os.makedirs(etc)
     user = pwd.getpwuid(os.getuid()).pw_name
     write(etc + "/swift.conf", COMMON)
-    write(etc + "/proxy.conf", PROXY.format(port=port, cache=port + 1, proxy=proxy, user=user, etc=etc))
+    write(etc + "/proxy.conf", PROXY.format(
+        port=port, cache=port + 1, proxy=proxy, user=user, etc=etc,
+        failover=FAST_FAILOVER if len(addresses) > 1 else ""))
     for offset, server in enumerate(SERVERS):
         builder = RingBuilder(6, len(addresses), 0)
         for node, address in enumerate(addresses, 1):
