@@ -30,4 +30,24 @@ public sealed class RabbitStaleLeaderTests(SharedRabbit shared)
         await Deadline.Until(() => newcomer.LagReason is null, "the new member has caught up");
         Assert.Equal(2, newcomer.List().Count);
     }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Ledger_WhenDeliveryStopsSilently_ReconnectsWithoutHavingToWrite()
+    {
+        await using var store = new RabbitStore(await shared.ClusterAsync());
+        var reader = store.Ledger();
+        await Deadline.Until(() => reader.LagReason is null, "the reader has caught up");
+        await store.Cluster.Nodes[0].ControlAsync("eval", $$"""
+            Name = rabbit_misc:r(<<"/">>, queue, <<"{{store.Options.QueuePrefix}}.poison">>),
+            [ok] = [sys:suspend(Channel) || Node <- [node() | nodes()],
+                Row <- rpc:call(Node, ets, tab2list, [consumer_created]),
+                {Queue, Channel, _} <- [element(1, Row)], Queue =:= Name].
+            """);
+
+        await store.Ledger().AddStrikeAsync(PoisonStrike.Create(1), CancellationToken.None).Within();
+
+        Assert.Empty(reader.List());
+        await Deadline.Until(() => reader.List().Count == 1, "the reader has the strike");
+    }
 }

@@ -14,10 +14,10 @@ internal sealed partial class PoisonChannel(
     private const string MarkPrefix = "mark/";
 
     private static readonly TimeSpan ResendAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(15);
 
-    private readonly string _mark = $"{MarkPrefix}{Guid.CreateVersion7(time.GetUtcNow()):N}";
-    private readonly TaskCompletionSource _markRead = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<string> _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile Marker? _marker;
     private long _entriesRead;
 
     /// <summary>Opens the channel. It is closed together with its connection.</summary>
@@ -45,7 +45,7 @@ internal sealed partial class PoisonChannel(
         };
         await PoisonReader.SubscribeAsync(
             channel, stream, (offset, id, body) => Read(offset, id, body, apply), _lost, cancellationToken);
-        await WriteAsync([new Entry(_mark, [0], _markRead.Task)], cancellationToken);
+        await WriteMarkerAsync(cancellationToken);
     }
 
     /// <summary>Publishes events and waits until they have been read back.</summary>
@@ -54,9 +54,36 @@ internal sealed partial class PoisonChannel(
             one => new Entry($"{one.Event.EventId:N}", PoisonEventSerializer.Write(one.Event), one.Stored.Task))],
         cancellationToken);
 
+    /// <summary>
+    /// Waits for a task while checking that the consumer still works. When the stream's leader changes, RabbitMQ can
+    /// stop delivering without an error. Any process's marker proves delivery, so a quiet region writes few of them.
+    /// </summary>
+    /// <exception cref="TimeoutException">A marker was not delivered.</exception>
+    public async Task WaitWhileReadingAsync(Task awaited, CancellationToken cancellationToken)
+    {
+        var waiting = WaitWhileOpenAsync(awaited, cancellationToken);
+        while (!waiting.IsCompleted)
+        {
+            var before = Volatile.Read(ref _entriesRead);
+            await waiting.WaitAsync(SilenceMax, time, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!waiting.IsCompleted && Volatile.Read(ref _entriesRead) == before)
+                await WriteMarkerAsync(cancellationToken);
+        }
+        await waiting;
+    }
+
+    private Task WriteMarkerAsync(CancellationToken cancellationToken)
+    {
+        var marker = _marker = new(
+            $"{MarkPrefix}{Guid.CreateVersion7(time.GetUtcNow()):N}",
+            new(TaskCreationOptions.RunContinuationsAsynchronously));
+        return WriteAsync([new Entry(marker.Id, [0], marker.Read.Task)], cancellationToken);
+    }
+
     /// <summary>Waits for a task, but fails if the channel is lost first.</summary>
     /// <exception cref="IOException">The channel or its consumer was lost.</exception>
-    public async Task WaitWhileOpenAsync(Task awaited, CancellationToken cancellationToken)
+    private async Task WaitWhileOpenAsync(Task awaited, CancellationToken cancellationToken)
     {
         await Task.WhenAny(awaited, _lost.Task).WaitAsync(cancellationToken);
         if (_lost.Task.IsCompleted) throw new IOException(await _lost.Task);
@@ -116,7 +143,7 @@ internal sealed partial class PoisonChannel(
     private void Read(long offset, string? id, ReadOnlySpan<byte> body, Action<PoisonEvent> apply)
     {
         Interlocked.Increment(ref _entriesRead);
-        if (id == _mark) _markRead.TrySetResult();
+        if (_marker is { } marker && id == marker.Id) marker.Read.TrySetResult();
         if (id?.StartsWith(MarkPrefix, StringComparison.Ordinal) == true) return;
         var reading = PoisonEventSerializer.Read(body);
         if (reading.Event is { } happened) apply(happened);
@@ -128,4 +155,6 @@ internal sealed partial class PoisonChannel(
     private partial void LogUnread(long offset, string reason);
 
     private sealed record Entry(string Id, byte[] Body, Task ReadBack);
+
+    private sealed record Marker(string Id, TaskCompletionSource Read);
 }

@@ -75,7 +75,7 @@ internal sealed partial class PoisonLogFollower(
             {
                 var (events, more) = replica.GetPending();
                 await log.StoreAsync([.. events.Take(BatchMax)], ended.Token);
-                if (events.Count <= BatchMax) await log.WaitWhileOpenAsync(more, ended.Token);
+                if (events.Count <= BatchMax) await log.WaitWhileReadingAsync(more, ended.Token);
             }
         }
         catch (OperationInterruptedException exception) when (QueueDeclaration.IsMissing(exception))
