@@ -30,7 +30,7 @@ public sealed class SimulationTests
 
         string[] expected = ["converted", "accepted", "rate", "key", "Quarantined", "KernelCrashed", "KernelDeadline",
             "QueueDeadline", "store-unavailable", "record", "seal", "late", "full limit", "cut-off edge restarted",
-            "region returned", "regional seal", "region declared lost", "Held"];
+            "region returned", "regional seal", "region declared lost", "ImageHeld"];
         Assert.All(expected, word => Assert.Contains(word, result.Words.Keys));
     }
 

@@ -32,7 +32,7 @@ public sealed partial class ConvertEndpointTests
         { ConversionFailure.WorkerLost, 503, "worker-lost" },
         { ConversionFailure.QueueUnavailable, 503, "queue-unavailable" },
         { ConversionFailure.NotWorkedOn, 503, "not-worked-on" },
-        { ConversionFailure.Held, 503, "image-held" },
+        { ConversionFailure.ImageHeld, 503, "image-held" },
     };
 
     [Fact]

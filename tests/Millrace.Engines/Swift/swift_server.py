@@ -16,7 +16,7 @@ from typing import Any, List
 
 SERVERS = ["object", "container", "account"]
 
-# Tests of failover cannot wait for Swift's default timeouts. A single node has no replacement, so it keeps the defaults.
+# Failover tests cannot wait for Swift's default timeouts. A single node has no replacement, so it keeps the defaults.
 FAST_FAILOVER = """node_timeout = 4
 recoverable_node_timeout = 2
 error_suppression_limit = 2"""

@@ -258,7 +258,7 @@ internal sealed class Traffic(Region region)
             region.Checker.ReportViolation("bystander", $"{request.Id:N} has a harmless image but failed with {word}");
         // After recovery, only repeated interruptions may fail a request. A request that times out now had part of
         // its time without faults.
-        if (region.Faults.IsSettled && (word is not ("WorkerLost" or "Held") || !region.IsBlamed(request.Picture)))
+        if (region.Faults.IsSettled && (word is not ("WorkerLost" or "ImageHeld") || !region.IsBlamed(request.Picture)))
         {
             region.Checker.ReportViolation(
                 "service", $"{request.Id:N} has a harmless image but failed after recovery: {word}");

@@ -80,5 +80,5 @@ public enum ConversionFailure
     /// The image is rejected temporarily because its conversions were interrupted repeatedly. Older releases cannot
     /// read this value, so it is neither sent to an edge nor stored.
     /// </summary>
-    Held = 37,
+    ImageHeld = 37,
 }

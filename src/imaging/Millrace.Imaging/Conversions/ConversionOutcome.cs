@@ -8,12 +8,12 @@ namespace Millrace.Imaging.Conversions;
 public sealed record ConversionOutcome(
     ConvertedImage? Image, ConversionFailure? Failure, string Reason, ConversionTiming Timing)
 {
-    /// <summary>The time until a <see cref="ConversionFailure.Held"/> image is accepted again, or null.</summary>
+    /// <summary>The time until a held image is accepted again, or null for any other outcome.</summary>
     public TimeSpan? RetryAfter { get; private init; }
 
     /// <summary>Creates the outcome for a held image. The time is rounded up to whole seconds.</summary>
     public static ConversionOutcome FromHold(TimeSpan remaining) =>
-        new(null, ConversionFailure.Held,
+        new(null, ConversionFailure.ImageHeld,
             "The image is on hold because its conversion was interrupted repeatedly. Try again later.", default)
         {
             RetryAfter = TimeSpan.FromSeconds(Math.Max(1, Math.Ceiling(remaining.TotalSeconds))),

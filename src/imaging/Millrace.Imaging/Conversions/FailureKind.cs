@@ -50,7 +50,7 @@ public static class FailureKinds
             or ConversionFailure.NoKernel
             or ConversionFailure.WorkerLost
             or ConversionFailure.QueueUnavailable
-            or ConversionFailure.Held
+            or ConversionFailure.ImageHeld
             or ConversionFailure.NotWorkedOn => FailureKind.Service,
         _ => throw new ArgumentOutOfRangeException(nameof(failure), failure, null),
     };

@@ -138,8 +138,8 @@ internal sealed partial class LeaseHandler(
         }
         slot.ReleaseSlots();
 
-        // Older edges cannot read Held. Newer ones find the hold in their own copy of the ledger.
-        if (outcome.Failure == ConversionFailure.Held)
+        // Older edges cannot read ImageHeld. Newer ones find the hold in their own copy of the ledger.
+        if (outcome.Failure == ConversionFailure.ImageHeld)
             outcome = outcome with { Failure = ConversionFailure.WorkerLost };
         var taken = await edge.DeliverAsync(lease.Ticket, outcome, deadline);
         if (!taken) return LeaseResult.Complete(LeaseOutcome.Gone);

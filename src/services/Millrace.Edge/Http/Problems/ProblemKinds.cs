@@ -345,7 +345,7 @@ public static class ProblemKinds
             [ConversionFailure.Stopping] = Stopping,
             [ConversionFailure.NoKernel] = NoKernel,
             [ConversionFailure.WorkerLost] = WorkerLost,
-            [ConversionFailure.Held] = Held,
+            [ConversionFailure.ImageHeld] = Held,
             [ConversionFailure.QueueUnavailable] = QueueUnavailable,
             [ConversionFailure.NotWorkedOn] = NotWorkedOn,
         }.ToFrozenDictionary();
