@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Status;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Tests.Dispatch;
@@ -89,10 +88,9 @@ public sealed class LostSessionTests
         var ticket = await edge.Queue.TakeAsync();
         await worker.ClaimAsync(ticket);
         await worker.NotifyStartedAsync(ticket);
-        await KeyServer.UntilAsync(
-            () => edge.Log.All.Any(line => line.Text.Contains("Started", StringComparison.Ordinal)
-                && line.Text.Contains(ticket.Id.ToString(), StringComparison.Ordinal)),
-            "the edge knows that the conversion has started");
+        using var timeout = new CancellationTokenSource(EdgeServer.WaitTimeout);
+        while (!edge.Log.All.Any(line => line.Text.Contains($"Started: job {ticket.Id}", StringComparison.Ordinal)))
+            await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, timeout.Token);
     }
 
     private static async Task ServeAsync(FakeWorker worker, Task<HttpResponseMessage>[] responses, Ticket[] tickets)

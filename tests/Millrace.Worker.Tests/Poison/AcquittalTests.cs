@@ -2,6 +2,7 @@ using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Imaging.Conversions;
 using Millrace.Testing;
+using Millrace.Worker.Pool;
 using Millrace.Worker.Scheduling;
 using Millrace.Worker.Tests.Leases;
 
@@ -83,6 +84,22 @@ public sealed class AcquittalTests
 
         Assert.True(back > TimeSpan.Zero);
         Assert.Equal(ConversionFailure.QueueFull, told.Failure);
+    }
+
+    [Fact]
+    public async Task MissingKernel_FailsOnlyOnLastDelivery()
+    {
+        var pool = RunningWorker.Faulty with { QueueTimeout = TimeSpan.FromMilliseconds(10) };
+        await using var worker = await RunningWorker.StartAsync(pool, new LeaseOptions { DeliveriesMax = 2 });
+        await worker.Pool.StopAsync(TestContext.Current.CancellationToken);
+        await Task.WhenAll(Enumerable.Range(0, pool.Kernels + pool.Spares)
+            .Select(_ => ((IKernelProvider)worker.Pool).ConvertOnceAsync(TestKernel.Request(Good))));
+
+        var delay = await worker.Queue.Put(worker.Ticket(Good), deliveries: 1).End;
+        var last = await worker.ConvertAsync(worker.Ticket(Good), deliveries: 2);
+
+        Assert.True(delay > TimeSpan.Zero);
+        Assert.Equal(ConversionFailure.NoKernel, last.Failure);
     }
 
     [Fact]

@@ -129,7 +129,8 @@ internal sealed partial class LeaseHandler(
         ILease lease, ConversionOutcome? outcome, KernelSlot slot, CancellationToken deadline)
     {
         // If this worker has no capacity for the image, another worker may have.
-        var isFull = outcome?.Failure == ConversionFailure.QueueFull && lease.Deliveries < _options.DeliveriesMax;
+        var isFull = outcome?.Failure is ConversionFailure.QueueFull or ConversionFailure.NoKernel
+            && lease.Deliveries < _options.DeliveriesMax;
         if (outcome is null || isFull)
         {
             await edge.ReleaseClaimAsync(lease.Ticket);
