@@ -17,11 +17,13 @@ public sealed class LostSessionTests
     {
         await using var edge = await DispatchServer.StartAsync();
         using var spare = await FakeWorker.JoinAsync(edge, 9);
-        for (var outage = 0; outage < 4; outage++)
+        for (var outages = 0; ; outages++)
         {
             using var first = await FakeWorker.JoinAsync(edge, 1);
             using var second = await FakeWorker.JoinAsync(edge, 2);
             Assert.Empty(edge.Ledger.List());
+            if (outages > new PoisonRules().AcquittalsMax) break;
+
             // After a loss, the requests for an image run one at a time until one succeeds.
             await ServeAsync(spare, [edge.ConvertAsync()], [await edge.Queue.TakeAsync()]);
             Task<HttpResponseMessage>[] responses = [edge.ConvertAsync(), edge.ConvertAsync()];
