@@ -48,6 +48,19 @@ public sealed class StrikeReportingTests
     }
 
     [Fact]
+    public async Task Rejection_IsAlsoPrecededByReport()
+    {
+        await using var worker = await RunningWorker.StartAsync();
+        await worker.ConvertAsync(worker.Ticket(PoisonImage));
+        var (ticket, wasDelivered) = (worker.Ticket(PoisonImage), (bool?)null);
+        worker.OtherEdge.OnReport = () => Task.FromResult(wasDelivered = worker.Edge.Delivered.Contains(ticket.Id));
+
+        await worker.ConvertAsync(ticket);
+
+        Assert.False(wasDelivered);
+    }
+
+    [Fact]
     public async Task Report_WhenLedgerIsDown_IsStillSent()
     {
         await using var worker = await RunningWorker.StartAsync();

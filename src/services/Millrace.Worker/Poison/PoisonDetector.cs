@@ -73,6 +73,13 @@ internal sealed partial class PoisonDetector(
             : strike.NeedsConfirmation && verdict == PoisonVerdict.Suspect;
     }
 
+    /// <summary>
+    /// Reports the strikes for which an image is being rejected. The conversion that caused the latest strike may not
+    /// have reported it yet, and the edge sends the image's next request as soon as it has the rejection.
+    /// </summary>
+    public Task ReportAsync(PoisonStatus status) =>
+        edges?.ReportAsync([.. status.Image.Active, .. status.Request.Active]) ?? Task.CompletedTask;
+
     /// <summary>Lifts the strikes of a request that has succeeded in isolation, in the background.</summary>
     /// <param name="start">The status when the conversion started. Later strikes are not lifted.</param>
     /// <returns>

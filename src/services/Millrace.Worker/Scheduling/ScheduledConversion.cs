@@ -42,7 +42,11 @@ internal sealed class ScheduledConversion(
         for (var change = 0; change < VerdictChangesMax; change++)
         {
             var status = await WaitForConfirmationAsync();
-            if (status.GetRejection() is { } rejection) return KernelCallResult.From(rejection);
+            if (status.GetRejection() is { } rejection)
+            {
+                await detector.ReportAsync(status);
+                return KernelCallResult.From(rejection);
+            }
             var call = status.Verdict == PoisonVerdict.Clear
                 ? await CallRegularKernelAsync()
                 : await CallQuarantineKernelAsync();
