@@ -24,6 +24,21 @@ public sealed class AbandonedSourceTests
     }
 
     [Fact]
+    public async Task Get_WhenConversionFails_LogsItsTiming()
+    {
+        var timing = new ConversionTiming(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(28), 0);
+        await using var server = await ImageUrlServer.StartAsync(
+            (_, _) => Task.FromResult(ConversionOutcome.From(ConversionFailure.QueueDeadline, "", timing)));
+
+        using var response = await server.GetAsync(Photo);
+        await server.Edge.WaitUntilIdleAsync();
+
+        Assert.Contains(
+            server.Edge.Log.All,
+            line => line.Text.Contains("2000 ms queued, 28000 ms converting", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Get_WhenSecondWorkerIsStillReading_ReturnsTheResult()
     {
         await using var server = await ImageUrlServer.StartAsync(

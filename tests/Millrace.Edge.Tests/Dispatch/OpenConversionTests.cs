@@ -118,6 +118,42 @@ public sealed class OpenConversionTests
         Assert.Equal(10, queue.Tickets.Count(ticket => ticket.Hedge));
     }
 
+    [Theory]
+    [InlineData(FirstSightDecision.Free, 1)]
+    [InlineData(FirstSightDecision.First, 0)]
+    public async Task OnTimer_WhenSlow_HedgesOnlyKnownImages(FirstSightDecision sight, int hedges)
+    {
+        var (time, queue) = (new ManualTimeProvider(), new CellQueue());
+        var all = CreateDispatcher(time, queue);
+        for (var number = 2; number <= 101; number++) await CompleteConversionAsync(all, number, Ann, Order().Header);
+        var permit = new FirstSightPermit(new FirstSightGate(Options.Create(all.Options)), Order().ContentHash, sight);
+        var conversion = new OpenConversion(Order(), permit, all);
+        _ = conversion.RunAsync(0, TestContext.Current.CancellationToken);
+        conversion.Fetch(Ann, isHedge: false);
+
+        time.Now = all.Options.HedgeMin.Ticks;
+        time.Fire();
+
+        Assert.Equal(hedges, queue.Tickets.Count(ticket => ticket.Hedge));
+    }
+
+    [Theory]
+    [InlineData(900, ClaimStatus.Later)]
+    [InlineData(1000, ClaimStatus.Granted)]
+    public async Task Fetch_BySkippedWorker_IsDeferredForAtMostOneSecond(int waitedMs, ClaimStatus expected)
+    {
+        var time = new ManualTimeProvider();
+        var all = CreateDispatcher(time, new CellQueue());
+        foreach (var worker in new[] { Ann, Bob, Guid.AllBitsSet })
+            all.Fleet.Join(new WorkerIdentity("worker", worker, "build", 1), () => { });
+        for (var failure = 0; failure < 3; failure++) all.Fleet.RecordFailure(Ann);
+        await RunAsync(all, 1);
+
+        time.Now = TimeSpan.FromMilliseconds(waitedMs).Ticks;
+
+        Assert.Equal(expected, all.Fetch(Order().Id, Ann, isHedge: false).Status);
+    }
+
     [Fact]
     public async Task Deliver_AnimationsAndStills_RatesWorkersByTotalPixels()
     {

@@ -117,7 +117,9 @@ internal sealed class Region : IMeterFactory
     public void Started(Ticket ticket, SimProcess worker)
     {
         if (!Tickets.TryGetValue(ticket.Id, out var image)) return;
-        if (ticket.Hedge || !_begun.Add((ticket.Id, worker))) Poison.RecordDuplicate(image.Hash);
+        // Only an image that has been converted before is hedged.
+        var isHedged = ticket.Hedge && image.Kind == SimImageKind.KillsWorkerByTurns;
+        if (!_begun.Add((ticket.Id, worker)) || isHedged) Poison.RecordDuplicate(image.Hash);
         if (!_started.TryGetValue(image, out var workers)) _started.Add(image, workers = []);
         workers.Add(worker);
     }

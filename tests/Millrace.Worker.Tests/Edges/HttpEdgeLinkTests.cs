@@ -300,10 +300,10 @@ public sealed class HttpEdgeLinkTests
         var ticket = LinkedWorker.Ticket(edge.Address);
         (await worker.Link.FetchAsync(ticket, Cancel)).Dispose();
         await edge.SendMessageAsync(SessionMessages.FormatPace(3));
-        await UntilAsync(() => Task.FromResult(worker.Paces.Slowest > 2));
+        await UntilAsync(() => Task.FromResult(worker.Paces.Median > 2));
 
         edge.Drop();
-        await UntilAsync(() => Task.FromResult(worker.Paces.Slowest < 2));
+        await UntilAsync(() => Task.FromResult(worker.Paces.Median < 2));
         // The edge's clock is removed before its speed report, so no further wait is needed.
         Assert.Null(worker.Clocks.GetRemainingTime(ticket));
         (await worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel)).Dispose();

@@ -83,7 +83,7 @@ internal sealed class ImagePipeline(
             return ResultFactory.FromSource(representation, upload.Source, source.Transfer());
 
         var (image, failure, timing) = await processor.ConvertAsync(work, upload, header!, abandoned);
-        if (image is null) return new ImageResult.Failed(failure!, header, upload.Source.Length);
+        if (image is null) return new ImageResult.Failed(failure!, header, upload.Source.Length) { Timing = timing };
         var etag = ResultETag.WithContent(representation.ETag, image.Bytes.Span);
         using var entry = new CacheEntry(image, etag, upload.Source.Length, known!, results.Build);
         if (work.Request.UsesCache) cache.Store(attempt.Lease, entry);

@@ -37,6 +37,7 @@ internal sealed class ImageResponder(
     private static Problem Fail(Response response, ImageResult.Failed failed)
     {
         response.DescribeUsage(failed.Source, failed.SourceBytes);
+        response.Usage.Timing = failed.Timing;
         return failed.Problem;
     }
 

@@ -46,6 +46,9 @@ internal abstract class ImageResult : IDisposable
 
         /// <summary>The size of the source file, if it was read.</summary>
         public long SourceBytes => sourceBytes;
+
+        /// <summary>The timing of the failed conversion, if there was one.</summary>
+        public ConversionTiming Timing { get; init; }
     }
 }
 

@@ -109,7 +109,8 @@ internal sealed partial class Dispatcher : IConverter
     public FetchReply Fetch(Guid id, Guid worker, bool isHedge)
     {
         if (Find(id) is not { } conversion) return new FetchReply(ClaimStatus.Gone);
-        return Fleet.TryAdmit(worker) ? conversion.Fetch(worker, isHedge) : new FetchReply(ClaimStatus.Later);
+        if (conversion.MayDefer && !Fleet.TryAdmit(worker)) return new FetchReply(ClaimStatus.Later);
+        return conversion.Fetch(worker, isHedge);
     }
 
     /// <summary>

@@ -97,9 +97,12 @@ internal sealed class FirstSightPermit(FirstSightGate gate, string contentHash, 
     /// <summary>Whether the request had to wait for another request.</summary>
     public bool Waited { get; init; }
 
+    /// <summary>Whether this edge has not yet seen the image converted without a crash.</summary>
+    public bool IsFirst => answer == FirstSightDecision.First;
+
     /// <summary>Reports how the request ended. Only the first call has an effect.</summary>
     public void End(FirstSightOutcome end)
     {
-        if (Interlocked.Exchange(ref _ended, 1) == 0) gate.Ended(contentHash, answer == FirstSightDecision.First, end);
+        if (Interlocked.Exchange(ref _ended, 1) == 0) gate.Ended(contentHash, IsFirst, end);
     }
 }

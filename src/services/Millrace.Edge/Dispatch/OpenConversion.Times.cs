@@ -16,6 +16,8 @@ internal sealed partial class OpenConversion
     /// <summary>The interval at which a ticket in an unhealthy cell is checked again.</summary>
     private static readonly TimeSpan UnhealthyRecheck = TimeSpan.FromMilliseconds(500);
 
+    private static readonly TimeSpan DeferralMax = TimeSpan.FromSeconds(1);
+
     private readonly long _startedAt;
     private readonly TimeSpan _deadline;
     private readonly ITimer _timer;
@@ -28,6 +30,11 @@ internal sealed partial class OpenConversion
     private long _storedAt;
     private int _cell;
     private bool _isExtended;
+
+    /// <summary>
+    /// Whether the conversion may still wait for a faster worker. The faster workers may all be busy or unreachable.
+    /// </summary>
+    public bool MayDefer => Now() < DeferralMax;
 
     private static TimeSpan GetResponseReserve(TimeSpan remaining) =>
         remaining / 10 < ResponseReserveMax ? remaining / 10 : ResponseReserveMax;
@@ -61,7 +68,8 @@ internal sealed partial class OpenConversion
     /// <summary>Schedules a hedge after a worker has claimed the conversion.</summary>
     private void ScheduleHedge()
     {
-        if (_dispatcher.Hedging.GetDelay(Lane) is not { } after) return;
+        // A new image may be slow because it spins or hangs, in which case a hedge would cost another kernel.
+        if (_permit.IsFirst || _dispatcher.Hedging.GetDelay(Lane) is not { } after) return;
         lock (_lock)
         {
             if (!_state.MayHedge || _hedgeDue != TimeSpan.MaxValue) return;

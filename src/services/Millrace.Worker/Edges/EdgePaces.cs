@@ -10,8 +10,18 @@ public sealed class EdgePaces
 {
     private readonly ConcurrentDictionary<string, double> _reported = new(StringComparer.Ordinal);
 
-    /// <summary>The highest value reported by a connected edge, or 1 if there are no reports.</summary>
-    public double Slowest => _reported.Values.DefaultIfEmpty(1).Max();
+    /// <summary>
+    /// The highest value that most edges agree on, or 1 if there are no reports. Each edge may report a different third
+    /// of the workers as slow, so trusting a single edge could throttle the whole fleet.
+    /// </summary>
+    public double Median
+    {
+        get
+        {
+            var sorted = _reported.Select(report => report.Value).Order().ToArray();
+            return sorted.Length == 0 ? 1 : sorted[(sorted.Length - 1) / 2];
+        }
+    }
 
     /// <summary>Records the value reported by an edge.</summary>
     public void Update(string edge, double ofMedian)

@@ -44,7 +44,7 @@ internal sealed partial class KernelSlots
         Quarantine = new QueueLimiter(pool.Value.QuarantineKernels, pool.Value.QuarantineQueueMax);
         _excludedLeasesMax = KernelCount + 1 + Quarantine.Capacity;
         Credit = new LeaseCredit(KernelCount + 1, peak: 2 * (KernelCount + 1));
-        metrics.Observe(() => Credit.Tickets, () => paces.Slowest, () => Quarantine.InUse);
+        metrics.Observe(() => Credit.Tickets, () => paces.Median, () => Quarantine.InUse);
     }
 
     /// <summary>The number of regular kernels.</summary>
@@ -92,7 +92,7 @@ internal sealed partial class KernelSlots
         lock (_lock)
         {
             _excludedLeases += elsewhere;
-            var pace = _paces.Slowest;
+            var pace = _paces.Median;
             var isSlow = IsSlow(_isSlow, pace);
             var own = isSlow ? Math.Max(1, (int)((KernelCount + 1) / pace)) : KernelCount + _ahead.Count;
             if (isSlow != _isSlow) LogSlownessChange(isSlow, pace, own);
