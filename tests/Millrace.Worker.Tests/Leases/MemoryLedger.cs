@@ -26,7 +26,7 @@ internal sealed class MemoryLedger : IPoisonLedger
     /// <summary>Called when an acquittal is stored.</summary>
     public Action<Guid>? OnAcquitted { get; set; }
 
-    public string? LagReason => null;
+    public string? LagReason { get; set; }
 
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 

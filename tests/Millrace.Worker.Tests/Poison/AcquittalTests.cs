@@ -50,6 +50,23 @@ public sealed class AcquittalTests
         Assert.InRange(alone.Distinct().Count(), 1, 3);
     }
 
+    [Theory]
+    [InlineData(1, 2, null, true)]
+    [InlineData(0, 3, null, true)]
+    [InlineData(1, 1, null, false)]
+    [InlineData(1, 2, "down", false)]
+    public async Task FlaggedTicket_WhileQuarantineIsBusy_UsesRegularKernelIfLedgerIsClear(
+        int strikes, int deliveries, string? lag, bool isConverted)
+    {
+        await using var worker = await RunningWorker.StartAsync();
+        worker.Ledger.LagReason = lag;
+        using var busy = await worker.Slots.Quarantine.EnterAsync(TestContext.Current.CancellationToken);
+
+        var requeueDelay = await worker.Queue.Put(worker.Ticket(Good) with { Strikes = strikes }, deliveries).End;
+
+        Assert.Equal((isConverted, isConverted ? 1 : 0), (requeueDelay is null, worker.Edge.Fetches.Count));
+    }
+
     [Fact]
     public async Task QuarantineSlot_AfterSuccess_IsHeldUntilAcquittalIsStored()
     {

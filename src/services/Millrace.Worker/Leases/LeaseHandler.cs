@@ -79,7 +79,7 @@ internal sealed partial class LeaseHandler(
         var canRequeue = lease.Deliveries < _options.DeliveriesMax;
         using var slot = new KernelSlot(
             slots, ticket.Lane, time, wait.Token, canRequeue ? _options.TurnPatience : null);
-        var suspect = PoisonSuspect.Create(lease, worker.Build);
+        var suspect = scheduler.DropStaleFlag(PoisonSuspect.Create(lease, worker.Build), lease.Deliveries, slot);
         var isClaimed = false;
         try
         {

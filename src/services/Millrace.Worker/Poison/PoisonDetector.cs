@@ -18,6 +18,9 @@ internal sealed partial class PoisonDetector(
     IOptions<LeaseOptions> options, TimeProvider time, Func<Guid> newId, ILogger<PoisonDetector> logger,
     IStrikeReporter? edges = null, IHostApplicationLifetime? lifetime = null)
 {
+    /// <summary>Whether this worker is reading the strikes of other processes without delay.</summary>
+    public bool IsLedgerCurrent => ledger.LagReason is null;
+
     /// <summary>Looks up an image in memory, including the strikes that the ledger has not stored yet.</summary>
     public PoisonStatus GetStatus(PoisonSuspect suspect)
     {

@@ -23,6 +23,9 @@ internal sealed class QueueLimiter
     /// <summary>The number of slots in use.</summary>
     public int InUse => Volatile.Read(ref _inUse);
 
+    /// <summary>Whether a caller would have to wait.</summary>
+    public bool IsBusy => !_freeSlots.Reader.TryPeek(out _);
+
     /// <summary>The number of callers waiting for a slot.</summary>
     public int Waiting => Volatile.Read(ref _waiting);
 

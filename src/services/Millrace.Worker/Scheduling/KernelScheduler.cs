@@ -9,6 +9,15 @@ internal sealed class KernelScheduler(
     KernelPool pool, IKernelProvider kernels, PoisonDetector detector, WorkerMetrics metrics, TimeProvider time)
 {
     /// <summary>
+    /// Lets the ledger alone decide about a ticket that has already been requeued and would have to wait for isolation.
+    /// A ticket keeps its flag after its strike is lifted, and a poison image can occupy a quarantine slot for minutes.
+    /// </summary>
+    public PoisonSuspect DropStaleFlag(PoisonSuspect suspect, int deliveries, KernelSlot slot) =>
+        deliveries > 1 && slot.IsQuarantineBusy && detector.IsLedgerCurrent
+            ? suspect with { IsFlagged = false }
+            : suspect;
+
+    /// <summary>
     /// Waits until the source image may be fetched. A suspect image first waits for a quarantine slot, so that images
     /// in the quarantine queue do not occupy memory. If its strikes are lifted during that wait, the image uses a
     /// regular slot instead.

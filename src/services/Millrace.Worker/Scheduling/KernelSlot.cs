@@ -31,6 +31,9 @@ internal sealed class KernelSlot(
     /// <summary>Whether the image has acquired a quarantine slot.</summary>
     public bool IsQuarantined => _quarantine is not null;
 
+    /// <summary>Whether all of the worker's quarantine slots are in use.</summary>
+    public bool IsQuarantineBusy => all.Quarantine.IsBusy;
+
     /// <summary>
     /// Waits until the worker has capacity to hold another source image in memory. Call this before fetching the image.
     /// </summary>
