@@ -44,6 +44,18 @@ public sealed class LaneMonitorTests
         Assert.Equal(TimeSpan.Zero, _monitor.BacklogDuration);
     }
 
+    [Fact]
+    public void IsActive_FollowsDepthAndRecentConfirms()
+    {
+        Assert.False(_monitor.IsActive);
+        _monitor.RecordConfirm();
+        Assert.True(_monitor.IsActive);
+        _time.Advance(TimeSpan.FromSeconds(5));
+        Assert.False(_monitor.IsActive);
+        Poll(1);
+        Assert.True(_monitor.IsActive);
+    }
+
     private void Poll(long depth)
     {
         _time.Advance(TimeSpan.FromSeconds(1));

@@ -129,7 +129,10 @@ public sealed record RabbitQueueOptions : IValidatableObject
     /// </summary>
     [Range(1, 65_536)] public int InFlightMax { get; init; } = 2_048;
 
-    /// <summary>Interval at which queue depths are polled. Range: 0.1 to 60 seconds. Default: 1 second.</summary>
+    /// <summary>
+    /// Interval at which queue depths are polled. Idle queues, except interactive ones, are polled every fourth time.
+    /// Range: 0.1 to 60 seconds. Default: 1 second.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:01:00")]
     public TimeSpan HealthInterval { get; init; } = TimeSpan.FromSeconds(1);
 

@@ -25,6 +25,9 @@ internal sealed class ConversionTimeTracker(TimeSpan before)
     /// <summary>The CPU time used for the image, as of the last sample.</summary>
     public TimeSpan CpuTime => _processor - _before;
 
+    /// <summary>The kernel's total CPU time, as of the last sample.</summary>
+    public TimeSpan TotalCpuTime => _processor;
+
     /// <summary>Records a new sample.</summary>
     /// <param name="elapsed">The wall-clock time since the kernel received the image.</param>
     /// <param name="processor">The kernel's total CPU time.</param>

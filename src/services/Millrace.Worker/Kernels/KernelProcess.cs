@@ -83,8 +83,11 @@ internal sealed class KernelProcess : IAsyncDisposable
     public void EnforceLimits(KernelLimits usual, KernelLimits large)
     {
         if (Volatile.Read(ref _work) is not { } work) return;
-        work.Time.Sample(_time.GetElapsedTime(work.Since), _processor.Read());
+        var elapsed = _time.GetElapsedTime(work.Since);
+        if (elapsed < work.NextCheck) return;
+        work.Time.Sample(elapsed, _processor.Read());
         var bytes = ResidentBytes;
+        work.NextCheck = elapsed + usual.GetCheckDelay(bytes);
         if (Exceeded(usual) is null) return;
         if (Exceeded(work.IsLarge.Value ? large : usual) is not { } cause) return;
 
@@ -136,7 +139,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         var isLarge = new Lazy<bool>(() => RequestSize.IsLarge(request));
         var work = BeginConversion(isLarge);
         var held = false;
-        var processor = TimeSpan.Zero;
+        var cpuBefore = work.Time.TotalCpuTime;
         var made = new List<ConversionOutcome>();
         try
         {
@@ -148,7 +151,6 @@ internal sealed class KernelProcess : IAsyncDisposable
                 if (made.Count > request.Further.Count) return Answer(null);
 
                 // Each transform gets the full time limit.
-                processor += work.Time.CpuTime;
                 work = BeginConversion(isLarge);
             }
         }
@@ -170,7 +172,8 @@ internal sealed class KernelProcess : IAsyncDisposable
         KernelCallResult Answer(KernelTermination? death) => new(made.FirstOrDefault(), death, held && !_hasUnreadInput)
         {
             Further = [.. made.Skip(1)],
-            CpuTime = processor + work.Time.CpuTime,
+            // A kernel that has exited has no clock, so its last sample is used.
+            CpuTime = new[] { _processor.Read(), work.Time.TotalCpuTime, cpuBefore }.Max() - cpuBefore,
         };
     }
 
@@ -353,5 +356,8 @@ internal sealed class KernelProcess : IAsyncDisposable
     }
 
     /// <summary>The conversion in progress.</summary>
-    private sealed record ActiveConversion(long Since, ConversionTimeTracker Time, Lazy<bool> IsLarge);
+    private sealed record ActiveConversion(long Since, ConversionTimeTracker Time, Lazy<bool> IsLarge)
+    {
+        public TimeSpan NextCheck { get; set; }
+    }
 }

@@ -26,6 +26,10 @@ internal sealed class MemoryCgroup
     private readonly ProcFile? _events;
     private readonly string? _limited;
 
+    // These files stay open, because they are read 50 times per second.
+    private readonly ProcFile? _limit;
+    private readonly ProcFile? _usage;
+
     /// <summary>Locates the cgroup. The process may have no memory cgroup, or one without a limit.</summary>
     /// <param name="groups">The path of the file that lists the cgroups of the process.</param>
     /// <param name="root">The cgroup mount point.</param>
@@ -34,7 +38,10 @@ internal sealed class MemoryCgroup
         (_names, var folders) = Find(groups, root);
         var events = folders.Select(folder => Path.Combine(folder, _names.Events)).FirstOrDefault(File.Exists);
         _events = events is null ? null : new ProcFile(events);
-        _limited = folders.FirstOrDefault(folder => ReadNumber(folder, _names.Limit) < long.MaxValue / 2);
+        _limited = folders.FirstOrDefault(
+            folder => ParseNumber(ReadLines(Path.Combine(folder, _names.Limit)).FirstOrDefault()) < long.MaxValue / 2);
+        if (_limited is null) return;
+        (_limit, _usage) = (new(Path.Combine(_limited, _names.Limit)), new(Path.Combine(_limited, _names.Usage)));
     }
 
     /// <summary>The memory cgroup of the current process.</summary>
@@ -50,9 +57,9 @@ internal sealed class MemoryCgroup
     {
         get
         {
-            if (_limited is null || ReadNumber(_limited, _names.Limit) is not { } limit) return false;
+            if (_limited is null || ParseNumber(_limit?.Read()) is not { } limit) return false;
             var most = limit - (limit / HeadroomDivisor);
-            return ReadNumber(_limited, _names.Usage) is { } used && used > most
+            return ParseNumber(_usage?.Read()) is { } used && used > most
                 && used - GetPageCacheBytes(_limited) > most;
         }
     }
@@ -83,11 +90,8 @@ internal sealed class MemoryCgroup
     }
 
     // Returns null for "max", which means that there is no limit.
-    private static long? ReadNumber(string folder, string file) =>
-        long.TryParse(
-            ReadLines(Path.Combine(folder, file)).FirstOrDefault(), CultureInfo.InvariantCulture, out var number)
-            ? number
-            : null;
+    private static long? ParseNumber(string? text) =>
+        long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     private static long ParseEntry(string[] lines, string name) =>
         Array.Find(lines, line => line.StartsWith(name + " ", StringComparison.Ordinal)) is { } found

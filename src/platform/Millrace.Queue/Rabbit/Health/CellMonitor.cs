@@ -13,6 +13,9 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
     // node went down.
     private const int FailuresMax = 2;
 
+    // Every process polls every cell, so a large fleet would otherwise keep the brokers busy with empty queues.
+    private const int IdleLaneRounds = 4;
+
     private readonly LaneMonitor[] _lanes =
         [.. Lanes.All.Select(lane => new LaneMonitor(broker.Topology.GetMaxLength(lane), time))];
 
@@ -45,11 +48,11 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
     /// <summary>Polls the queues until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        while (!cancellationToken.IsCancellationRequested)
+        for (var round = 0; !cancellationToken.IsCancellationRequested; round = (round + 1) % IdleLaneRounds)
         {
             try
             {
-                await TryPollAsync(Lanes.All, cancellationToken);
+                await TryPollAsync(round == 0 || _failures > 0 ? Lanes.All : GetActiveLanes(), cancellationToken);
                 await Task.Delay(options.HealthInterval, time, cancellationToken);
             }
             catch (OperationCanceledException)
@@ -83,6 +86,9 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
         await DropChannelAsync();
         _polling.Dispose();
     }
+
+    private Lane[] GetActiveLanes() =>
+        [.. Lanes.All.Where(lane => lane == Lane.Interactive || GetLaneMonitor(lane).IsActive)];
 
     private async Task PollAsync(IReadOnlyList<Lane> lanes, CancellationToken cancellationToken)
     {

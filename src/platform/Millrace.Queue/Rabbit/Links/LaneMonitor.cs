@@ -76,6 +76,10 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
         }
     }
 
+    /// <summary>Whether the queue had messages at the last poll, or this process has recently published one.</summary>
+    public bool IsActive => Depth > 0 || IsConfirmOverdue
+        || (Interlocked.Read(ref _confirmed) is not 0 and var at && time.GetElapsedTime(at) < RecentWindow);
+
     /// <summary>Records that a publisher confirm timed out.</summary>
     public void RecordConfirmTimeout() => Interlocked.Exchange(ref _late, time.GetTimestamp());
 
