@@ -11,6 +11,7 @@ namespace Millrace.Engines;
 public sealed record EngineHost(string Name, string Address, string? Namespace)
 {
     private const string NsenterPath = "/usr/bin/nsenter";
+    private const string SetsidPath = "/usr/bin/setsid";
 
     /// <summary>The local machine at 127.0.0.1.</summary>
     public static EngineHost Loopback { get; } = new("localhost", "127.0.0.1", null);
@@ -20,6 +21,12 @@ public sealed record EngineHost(string Name, string Address, string? Namespace)
     /// left behind.
     /// </summary>
     public IReadOnlyDictionary<string, string> Marks { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>
+    /// Whether each program gets its own session, as under systemd. Linux divides CPU time among sessions first, so the
+    /// many threads of other hosts cannot starve the program.
+    /// </summary>
+    public bool StartsSessions { get; init; } = Namespace is not null;
 
     /// <summary>A separate disk for durable data, or null to use the engine's own directory.</summary>
     public string? DiskFolder { get; init; }
@@ -34,9 +41,10 @@ public sealed record EngineHost(string Name, string Address, string? Namespace)
     public ProcessStartInfo Enter(ProcessStartInfo start)
     {
         ArgumentNullException.ThrowIfNull(start);
-        if (Namespace is null) return start;
-        var there = new ProcessStartInfo(
-            NsenterPath, [$"--net=/run/netns/{Namespace}", "--", start.FileName, .. start.ArgumentList])
+        List<string> wrapper = Namespace is null ? [] : [NsenterPath, $"--net=/run/netns/{Namespace}", "--"];
+        if (StartsSessions) wrapper.Add(SetsidPath);
+        if (wrapper.Count == 0) return start;
+        var there = new ProcessStartInfo(wrapper[0], [.. wrapper[1..], start.FileName, .. start.ArgumentList])
         {
             WorkingDirectory = start.WorkingDirectory,
             RedirectStandardInput = start.RedirectStandardInput,

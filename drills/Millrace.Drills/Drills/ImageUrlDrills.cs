@@ -5,6 +5,7 @@ using Millrace.Drills.History;
 using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
 using Millrace.Region.Hosts;
+using Millrace.Region.Watch;
 
 namespace Millrace.Drills.Drills;
 
@@ -28,6 +29,7 @@ internal static class ImageUrlDrills
             + "returns the wrong image.",
             ActAsync)
         {
+            WarmUpAsync = WarmUpAsync,
             Limits = new() { FailureRateMax = FailedShareMax },
             Checks = static (_, facts) =>
             [
@@ -37,13 +39,39 @@ internal static class ImageUrlDrills
         },
     ];
 
+    // In a new region, compilation saturates the processors just when an edge must hash the large files.
+    private static async Task WarmUpAsync(DrillRegion region, CancellationToken cancellationToken)
+    {
+        await using var sources = await SourceServers.StartAsync(
+            HostNetwork.ClientAddress, region.Images, SourceMaxAgeSeconds, cancellationToken);
+        var callers = await CallersAsync(region, "pictures warm-up", sources, cancellationToken);
+        using var client = new ApiClient(() => region.EdgeAddresses);
+        var compilation = CompilerMonitor.WaitUntilFinishedAsync(
+            [.. region.Region.Edges, .. region.Region.Workers], cancellationToken);
+        await Task.WhenAll(callers.Select(async caller =>
+        {
+            for (var number = 0; !compilation.IsCompleted; number++)
+            {
+                var image = region.Images[number % region.Images.Count];
+                await client.SendAsync(
+                    HttpMethod.Post, "/v1/images:convert?" + image.Query, caller.Key, image.Bytes, null,
+                    cancellationToken);
+                await client.SendAsync(
+                    HttpMethod.Get, $"/t/{caller.Tenant}/unsafe/{GetImagePath(sources.Ports[0], number)}", caller.Key,
+                    null, null, cancellationToken);
+            }
+        }));
+        await compilation;
+    }
+
     private static async Task ActAsync(DrillContext context, CancellationToken cancellationToken)
     {
         const double perSecond = 4;
         const int underWayMax = 100;
         await using var sources = await SourceServers.StartAsync(
             HostNetwork.ClientAddress, context.Region.Images, SourceMaxAgeSeconds, cancellationToken);
-        var callers = await CallersAsync(context, sources, cancellationToken);
+        var callers = await CallersAsync(
+            context.Region, $"pictures {context.Random.Next()}", sources, cancellationToken);
         using var client = new ApiClient(() => context.Region.EdgeAddresses);
         var pictures = new ImageUrlRequests(client, context.History, cancellationToken);
         var pump = new Pump(underWayMax, context.Time);
@@ -128,18 +156,14 @@ internal static class ImageUrlDrills
 
     // Creates five tenants that may use unsigned URLs for all three sources. An edge that accepts their keys also has
     // these settings.
-    private static async Task<IReadOnlyList<Caller>> CallersAsync(
-        DrillContext context, SourceServers sources, CancellationToken cancellationToken)
-    {
-        var management = context.Region.Region.Management!;
-        return await context.Region.CreateCallersAsync(
-            $"pictures {context.Random.Next()}", 5, cancellationToken, async name =>
-            {
-                var tenant = await management.CreateTenantAsync(name, cancellationToken);
-                await context.Region.AllowSourcesAsync(tenant, sources, cancellationToken);
-                return tenant;
-            });
-    }
+    private static Task<IReadOnlyList<Caller>> CallersAsync(
+        DrillRegion region, string prefix, SourceServers sources, CancellationToken cancellationToken) =>
+        region.CreateCallersAsync(prefix, 5, cancellationToken, async name =>
+        {
+            var tenant = await region.Region.Management!.CreateTenantAsync(name, cancellationToken);
+            await region.AllowSourcesAsync(tenant, sources, cancellationToken);
+            return tenant;
+        });
 
     private static string GetImagePath(int port, int number) => string.Create(
         CultureInfo.InvariantCulture,

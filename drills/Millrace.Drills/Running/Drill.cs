@@ -34,6 +34,9 @@ internal sealed record Drill(string Name, string Promise, Func<DrillContext, Can
     /// </summary>
     public bool IsBilled { get; init; }
 
+    /// <summary>An additional warm-up, which ends before the history starts.</summary>
+    public Func<DrillRegion, CancellationToken, Task>? WarmUpAsync { get; init; }
+
     /// <summary>An optional operator action that runs before billing.</summary>
     public Func<DrillContext, BillingRunner, CancellationToken, Task>? BeforeBillAsync { get; init; }
 

@@ -32,6 +32,7 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
     public async Task<DrillVerdict> RunAsync(TextWriter lines, CancellationToken cancellationToken)
     {
         await region.ServeAsync(cancellationToken);
+        if (drill.WarmUpAsync is { } warmUp) await warmUp(region, cancellationToken);
         var lostBefore = region.LostEpochs.ToList();
         var callers = await region.CreateCallersAsync(
             $"{drill.Name} {seed}", Callers, cancellationToken,

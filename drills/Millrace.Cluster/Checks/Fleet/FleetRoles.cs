@@ -71,7 +71,13 @@ internal sealed class FleetRoles(RunningRegion region, StandInKernel kernel) : I
             "--internal-urls", inside, "--management", region.Management!.Addresses,
             "--identity", Path.Combine(region.Folder, name, "identity"),
         ];
-        return CreateRole("edge", name, arguments, ReadSettings("edge", name)) with { InternalAddress = new(inside) };
+        return CreateRole("edge", name, arguments, ReadSettings("edge", name)) with
+        {
+            InternalAddress = new(inside),
+            // A garbage collection stops the edge until one thread has finished. If that thread competed equally with
+            // every thread of ten workers, it would take seconds.
+            Host = EngineHost.Loopback with { StartsSessions = true },
+        };
     }
 
     private RoleStart CreateWorker(int number)

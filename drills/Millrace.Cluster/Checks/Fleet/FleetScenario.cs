@@ -1,3 +1,5 @@
+using Millrace.Region.Watch;
+
 namespace Millrace.Cluster.Checks.Fleet;
 
 /// <summary>Drives the load through the phases of the fleet check and measures each phase.</summary>

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Millrace.Region.Running;
 
-namespace Millrace.Cluster.Checks;
+namespace Millrace.Region.Watch;
 
 /// <summary>Watches the threads on which .NET recompiles frequently called methods, through /proc.</summary>
 internal static class CompilerMonitor
