@@ -33,6 +33,7 @@ internal sealed class KernelProcess : IAsyncDisposable
     private Task<bool> _nextHeader;
     private readonly Lazy<Task<KernelTermination>> _death;
     private volatile bool _closed;
+    private volatile bool _hasImage;
     private volatile bool _hasUnreadInput;
     private int _killedFor = NotKilled;
     private ulong _sequence;
@@ -67,6 +68,9 @@ internal sealed class KernelProcess : IAsyncDisposable
 
     /// <summary>Whether the kernel has closed its socket, which means that it has exited or is exiting.</summary>
     public bool IsClosed => _closed;
+
+    /// <summary>Whether the kernel closed its socket while it had no image.</summary>
+    public bool HasExitedIdle => _closed && !_hasImage;
 
     /// <summary>Whether the kernel is converting an image.</summary>
     public bool IsBusy => Volatile.Read(ref _work) is not null;
@@ -135,6 +139,7 @@ internal sealed class KernelProcess : IAsyncDisposable
     public async Task<KernelCallResult> ConvertAsync(ConversionRequest request)
     {
         _sequence++;
+        _hasImage = true;
         _killsBefore = _group.Kills;
         var isLarge = new Lazy<bool>(() => RequestSize.IsLarge(request));
         var work = BeginConversion(isLarge);
@@ -148,7 +153,8 @@ internal sealed class KernelProcess : IAsyncDisposable
             while (await ReceiveAsync() is { } outcome)
             {
                 made.Add(outcome with { Timing = new(TimeSpan.Zero, _time.GetElapsedTime(work.Since), 1) });
-                if (made.Count > request.Further.Count) return Answer(null);
+                _hasImage = made.Count <= request.Further.Count;
+                if (!_hasImage) return Answer(null);
 
                 // Each transform gets the full time limit.
                 work = BeginConversion(isLarge);

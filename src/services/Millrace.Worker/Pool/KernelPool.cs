@@ -246,8 +246,19 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     /// <summary>A kernel process dedicated to one image that may cause a crash.</summary>
     private sealed class QuarantineKernel(KernelPool pool, KernelProcess kernel) : IQuarantineKernel
     {
-        public Task<KernelCallResult> ConvertAsync(ConversionRequest request) =>
-            pool.RunWithMemoryLimitAsync(request, kernel.ConvertAsync);
+        // The time for the watchdog to notice the other victims of the same command.
+        private static readonly TimeSpan KillWindow = TimeSpan.FromMilliseconds(100);
+
+        public async Task<KernelCallResult> ConvertAsync(ConversionRequest request)
+        {
+            var idleExits = pool._supervisor.IdleExits;
+            var result = await pool.RunWithMemoryLimitAsync(request, kernel.ConvertAsync);
+            if (result is not { Held: true, Death.IsExternalKill: true }) return result;
+
+            // If idle kernels were killed too, the image is not the cause, and is treated as if it had not been read.
+            await Task.Delay(KillWindow, pool._time);
+            return result with { Held = pool._supervisor.IdleExits == idleExits };
+        }
 
         public async ValueTask DisposeAsync()
         {

@@ -39,6 +39,7 @@ internal sealed partial class KernelSupervisor(
     private Task _replacing = Task.CompletedTask;
     private Task _watching = Task.CompletedTask;
     private int _missing;
+    private int _idleExits;
     private KernelProcess? _relieving;
 
     public IReadOnlyCollection<int> ProcessIds => [.. Alive.Select(kernel => kernel.ProcessId)];
@@ -46,6 +47,9 @@ internal sealed partial class KernelSupervisor(
     public string Build { get; private set; } = "unknown";
 
     public IReadOnlyList<string> CodecProblems { get; private set; } = [];
+
+    /// <summary>The number of regular kernels that have exited unexpectedly while they had no image.</summary>
+    public int IdleExits => Volatile.Read(ref _idleExits);
 
     private IEnumerable<KernelProcess> Alive =>
         _kernels.Where(entry => entry.Value).Select(entry => entry.Key).Concat(_quarantineKernels.Keys);
@@ -130,6 +134,7 @@ internal sealed partial class KernelSupervisor(
     public void Replace(KernelProcess kernel)
     {
         if (!_kernels.TryUpdate(kernel, false, true)) return;
+        if (kernel.HasExitedIdle) Interlocked.Increment(ref _idleExits);
         Interlocked.Increment(ref _missing);
         _pendingReplacements.Writer.TryWrite((TerminateAsync(kernel), true));
     }
