@@ -12,22 +12,21 @@ namespace Millrace.Simulation.Ports;
 /// </summary>
 internal sealed class SimKernels(
     SimProcess process, FaultModel faults, SimImageCatalog images, PoisonChecker checker, double slowness)
-    : IKernelProvider, IQuarantineKernel
+    : IKernelProvider
 {
     private const int SignalSegfault = 11;
     private static readonly TimeSpan HangsFor = TimeSpan.FromSeconds(5);
 
-    public Task<KernelCallResult> ConvertOnceAsync(ConversionRequest request) => ConvertAsync(request);
+    public Task<KernelCallResult> ConvertOnceAsync(ConversionRequest request) =>
+        ConvertAsync(request, new TaskCompletionSource().Task);
 
     public async Task<IQuarantineKernel?> TakeQuarantineKernelAsync(CancellationToken cancellationToken)
     {
         await Task.Delay(process.Line.Between(20, 60), process.Time, cancellationToken);
-        return this;
+        return new QuarantineKernel(this);
     }
 
-    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
-
-    public async Task<KernelCallResult> ConvertAsync(ConversionRequest request)
+    private async Task<KernelCallResult> ConvertAsync(ConversionRequest request, Task stopped)
     {
         var image = images.Find(request.Source.Span);
         process.Log($"a kernel starts {image.Hash[..6]} ({image.Kind})");
@@ -40,7 +39,8 @@ internal sealed class SimKernels(
                 checker.RecordCrash(image, process);
                 return CreateCrashResult(KernelTerminationCause.Signal, SignalSegfault);
             case SimImageKind.Spins or SimImageKind.Hangs:
-                await Task.Delay(HangsFor, process.Time);
+                if (await Task.WhenAny(stopped, Task.Delay(HangsFor, process.Time)) == stopped)
+                    return CreateCrashResult(KernelTerminationCause.Retired);
                 checker.RecordCrash(image, process);
                 return CreateCrashResult(image.Kind == SimImageKind.Spins
                     ? KernelTerminationCause.Deadline
@@ -64,4 +64,16 @@ internal sealed class SimKernels(
 
     private static ConversionOutcome CreateOutcome(SimImage image) => ConversionOutcome.From(
         new ConvertedImage(image.ExpectedResult, ImageFormat.Webp, 300, 300, 1, SimImage.Header, null), default);
+
+    private sealed class QuarantineKernel(SimKernels kernels) : IQuarantineKernel
+    {
+        private readonly TaskCompletionSource _stopped = new();
+
+        public Task<KernelCallResult> ConvertAsync(ConversionRequest request) =>
+            kernels.ConvertAsync(request, _stopped.Task);
+
+        public void Stop() => _stopped.TrySetResult();
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    }
 }

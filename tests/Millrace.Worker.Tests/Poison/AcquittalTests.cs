@@ -1,8 +1,6 @@
-using System.Diagnostics;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Imaging.Conversions;
-using Millrace.Imaging.Transforms;
 using Millrace.Testing;
 using Millrace.Worker.Pool;
 using Millrace.Worker.Scheduling;
@@ -67,34 +65,6 @@ public sealed class AcquittalTests
         var requeueDelay = await worker.Queue.Put(worker.Ticket(Good) with { Strikes = strikes }, deliveries).End;
 
         Assert.Equal((isConverted, isConverted ? 1 : 0), (requeueDelay is null, worker.Edge.Fetches.Count));
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task KillInIsolation_CountsOnlyIfIdleKernelsSurvive(bool killsAll)
-    {
-        await using var worker = await RunningWorker.StartAsync();
-        using var timeout = new CancellationTokenSource(Doubles.WaitTimeout, TimeProvider.System);
-        var (regular, token) = (worker.Pool.ProcessIds, timeout.Token);
-        await using var kernel = await ((IKernelProvider)worker.Pool).TakeQuarantineKernelAsync(token);
-        using var isolated = Process.GetProcessById(worker.Pool.ProcessIds.Except(regular).Single());
-        var spinning = isolated.TotalProcessorTime + TimeSpan.FromMilliseconds(300);
-        var converting = kernel!.ConvertAsync(
-            new ConversionRequest(BadImage.Faulty("spin"), TransformParser.Parse("width=100&format=jpeg").Transform!));
-        while (isolated.TotalProcessorTime < spinning)
-            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, token);
-
-        foreach (var id in killsAll ? regular : [])
-        {
-            using var idle = Process.GetProcessById(id);
-            idle.Kill();
-        }
-        while (killsAll && worker.Pool.ProcessIds.Intersect(regular).Any())
-            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, token);
-        isolated.Kill();
-
-        Assert.Equal(!killsAll, (await converting).Held);
     }
 
     [Fact]

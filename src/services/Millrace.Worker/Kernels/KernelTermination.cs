@@ -33,7 +33,7 @@ internal enum KernelTerminationCause
     /// </summary>
     MemoryPressure,
 
-    /// <summary>The worker stopped the kernel in order to recycle it or to shut down.</summary>
+    /// <summary>The worker stopped the kernel to recycle it, to shut down, or because its image is blocked.</summary>
     Retired,
 }
 

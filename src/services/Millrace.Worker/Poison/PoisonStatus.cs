@@ -10,6 +10,12 @@ namespace Millrace.Worker.Poison;
 internal sealed record PoisonStatus(
     PoisonSuspect Suspect, PoisonVerdict Verdict, StrikeHistory Image, StrikeHistory Request)
 {
+    /// <summary>
+    /// Whether an isolated conversion can no longer help. A hold of the whole image does not count, because it follows
+    /// from lost workers or killed kernels, and a success ends it.
+    /// </summary>
+    public bool IsConfirmed => Verdict == PoisonVerdict.Quarantined || Request.Verdict == PoisonVerdict.Held;
+
     /// <summary>Returns the outcome for an image that must not reach a kernel, or null for any other image.</summary>
     public ConversionOutcome? GetRejection() => Verdict switch
     {

@@ -32,4 +32,7 @@ internal interface IQuarantineKernel : IAsyncDisposable
 {
     /// <summary>Converts the image. May be called only once.</summary>
     Task<KernelCallResult> ConvertAsync(ConversionRequest request);
+
+    /// <summary>Ends the conversion early, with the cause <see cref="KernelTerminationCause.Retired"/>.</summary>
+    void Stop();
 }

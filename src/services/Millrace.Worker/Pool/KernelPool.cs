@@ -247,18 +247,22 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     private sealed class QuarantineKernel(KernelPool pool, KernelProcess kernel) : IQuarantineKernel
     {
         // The time for the watchdog to notice the other victims of the same command.
-        private static readonly TimeSpan KillWindow = TimeSpan.FromMilliseconds(100);
+        private static readonly TimeSpan WatchdogDelay = TimeSpan.FromMilliseconds(100);
+
+        // A repeated command finds no idle kernel while the replacements are starting.
+        private static readonly TimeSpan KillWindow = TimeSpan.FromSeconds(10);
 
         public async Task<KernelCallResult> ConvertAsync(ConversionRequest request)
         {
-            var idleExits = pool._supervisor.IdleExits;
             var result = await pool.RunWithMemoryLimitAsync(request, kernel.ConvertAsync);
             if (result is not { Held: true, Death.IsExternalKill: true }) return result;
 
             // If idle kernels were killed too, the image is not the cause, and is treated as if it had not been read.
-            await Task.Delay(KillWindow, pool._time);
-            return result with { Held = pool._supervisor.IdleExits == idleExits };
+            await Task.Delay(WatchdogDelay, pool._time);
+            return result with { Held = !pool._supervisor.LostIdleKernelWithin(KillWindow) };
         }
+
+        public void Stop() => kernel.Kill(KernelTerminationCause.Retired);
 
         public async ValueTask DisposeAsync()
         {

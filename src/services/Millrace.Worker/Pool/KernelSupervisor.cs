@@ -39,7 +39,7 @@ internal sealed partial class KernelSupervisor(
     private Task _replacing = Task.CompletedTask;
     private Task _watching = Task.CompletedTask;
     private int _missing;
-    private int _idleExits;
+    private long _idleExitAt = long.MinValue;
     private KernelProcess? _relieving;
 
     public IReadOnlyCollection<int> ProcessIds => [.. Alive.Select(kernel => kernel.ProcessId)];
@@ -48,11 +48,12 @@ internal sealed partial class KernelSupervisor(
 
     public IReadOnlyList<string> CodecProblems { get; private set; } = [];
 
-    /// <summary>The number of regular kernels that have exited unexpectedly while they had no image.</summary>
-    public int IdleExits => Volatile.Read(ref _idleExits);
-
     private IEnumerable<KernelProcess> Alive =>
         _kernels.Where(entry => entry.Value).Select(entry => entry.Key).Concat(_quarantineKernels.Keys);
+
+    /// <summary>Returns whether a regular kernel has recently exited unexpectedly while it had no image.</summary>
+    public bool LostIdleKernelWithin(TimeSpan span) =>
+        Volatile.Read(ref _idleExitAt) is not long.MinValue and var at && time.GetElapsedTime(at) <= span;
 
     /// <summary>Returns the number of running kernels and their total resident memory.</summary>
     public (int Count, long Bytes) GetUsage()
@@ -134,7 +135,7 @@ internal sealed partial class KernelSupervisor(
     public void Replace(KernelProcess kernel)
     {
         if (!_kernels.TryUpdate(kernel, false, true)) return;
-        if (kernel.HasExitedIdle) Interlocked.Increment(ref _idleExits);
+        if (kernel.HasExitedIdle) Volatile.Write(ref _idleExitAt, time.GetTimestamp());
         Interlocked.Increment(ref _missing);
         _pendingReplacements.Writer.TryWrite((TerminateAsync(kernel), true));
     }

@@ -36,7 +36,7 @@ internal sealed class KernelScheduler(
         return true;
     }
 
-    /// <summary>Converts an image that has been fetched. A conversion that is running is always finished.</summary>
+    /// <summary>Converts an image that has been fetched. Cancellation does not stop a running kernel.</summary>
     /// <param name="stopping">Signals that the worker is shutting down.</param>
     /// <exception cref="OperationCanceledException">A wait was cancelled or timed out.</exception>
     public async Task<KernelWorkResult> ConvertAsync(KernelWork work, KernelSlot slot, CancellationToken stopping)

@@ -14,8 +14,8 @@ internal sealed class ScheduledConversion(
     KernelWork work, KernelSlot slot, IKernelProvider kernels, PoisonDetector detector, WorkerMetrics metrics,
     TimeProvider time, CancellationToken stopping)
 {
-    // How often the verdict may change while the image waits for a kernel.
-    private const int VerdictChangesMax = 8;
+    // How often an attempt may start again because the verdict has changed or a confirmation was cut short.
+    private const int RestartsMax = 8;
 
     // How long the next image in the quarantine queue waits for the ledger to store this image's acquittal.
     private static readonly TimeSpan AcquittalWait = TimeSpan.FromSeconds(1);
@@ -39,7 +39,7 @@ internal sealed class ScheduledConversion(
 
     private async Task<KernelCallResult> AttemptAsync()
     {
-        for (var change = 0; change < VerdictChangesMax; change++)
+        for (var restart = 0; restart < RestartsMax; restart++)
         {
             var status = await WaitForConfirmationAsync();
             if (status.GetRejection() is { } rejection)
@@ -50,10 +50,20 @@ internal sealed class ScheduledConversion(
             var call = status.Verdict == PoisonVerdict.Clear
                 ? await CallRegularKernelAsync()
                 : await CallQuarantineKernelAsync();
-            if (call is not null) return await FinishAsync(call);
+            if (call is not null && !MustRestart(call.Result)) return await FinishAsync(call);
         }
         return Reject(ConversionFailure.NoKernel).Result;
     }
+
+    private bool MustRestart(KernelCallResult result) => result switch
+    {
+        { Outcome: null, Death.Cause: KernelTerminationCause.Retired } => GetStatus().IsConfirmed,
+
+        // A requeued ticket would not confirm the strike. The image would stay unconfirmed, and then run once per edge.
+        { Held: false, Death.IsExternalKill: true } or { Outcome.Failure: ConversionFailure.NoKernel } =>
+            _isConfirming && slot.IsQuarantined,
+        _ => false,
+    };
 
     private PoisonStatus GetStatus()
     {
@@ -99,13 +109,25 @@ internal sealed class ScheduledConversion(
         if (GetStatus() is not { Verdict: PoisonVerdict.Suspect } status) return null;
 
         // Run only one transform, so that a crash can be attributed to it.
-        var call = await CallAsync(kernel.ConvertAsync, work.Request with { Further = [] }, status, start);
+        var call = await CallAsync(
+            request => ConvertUntilConfirmedAsync(kernel, request), work.Request with { Further = [] }, status, start);
         if (call.Result.Outcome?.Image is not null)
         {
             slot.KeepQuarantineUntil(Task.WhenAny(
                 detector.AcquitAsync(status), Task.Delay(AcquittalWait, time, CancellationToken.None)));
         }
         return call;
+    }
+
+    // A slow image can be isolated on several workers at once. The first result frees the other quarantine slots.
+    private async Task<KernelCallResult> ConvertUntilConfirmedAsync(IQuarantineKernel kernel, ConversionRequest request)
+    {
+        var converting = kernel.ConvertAsync(request);
+        while (await Task.WhenAny(converting, Task.Delay(ConfirmationPoll, time, CancellationToken.None)) != converting)
+        {
+            if (GetStatus().IsConfirmed) kernel.Stop();
+        }
+        return await converting;
     }
 
     // A strike is recorded before the slot is released, so that the next image's verdict includes it.

@@ -1,0 +1,93 @@
+using System.Diagnostics;
+using Millrace.Core.Poison;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Transforms;
+using Millrace.Testing;
+using Millrace.Worker.Pool;
+using Millrace.Worker.Tests.Leases;
+
+namespace Millrace.Worker.Tests.Poison;
+
+/// <summary>Tests, on real kernels, what happens when a conversion in isolation ends early.</summary>
+public sealed class IsolationTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Kill_CountsOnlyIfNoIdleKernelWasKilledRecently(bool killsIdle)
+    {
+        await using var worker = await RunningWorker.StartAsync();
+        var regular = worker.Pool.ProcessIds;
+        await using var kernel = await ((IKernelProvider)worker.Pool).TakeQuarantineKernelAsync(Token);
+        using var isolated = Process.GetProcessById(worker.Pool.ProcessIds.Except(regular).Single());
+        if (killsIdle) Kill(regular.Take(1));
+        await WaitUntilAsync(() => !killsIdle || !worker.Pool.ProcessIds.Contains(regular.First()));
+        var spinning = isolated.TotalProcessorTime + TimeSpan.FromMilliseconds(300);
+        var converting = kernel!.ConvertAsync(
+            new ConversionRequest(BadImage.Faulty("spin"), TransformParser.Parse("width=100&format=jpeg").Transform!));
+        await WaitUntilAsync(() => isolated.TotalProcessorTime >= spinning);
+
+        isolated.Kill();
+
+        Assert.Equal(!killsIdle, (await converting).Held);
+    }
+
+    [Fact]
+    public async Task Confirmation_WhenItsKernelIsKilled_IsRepeatedOnSameWorker()
+    {
+        await using var worker = await RunningWorker.StartAsync();
+        var (ticket, starts) = (worker.Ticket(BadImage.Faulty("crash")), 0);
+        worker.Edge.OnStarted = _ =>
+        {
+            if (++starts is 2 or 3) Kill(worker.Pool.ProcessIds);
+        };
+
+        var requeueDelay = await worker.Queue.Put(ticket).End;
+
+        Assert.Equal((null, 4), (requeueDelay, starts));
+        Assert.True(Assert.Single(worker.Ledger.List()).IsQuarantined);
+    }
+
+    [Theory]
+    [InlineData(CrashCause.Deadline, ConversionFailure.Quarantined)]
+    [InlineData(CrashCause.Stall, ConversionFailure.WorkerLost)]
+    public async Task Conversion_WhenAnotherWorkerConfirms_StopsWithoutStrike(
+        CrashCause cause, ConversionFailure expected)
+    {
+        await using var worker = await RunningWorker.StartAsync();
+        var (ticket, started) = (worker.Ticket(BadImage.Faulty("hang")), new TaskCompletionSource());
+        worker.Edge.OnStarted = _ => started.TrySetResult();
+        await AddStrikeAsync(round: 1);
+        var converting = worker.ConvertAsync(ticket);
+        await started.Task.WaitAsync(Doubles.WaitTimeout, Token);
+
+        await AddStrikeAsync(round: 2);
+
+        Assert.Equal(expected, (await converting).Failure);
+        Assert.Equal(2, Assert.Single(worker.Ledger.List()).Strikes);
+
+        Task AddStrikeAsync(int round) => worker.Ledger.AddStrikeAsync(
+            new Strike(
+                new Guid(round, 0, 0, new byte[8]),
+                Fingerprint.ForRequest(ticket.ContentHash, worker.Pool.Build, ticket.Transform), "somebody", cause,
+                "other", TimeProvider.System.GetUtcNow(), Attempt: new(round, IsIsolated: round > 1)),
+            Token);
+    }
+
+    private static void Kill(IEnumerable<int> ids)
+    {
+        foreach (var id in ids)
+        {
+            using var process = Process.GetProcessById(id);
+            process.Kill();
+        }
+    }
+
+    private static async Task WaitUntilAsync(Func<bool> condition)
+    {
+        using var timeout = new CancellationTokenSource(Doubles.WaitTimeout, TimeProvider.System);
+        while (!condition()) await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, timeout.Token);
+    }
+}
