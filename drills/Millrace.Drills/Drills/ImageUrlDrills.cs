@@ -53,12 +53,14 @@ internal static class ImageUrlDrills
             for (var number = 0; !compilation.IsCompleted; number++)
             {
                 var image = region.Images[number % region.Images.Count];
-                await client.SendAsync(
+                var upload = await client.SendAsync(
                     HttpMethod.Post, "/v1/images:convert?" + image.Query, caller.Key, image.Bytes, null,
                     cancellationToken);
-                await client.SendAsync(
+                var url = await client.SendAsync(
                     HttpMethod.Get, $"/t/{caller.Tenant}/unsafe/{GetImagePath(sources.Ports[0], number)}", caller.Key,
                     null, null, cancellationToken);
+                if (Array.Find([upload, url], reply => reply.Status != 200) is { } failed)
+                    throw new InvalidOperationException($"A warm-up request failed: {failed.Status} {failed.Code}");
             }
         }));
         await compilation;
