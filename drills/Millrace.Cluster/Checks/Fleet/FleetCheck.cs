@@ -48,17 +48,19 @@ internal static class FleetCheck
         var lostSessions = roles.CountLostSessions();
         verdict.Expect(lostSessions == 0, $"the edges lost {lostSessions} worker sessions");
         var plan = new FleetPlan(
-            region.Options.ProgramPath, samples.Calibration, history.GetRate(samples.Calibration.Window));
-        await ExpectPredictionAsync("kernel-bound", FleetScenario.LongSleep, samples.Steady);
+            region.Options.ProgramPath, samples.Calibration,
+            samples.Calibration.Sum(sample => history.GetRate(sample.Window) * sample.Window.Seconds));
+        await ExpectPredictionAsync("kernel-bound", FleetScenario.LongSleep, [samples.Steady]);
         await ExpectPredictionAsync("CPU-bound", FleetScenario.ShortSleep, samples.CpuBound);
         return verdict;
 
-        async Task ExpectPredictionAsync(string limit, TimeSpan sleep, FleetSample sample)
+        async Task ExpectPredictionAsync(string limit, TimeSpan sleep, IReadOnlyList<FleetSample> periods)
         {
-            var measured = history.GetRate(sample.Window);
-            var predicted = await plan.PredictAsync(sleep, sample.AvailableCores, isCalibrated: true);
+            var measured = periods.Average(sample => history.GetRate(sample.Window));
+            var cores = periods.Average(sample => sample.AvailableCores);
+            var predicted = await plan.PredictAsync(sleep, cores, isCalibrated: true);
             // The default costs apply only to the benchmark machine, so their prediction is reported but not required.
-            var byDefault = await plan.PredictAsync(sleep, sample.AvailableCores, isCalibrated: false);
+            var byDefault = await plan.PredictAsync(sleep, cores, isCalibrated: false);
             verdict.Expect(
                 Math.Abs(predicted - measured) <= PlanErrorMax * measured,
                 $"{limit} limit: {measured:0} requests/s measured, {predicted:0} planned "

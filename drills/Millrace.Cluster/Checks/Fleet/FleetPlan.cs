@@ -8,8 +8,8 @@ namespace Millrace.Cluster.Checks.Fleet;
 /// <param name="calibration">
 /// A load test of one edge, which provides the CPU time per request.
 /// </param>
-/// <param name="calibrationRate">The requests per second in that test.</param>
-internal sealed class FleetPlan(string program, FleetSample calibration, double calibrationRate)
+/// <param name="requests">The number of successful requests in that test.</param>
+internal sealed class FleetPlan(string program, IReadOnlyList<FleetSample> calibration, double requests)
 {
     private const double Rps = 1000;
     private const double CostMin = 0.01;
@@ -31,13 +31,13 @@ internal sealed class FleetPlan(string program, FleetSample calibration, double 
             ["workers"] = FleetRoles.WorkerCount,
             ["kernels"] = FleetRoles.KernelsPerWorker,
             ["conversion-ms"] = sleep.TotalMilliseconds,
-            ["kernel-ms"] = GetCost(calibration.Cpu.Harness),
+            ["kernel-ms"] = GetCost(cpu => cpu.Harness),
         };
         if (isCalibrated)
         {
-            options["edge-ms"] = GetCost(calibration.Cpu.Edges);
-            options["worker-ms"] = GetCost(calibration.Cpu.Workers);
-            options["queue-ms"] = GetCost(calibration.Cpu.Brokers);
+            options["edge-ms"] = GetCost(cpu => cpu.Edges);
+            options["worker-ms"] = GetCost(cpu => cpu.Workers);
+            options["queue-ms"] = GetCost(cpu => cpu.Brokers);
         }
         var arguments = options.Select(
             option => string.Create(CultureInfo.InvariantCulture, $"--{option.Key}={option.Value}"));
@@ -49,6 +49,6 @@ internal sealed class FleetPlan(string program, FleetSample calibration, double 
     }
 
     // The limits keep the plan running when no request has succeeded, so that the check can report its other results.
-    private double GetCost(double seconds) =>
-        Math.Clamp(1000 * seconds / (calibrationRate * calibration.Window.Seconds), CostMin, CostMax);
+    private double GetCost(Func<CpuUsage, double> seconds) =>
+        Math.Clamp(1000 * calibration.Sum(sample => seconds(sample.Cpu)) / requests, CostMin, CostMax);
 }

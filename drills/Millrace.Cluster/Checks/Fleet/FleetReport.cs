@@ -15,8 +15,8 @@ internal static class FleetReport
             "phase           requests/s kernels    p50   p99   edge worker brokers harness  used  idle    opened/s"
             + "      MB");
         PrintRow("short, light", samples.Light, history);
-        PrintRow("short, 1 edge", samples.Calibration, history);
-        PrintRow("short, 3 edges", samples.CpuBound, history);
+        foreach (var sample in samples.Calibration) PrintRow("short, 1 edge", sample, history);
+        foreach (var sample in samples.CpuBound) PrintRow("short, 3 edges", sample, history);
         PrintRow("long, 1 edge", samples.OneEdge, history);
         PrintRow("long, 3 edges", samples.Steady, history);
         PrintRow("long, 1 killed", samples.AfterKill, history);

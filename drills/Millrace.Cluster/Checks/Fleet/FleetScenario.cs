@@ -31,13 +31,19 @@ internal sealed class FleetScenario(FleetRoles roles, FleetClient client, FleetM
         Console.Out.WriteLine("warming up");
         await WarmUpAsync(cancellationToken);
         Console.Out.WriteLine("measuring CPU time per request");
-        var light = await RunShortAsync(LightClientsPerCore, cancellationToken);
-        var cpuBound = await RunShortAsync(CpuBoundClientsPerCore, cancellationToken);
-        // Requests cost much more CPU time at light load, so the plan gets its costs from a load test of one edge.
-        UseEdges(1);
-        var calibration = await RunShortAsync(CalibrationClientsPerCore, cancellationToken);
+        var light = await RunShortAsync(FleetRoles.EdgeCount, LightClientsPerCore, cancellationToken);
+        // Requests cost much more CPU time at light load, so the plan gets its costs from a load test of one edge. The
+        // order is symmetric, so that a drift in the machine's speed affects the plan and the measured limit equally.
+        List<FleetSample> calibration = [await RunShortAsync(1, CalibrationClientsPerCore, cancellationToken)];
+        List<FleetSample> cpuBound =
+        [
+            await RunShortAsync(FleetRoles.EdgeCount, CpuBoundClientsPerCore, cancellationToken),
+            await RunShortAsync(FleetRoles.EdgeCount, CpuBoundClientsPerCore, cancellationToken),
+        ];
+        calibration.Add(await RunShortAsync(1, CalibrationClientsPerCore, cancellationToken));
 
         Console.Out.WriteLine("occupying all kernels through one edge, three edges, and two after a kill");
+        UseEdges(1);
         await using var load = new FleetLoad(client, SaturatingClients, LongSleep, ramp: LongSleep);
         var oneEdge = await SettleAndMeasureAsync(LongSettle, cancellationToken);
         UseEdges(FleetRoles.EdgeCount);
@@ -58,8 +64,9 @@ internal sealed class FleetScenario(FleetRoles roles, FleetClient client, FleetM
         await load.DrainAsync(cancellationToken);
     }
 
-    private async Task<FleetSample> RunShortAsync(int clientsPerCore, CancellationToken cancellationToken)
+    private async Task<FleetSample> RunShortAsync(int edges, int clientsPerCore, CancellationToken cancellationToken)
     {
+        UseEdges(edges);
         var clients = Math.Min(clientsPerCore * Environment.ProcessorCount, SaturatingClients);
         await using var load = new FleetLoad(client, clients, ShortSleep, ramp: ShortSettle / 2);
         var sample = await SettleAndMeasureAsync(ShortSettle, cancellationToken);
@@ -85,5 +92,5 @@ internal sealed class FleetScenario(FleetRoles roles, FleetClient client, FleetM
 /// <param name="KilledAt">The time just before the last edge was killed.</param>
 /// <param name="AfterKill">Long conversions through the remaining edges.</param>
 internal sealed record FleetSamples(
-    FleetSample Light, FleetSample Calibration, FleetSample CpuBound, FleetSample OneEdge, FleetSample Steady,
-    double KilledAt, FleetSample AfterKill);
+    FleetSample Light, IReadOnlyList<FleetSample> Calibration, IReadOnlyList<FleetSample> CpuBound, FleetSample OneEdge,
+    FleetSample Steady, double KilledAt, FleetSample AfterKill);
