@@ -50,6 +50,9 @@ internal sealed class FakeHttpEdge : IAsyncDisposable
     /// <summary>Handles a fetch. By default, grants the claim and returns three bytes without a watermark.</summary>
     public Func<HttpContext, Task> OnFetch { get; set; } = context => GrantAsync(context, [1, 2, 3], []);
 
+    /// <summary>Welcome messages are sent when this task has completed.</summary>
+    public Task WelcomeGate { get; set; } = Task.CompletedTask;
+
     public int ResultStatus { get; set; } = StatusCodes.Status204NoContent;
 
     /// <summary>The status code for a request that releases a claim, or null to never respond.</summary>
@@ -113,6 +116,7 @@ internal sealed class FakeHttpEdge : IAsyncDisposable
         using var socket = await context.WebSockets.AcceptWebSocketAsync();
         var hello = SessionMessages.ParseHello((await ReceiveAsync(socket))!)!;
         Hellos.Enqueue(hello with { Store = context.Request.Headers[WorkerProtocolHttp.Store].FirstOrDefault() });
+        await WelcomeGate;
         _session = socket;
         await SendMessageAsync(SessionMessages.FormatWelcome(DateTimeOffset.UnixEpoch.AddYears(50)));
         while (await ReceiveAsync(socket) is { } text) Messages.Writer.TryWrite(text);

@@ -39,6 +39,26 @@ public sealed class StalledEdgeTests
         Assert.True(await edge.ClosedSessions.Reader.ReadAsync(Cancel).AsTask().WaitAsync(WaitTimeout, Cancel));
     }
 
+    [Fact]
+    public async Task Handshake_ThatOutlastsCall_IsCompleted()
+    {
+        var welcome = new TaskCompletionSource();
+        await using var edge = await FakeHttpEdge.StartAsync();
+        edge.WelcomeGate = welcome.Task;
+        await using var worker = new LinkedWorker(
+            change: options => new() { SecretPath = options.SecretPath }, time: _time);
+        var first = worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel);
+        await RunUntilAsync(() => !edge.Hellos.IsEmpty, TimeSpan.Zero);
+        await RunUntilAsync(() => first.IsCompleted, TimeSpan.FromMilliseconds(10));
+        welcome.SetResult();
+        await Assert.ThrowsAsync<IOException>(() => first);
+
+        using var claim = await worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel);
+
+        Assert.Equal(ClaimStatus.Granted, claim.Status);
+        Assert.Single(edge.Hellos);
+    }
+
     // Pings follow the real clock, so none is sent while the fake clock passes the timeout.
     private async Task<LinkedWorker> ConnectAndStallAsync(FakeHttpEdge edge)
     {
@@ -50,10 +70,13 @@ public sealed class StalledEdgeTests
         return worker;
     }
 
-    private async Task RunUntilConnectedEdgesAsync(LinkedWorker worker, int count, TimeSpan step)
+    private Task RunUntilConnectedEdgesAsync(LinkedWorker worker, int count, TimeSpan step) =>
+        RunUntilAsync(() => ((HttpEdgeLink)worker.Link).ConnectedEdges.Count == count, step);
+
+    private async Task RunUntilAsync(Func<bool> condition, TimeSpan step)
     {
         using var timeout = new CancellationTokenSource(WaitTimeout, TimeProvider.System);
-        while (((HttpEdgeLink)worker.Link).ConnectedEdges.Count != count)
+        while (!condition())
         {
             _time.Advance(step);
             await Task.Delay(TimeSpan.FromMilliseconds(1), TimeProvider.System, timeout.Token);

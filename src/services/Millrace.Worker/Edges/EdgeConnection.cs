@@ -20,7 +20,7 @@ internal sealed class EdgeConnection(string source, Uri address, Func<EdgeConnec
     public int Calls { get; set; }
 
     /// <summary>Whether there are no calls in flight and no open session, so that this entry can be evicted.</summary>
-    public bool IsIdle => Calls == 0 && Current is not { IsOpen: true };
+    public bool IsIdle => Calls == 0 && _opening is not { IsCompleted: false } && Current is not { IsOpen: true };
 
     /// <summary>The most recently opened session, which may have ended. Null if there is none.</summary>
     public EdgeSession? Current

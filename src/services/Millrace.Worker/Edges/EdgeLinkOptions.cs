@@ -43,8 +43,8 @@ public sealed record EdgeLinkOptions
     [Range(1, 1_000)] public int ConnectionsMax { get; init; } = 64;
 
     /// <summary>
-    /// Timeout for connecting to an edge. Opening a session may take twice this time. Range: 10 ms to 1 minute.
-    /// Default: 1 second.
+    /// Timeout for connecting to an edge. A conversion waits twice this time for a new session. Range: 10 ms to 1
+    /// minute. Default: 1 second.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:01:00")]
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(1);

@@ -124,7 +124,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         {
             for (var tries = 0; tries < SessionAttemptsMax; tries++)
             {
-                var session = await use.Connection.GetSessionAsync(linked.Token);
+                var session = await WaitForSessionAsync(use.Connection.GetSessionAsync(linked.Token));
                 if (await call(address, linked.Token) is { } answer) return answer;
                 await use.Connection.DiscardSessionAsync(session);
             }
@@ -180,9 +180,26 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         };
     }
 
+    // A call gives up early, because it occupies a kernel that other edges could use.
+    private async Task<EdgeSession> WaitForSessionAsync(Task<EdgeSession> session)
+    {
+        if (session.IsCompleted) return await session;
+        using var timeout = new PeerTimeout(_options.ConnectTimeout * 2, _time);
+        try
+        {
+            return await session.WaitAsync(timeout.Token);
+        }
+        catch (OperationCanceledException exception) when (exception.CancellationToken == timeout.Token)
+        {
+            throw new IOException("The edge has not yet accepted this worker's session.");
+        }
+    }
+
+    // The handshake outlasts the calls that wait for it. The edge may have registered the session already, and would
+    // count this worker as lost if it were closed.
     private async Task<EdgeSession> OpenAsync(EdgeConnection line)
     {
-        using var timeout = new PeerTimeout(_options.ConnectTimeout * 2, _time);
+        using var timeout = new PeerTimeout(_options.ConnectTimeout + _options.RequestTimeout, _time);
         try
         {
             var session = await EdgeSession.OpenAsync(
