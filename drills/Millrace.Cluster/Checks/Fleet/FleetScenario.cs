@@ -15,8 +15,11 @@ internal sealed class FleetScenario(FleetRoles roles, FleetClient client, FleetM
     private const int SaturatingClients = FleetRoles.Kernels * 11 / 10;
 
     private const int LightClientsPerCore = 6;
-    private const int CalibrationClientsPerCore = 75;
+    private const int WarmUpClientsPerCore = 75;
     private const int CpuBoundClientsPerCore = 100;
+
+    /// <summary>An edge's cost per request falls with its concurrency, so calibration uses one edge's share.</summary>
+    private const int CalibrationClientsPerCore = CpuBoundClientsPerCore / FleetRoles.EdgeCount;
 
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan ShortSettle = TimeSpan.FromSeconds(3);
@@ -58,7 +61,7 @@ internal sealed class FleetScenario(FleetRoles roles, FleetClient client, FleetM
 
     private async Task WarmUpAsync(CancellationToken cancellationToken)
     {
-        var clients = Math.Min(CalibrationClientsPerCore * Environment.ProcessorCount, SaturatingClients);
+        var clients = Math.Min(WarmUpClientsPerCore * Environment.ProcessorCount, SaturatingClients);
         await using var load = new FleetLoad(client, clients, ShortSleep, ramp: WarmUpRamp);
         await CompilerMonitor.WaitUntilFinishedAsync([.. roles.Edges, .. roles.Workers], cancellationToken);
         await load.DrainAsync(cancellationToken);
