@@ -34,6 +34,9 @@ public sealed record ImageUrl
     /// </summary>
     public ISourceLayout? Layout { get; init; }
 
+    /// <summary>The mount's limit on the size of the result, or null if it has none.</summary>
+    public SizeBound? Bound { get; init; }
+
     /// <summary>The cache lifetime that the URL sets for browsers and CDNs, or null to use the settings.</summary>
     [JsonIgnore] public TimeSpan? MaxAge { get; init; }
 
@@ -117,8 +120,13 @@ public sealed record ImageUrl
     {
         if (IsSkippedSvg(source)) return CanonicalTransform.SanitizedSvg;
         var resolved = Layout is null ? this : this with { Transform = Layout.Resolve(Transform, source) };
-        return resolved.ResolveFormat(accept, source);
+        var transform = resolved.ResolveFormat(accept, source);
+        return Bound?.Apply(transform, source) ?? transform;
     }
+
+    /// <summary>Returns an error if the result for a source would exceed <see cref="Bound"/>.</summary>
+    public ImageUrlError? CheckResultSize(ImageHeader source) =>
+        IsSkippedSvg(source) ? null : Bound?.Check(Layout?.Resolve(Transform, source) ?? Transform, source);
 
     private Transform ResolveFormat(string? accept, ImageHeader source)
     {

@@ -1,3 +1,5 @@
+using Millrace.Imaging.Dialects;
+
 namespace Millrace.Urls;
 
 /// <summary>Resolves a source that is the rest of a request's path: a whole web URL, or a relative path.</summary>
@@ -12,7 +14,8 @@ internal static class PathSource
     {
         if (HasScheme(text, "%3A")) text = SourceDecoder.Unescape(text) ?? "";
         if (text.Length == 0 || text.Any(char.IsControl)) return null;
-        if (!HasScheme(text, ":/")) return HasParentSegment(text) ? null : RelativeSource.Resolve(text, baseUrl);
+        if (!HasScheme(text, ":/"))
+            return WebUrl.HasParentSegment(text) ? null : RelativeSource.Resolve(text, baseUrl);
 
         // Some proxies merge consecutive slashes.
         var parts = text.Split(':', 2);
@@ -22,8 +25,4 @@ internal static class PathSource
     private static bool HasScheme(string text, string separator) =>
         text.StartsWith("https" + separator, StringComparison.OrdinalIgnoreCase)
         || text.StartsWith("http" + separator, StringComparison.OrdinalIgnoreCase);
-
-    // A parent segment could leave the base URL.
-    private static bool HasParentSegment(string text) =>
-        Uri.UnescapeDataString(text.Split('?')[0]).Split('/', '\\').Contains("..");
 }

@@ -1,13 +1,10 @@
+using Millrace.Imaging.Dialects;
+
 namespace Millrace.Urls;
 
 /// <summary>Resolves a path on a site, such as <c>/photos/a%20b.jpg?v=2</c>, to a source URL.</summary>
 internal static class RelativeSource
 {
-    /// <summary>Returns whether a URL is fetched over HTTP.</summary>
-    public static bool IsWeb(ReadOnlySpan<char> url) =>
-        url.StartsWith("https://", StringComparison.OrdinalIgnoreCase)
-        || url.StartsWith("http://", StringComparison.OrdinalIgnoreCase);
-
     /// <summary>
     /// Appends a percent-encoded path to the base URL. For a directory or a bucket, the path is decoded and its query
     /// is dropped, as a static file server would do. Returns null if there is no base URL or the path is malformed.
@@ -15,9 +12,9 @@ internal static class RelativeSource
     public static string? Resolve(ReadOnlySpan<char> path, string baseUrl)
     {
         if (path.StartsWith('/')) path = path[1..];
-        var end = IsWeb(baseUrl) ? path.IndexOf('#') : path.IndexOfAny('?', '#');
+        var end = WebUrl.IsWeb(baseUrl) ? path.IndexOf('#') : path.IndexOfAny('?', '#');
         if (end >= 0) path = path[..end];
-        var name = IsWeb(baseUrl) ? path.ToString() : SourceDecoder.Unescape(path);
+        var name = WebUrl.IsWeb(baseUrl) ? path.ToString() : SourceDecoder.Unescape(path);
         if (baseUrl.Length == 0 || name is null || name.Any(char.IsControl)) return null;
         return baseUrl.EndsWith('/') ? baseUrl + name : $"{baseUrl}/{name}";
     }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using Millrace.Core.Outbound;
+using Millrace.Imaging.Dialects;
 
 namespace Millrace.Outbound;
 
@@ -35,7 +36,7 @@ internal static partial class RequestTargets
             or HttpStatusCode.TemporaryRedirect or HttpStatusCode.PermanentRedirect
         && response.Headers.NonValidated.TryGetValues("Location", out var values)
         && values.First().Trim() is { Length: > 0 } location
-            ? OutboundUrl.Escape(Resolve(location, Split(text).Path, url))
+            ? WebUrl.Escape(Resolve(location, Split(text).Path, url))
             : null;
 
     // RFC 3986, section 5.2. Create removes the dot segments.

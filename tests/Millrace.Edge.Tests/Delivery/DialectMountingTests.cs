@@ -140,6 +140,36 @@ public sealed class DialectMountingTests
         await other.ProblemAsync(404, "not-found");
     }
 
+    [Theory]
+    [InlineData("20x0/filters:expire(99999999999999999)", 200)]
+    [InlineData("20x0/filters:expire(1000)", 400)]
+    [InlineData("20x0/filters:expire(99999999999)", 400)]
+    [InlineData("20x0/filters:expire(1000):expire(99999999999999)", 400)]
+    [InlineData("20x0/filters:expire(soon)", 400)]
+    [InlineData("meta/filters:expire(1000)", 400)]
+    public async Task Get_WithExpireFilter_EnforcesOrRejectsIt(string options, int status)
+    {
+        await using var server = await ImageUrlServer.StartAsync(Mount(0, "thumbor", ("BaseUrl", "local:///")));
+
+        using var response = await server.GetAsync($"/unsafe/{options}/photo.png");
+
+        Assert.Equal(status, (int)response.StatusCode);
+    }
+
+    [Fact]
+    public async Task Get_OversizedResult_IsRejectedEvenIfAnotherMountHasCachedIt()
+    {
+        const string Narrow = "/unsafe/w:64/el:1/c:2:0/plain/local:///photo.png";
+        await using var edge = await CachingEdge.StartAsync(
+            [("Pictures:Dialect", "imgproxy"), .. Mount(0, "imgproxy", ("PathPrefix", "/sizes"), ("Sizes:0", "64"))]);
+
+        using var free = await edge.Server.GetAsync(Narrow);
+        using var limited = await edge.Server.GetAsync("/sizes" + Narrow);
+
+        Assert.Equal(HttpStatusCode.OK, free.StatusCode);
+        Assert.Equal("size", (await limited.ProblemAsync(404, "not-found")).GetProperty("parameter").GetString());
+    }
+
     [Fact]
     public async Task Get_InvalidOption_IsNotReportedAsAMissingEndpoint()
     {

@@ -47,6 +47,23 @@ public sealed class TenantDialectTests : IAsyncLifetime
         Assert.Equal([400, 200, 400, 200, 200], statuses);
     }
 
+    [Theory]
+    [InlineData("/public/a.jpg", true)]
+    [InlineData("/private/a.jpg", false)]
+    public async Task Put_DialectWithSources_AppliesThemToExplainedUrls(string source, bool isValid)
+    {
+        (var tenant, _key, _) = await _server.CreateTenantAsync("b");
+        await PutAsync("sources", Sources);
+        var status = await PutAsync(
+            "dialects", """{"dialects":[{"name":"nextjs","sources":["https://example.org/public/"]}]}""");
+
+        var explained = await _server.SendJsonAsync(
+            HttpMethod.Post, "/v1/account/urls:explain", _key,
+            $$"""{"url":"/t/{{tenant}}/_next/image?w=64&q=75&url=https://example.org{{source}}"}""");
+
+        Assert.Equal((200, isValid), (status, explained.Json!["valid"]!.GetValue<bool>()));
+    }
+
     [Fact]
     public async Task Put_InvalidDialects_Returns400()
     {
@@ -54,6 +71,8 @@ public sealed class TenantDialectTests : IAsyncLifetime
         [
             "[null]", """[{"name":"imgix"}]""", """[{"name":"imgproxy","sizes":[null]}]""",
             """[{"name":"imgproxy","autoFormats":[null]}]""", """[{"name":"imgproxy"},{"name":"imgproxy"}]""",
+            """[{"name":"imgproxy","sources":[null]}]""",
+            $$"""[{"name":"imgproxy","sources":["https://example.org/{{new string('a', 500)}}"]}]""",
         ];
 
         foreach (var list in lists) Assert.Equal(400, await PutAsync("dialects", $$"""{"dialects":{{list}}}"""));

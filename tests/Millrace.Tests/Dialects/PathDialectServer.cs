@@ -5,7 +5,7 @@ using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Dialects;
 
-/// <summary>A server with thumbor at the root and at <c>/upright</c>, and with Cloudflare URLs.</summary>
+/// <summary>A server with thumbor and Cloudflare URLs at the root, and with mounts that restrict sizes.</summary>
 public sealed class PathDialectServer : IAsyncLifetime, IDisposable
 {
     public const string Key = "a text key";
@@ -14,6 +14,8 @@ public sealed class PathDialectServer : IAsyncLifetime, IDisposable
         { "Pictures": { "Dialects": [
           { "Name": "thumbor", "Key": "{{Key}}", "AllowUnsigned": true },
           { "Name": "thumbor", "PathPrefix": "/upright", "RespectOrientation": true, "Sizes": ["100", "60x60"] },
+          { "Name": "imgproxy", "PathPrefix": "/sized", "Sizes": ["100", "60x60"] },
+          { "Name": "cloudflare", "PathPrefix": "/sized", "Sizes": ["100", "60x60"] },
           { "Name": "cloudflare", "Sizes": ["*x*"] }
         ] } }
         """;

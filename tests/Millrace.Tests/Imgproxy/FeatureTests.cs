@@ -14,6 +14,27 @@ public sealed class FeatureTests
     private const string Small = "IMGPROXY_BIND=127.0.0.1:0\nIMGPROXY_WORKERS=1\n";
 
     [Fact]
+    public async Task ThumborMount_WithoutAnyKey_IsUnsignedOnlyIfItSaysSo()
+    {
+        await using var origin = await Origin.StartAsync();
+        await using var server = await ImgproxyProcess.StartAsync(Small + $"""
+            IMGPROXY_ALLOW_LOOPBACK_SOURCE_ADDRESSES=true
+            IMGPROXY_ALLOWED_SOURCES={origin.Url}/
+            Pictures__Dialects__0__Name=thumbor
+            Pictures__Dialects__1__Name=thumbor
+            Pictures__Dialects__1__PathPrefix=/open
+            Pictures__Dialects__1__AllowUnsigned=true
+            """);
+
+        var closed = await server.GetAsync($"/unsafe/30x0/{origin.Url}/a.png");
+        var open = await server.GetAsync($"/open/unsafe/30x0/{origin.Url}/a.png");
+
+        Assert.Equal((400, 200), (closed.Status, open.Status));
+        await Wait.UntilAsync(
+            () => server.Process.Errors.Contains("thumbor has no key", StringComparison.Ordinal), "it warns");
+    }
+
+    [Fact]
     public async Task WebSources_UseTheConfiguredSyntaxAgentRedirectsAndFallback()
     {
         await using var origin = await Origin.StartAsync(usesTls: true);

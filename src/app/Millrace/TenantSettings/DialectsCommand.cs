@@ -25,6 +25,7 @@ internal static class DialectsCommand
     [
         .. Identity,
         Define<string?>("baseUrl", "--base-url", "Base for relative sources, such as https://www.example.com/."),
+        ("sources", ListOption("--sources", "Comma-separated URL prefixes to which the dialect is restricted.")),
         ("sizes", ListOption("--sizes", "Comma-separated allowed sizes, such as 640, x480, 640x480 or original.")),
         ("qualities", new Option<int[]>("--qualities")
         {

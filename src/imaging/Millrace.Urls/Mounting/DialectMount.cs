@@ -95,16 +95,27 @@ public sealed class DialectMount
     public UrlParseResult Parse(string target, SigningPolicy signing, ImageUrlRules rules)
     {
         var result = Dialect.Parse(target, signing, rules);
-        return result is ParsedImageUrl parsed && (CheckSize(parsed) ?? CheckQuality(parsed)) is { } error
-            ? new InvalidUrl(error)
-            : result;
+        if (result is not ParsedImageUrl parsed) return result;
+        if ((CheckSize(parsed) ?? CheckQuality(parsed)) is { } error) return new InvalidUrl(error);
+        return RestrictsSizes ? parsed with { Url = parsed.Url with { Bound = GetBound(GetSize(parsed)) } } : parsed;
     }
+
+    // A URL that matches a wildcard could have requested the larger size directly.
+    private SizeBound? GetBound(RequestedSize size) =>
+        Array.Exists(_sizes, pattern => pattern.HasWildcard && pattern.Matches(size)) ? null : new(size);
+
+    private static RequestedSize GetSize(ParsedImageUrl parsed)
+    {
+        var transform = GetSizingTransform(parsed.Url);
+        return parsed.Size ?? new(Multiply(transform.Width, transform), Multiply(transform.Height, transform));
+    }
+
+    private static Transform GetSizingTransform(ImageUrl url) => MayReturnSource(url) ? Transform.None : url.Transform;
 
     private ImageUrlError? CheckSize(ParsedImageUrl parsed)
     {
         if (!RestrictsSizes) return null;
-        var transform = MayReturnSource(parsed.Url) ? Transform.None : parsed.Url.Transform;
-        var size = parsed.Size ?? new(Multiply(transform.Width, transform), Multiply(transform.Height, transform));
+        var (transform, size) = (GetSizingTransform(parsed.Url), GetSize(parsed));
         if (!Array.Exists(_sizes, pattern => pattern.Matches(size)))
             return new("size", SizePattern.Format(size), "one of these sizes: " + string.Join(", ", _sizeNames));
         return transform.Padding != default || (parsed.Size is null && IsScaledFurther(transform))

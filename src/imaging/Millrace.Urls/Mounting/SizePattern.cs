@@ -11,6 +11,8 @@ internal readonly record struct SizePattern(int Width, int Height)
     private const string Original = "original";
     private const int Any = -1;
 
+    public bool HasWildcard => Width == Any || Height == Any;
+
     /// <summary>Returns null if the text is not valid.</summary>
     public static SizePattern? Parse(string? text)
     {

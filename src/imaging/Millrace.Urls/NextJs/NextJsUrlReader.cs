@@ -1,4 +1,5 @@
 using System.Globalization;
+using Millrace.Imaging.Dialects;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 
@@ -94,7 +95,7 @@ internal static class NextJsUrlReader
             : url;
 
     private static bool IsAbsolute(string url) =>
-        RelativeSource.IsWeb(url) && !url.Any(char.IsControl) && Uri.TryCreate(url, UriKind.Absolute, out _);
+        WebUrl.IsWeb(url) && !url.Any(char.IsControl) && Uri.TryCreate(url, UriKind.Absolute, out _);
 
     // The site may forward its /_next/image to this server, so such a source would start a chain of requests.
     private static bool IsRecursive(string source, string baseUrl) =>

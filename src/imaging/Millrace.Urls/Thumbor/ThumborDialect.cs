@@ -1,3 +1,4 @@
+using Millrace.Imaging.Dialects;
 using Millrace.Imaging.Transforms;
 using Millrace.Urls.Signing;
 
@@ -64,7 +65,7 @@ public sealed class ThumborDialect : IUrlDialect
     {
         var baseUrl = rules.BaseUrl.Length > 0 ? rules.BaseUrl : "https://";
         var source = PathSource.Resolve(text, baseUrl);
-        return source is not null && RelativeSource.IsWeb(source) && SourceDecoder.Unescape(text) is { } decoded
+        return source is not null && WebUrl.IsWeb(source) && SourceDecoder.Unescape(text) is { } decoded
             ? PathSource.Resolve(decoded.Replace("#", "%23", StringComparison.Ordinal), baseUrl)
             : source;
     }
@@ -90,6 +91,7 @@ public sealed class ThumborDialect : IUrlDialect
         Path = default,
         Source = source,
         Report = new ThumborMeta(Uri.UnescapeDataString(draft.Source), draft.Layout, rules.RespectsOrientation),
+        ExpiresAt = draft.ExpiresAt,
         IgnoredOptions = draft.Ignored,
     });
 
@@ -115,6 +117,7 @@ public sealed class ThumborDialect : IUrlDialect
             Choices = rules.Choices with { ProgressiveJpeg = true },
             WatermarkSource = watermark,
             MaxAge = draft.MaxAge,
+            ExpiresAt = draft.ExpiresAt,
             IgnoredOptions = draft.Ignored,
         };
         // With "orig", the result can be as large as the source.

@@ -23,6 +23,8 @@ internal sealed class ThumborDraft
 
     public TimeSpan? MaxAge { get; set; }
 
+    public DateTimeOffset? ExpiresAt { get; set; }
+
     /// <summary>The source as written in the URL.</summary>
     public string Source { get; set; } = "";
 

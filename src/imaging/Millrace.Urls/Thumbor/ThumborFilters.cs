@@ -1,3 +1,4 @@
+using System.Globalization;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 
@@ -8,6 +9,7 @@ namespace Millrace.Urls.Thumbor;
 /// </summary>
 internal static class ThumborFilters
 {
+    private const string Expire = "expire";
     private const int BlurRadiusMax = 150;
     private const int CoordinateMax = 1_000_000;
 
@@ -22,6 +24,7 @@ internal static class ThumborFilters
         }),
         ["contrast"] = Integer(-100, 100, SetContrast),
         ["cover"] = Change(transform => transform with { FramesMax = 1 }),
+        [Expire] = SetExpiration,
         ["fill"] = Fill,
         ["focal"] = AddFocalBox,
         ["format"] = SetFormat,
@@ -47,12 +50,29 @@ internal static class ThumborFilters
 
     /// <summary>Applies a filter, or adds it to the ignored options.</summary>
     /// <param name="text">The filter as written, ending with its closing parenthesis.</param>
-    public static void Apply(string text, ThumborDraft draft)
+    /// <returns>An error if the filter cannot be ignored because it restricts access, or null.</returns>
+    public static ImageUrlError? Apply(string text, ThumborDraft draft)
     {
         var isApplied = text.Split('(', 2) is [var name, [.. var arguments, _]]
             && Filters.TryGetValue(name, out var filter)
             && filter(arguments.Length == 0 ? [] : arguments.Split(',', StringSplitOptions.TrimEntries), draft);
-        if (!isApplied) draft.Ignored.Add(text);
+        if (isApplied) return null;
+        draft.Ignored.Add(text);
+        return text.Split('(', '%')[0] == Expire
+            ? ImageUrlError.Create(Expire, text, "expire(TIME), with the Unix time in milliseconds")
+            : null;
+    }
+
+    private static bool SetExpiration(string[] arguments, ThumborDraft draft)
+    {
+        if (arguments is not [var text]
+            || !long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds))
+        {
+            return false;
+        }
+        var latest = (draft.ExpiresAt ?? DateTimeOffset.MaxValue).ToUnixTimeMilliseconds();
+        draft.ExpiresAt = DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(milliseconds, latest));
+        return true;
     }
 
     private static Func<string[], ThumborDraft, bool> Change(Func<Transform, Transform> change) => (_, draft) =>

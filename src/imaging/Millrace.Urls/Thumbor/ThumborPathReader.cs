@@ -109,7 +109,10 @@ internal static partial class ThumborPathReader
             count += filters.Length;
             if (count > FiltersMax)
                 return ImageUrlError.Create("filters", draft.Source, $"at most {FiltersMax} filters");
-            foreach (var filter in filters) ThumborFilters.Apply(filter + ")", draft);
+            foreach (var filter in filters)
+            {
+                if (ThumborFilters.Apply(filter + ")", draft) is { } error) return error;
+            }
             draft.Source = draft.Source[(end + 2)..];
         }
         return null;

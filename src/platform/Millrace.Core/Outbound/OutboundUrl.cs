@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using System.Text.RegularExpressions;
 
 namespace Millrace.Core.Outbound;
 
@@ -10,7 +9,7 @@ namespace Millrace.Core.Outbound;
 /// Parses and validates untrusted URLs. A URL whose host could be interpreted differently by two parsers is rejected
 /// instead of repaired, so this class and the HTTP client agree on the host of every accepted URL.
 /// </summary>
-public static partial class OutboundUrl
+public static class OutboundUrl
 {
     /// <summary>The default maximum URL length, in characters.</summary>
     public const int LengthMax = 2048;
@@ -36,22 +35,6 @@ public static partial class OutboundUrl
         var end = rest.AsSpan().IndexOfAny("/?#");
         return CheckAuthority(text, end < 0 ? rest : rest[..end], isHttps, rules);
     }
-
-    /// <summary>
-    /// Percent-encodes spaces, non-ASCII characters, backslashes and stray percent signs after the host. Existing
-    /// escape sequences are not changed.
-    /// </summary>
-    public static string Escape(string url)
-    {
-        var host = url.IndexOf("://", StringComparison.Ordinal) + 3;
-        var path = host < 3 ? -1 : url.AsSpan(host).IndexOfAny("/?#");
-        if (path < 0) return url;
-        path += host;
-        return url[..path] + Unescaped().Replace(url[path..], part => Uri.EscapeDataString(part.Value));
-    }
-
-    [GeneratedRegex(@"%(?![0-9A-Fa-f]{2})|[^!-\[\]-~]+")]
-    private static partial Regex Unescaped();
 
     private static OutboundUrlResult CheckAuthority(string text, string authority, bool isHttps, OutboundRules rules)
     {

@@ -26,6 +26,7 @@ internal static class CacheKey
             ExpiresAt = null,
             FallbackSource = null,
             DependsOnSettings = false,
+            Bound = SizeBound.NeedsKernel(request.Url.Transform) ? request.Url.Bound : null,
         };
         var info = request.Info is null ? null : request.Info with { Path = default, ExpiresAt = null };
         var (buffer, writer, hash) = ThreadScratch ??= Scratch.Create();

@@ -133,10 +133,11 @@ internal sealed class ImagePipeline(
     private static bool IsNormalized(Attempt attempt) =>
         PurgeHashes.Normalize(attempt.Work.Request.Url.Source) == attempt.Work.Request.Url.Source;
 
-    // An entry counts as a miss if its source exceeds the current limits, for example after a change of plan.
+    // An entry counts as a miss if it exceeds the current limits, for example after a change of plan.
     private Cached? Evaluate(ImageRequest request, CacheEntry? entry)
     {
         if (entry is null || entry.SourceBytes > request.Limits.BytesMax
+            || request.Url.CheckResultSize(entry.Source.Header) is not null
             || SourceCheck.Check(entry.Source.Header, entry.Image.Frames, request.Owner.Limits).Failure is not null)
         {
             return null;

@@ -5,6 +5,7 @@ using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Urls;
 
 namespace Millrace.Edge.Delivery;
 
@@ -28,7 +29,7 @@ internal sealed class ImageProcessor(
         var check = SourceCheck.Check(source, frames, limits);
         return check.Failure is { } failure
             ? (header, Problem.Create(ProblemKinds.FromFailure(failure), check.Reason))
-            : (header, CheckFormat(request, check.Header!.Format) ?? CheckWatermark(request, limits));
+            : (header, CheckDialect(request.Url, header!) ?? CheckWatermark(request, limits));
     }
 
     /// <summary>Waits for admission and converts the image. The caller must dispose the image.</summary>
@@ -54,11 +55,15 @@ internal sealed class ImageProcessor(
         }
         : null;
 
-    private static Problem? CheckFormat(ImageRequest request, ImageFormat format) =>
-        request.Url.SourceFormats?.Rejected.Contains(format) == true
-            ? new(ProblemKinds.UnsupportedFormat,
-                $"This URL dialect does not accept {format.Title()} sources. Link to the file directly.")
-            : null;
+    private static Problem? CheckDialect(ImageUrl url, ImageHeader source)
+    {
+        if (url.SourceFormats?.Rejected.Contains(source.Format) == true)
+        {
+            return new(ProblemKinds.UnsupportedFormat,
+                $"This URL dialect does not accept {source.Format.Title()} sources. Link to the file directly.");
+        }
+        return url.CheckResultSize(source) is { } error ? ImageUrlProblems.From(error) : null;
+    }
 
     private static Problem? CheckWatermark(ImageRequest request, ImageLimits limits) =>
         request.Watermark is { } watermark

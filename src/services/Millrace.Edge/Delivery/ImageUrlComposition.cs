@@ -70,12 +70,16 @@ internal static class ImageUrlComposition
 
     private static ServerDialects CreateDialects(IServiceProvider services)
     {
+        var options = services.GetRequiredService<IOptions<ImageServingOptions>>().Value;
         var dialects = new ServerDialects(
-            services.GetRequiredService<IOptions<ImageServingOptions>>().Value,
-            services.GetRequiredService<IOptions<SourceOptions>>().Value, services.GetRequiredService<ImageUrlRules>());
-        var isOpen = services.GetService<IdentityCache>() is null && services.GetService<WithoutApi>() is null;
+            options, services.GetRequiredService<IOptions<SourceOptions>>().Value,
+            services.GetRequiredService<ImageUrlRules>());
+        var hasApi = services.GetService<WithoutApi>() is null;
+        var isOpen = services.GetService<IdentityCache>() is null && hasApi;
         if (dialects.FindUnrestricted(isOpen) is { } error) throw new InvalidDataException(error);
-        if (!isOpen) dialects.WarnIfUnsigned(services.GetRequiredService<ILogger<ServerDialects>>());
+        var log = services.GetRequiredService<ILogger<ServerDialects>>();
+        if (!isOpen) dialects.WarnIfUnsigned(log);
+        if (!hasApi && options.SigningPairs.Count == 0) dialects.WarnIfKeyless(log);
         return dialects;
     }
 

@@ -66,7 +66,7 @@ internal sealed class ImageUrlHandler(
     private async Task<Problem?> ServeOrFallBackAsync(
         HttpContext context, ConversionContext usage, ParsedRequest parsed)
     {
-        if (parsed.Request.Owner.NamesHiddenOriginal(parsed.Request.Url))
+        if (parsed.Request.Owner.LeavesBaseUrl(parsed.Request.Url))
             return ImageUrlProblems.AdaptForImageUrl(SourceProblems.NotAllowed());
         if (await ServeAsync(context, usage, parsed) is not { } problem) return null;
         problem = ImageUrlProblems.AdaptForImageUrl(problem);

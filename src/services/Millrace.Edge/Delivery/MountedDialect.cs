@@ -1,4 +1,3 @@
-using Millrace.Edge.Delivery.Sources;
 using Millrace.Urls;
 using Millrace.Urls.Inspection;
 using Millrace.Urls.Mounting;

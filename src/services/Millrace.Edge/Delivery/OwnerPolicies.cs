@@ -107,6 +107,10 @@ internal sealed class OwnerPolicies(
         var signing = caller.Extras is { SigningPairs: { Count: > 0 } pairs }
             ? _serverSigning with { Pairs = [.. _serverSigning.Pairs, .. pairs] }
             : _serverSigning;
+
+        // The imgproxy command is unsigned by default, but settings such as ONLY_PRESETS restrict only its own dialect.
+        if (withoutApi is not null && dialect.Dialect != UrlDialects.Default)
+            signing = signing with { AllowsUnsigned = false };
         return new(
             caller, dialect.Mount.Apply(signing), dialect.Rules, SourcePolicy.Server.Restrict(dialect.Sources),
             PlanErrors.GetEffectiveLimits(limits, caller.Limits), options.Value.FallbackSource)
@@ -122,7 +126,7 @@ internal sealed class OwnerPolicies(
         };
         return new(
             caller, dialect.Mount.Apply(signing), dialect.Rules,
-            SourcePolicy.ForTenant(extras.Sources, extras.Originals),
+            SourcePolicy.ForTenant(extras.Sources, extras.Originals).Restrict(dialect.Sources),
             PlanErrors.GetEffectiveLimits(limits, caller.Limits), extras.Pictures?.Fallback)
         { Mount = dialect.Mount };
     }
@@ -132,8 +136,8 @@ internal sealed class OwnerPolicies(
         tenant.Extras is { Presets.Count: > 0 } or { Dialects: not null } ? tenant.Extras : NoExtras,
         static (extras, inherited) =>
         [
-            .. DialectMount.CreateAll(extras.Dialects ?? [])
-                .Select(mount => new MountedDialect(mount, mount.Apply(inherited with { Presets = extras.Presets }))),
+            .. DialectMount.CreateAll(extras.Dialects ?? []).Select(mount => new MountedDialect(
+                mount, mount.Apply(inherited with { Presets = extras.Presets }), MountBoundary.ForTenant(mount))),
         ],
         _tenantRules);
 }

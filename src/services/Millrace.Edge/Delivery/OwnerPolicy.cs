@@ -1,5 +1,4 @@
 using Millrace.Core.Identity;
-using Millrace.Core.Originals;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Formats;
 using Millrace.Urls;
@@ -25,13 +24,9 @@ internal sealed record OwnerPolicy(
 
     public SourceRequest CreateSourceRequest(string source) => new(Caller.Tenant, source, Sources);
 
-    /// <summary>
-    /// Returns whether a URL's watermark or fallback image is a stored original that unsigned URLs must not expose.
-    /// Unlike the main source, these sources are not relative to the dialect's base URL.
-    /// </summary>
-    public bool NamesHiddenOriginal(ImageUrl url) =>
-        Signing.AllowsUnsigned && Sources.Restriction is null && Mount.Settings.BaseUrl is { Length: > 0 }
-        && (IsOutsideBaseUrl(url.WatermarkSource) || IsOutsideBaseUrl(url.FallbackSource));
+    /// <summary>Returns whether the mount has no list of sources, and a URL names one outside its base URL.</summary>
+    public bool LeavesBaseUrl(ImageUrl url) => Sources.Restriction is null
+        && (LeavesBaseUrl(url.Source) || LeavesBaseUrl(url.WatermarkSource) || LeavesBaseUrl(url.FallbackSource));
 
     /// <summary>Returns an error in the format of the dialect, or null if the dialect uses problem details.</summary>
     public TextProblem? Format(Problem problem) =>
@@ -39,6 +34,5 @@ internal sealed record OwnerPolicy(
             ? new(error.Status, error.Text, error.Headers)
             : null;
 
-    private bool IsOutsideBaseUrl(string? source) =>
-        OriginalPath.IsSource(source) && !source!.StartsWith(Rules.BaseUrl, StringComparison.Ordinal);
+    private bool LeavesBaseUrl(string? source) => MountBoundary.LeavesBaseUrl(Mount, Signing, source);
 }

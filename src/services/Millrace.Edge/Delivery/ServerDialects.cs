@@ -1,4 +1,3 @@
-using System.IO.Enumeration;
 using Microsoft.Extensions.Logging;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Dialects;
@@ -71,6 +70,20 @@ public sealed partial class ServerDialects
             LogUnsigned(log, mount.Dialect.Name);
     }
 
+    /// <summary>Logs each dialect that rejects every URL if the imgproxy command has no signing pair.</summary>
+    internal void WarnIfKeyless(ILogger log)
+    {
+        foreach (var (mount, _, _) in All.Where(each => each.Dialect != UrlDialects.Default))
+        {
+            if (mount is { IsUnsigned: false, Settings.Key: null or "" }) LogKeyless(log, mount.Dialect.Name);
+        }
+    }
+
+    [LoggerMessage(3121, LogLevel.Warning,
+        "The dialect {Dialect} has no key, so it rejects all URLs. Set Key or AllowUnsigned in its entry in "
+        + "Pictures:Dialects.")]
+    private static partial void LogKeyless(ILogger log, string dialect);
+
     [LoggerMessage(3120, LogLevel.Warning,
         "The dialect {Dialect} accepts unsigned URLs of any size. Before you expose the server, give the dialect an "
         + "entry in Pictures:Dialects with a Key or with Sizes.")]
@@ -85,23 +98,6 @@ public sealed partial class ServerDialects
         // imgproxy prepends its base URL to absolute sources too, and its URLs name the directory as local:///.
         if (rules.BaseUrl.Length == 0 && _sources.Folder.Length > 0 && mount.Dialect != UrlDialects.Default)
             rules = rules with { BaseUrl = DirectoryUrl };
-        return new(mount, rules, GetAllowedSources(mount, rules.BaseUrl));
-    }
-
-    private static SourceAllowList? GetAllowedSources(DialectMount mount, string baseUrl)
-    {
-        var listed = mount.Settings.Sources;
-        if (listed.Count == 0 && !mount.IsUnsigned) return null;
-        var directory = baseUrl.EndsWith('/') ? baseUrl : baseUrl + "/";
-        if (baseUrl.Length > 0 && !listed.Any(source => NamesPart(source, directory))) listed = [.. listed, directory];
-        return listed.Count == 0 ? null : new(listed);
-    }
-
-    // Returns whether a source pattern, whose * matches within one segment, lies inside a directory URL.
-    private static bool NamesPart(string source, string directory)
-    {
-        var (patterns, segments) = (source.Split('/'), directory.Split('/')[..^1]);
-        return patterns.Length > segments.Length && segments.Zip(patterns).All(
-            pair => FileSystemName.MatchesSimpleExpression(pair.Second, pair.First) || pair.First == pair.Second);
+        return new(mount, rules, MountBoundary.ForServer(mount, rules.BaseUrl));
     }
 }

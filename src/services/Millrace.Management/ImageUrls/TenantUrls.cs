@@ -1,6 +1,6 @@
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
-using Millrace.Core.Outbound;
+using Millrace.Imaging.Dialects;
 using Millrace.Management.Tenants;
 using Millrace.Urls;
 using Millrace.Urls.Inspection;
@@ -71,14 +71,17 @@ internal sealed class TenantUrls(TenantView tenant, TenantExtras extras, EdgeUrl
         {
             AllowsUnsigned = extras.Pictures?.AllowsUnsigned ?? false,
         };
-        var dialects = DialectMount.CreateAll(extras.Dialects ?? [])
-            .Select(mount => new OwnerDialect(mount, mount.Apply(rules), source => AllowsSource(extras, source)));
+        var dialects = DialectMount.CreateAll(extras.Dialects ?? []).Select(mount => new OwnerDialect(
+            mount, mount.Apply(rules), source => AllowsSource(extras, source) && IsInside(mount, signing, source)));
         return new(edge.Rules.PathPrefix, signing, [.. dialects]);
     }
+
+    private static bool IsInside(DialectMount mount, SigningPolicy signing, string source) =>
+        MountBoundary.ForTenant(mount)?.AllowsSource(source) ?? !MountBoundary.LeavesBaseUrl(mount, signing, source);
 
     private static bool AllowsSource(TenantExtras extras, string source) =>
         OriginalPath.FromSource(source) is not null
         || OriginalDirectories.Find(extras.Originals, source) is not null
-        || (Uri.TryCreate(OutboundUrl.Escape(source), UriKind.Absolute, out var url)
+        || (Uri.TryCreate(WebUrl.Escape(source), UriKind.Absolute, out var url)
             && extras.Sources.Any(allowed => allowed.Matches(url)));
 }

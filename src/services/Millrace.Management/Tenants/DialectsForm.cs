@@ -26,6 +26,10 @@ internal sealed record DialectForm
     [Description("Base for relative sources, such as https://www.example.com/. The tenant's allowed sources apply.")]
     public string? BaseUrl { get; init; }
 
+    [Description("Allowed source URL prefixes (at most 20), such as https://www.example.com/public/. The base URL is "
+        + "allowed too, unless an entry names a part of it. If omitted, all paths on the allowed hosts can be used.")]
+    public IReadOnlyList<string>? Sources { get; init; }
+
     [Description("Allowed sizes (at most 200): 640, x480, 640x480 or original, where * matches any value. Required if "
         + "URLs can be unsigned, except that nextjs defaults to the widths of Next.js.")]
     public IReadOnlyList<string>? Sizes { get; init; }
@@ -54,6 +58,7 @@ internal sealed record DialectForm
         PathPrefix = settings.PathPrefix,
         Host = settings.Host,
         BaseUrl = settings.BaseUrl,
+        Sources = settings.Sources,
         Sizes = settings.Sizes,
         Qualities = settings.Qualities,
         AutoFormats = settings.AutoFormats,
@@ -69,6 +74,7 @@ internal sealed record DialectForm
         PathPrefix = PathPrefix,
         Host = Host,
         BaseUrl = BaseUrl,
+        Sources = Sources ?? [],
         Sizes = Sizes ?? [],
         Qualities = Qualities ?? [],
         AutoFormats = AutoFormats ?? [],

@@ -9,6 +9,8 @@ internal static class TenantDialectCheck
 {
     private const int DialectsMax = 8;
     private const int SizesMax = 200;
+    private const int SourcesMax = 20;
+    private const int SourceLengthMax = 500;
 
     /// <summary>Checks the rules that must hold after every change to the tenant's settings.</summary>
     public static string? Check(TenantExtras extras)
@@ -16,6 +18,8 @@ internal static class TenantDialectCheck
         var dialects = extras.Dialects ?? [];
         if (dialects.Count > DialectsMax) return $"At most {DialectsMax} dialects are allowed.";
         if (dialects.Any(each => each.Sizes.Count > SizesMax)) return $"A dialect can have at most {SizesMax} sizes.";
+        if (dialects.Any(each => ExceedsLimits(each.Sources)))
+            return $"A dialect can have at most {SourcesMax} sources of at most {SourceLengthMax} characters each.";
         return DialectSettingsCheck.Check(dialects) ?? GetUnsigned(extras).Where(mount => !mount.RestrictsSizes)
             .Select(mount => $"The dialect {mount.Dialect.Name} would accept unsigned URLs of any size at the tenant's "
                 + "expense. List the allowed sizes for this dialect.")
@@ -32,6 +36,9 @@ internal static class TenantDialectCheck
             ? $"The dialect {mount.Dialect.Name} accepts unsigned URLs, so it requires allowed sources. Set the "
                 + "tenant's sources first, or set the dialect's base URL to original:///."
             : null;
+
+    private static bool ExceedsLimits(IReadOnlyList<string> sources) =>
+        sources.Count > SourcesMax || sources.Any(source => source is { Length: > SourceLengthMax });
 
     private static IEnumerable<DialectMount> GetUnsigned(TenantExtras extras) => extras.Dialects is [_, ..] dialects
         ? DialectMount.CreateAll(dialects).Where(mount => mount.IsUnsigned || extras.Pictures?.AllowsUnsigned == true)

@@ -1,8 +1,11 @@
 using System.Net;
 using System.Net.Http.Headers;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
+using Millrace.Core.Objects;
 using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Edge.Tests.Delivery;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Http.Callers;
@@ -26,6 +29,24 @@ public sealed class TenantSourcesTests
 
         Assert.Equal(HttpStatusCode.Accepted, own.StatusCode);
         await others.ProblemAsync(403, "source-refused");
+    }
+
+    [Theory]
+    [InlineData("local:///a/photo.png", KeyServer.Own, 202)]
+    [InlineData("local:///a/none.png", KeyServer.Own, 404)]
+    [InlineData("local:///a/photo.png", KeyServer.Other, 400)]
+    [InlineData("local:///a/../photo.png", KeyServer.Own, 400)]
+    [InlineData("local:///photo.png", KeyServer.Own, 400)]
+    public async Task Post_StoredSource_UsesTenantsDirectories(string source, int key, int status)
+    {
+        var (feed, store) = (KeyServer.CreateFeed(), new MemoryOriginals { ["/a/photo.png"] = FakeImages.Png() });
+        feed.Put(Accounts.Tenant(KeyServer.Tenant) with { Extras = new() { Originals = ["local:///a/"] } });
+        await using var server = await KeyServer.StartAsync(feed, added => added.AddSingleton<IOriginalStore>(store));
+
+        using var response = await server.SendAsync(
+            HttpMethod.Post, JobServer.Path, key, Json($$"""{"source": "{{source}}", "transform": "width=10"}"""));
+
+        Assert.Equal(status, (int)response.StatusCode);
     }
 
     [Fact]

@@ -1,23 +1,25 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
+using Millrace.Core.Originals;
 using Millrace.Core.Outbound;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
+using Millrace.Imaging.Dialects;
 using Millrace.Outbound;
 
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// Fetches source images from URLs that match the tenant's allowed sources. Failed fetches are not retried; retrying is
+/// Fetches source images from the tenant's allowed hosts and directories. Failed fetches are not retried; retrying is
 /// left to the client.
 /// </summary>
 /// <param name="options">Provides the fetch timeout, and the allowed sources when API keys are disabled.</param>
 /// <param name="tenants">The tenant directory, or null if API keys are disabled.</param>
 internal sealed class JobSourceFetcher(
-    HttpSourceFetcher fetcher, IOptions<JobsOptions> options, ITenantDirectory? tenants = null)
+    HttpSourceFetcher fetcher, ImageSources sources, IOptions<JobsOptions> options, ITenantDirectory? tenants = null)
 {
     private readonly IReadOnlyList<AllowedSource> _configuredSources =
         [.. options.Value.UrlSources.Select(source => source.ToAllowed())];
@@ -35,24 +37,38 @@ internal sealed class JobSourceFetcher(
         return IsAllowed(tenant, verdict.Url!) ? null : NotAllowed(OutboundUrlError.HostNotListed.GetMessage());
     }
 
+    /// <summary>Returns whether a source is in one of the operator's stores, where the tenant may read it.</summary>
+    public bool AllowsStored(string tenant, string source) =>
+        !WebUrl.IsWeb(source) && !OriginalPath.IsSource(source) && sources.IsSourceAllowed(ToRequest(tenant, source));
+
     /// <summary>Downloads an image into memory and computes its hash.</summary>
     /// <param name="tenant">The tenant whose allowed sources apply to each redirect.</param>
-    /// <param name="url">A URL that has passed <see cref="Check"/>.</param>
+    /// <param name="url">A URL that has passed <see cref="Check"/> or <see cref="AllowsStored"/>.</param>
     /// <param name="admitted">The request's permit, which limits the number of bytes.</param>
     /// <exception cref="OperationCanceledException">The operation was canceled while reading the body.</exception>
     public async Task<UploadReadResult> ReadAsync(
         string tenant, string url, AdmissionPermit admitted, CancellationToken cancellationToken)
     {
+        if (!WebUrl.IsWeb(url))
+        {
+            return ToResult(
+                await sources.ReadStoredAsync(ToRequest(tenant, url), SourceVersion.None, admitted, cancellationToken));
+        }
         var fetch = new HttpFetch(tenant, url, next => IsAllowed(tenant, next), Timeout) { Memory = admitted };
         var outcome = await fetcher.FetchAsync(fetch, cancellationToken);
-        if (outcome.Fault is { } fault) return new(null, ToProblem(fault));
-        return outcome.Result switch
-        {
-            SourceFetchResult.Fetched fetched => new(fetched.Upload, null),
-            SourceFetchResult.Failed failed => new(null, failed.Problem),
-            _ => throw new UnreachableException("A job's request is not conditional."),
-        };
+        return outcome.Fault is { } fault ? new(null, ToProblem(fault)) : ToResult(outcome.Result);
     }
+
+    private static UploadReadResult ToResult(SourceFetchResult result) => result switch
+    {
+        SourceFetchResult.Fetched fetched => new(fetched.Upload, null),
+        SourceFetchResult.Failed failed => new(null, failed.Problem),
+        _ => throw new UnreachableException("A job's request is not conditional."),
+    };
+
+    private SourceRequest ToRequest(string tenant, string source) => new(
+        tenant, source,
+        tenants is null ? SourcePolicy.Server : SourcePolicy.ForTenant([], tenants.GetExtras(tenant)?.Originals));
 
     private bool IsAllowed(string tenant, Uri url) =>
         (tenants is null ? _configuredSources : tenants.GetExtras(tenant)?.Sources ?? []).Any(

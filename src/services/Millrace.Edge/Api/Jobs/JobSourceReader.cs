@@ -42,6 +42,17 @@ internal sealed class JobSourceReader(
             named = new(tenant, JobKeys.Upload(tenant, id), null);
             return null;
         }
+        return ResolveUrl(tenant, source, out named);
+    }
+
+    private Problem? ResolveUrl(string tenant, string source, out JobSourceReference named)
+    {
+        named = new(tenant, default, source);
+
+        // This prefix names Millrace's own store, even if a bucket for source images has the same name.
+        var ownPrefix = $"{BucketScheme}{options.Value.SourceBucket}/sources/";
+        if (!source.StartsWith(ownPrefix, StringComparison.Ordinal) && fetching.AllowsStored(tenant, source))
+            return null;
         if (source.StartsWith(BucketScheme, StringComparison.Ordinal))
         {
             var barred = FindInBucket(tenant, source, out var key);
@@ -51,9 +62,8 @@ internal sealed class JobSourceReader(
         if (!IsUrl(source))
         {
             return JobRequest.InvalidField(
-                "source", "the source type is not supported", DescribeAllowedSources(tenant));
+                "source", "the source is unsupported or not in an allowed directory", DescribeAllowedSources(tenant));
         }
-        named = new(tenant, default, source);
         return fetching.Check(tenant, source);
     }
 

@@ -4,9 +4,11 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
-using Millrace.Core.Outbound;
+using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Uploads;
+using Millrace.Imaging.Dialects;
 using Millrace.Imaging.Formats;
+using Millrace.Urls.Mounting;
 
 namespace Millrace.Edge.Delivery.Sources;
 
@@ -21,15 +23,17 @@ internal sealed partial class ImageSources(
     private static readonly FileExtensionContentTypeProvider Types = new();
 
     private readonly IOriginalStore[] _stores = [.. stores];
-    private readonly SourceAllowList _allowed = new(options.Value.Allowed, options.Value.AlsoAllowed);
+    private readonly SourceAllowList _allowed =
+        new(options.Value.Allowed, [FallbackImageStore.Source, .. options.Value.AlsoAllowed]);
+
     private readonly string[] _denied = [.. options.Value.DeniedBuckets.Select(bucket => bucket + "/")];
     private readonly FairLimiter _limiter = new(options.Value.BytesMax);
 
     public ByteReservation CreateReservation(string tenant, ImageLimits limits) => new(_limiter, tenant, limits);
 
     /// <summary>Checks whether the request's policy allows its source.</summary>
-    public bool IsSourceAllowed(SourceRequest request) => SourceAllowList.IsWeb(request.Source)
-        ? Uri.TryCreate(OutboundUrl.Escape(request.Source), UriKind.Absolute, out var url)
+    public bool IsSourceAllowed(SourceRequest request) => WebUrl.IsWeb(request.Source)
+        ? Uri.TryCreate(WebUrl.Escape(request.Source), UriKind.Absolute, out var url)
             && IsAllowed(request, url)
         : IsOwnOriginal(request) || FindStore(request) is not null;
 
@@ -54,14 +58,12 @@ internal sealed partial class ImageSources(
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, gone);
         try
         {
-            if (SourceAllowList.IsWeb(request.Source))
+            if (WebUrl.IsWeb(request.Source))
             {
-                var escaped = request with { Source = OutboundUrl.Escape(request.Source) };
+                var escaped = request with { Source = WebUrl.Escape(request.Source) };
                 return await web.FetchAsync(escaped, url => IsAllowed(request, url), known, held, gone, linked.Token);
             }
-            return FindStore(request) is var (store, folder)
-                ? await ReadAsync(store, request.Source[store.Scheme.Length..], folder, known, held, linked.Token)
-                : new SourceFetchResult.Failed(SourceProblems.NotAllowed(), SourceFailure.Rejected);
+            return await ReadStoredAsync(request, known, held, linked.Token);
         }
         catch (OperationCanceledException) when (!gone.IsCancellationRequested)
         {
@@ -70,6 +72,13 @@ internal sealed partial class ImageSources(
                 SourceFailure.Unavailable);
         }
     }
+
+    /// <summary>Reads a source from one of the operator's stores, without a timeout.</summary>
+    public async Task<SourceFetchResult> ReadStoredAsync(
+        SourceRequest request, SourceVersion known, IByteGrant held, CancellationToken cancellationToken) =>
+        FindStore(request) is var (store, folder)
+            ? await ReadAsync(store, request.Source[store.Scheme.Length..], folder, known, held, cancellationToken)
+            : new SourceFetchResult.Failed(SourceProblems.NotAllowed(), SourceFailure.Rejected);
 
     private bool IsAllowed(SourceRequest request, Uri url) => request.Policy.Restriction?.Allows(url) != false && (
         request.Policy.IsServer ? _allowed.Allows(url) : request.Policy.Sources.Any(source => source.Matches(url)));
@@ -96,7 +105,7 @@ internal sealed partial class ImageSources(
         _denied.Length > 0 && _denied.Any(bucket => source.StartsWith(bucket, StringComparison.OrdinalIgnoreCase));
 
     private async Task<SourceFetchResult> ReadAsync(
-        IOriginalStore store, string path, string folder, SourceVersion known, ByteReservation held,
+        IOriginalStore store, string path, string folder, SourceVersion known, IByteGrant held,
         CancellationToken cancellationToken)
     {
         try

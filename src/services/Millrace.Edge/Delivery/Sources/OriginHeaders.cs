@@ -1,5 +1,6 @@
 using System.Net.Http.Headers;
 using System.Text;
+using Millrace.Imaging.Dialects;
 
 namespace Millrace.Edge.Delivery.Sources;
 
@@ -26,15 +27,12 @@ internal sealed class OriginHeaders
     /// <summary>Checks whether the owner of a fetch may use this entry.</summary>
     public bool IsAvailableTo(HttpFetch fetch) => fetch.IsForServer || _tenants.Contains(fetch.Tenant);
 
-    /// <summary>
-    /// Checks whether a URL is under the prefix. Some servers resolve <c>..%2F</c>, <c>..%5C</c> or <c>..;</c> to the
-    /// parent directory, so a path with such a segment is never under the prefix.
-    /// </summary>
+    /// <summary>Checks whether a URL is under the prefix, however the origin decodes it.</summary>
     public bool Covers(Uri url)
     {
         if (url.Scheme != _prefix.Scheme || url.IdnHost != _prefix.IdnHost || url.Port != _prefix.Port) return false;
         var path = Uri.UnescapeDataString(url.AbsolutePath) + "/";
-        return path.StartsWith(_directory, StringComparison.Ordinal) && !path.Split('/', '\\', ';').Contains("..");
+        return path.StartsWith(_directory, StringComparison.Ordinal) && !WebUrl.HasParentSegment(url.AbsolutePath);
     }
 
     /// <summary>Adds the headers to a request, replacing default headers of the same name.</summary>

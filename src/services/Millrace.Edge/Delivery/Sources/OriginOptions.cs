@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Options;
+using Millrace.Imaging.Dialects;
 
 namespace Millrace.Edge.Delivery.Sources;
 
@@ -63,7 +64,7 @@ internal sealed partial class OriginOptionsValidator : IValidateOptions<SourceOp
     }
 
     private static bool IsPrefix(string prefix) =>
-        SourceAllowList.IsWeb(prefix) && !prefix.AsSpan().ContainsAny("*?#")
+        WebUrl.IsWeb(prefix) && !prefix.AsSpan().ContainsAny("*?#")
         && Uri.TryCreate(prefix, UriKind.Absolute, out var url) && url.UserInfo.Length == 0;
 
     private static bool IsPrintable(string? text) => !text.AsSpan().ContainsAnyExceptInRange(' ', '~');

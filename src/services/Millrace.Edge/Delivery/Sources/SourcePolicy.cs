@@ -1,4 +1,5 @@
 using Millrace.Core.Identity;
+using Millrace.Urls.Mounting;
 
 namespace Millrace.Edge.Delivery.Sources;
 

@@ -1,6 +1,8 @@
-using Millrace.Edge.Delivery.Sources;
+using System.Text.RegularExpressions;
+using CsCheck;
+using Millrace.Urls.Mounting;
 
-namespace Millrace.Edge.Tests.Delivery;
+namespace Millrace.Urls.Tests.Mounting;
 
 public sealed class SourceAllowListTests
 {
@@ -14,6 +16,12 @@ public sealed class SourceAllowListTests
     [InlineData("https://*.example.com/", "https://elsewhere.org?.example.com/a.png", false)]
     [InlineData("https://*.example.com/", "https://elsewhere.org#.example.com/a.png", false)]
     [InlineData("https://example.com/my photos/", "https://example.com/my%20photos/ü.png", true)]
+    [InlineData("https://example.com/p/", "https://example.com/p/..%2Fa.png", false)]
+    [InlineData("https://example.com/p/", "https://example.com/p/%252e%252e%255Ca.png", false)]
+    [InlineData("https://example.com/p/", "https://example.com/p/..;x/a.png", false)]
+    [InlineData("https://example.com/p/", "https://example.com/p/..%20/a.png", false)]
+    [InlineData("https://example.com/p/", "https://example.com/p/a..%2Fb.png?from=/../c", true)]
+    [InlineData("https://example.com/", "https://example.com/p/..%2Fa.png", true)]
     public void Allows_WebUrl_MatchesNormalizedUrl(string allowed, string url, bool isCovered) =>
         Assert.Equal(isCovered, new SourceAllowList([allowed]).Allows(new Uri(url)));
 
@@ -25,4 +33,11 @@ public sealed class SourceAllowListTests
     [InlineData("s3://", "s3://photos/a..b/...png", true)]
     public void Allows_StoreSource_MatchesName(string allowed, string source, bool isCovered) =>
         Assert.Equal(isCovered, new SourceAllowList([allowed]).Allows(source));
+
+    [Fact]
+    public void Pattern_ForAnyText_AgreesWithRegularExpression() =>
+        Gen.Select(Gen.String[Gen.Char["ab*/"], 0, 6], Gen.String[Gen.Char["ab/"], 0, 8]).Sample(
+            (pattern, source) => new SourcePattern(pattern).Matches(source)
+                == Regex.IsMatch(source, "^" + pattern.Replace("*", "[^/]*", StringComparison.Ordinal)),
+            seed: DialectTesting.Seed, iter: 5_000, threads: 1);
 }

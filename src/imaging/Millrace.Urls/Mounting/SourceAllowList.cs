@@ -1,43 +1,41 @@
-using Millrace.Core.Outbound;
-using Millrace.Urls;
+using Millrace.Imaging.Dialects;
 
-namespace Millrace.Edge.Delivery.Sources;
+namespace Millrace.Urls.Mounting;
 
 /// <summary>
-/// The sources that the server's own URLs may use. URLs are normalized before matching, so that dot segments or a host
+/// The sources that the server or a mount may use. URLs are normalized before matching, so that dot segments or a host
 /// name in the query cannot satisfy a pattern.
 /// </summary>
 /// <param name="allowed">The allowed prefixes. An empty list allows every source.</param>
 /// <param name="exact">Complete URLs that are allowed in addition.</param>
 public sealed class SourceAllowList(IReadOnlyList<string> allowed, IReadOnlyList<string>? exact = null)
 {
-    private readonly HashSet<string> _exact = [FallbackImageStore.Source, .. (exact ?? []).Select(Normalize)];
+    private readonly HashSet<string> _exact = [.. (exact ?? []).Select(Normalize)];
 
     private readonly SourcePattern[] _patterns =
     [
         .. allowed.SelectMany(ExpandHostPattern)
-            .Select(text => new SourcePattern(IsWeb(text) ? OutboundUrl.Escape(text) : text)),
+            .Select(text => new SourcePattern(WebUrl.IsWeb(text) ? WebUrl.Escape(text) : text)),
     ];
 
     /// <summary>The allowed prefixes, one per line.</summary>
     public string Text { get; } = string.Join('\n', allowed);
 
-    /// <summary>Whether a URL may be fetched.</summary>
-    public bool Allows(Uri url) => IsListed(url.AbsoluteUri);
+    /// <summary>
+    /// Whether a URL may be fetched. With an encoded parent segment, it could name any file on its host, so the whole
+    /// host must be allowed.
+    /// </summary>
+    public bool Allows(Uri url) => IsListed(
+        WebUrl.HasParentSegment(url.AbsolutePath) ? url.GetLeftPart(UriPartial.Authority) + "/" : url.AbsoluteUri);
 
     /// <summary>Whether an image in the server's own stores may be read.</summary>
     public bool Allows(string source) =>
         !source.Split('/').Any(segment => segment is "." or "..") && IsListed(source) && IsListedWithoutQuery(source);
 
     /// <summary>Whether a source of any kind may be used.</summary>
-    public bool AllowsSource(string source) => IsWeb(source)
-        ? Uri.TryCreate(OutboundUrl.Escape(source), UriKind.Absolute, out var url) && Allows(url)
+    public bool AllowsSource(string source) => WebUrl.IsWeb(source)
+        ? Uri.TryCreate(WebUrl.Escape(source), UriKind.Absolute, out var url) && Allows(url)
         : Allows(source);
-
-    /// <summary>Whether a source is fetched over HTTP.</summary>
-    public static bool IsWeb(string source) =>
-        source.StartsWith("https://", StringComparison.OrdinalIgnoreCase)
-        || source.StartsWith("http://", StringComparison.OrdinalIgnoreCase);
 
     private bool IsListed(string source) =>
         _patterns.Length == 0 || _exact.Contains(source) || Array.Exists(_patterns, pattern => pattern.Matches(source));
@@ -47,7 +45,7 @@ public sealed class SourceAllowList(IReadOnlyList<string> allowed, IReadOnlyList
         source.IndexOf('?') is var query && (query < 0 || _exact.Contains(source) || IsListed(source[..query]));
 
     private static string Normalize(string source) =>
-        IsWeb(source) && Uri.TryCreate(OutboundUrl.Escape(source), UriKind.Absolute, out var url)
+        WebUrl.IsWeb(source) && Uri.TryCreate(WebUrl.Escape(source), UriKind.Absolute, out var url)
             ? url.AbsoluteUri
             : source;
 
