@@ -1,6 +1,7 @@
 using System.Text;
 using Millrace.Billing.Plans;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Privacy;
 using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
 using Millrace.Urls;
@@ -116,6 +117,7 @@ internal static class Targets
 
     private static void Probe(byte[] bytes)
     {
+        LocationEraser.Erase([.. bytes]);
         var outcome = HeaderProbe.Read(bytes);
         if (outcome.Header?.Format is ImageFormat.Heic or ImageFormat.Avif)
         {

@@ -123,7 +123,7 @@ public abstract partial class ManagementContract
             await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Token);
 
         AssertRejected(ManagementErrorCode.Invalid, await Try(new("", KeyScopes.None, null)));
-        AssertRejected(ManagementErrorCode.Invalid, await Try(new("", (KeyScopes)64, null)));
+        AssertRejected(ManagementErrorCode.Invalid, await Try(new("", (KeyScopes)128, null)));
         AssertRejected(ManagementErrorCode.Invalid, await Try(new("", KeyScopes.All, Time.GetUtcNow())));
         AssertRejected(ManagementErrorCode.Invalid, await Try(new("a\0", KeyScopes.All, null)));
         AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));

@@ -37,4 +37,6 @@ internal sealed record WebhookDto(string Type, DateTimeOffset Timestamp, JsonEle
 
 internal sealed record OriginalPageDto(IReadOnlyList<Original> Originals, string? Next = null);
 
-internal sealed record SignUploadDto(string Path, long? ExpiresInSeconds, long? BytesMax, bool? Overwrite);
+internal sealed record SignUploadDto(
+    string Path, long? ExpiresInSeconds, long? BytesMax, bool? Overwrite, bool? SingleUse,
+    IReadOnlyList<string>? Formats, long? PixelsMax, bool? RemoveLocation);

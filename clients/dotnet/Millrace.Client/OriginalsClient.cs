@@ -1,9 +1,11 @@
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Text.RegularExpressions;
 
 namespace Millrace.Client;
 
 /// <summary>Stores, lists and deletes originals. Paths are not percent-encoded. Thread-safe.</summary>
-public sealed class OriginalsClient
+public sealed partial class OriginalsClient
 {
     private const string OriginalsPath = "v1/originals";
     private const int PageSize = 1000;
@@ -15,15 +17,8 @@ public sealed class OriginalsClient
     public async Task<Original> UploadAsync(
         string path, Stream image, UploadConditions? conditions = null, CancellationToken cancellationToken = default)
     {
-        var url = GetUrl(path);
-        var body = await ImageBody.FromAsync(image, cancellationToken).ConfigureAwait(false);
-        return await _transport.GetJsonAsync(() =>
-        {
-            var request = body.CreateRequest(HttpMethod.Put, url);
-            if (conditions?.IfMatch is { } match) request.Headers.Add("If-Match", match);
-            if (conditions?.IfNoneMatch is { } noneMatch) request.Headers.Add("If-None-Match", noneMatch);
-            return request;
-        }, ClientJson.Default.Original, isRepeatable: false, cancellationToken).ConfigureAwait(false);
+        var url = GetUrl(path) + (conditions?.RemoveLocation == true ? "?removeLocation=true" : "");
+        return await PutAsync(_transport, url, image, conditions, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Creates a URL with which a browser or an app can upload to one path without an API key.</summary>
@@ -31,20 +26,16 @@ public sealed class OriginalsClient
         string path, UploadUrlOptions? options = null, CancellationToken cancellationToken = default)
     {
         var body = new SignUploadDto(
-            path, (long?)options?.Lifetime?.TotalSeconds, options?.BytesMax, options?.Overwrite);
+            path, (long?)options?.Lifetime?.TotalSeconds, options?.BytesMax, options?.Overwrite, options?.SingleUse,
+            options?.Formats, options?.PixelsMax, options?.RemoveLocation);
         return _transport.GetJsonAsync(
             () => ClientJson.CreatePost($"{OriginalsPath}:sign-upload", body, ClientJson.Default.SignUploadDto),
             ClientJson.Default.UploadUrl, isRepeatable: true, cancellationToken);
     }
 
     /// <summary>Uploads an image to a signed URL, which can be on another host. The API key is not sent.</summary>
-    public async Task<Original> UploadToUrlAsync(Uri url, Stream image, CancellationToken cancellationToken = default)
-    {
-        var body = await ImageBody.FromAsync(image, cancellationToken).ConfigureAwait(false);
-        return await _transport.ForSignedUrl(url).GetJsonAsync(
-            () => body.CreateRequest(HttpMethod.Put, url.AbsoluteUri), ClientJson.Default.Original,
-            isRepeatable: true, cancellationToken).ConfigureAwait(false);
-    }
+    public Task<Original> UploadToUrlAsync(Uri url, Stream image, CancellationToken cancellationToken = default) =>
+        PutAsync(_transport.ForSignedUrl(url), url.AbsoluteUri, image, null, cancellationToken);
 
     /// <summary>Returns the original that has a path, or null if there is none.</summary>
     public async Task<Original?> FindAsync(string path, CancellationToken cancellationToken = default)
@@ -76,9 +67,64 @@ public sealed class OriginalsClient
     public async Task DeleteAsync(string path, CancellationToken cancellationToken = default)
     {
         var url = GetUrl(path);
-        using var response = await _transport.SendAsync(
-            () => new(HttpMethod.Delete, url), isRepeatable: true, cancellationToken).ConfigureAwait(false);
+
+        // The condition prevents a retry from deleting a newer upload.
+        var etag = await GetETagAsync(url, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await DeleteIfAsync(url, "If-Match", etag, cancellationToken).ConfigureAwait(false);
+        }
+        catch (MillraceException exception) when (exception.Code == "precondition-failed")
+        {
+            // The version that existed when this call began is gone.
+        }
     }
+
+    private static async Task<Original> PutAsync(
+        Transport transport, string url, Stream image, UploadConditions? conditions,
+        CancellationToken cancellationToken)
+    {
+        var body = await ImageBody.FromAsync(image, cancellationToken).ConfigureAwait(false);
+        var key = RandomNumberGenerator.GetHexString(32);
+        return await transport.GetJsonAsync(() =>
+        {
+            var request = body.CreateRequest(HttpMethod.Put, url);
+            request.Headers.Add("Idempotency-Key", key);
+            if (conditions?.IfMatch is { } match) request.Headers.Add("If-Match", match);
+            if (conditions?.IfNoneMatch is { } noneMatch) request.Headers.Add("If-None-Match", noneMatch);
+            return request;
+        }, ClientJson.Default.Original, isRepeatable: true, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task DeleteIfAsync(string url, string header, string value, CancellationToken cancellationToken)
+    {
+        using var response = await _transport.SendAsync(
+            () => new(HttpMethod.Delete, url) { Headers = { { header, value } } }, isRepeatable: true,
+            cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<string> GetETagAsync(string url, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var head = await _transport.SendAsync(
+                () => new(HttpMethod.Head, url), isRepeatable: true, cancellationToken).ConfigureAwait(false);
+
+            // A proxy that compresses responses can add a prefix or a suffix to the ETag.
+            return Sha256().Match($"{head.Headers.ETag}") is { Success: true } hash
+                ? $"\"{hash.Value}\""
+                : throw new MillraceException("The response has no ETag. Let your proxy forward it.", head.StatusCode);
+        }
+        catch (MillraceException exception) when ((int)exception.StatusCode is 400 or 401 or 403 or 404)
+        {
+            // A response to HEAD has no error details. This condition obtains them without deleting anything.
+            await DeleteIfAsync(url, "If-None-Match", "*", cancellationToken).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    [GeneratedRegex("[0-9a-f]{64}")]
+    private static partial Regex Sha256();
 
     private Task<OriginalPageDto> GetPageAsync(
         string prefix, int limit, string? cursor, CancellationToken cancellationToken)

@@ -8,4 +8,7 @@ public sealed record UploadConditions
 
     /// <summary>The value <c>*</c> stores the image only if the path has no original yet.</summary>
     public string? IfNoneMatch { get; init; }
+
+    /// <summary>Whether the server removes the location from the file's metadata before it stores the file.</summary>
+    public bool RemoveLocation { get; init; }
 }

@@ -11,4 +11,16 @@ public sealed record UploadUrlOptions
 
     /// <summary>Whether the upload may replace an existing original. Default: true.</summary>
     public bool Overwrite { get; init; } = true;
+
+    /// <summary>Whether the URL accepts only one upload. Default: false.</summary>
+    public bool? SingleUse { get; init; }
+
+    /// <summary>The allowed formats, such as <c>jpeg</c>. Default: all formats.</summary>
+    public IReadOnlyList<string>? Formats { get; init; }
+
+    /// <summary>The maximum number of pixels in all frames together. Default: the tenant's limits.</summary>
+    public long? PixelsMax { get; init; }
+
+    /// <summary>Whether the server removes the location from the file's metadata. Default: false.</summary>
+    public bool? RemoveLocation { get; init; }
 }

@@ -1,6 +1,6 @@
 import { describeProblem, MillraceError, type Problem } from "./errors.js";
 import { getRetryAfterMs, readBytes, readJson } from "./responses.js";
-import { sleep } from "./retries.js";
+import { createIdempotencyKey, sleep } from "./retries.js";
 import { escape, formatQuery, toHex } from "./text.js";
 import type { Transform } from "./transform.js";
 import type { ApiRequest, ImageBody, RequestOptions, Transport } from "./transport.js";
@@ -70,7 +70,7 @@ export class Jobs {
    * @param image An image file, or a source such as `original:///photo.jpg` or an allowed HTTPS URL.
    */
   async submit(image: ImageBody | string, job: JobRequest, { signal }: RequestOptions = {}): Promise<Job> {
-    const { webhook, keepSeconds, idempotencyKey = toHex(crypto.getRandomValues(new Uint8Array(16))) } = job;
+    const { webhook, keepSeconds, idempotencyKey = createIdempotencyKey() } = job;
     const headers = { "Idempotency-Key": `"${idempotencyKey.replace(/["\\]/g, "\\$&")}"` };
     if (typeof image !== "string" && job.transform) {
       const query = formatQuery({ ...job.transform, webhook, keepSeconds });

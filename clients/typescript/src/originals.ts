@@ -1,5 +1,6 @@
+import { MillraceError } from "./errors.js";
 import { readBytes, readJson } from "./responses.js";
-import type { RetryOptions } from "./retries.js";
+import { createIdempotencyKey, type RetryOptions } from "./retries.js";
 import { escape, formatQuery } from "./text.js";
 import { type ImageBody, type RequestOptions, Transport } from "./transport.js";
 
@@ -27,6 +28,8 @@ export interface UploadOptions extends RequestOptions {
   ifMatch?: string | undefined;
   /** The value `*` stores the image only if the path has no original yet. */
   ifNoneMatch?: string | undefined;
+  /** Whether the server removes the location from the file's metadata before it stores the file. */
+  removeLocation?: boolean | undefined;
 }
 
 export interface UploadUrlOptions extends RequestOptions {
@@ -36,6 +39,14 @@ export interface UploadUrlOptions extends RequestOptions {
   bytesMax?: number | undefined;
   /** Whether the upload may replace an existing original. Default: true. */
   overwrite?: boolean | undefined;
+  /** Whether the URL accepts only one upload. Default: false. */
+  singleUse?: boolean | undefined;
+  /** The allowed formats, such as `jpeg`. Default: all formats. */
+  formats?: readonly string[] | undefined;
+  /** The maximum number of pixels in all frames together. Default: the tenant's limits. */
+  pixelsMax?: number | undefined;
+  /** Whether the server removes the location from the file's metadata. Default: false. */
+  removeLocation?: boolean | undefined;
 }
 
 /** A signed URL that accepts a PUT request with an image, without an API key. */
@@ -63,11 +74,12 @@ export class Originals {
 
   /** Stores an image under a path, and replaces any original that has the path. */
   async upload(path: string, image: ImageBody, options: UploadOptions = {}): Promise<Original> {
-    const headers: Record<string, string> = {};
+    const headers: Record<string, string> = { "Idempotency-Key": createIdempotencyKey() };
     if (options.ifMatch !== undefined) headers["If-Match"] = options.ifMatch;
     if (options.ifNoneMatch !== undefined) headers["If-None-Match"] = options.ifNoneMatch;
     const request = { method: "PUT", headers, body: image, signal: options.signal };
-    return readJson<Original>(await this.#transport.send(getUrl(path), request), "source");
+    const url = getUrl(path) + (options.removeLocation ? "?removeLocation=true" : "");
+    return readJson<Original>(await this.#transport.send(url, request, true), "source");
   }
 
   /** Creates a URL with which a browser can call {@link uploadToUrl} for one path. */
@@ -100,7 +112,31 @@ export class Originals {
 
   /** Deletes an original. Fails with the code `original-not-found` if there is none. */
   async delete(path: string, { signal }: RequestOptions = {}): Promise<void> {
-    await this.#transport.send(getUrl(path), { method: "DELETE", signal });
+    const url = getUrl(path);
+    // The condition prevents a retry from deleting a newer upload.
+    const headers = { "If-Match": await this.#getETag(url, signal) };
+    try {
+      await this.#transport.send(url, { method: "DELETE", headers, signal }, true);
+    } catch (error) {
+      // After a failed condition, the version that existed when this call began is gone.
+      if (!(error instanceof MillraceError && error.code === "precondition-failed")) throw error;
+    }
+  }
+
+  async #getETag(url: string, signal?: AbortSignal): Promise<string> {
+    try {
+      const head = await this.#transport.send(url, { method: "HEAD", signal });
+      // A proxy that compresses responses can add a prefix or a suffix to the ETag.
+      const hash = /[0-9a-f]{64}/.exec(head.headers.get("ETag") ?? "");
+      if (!hash) throw new MillraceError("The response has no ETag. Let your proxy forward it.", head.status);
+      return `"${hash[0]}"`;
+    } catch (error) {
+      // A response to HEAD has no error details. This condition obtains them without deleting anything.
+      if (error instanceof MillraceError && [400, 401, 403, 404].includes(error.status)) {
+        await this.#transport.send(url, { method: "DELETE", headers: { "If-None-Match": "*" }, signal }, true);
+      }
+      throw error;
+    }
   }
 
   async #getPage(query: Record<string, string | number | undefined>, signal?: AbortSignal): Promise<Page> {
@@ -115,7 +151,8 @@ export async function uploadToUrl(
   { signal, ...limits }: RequestOptions & RetryOptions = {},
 ): Promise<Original> {
   const transport = new Transport({ ...limits, baseUrl: url });
-  return readJson<Original>(await transport.send(url, { method: "PUT", body: image, signal }), "source");
+  const headers = { "Idempotency-Key": createIdempotencyKey() };
+  return readJson<Original>(await transport.send(url, { method: "PUT", headers, body: image, signal }), "source");
 }
 
 // The server cannot reject these segments, because URL normalization would turn them into another path or route.

@@ -1,4 +1,5 @@
 import { MillraceError } from "./errors.js";
+import { toHex } from "./text.js";
 
 const initialDelayMs = 500;
 const maxDelayMs = 30_000;
@@ -37,6 +38,10 @@ export function getRetryDelayMs(
   const requested = error instanceof MillraceError ? (error.retryAfterMs ?? 0) : 0;
   const delay = Math.max(requested, Math.min(initialDelayMs * 2 ** attempt.retries, maxDelayMs));
   return attempt.elapsedMs + delay > retryTimeoutMs ? undefined : delay * (1 + Math.random() * maxJitter);
+}
+
+export function createIdempotencyKey(): string {
+  return toHex(crypto.getRandomValues(new Uint8Array(16)));
 }
 
 export async function sleep(delayMs: number, signal?: AbortSignal | null): Promise<void> {

@@ -62,6 +62,24 @@ test("a retry waits for Retry-After, and repeats the body and the idempotency ke
   }
 });
 
+test("after a lost response, a deletion affects only the version that it found", async (context) => {
+  const hash = "a".repeat(64);
+  const changed = new Response('{"type":"urn:millrace:problem:precondition-failed"}', { status: 412 });
+  const { client, requests } = script(context, [status(200, { ETag: `W/"${hash}-gzip"` }), status(502), changed]);
+
+  await client.originals.delete("a");
+
+  assert.deepEqual(requests.map((request) => request.headers.get("If-Match")), [null, `"${hash}"`, `"${hash}"`]);
+});
+
+test("after a lost response, an upload repeats its idempotency key", async (context) => {
+  const { client, requests } = script(context, [status(502), ok({ source: "" })]);
+
+  await client.originals.upload("a", image, { ifNoneMatch: "*" });
+
+  assert.equal(new Set(requests.map((request) => request.headers.get("Idempotency-Key") ?? Symbol())).size, 1);
+});
+
 test("retries end at the limits with the last error", async (context) => {
   const tooLate = status(429, { "Retry-After": "3600" });
   const { client, requests } = script(context, [status(503), status(502), tooLate], { maxRetries: 1 });

@@ -29,6 +29,9 @@ public sealed record ImageUrlRules
     /// </summary>
     public IReadOnlySet<string> AllowedOptions { get; init; } = new HashSet<string>();
 
+    /// <summary>The mount's own list of options, which applies in addition, or null if it has none.</summary>
+    public OptionAllowList? MountOptions { get; init; }
+
     /// <summary>
     /// The formats that the Accept header can select if the URL has no format, in order of preference. Default: none.
     /// </summary>

@@ -43,12 +43,12 @@ public static class SqliteConnections
 
     /// <summary>
     /// Enables write-ahead logging with a sync on every commit, so that committed data survives a crash or power
-    /// failure.
+    /// failure. Deleted rows are overwritten, so that they cannot be read from the file.
     /// </summary>
     public static void EnableWriteAheadLog(this SqliteConnection connection)
     {
         connection.Execute("PRAGMA journal_mode = WAL");
-        connection.Execute("PRAGMA synchronous = FULL");
+        connection.Execute("PRAGMA synchronous = FULL; PRAGMA secure_delete = ON");
         connection.Execute(FormatInvariant($"PRAGMA journal_size_limit = {LogBytesMax}"));
     }
 

@@ -6,6 +6,8 @@ namespace Millrace.Storage;
 /// <summary>Wraps an object store and records metrics for its operations.</summary>
 internal sealed class MeteredObjectStore(IObjectStore store, StorageMetrics metrics, TimeProvider time) : IObjectStore
 {
+    public long? FreeBytes => store.FreeBytes;
+
     public async Task<PutOutcome> PutAsync(
         ObjectKey key, Stream content, long length, PutMode mode, CancellationToken cancellationToken)
     {
@@ -44,6 +46,8 @@ internal sealed class MeteredObjectStore(IObjectStore store, StorageMetrics metr
             return true;
         },
         _ => StorageOutcome.Done);
+
+    public Task CompactAsync(CancellationToken cancellationToken) => store.CompactAsync(cancellationToken);
 
     private static string GetOutcome(bool isThere) => isThere ? StorageOutcome.Done : StorageOutcome.Absent;
 

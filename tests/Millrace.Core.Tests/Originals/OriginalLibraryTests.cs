@@ -61,7 +61,7 @@ public sealed class OriginalLibraryTests
         Assert.Equal(1, await RaceAsync((server, _) => PutAsync(server, "one", "12345", create)));
         Assert.Equal(3, await RaceAsync((server, i) => PutAsync(server, $"{i}", "1234567890", limited)));
 
-        Assert.Equal(35, (await _harness.ReadBytesAsync()).Bytes);
+        Assert.Equal((35, 4), ((await _harness.ReadBytesAsync()).Bytes, _harness.Count("/contents/")));
         var smaller = await PutAsync(_harness.Open(), "one", "1", limited with { StoredBytesMax = 0 });
         Assert.Equal(WriteStatus.Written, smaller.Status);
     }

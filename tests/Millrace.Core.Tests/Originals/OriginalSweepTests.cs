@@ -11,6 +11,35 @@ public sealed class OriginalSweepTests
 {
     private readonly LibraryHarness _harness = new();
 
+    [Fact]
+    public async Task Replacements_AboveTheGarbageLimit_WaitUntilTheOldestFileCanBeDeleted()
+    {
+        var (library, file) = (_harness.Open(), new string('x', 100_000));
+        var limited = new WriteConditions { Garbage = new(250_000, TimeSpan.FromSeconds(3)) };
+        for (var i = 0; i < 4; i++) await PutAsync(library, "a", file, limited);
+
+        Assert.Equal(WriteStatus.TooMuchGarbage, (await PutAsync(library, "a", "new", limited)).Status);
+        Assert.Equal(4, _harness.Count("/contents/"));
+        _harness.Time.Advance(TimeSpan.FromSeconds(4));
+        await PutAsync(library, "a", "new", limited);
+
+        Assert.Equal(("new", 2), (await ReadAsync(_harness.Open(), "a"), _harness.Count("/contents/")));
+    }
+
+    [Fact]
+    public async Task TinyUploads_WithAGarbageLimit_LeaveFewOutdatedIndexObjects()
+    {
+        var (library, limited) = (_harness.Open(), new WriteConditions { Garbage = new(500_000, TimeSpan.Zero) });
+        for (var i = 0; i < 300; i++)
+        {
+            await PutAsync(library, $"{i}", "x", limited);
+            _harness.Time.Advance(TimeSpan.FromMilliseconds(1));
+        }
+
+        Assert.Equal(300, (await ListAsync(_harness.Open(), "", 100)).Count);
+        Assert.InRange(_harness.Count("/nodes/"), 1, 50);
+    }
+
     /// <summary>Crashes a replacement and the following sweep before or after each step.</summary>
     [Theory]
     [InlineData(false)]
@@ -95,7 +124,6 @@ public sealed class OriginalSweepTests
         _harness.Time.Advance(TimeSpan.FromDays(1));
 
         await library.Sweep.EraseAsync(Tenant, Cancel);
-        await _harness.CollectAllAsync();
 
         Assert.All(_harness.Store.Keys, key => Assert.DoesNotContain(
             "secret", Encoding.UTF8.GetString(_harness.Store.Bytes(ObjectKey.Parse(key))!), StringComparison.Ordinal));

@@ -182,6 +182,28 @@ public sealed class MetadataTests(Kernels kernels)
         Assert.Equal(0u, image.GetExifProfile()!.ThumbnailLength);
     }
 
+    [Theory]
+    [InlineData("jpeg")]
+    [InlineData("tiff")]
+    [InlineData("webp")]
+    public async Task Keep_DropsOtherThumbnailsAndReferencesToVideos(string format)
+    {
+        using var tagged = Raster.Noise(60, 40).ToMagick();
+        tagged.SetProfile(new ImageProfile("8bim", "8BIM\x04\x0C\0\0\0\0\0\x06pixels"u8.ToArray()));
+        tagged.SetProfile(new XmpProfile("""
+            <x:xmpmeta xmlns:x="x:x"><rdf:RDF xmlns:rdf="x:r" xmlns:xmp="x:p" xmlns:GCamera="x:c">
+            <rdf:Description GCamera:MotionPhoto="video" xmp:Label="Kept"><xmp:Thumbnails>pixels</xmp:Thumbnails>
+            </rdf:Description></rdf:RDF></x:xmpmeta>
+            """u8.ToArray()));
+
+        var result = await kernels.ConvertAsync(
+            tagged.ToByteArray(MagickFormat.Jpeg), "blur=9&metadata=keep&format=" + format);
+
+        using var image = new MagickImage(result.Bytes);
+        Assert.Contains("Kept", $"{image.GetXmpProfile()!.ToXDocument()}", StringComparison.Ordinal);
+        AssertNoTrace([.. result.Bytes, .. image.GetXmpProfile()!.ToByteArray()], "pixels", "video");
+    }
+
     [Fact]
     public async Task Keep_DoesNotPreserveColorProfile()
     {

@@ -14,6 +14,24 @@ public sealed class FileObjectStoreTests
     private static readonly string Long = new('l', (64 << 10) + 1);
 
     [Fact]
+    public async Task Compact_LeavesNeitherTheDataNorTheSpaceOfDeletedObjects()
+    {
+        using var folder = new StoreDirectory();
+        var store = folder.Open();
+        var keys = Enumerable.Range(0, 100).Select(i => $"secret/{i}").ToList();
+        await Task.WhenAll(keys.Select(key => store.PutAsync(key, key + Short[20..])));
+        await store.PutAsync("kept", "text");
+        await Task.WhenAll(keys.Select(key => store.DeleteAsync(key)));
+
+        await store.CompactAsync(Token);
+
+        var files = string.Concat(Directory.GetFiles(folder.Options.Folder).Select(File.ReadAllText));
+        Assert.DoesNotContain("secret", files, StringComparison.Ordinal);
+        Assert.InRange(files.Length, 1, 200_000);
+        Assert.Equal("text", await store.GetAsync("kept"));
+    }
+
+    [Fact]
     public async Task Put_SmallContent_CreatesNoFile()
     {
         using var folder = new StoreDirectory();

@@ -14,6 +14,32 @@ public sealed class ClientRequestTests
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
+    [Fact]
+    public async Task Delete_AfterALostResponse_AffectsOnlyTheVersionThatItFound()
+    {
+        var hash = new string('a', 64);
+        using var server = new ScriptedServer(
+            Respond(200, "", $"ETag: W/\"{hash}-gzip\""), CreateFailure("broken"),
+            Respond(412, """{"type":"urn:millrace:problem:precondition-failed"}"""));
+
+        await server.CreateClient().Originals.DeleteAsync("a", Cancel);
+
+        Assert.Equal(
+            ["HEAD ", $"DELETE \"{hash}\"", $"DELETE \"{hash}\""],
+            server.Requests.Select(request => $"{request.Message.Method} {request.Message.Headers.IfMatch}"));
+    }
+
+    [Fact]
+    public async Task Upload_AfterALostResponse_RepeatsItsIdempotencyKey()
+    {
+        using var server = new ScriptedServer(CreateFailure("broken"), Respond(400));
+
+        await Assert.ThrowsAsync<MillraceException>(() => server.CreateClient().Originals.UploadAsync(
+            "a", new MemoryStream(Image), new() { IfNoneMatch = "*" }, Cancel));
+
+        Assert.Single(server.Requests.SelectMany(each => each.Message.Headers.GetValues("Idempotency-Key")).Distinct());
+    }
+
     [Theory]
     [InlineData("GET", null, "503", 2)]
     [InlineData("GET", null, "404", 1)]

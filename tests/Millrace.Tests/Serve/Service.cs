@@ -120,16 +120,19 @@ internal sealed partial class Service : IAsyncDisposable
         await WaitUntilReadyAsync();
     }
 
-    private async Task WaitUntilReadyAsync()
+    /// <summary>Waits until a server is ready, and returns a client without an API key.</summary>
+    public static async Task<HttpClient> ConnectAsync(MillraceProcess server)
     {
         await Wait.UntilAsync(
-            () => Process.HasExited || Process.OutputText.Contains('\n', StringComparison.Ordinal),
+            () => server.HasExited || server.OutputText.Contains('\n', StringComparison.Ordinal),
             "the server is ready");
-        var match = ReadyLine().Match(Process.OutputText);
-        Assert.True(match.Success, $"Unexpected output: {Process.OutputText} {Process.Errors}");
-        Client = new HttpClient { BaseAddress = new Uri(match.Groups[1].Value), Timeout = Wait.DefaultTimeout };
-        Process.GetKernels();
+        var match = ReadyLine().Match(server.OutputText);
+        Assert.True(match.Success, $"Unexpected output: {server.OutputText} {server.Errors}");
+        server.GetKernels();
+        return new HttpClient { BaseAddress = new Uri(match.Groups[1].Value), Timeout = Wait.DefaultTimeout };
     }
+
+    private async Task WaitUntilReadyAsync() => Client = await ConnectAsync(Process);
 
     [GeneratedRegex(@"^millrace is ready: curl .* '(http://127\.0\.0\.1:\d+)/v1/images:convert")]
     private static partial Regex ReadyLine();

@@ -10,6 +10,35 @@ public sealed class DialectMountTests
     private static readonly DialectSettings Imgproxy = new() { Name = "imgproxy" };
 
     [Theory]
+    [InlineData("imgproxy", "w rs=fill:3:2", "/_/width:3/resize:fill:3:2/plain/a", null)]
+    [InlineData("imgproxy", "w rs=fill:3:2", "/_/rs:fill:3:2:1/plain/a", "resize")]
+    [InlineData("imgproxy", "width", "/_/w:3/cb:1/plain/a", "cachebuster")]
+    [InlineData("imgproxy", "width", "/_/raw:1/plain/a", "raw")]
+    [InlineData("imgproxy", "width", "/info/_/plain/a", "info")]
+    [InlineData("cloudflare", "width fit=cover", "/cdn-cgi/image/w=3,fit=cover,unknown=1/a", null)]
+    [InlineData("cloudflare", "width", "/cdn-cgi/image/w=3,brightness=1.1/a", "brightness")]
+    [InlineData("cloudflare", "metadata=none", "/cdn-cgi/image/metadata=keep/a", "metadata")]
+    [InlineData("thumbor", "size align=top blur=2", "/unsafe/3x2/top/filters:blur(2)/a", null)]
+    [InlineData("thumbor", "size blur=2", "/unsafe/3x2/filters:blur(3)/a", "blur")]
+    [InlineData("thumbor", "size", "/unsafe/1x1:9x9/3x2/a", "crop")]
+    [InlineData("nextjs", "w", "/_next/image?w=64&q=75&url=/%C3%A9%20(1)@2x.jpg", null)]
+    [InlineData("nextjs", "w", "/_next/image?w=64&q=75&url=/a%3Fx=1", "source")]
+    [InlineData("nextjs", "w", "/_next/image?w=64&q=75&url=/a//b", "source")]
+    [InlineData("nextjs", "w", "/_next/image?w=64&q=75&url=/%2561", "source")]
+    [InlineData("nextjs", "w", "/_next/image?w=64&q=75&url=https://A.example/a", "source")]
+    [InlineData("nextjs", "w", "/_next/image?w=64&q=75&url=https://a.example/a%231", "source")]
+    [InlineData("cloudflare", "format", "/cdn-cgi/image/f=json/a?x=1", "source")]
+    public void Parse_WithRestrictions_RejectsOtherVariants(string dialect, string options, string url, string? error)
+    {
+        var settings = new DialectSettings { Name = dialect, Options = options.Split(' '), PlainSources = true };
+        var mount = DialectMount.CreateAll([settings]).Single();
+
+        var result = mount.Parse(url, Unsigned, mount.Apply(new ImageUrlRules { BaseUrl = "https://a.example/" }));
+
+        Assert.Equal((error, error is null), ((result as InvalidUrl)?.Error.Option, result is ParsedImageUrl));
+    }
+
+    [Theory]
     [InlineData("640", "w:640", true)]
     [InlineData("640", "w:320/dpr:2", true)]
     [InlineData("640", "w:640/dpr:2", false)]

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using Millrace.Core.Identity;
 using static Millrace.Admin.AdminCommand;
 
 namespace Millrace.Admin;
@@ -20,7 +21,7 @@ internal static class KeysCommand
 
     private static readonly Option<string> Scopes = new("--scopes")
     {
-        Description = "Comma-separated scopes that the key grants: convert, jobs, usage, account.",
+        Description = $"Comma-separated scopes that the key grants: {KeyScopeNames.Text}.",
         DefaultValueFactory = _ => "convert,jobs",
     };
 

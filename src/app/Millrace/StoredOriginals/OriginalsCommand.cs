@@ -40,12 +40,17 @@ internal static class OriginalsCommand
 
     private static readonly Option<bool> Json = new("--json") { Description = "Print JSON instead of text." };
 
+    private static readonly Option<bool> RemoveLocation = new("--remove-location")
+    {
+        Description = "Remove the location from the stored file's metadata. The image is not re-encoded.",
+    };
+
     private static readonly Option<Uri> Server =
         RoleOptions.Address("--server", "URL of the Millrace server.", "http://127.0.0.1:8080");
 
     private static readonly Option<FileInfo?> KeyFile = new("--key-file")
     {
-        Description = "File whose first line contains an API key with the jobs scope. Not needed with serve --open.",
+        Description = "File whose first line contains an API key. Not needed with serve --open.",
     };
 
     private static readonly Option<string?> Tenant = new("--tenant")
@@ -58,7 +63,9 @@ internal static class OriginalsCommand
     public static Command Create() => new("originals", "Manages the source images that tenants store in Millrace.")
     {
         Complete(new("list", "Lists stored originals in path order.") { Prefix, Limit, Json }, ListAsync),
-        Complete(new("upload", "Stores an image, or replaces an original.") { Input, NewPath, Json }, UploadAsync),
+        Complete(
+            new("upload", "Stores an image, or replaces an original.") { Input, NewPath, RemoveLocation, Json },
+            UploadAsync),
         Complete(new("download", "Writes a stored original to a file.") { StoredPath, Output }, DownloadAsync),
         Complete(new("delete", "Deletes a stored original and its cached results.") { StoredPath }, DeleteAsync),
         ListSetting.Directories.CreateCommand(
@@ -110,7 +117,8 @@ internal static class OriginalsCommand
 
         // The server enforces its own size limit.
         using var image = new MemoryStream(await ImageFile.ReadAsync(file, Array.MaxLength, cancel));
-        var stored = ToJson(await originals.UploadAsync(Check(path), image, null, cancel));
+        var options = new UploadConditions { RemoveLocation = parsed.GetValue(RemoveLocation) };
+        var stored = ToJson(await originals.UploadAsync(Check(path), image, options, cancel));
         if (parsed.GetValue(Json)) JsonOutput.WriteJson(stored);
         else JsonOutput.WriteFields(stored);
     }

@@ -32,6 +32,8 @@ internal static class DialectsCommand
             Description = "Comma-separated allowed qualities, from 1 to 100.",
             CustomParser = ParseQualities,
         }),
+        ("options", ListOption("--options", "Comma-separated allowed options, such as width,fit=cover.")),
+        Define<bool?>("plainSources", "--plain-sources", "Reject sources that have a query or a redundant spelling."),
         ("autoFormats", ListOption("--auto-formats", "Comma-separated formats to select from the Accept header.")),
         Define<int?>("ttlSeconds", "--ttl", "Number of seconds for which browsers and CDNs can cache an image."),
         Define<bool?>("allowUnsigned", "--allow-unsigned", "Accept unsigned URLs in this dialect."),

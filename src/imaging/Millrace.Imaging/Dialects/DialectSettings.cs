@@ -43,6 +43,18 @@ public sealed record DialectSettings
     public IReadOnlyList<int> Qualities { get => field ?? []; init; }
 
     /// <summary>
+    /// Allowed options, under the dialect's own names: <c>width</c> allows any value, and <c>fit=cover</c> only one.
+    /// Default: all options.
+    /// </summary>
+    public IReadOnlyList<string> Options { get => field ?? []; init; }
+
+    /// <summary>
+    /// Whether to reject sources that have a query or a redundant spelling, such as <c>a//b.jpg</c>. Each such variant
+    /// costs a conversion. Default: false.
+    /// </summary>
+    public bool PlainSources { get; init; }
+
+    /// <summary>
     /// Formats to select from the Accept header, in order of preference, for example <c>avif</c>, <c>webp</c>. Default:
     /// <c>Pictures:Url:AutoFormats</c>, or the dialect's own default if that is empty.
     /// </summary>

@@ -73,7 +73,7 @@ public sealed record IptcBlock(IReadOnlyDictionary<string, object> Fields, Photo
 
     // Layout: "8BIM", ID, Pascal string name padded to an even length, content length, content padded to an even
     // length.
-    private static bool TryReadResource(ref ReadOnlySpan<byte> rest, out ushort id, out ReadOnlySpan<byte> content)
+    internal static bool TryReadResource(ref ReadOnlySpan<byte> rest, out ushort id, out ReadOnlySpan<byte> content)
     {
         id = 0;
         content = [];

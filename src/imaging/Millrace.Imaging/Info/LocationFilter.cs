@@ -58,7 +58,7 @@ internal static partial class LocationFilter
         _ => IsOpaque((string)value) ? null : value,
     };
 
-    private static bool IsLocationName(string name) =>
+    public static bool IsLocationName(string name) =>
         name.AsSpan().ContainsAny(Terms) || WordPattern().Matches(name).Any(word => Words.Contains(word.Value));
 
     // An embedded XML or JSON document, or a Base64 or hexadecimal block such as a thumbnail with its own Exif data.

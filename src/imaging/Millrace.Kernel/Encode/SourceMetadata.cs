@@ -1,3 +1,4 @@
+using Millrace.Imaging.Privacy;
 using Millrace.Imaging.Transforms;
 using NetVips;
 
@@ -22,10 +23,17 @@ internal static class SourceMetadata
     // An embedded thumbnail would reveal content that was cropped or blurred.
     private static readonly string[] Thumbnail = ["jpeg-thumbnail-data"];
 
+    // The XMP properties that contain another image, or that announce a video or a gain map after the source image.
+    private static readonly string[] MediaProperties =
+    [
+        ":Thumbnails", ":PageInfo", "GImg:", "GImage:", "GDepth:", "Container:", "hdrgm:", ":MotionPhoto",
+        ":MicroVideo", ":HasExtendedXMP",
+    ];
+
     public static Image Filter(Image image, MetadataPolicy policy) => policy switch
     {
         MetadataPolicy.Copyright => RetainCopyright(image),
-        MetadataPolicy.Keep => RemoveFields(image, Thumbnail),
+        MetadataPolicy.Keep => RemoveEmbeddedMedia(image),
         _ => image,
     };
 
@@ -77,11 +85,18 @@ internal static class SourceMetadata
         return end < 0 ? shown.TrimEnd() : shown[..((end - 1) / 2)].TrimEnd();
     }
 
-    private static Image RemoveFields(Image image, string[] fields) => image.Mutate(mutable =>
+    private static Image RemoveEmbeddedMedia(Image image) => image.Mutate(mutable =>
     {
-        foreach (var field in fields)
+        foreach (var field in image.GetFields())
         {
-            mutable.Remove(field);
+            // A raw profile of PNG is a metadata block in hexadecimal, including its thumbnail.
+            if (Thumbnail.Contains(field) || field.Contains("Raw profile", StringComparison.Ordinal))
+                mutable.Remove(field);
+            if (field is not (Iptc or Xmp or "photoshop-data")) continue;
+            var block = (byte[])image.Get(field);
+            PhotoshopEraser.EraseThumbnails(block);
+            XmpEraser.Erase(block, name => MediaProperties.Any(part => name.Contains(part, StringComparison.Ordinal)));
+            Replace(mutable, field, block);
         }
     });
 }

@@ -35,7 +35,7 @@ public sealed class CloudflareDialect : IUrlDialect
         if (Split(target) is not var (options, path)) return Reject("path", target, Prefix + "OPTIONS/SOURCE");
 
         var draft = new CloudflareDraft();
-        if (CloudflareOptions.Read(options, draft) is { } error) return new InvalidUrl(error);
+        if (CloudflareOptions.Read(options, draft, rules.MountOptions) is { } error) return new InvalidUrl(error);
         if (PathSource.Resolve(path, rules.BaseUrl) is not { } source)
         {
             return Reject("source", path, rules.BaseUrl.Length > 0

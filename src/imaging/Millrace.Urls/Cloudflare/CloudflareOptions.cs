@@ -63,7 +63,7 @@ internal static class CloudflareOptions
     };
 
     /// <summary>Reads the decoded option list into the draft, and returns the first error or null.</summary>
-    public static ImageUrlError? Read(string text, CloudflareDraft draft)
+    public static ImageUrlError? Read(string text, CloudflareDraft draft, OptionAllowList? allowed)
     {
         var items = CloudflareOptionList.Split(text).Take(OptionsMax + 1).ToList();
         if (items.Count is 0 or > OptionsMax || items.Exists(item => item.Value.Length == 0))
@@ -71,6 +71,7 @@ internal static class CloudflareOptions
         foreach (var (name, value) in items)
         {
             if (!Options.TryGetValue(ExpandAlias(name), out var option)) draft.Ignored.Add($"{name}={value}");
+            else if (allowed?.Check(ExpandAlias(name), value, name) is { } unlisted) return unlisted;
             else if (!option.Read(value, draft)) return ImageUrlError.Create(name, value, option.Allowed);
         }
         return null;

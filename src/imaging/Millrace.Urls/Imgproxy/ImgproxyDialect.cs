@@ -26,6 +26,7 @@ public sealed class ImgproxyDialect : IUrlDialect
         if (SignedPath.Read(target) is not { } path || !IsAuthorized(path, signing)) return Reject(target, rules);
         if (isInfo)
         {
+            if (rules.MountOptions?.Check("info", "") is { } unlisted) return new InvalidUrl(unlisted);
             var (info, infoError) = InfoUrlReader.Read(path, rules);
             return info is null ? new InvalidUrl(infoError!) : new ParsedInfoUrl(info);
         }

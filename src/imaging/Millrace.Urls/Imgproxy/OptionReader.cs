@@ -74,6 +74,7 @@ internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
         var option = catalogue.Find(name);
         if (++_count > OptionsMax) return ImageUrlError.Create(name, values, TooMany);
         if (CheckAllowed(option, isPreset) is { } allowed) return ImageUrlError.Create(name, values, allowed);
+        if (CheckMount(option!, values, isPreset) is { } unlisted) return unlisted;
         if (ReferenceEquals(option, UrlOptionCatalogue.Preset)) return ReadPresets(values, ref draft);
         return TryApply(option!, values, ref draft) ? null : ImageUrlError.Create(name, values, option!.Arguments);
     }
@@ -93,6 +94,9 @@ internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
             return "a URL without this option (the option requires Pictures:Url:AllowLimits on the server)";
         return option.IsSupported ? null : "a URL without this option, which Millrace does not support";
     }
+
+    private readonly ImageUrlError? CheckMount(UrlOption option, ReadOnlySpan<char> values, bool isPreset) =>
+        isPreset ? null : rules.MountOptions?.Check(option.Name, values.ToString(), option.ShortNames);
 
     private readonly bool IsAllowed(UrlOption option) => rules.AllowedOptions.Count == 0
         || rules.AllowedOptions.Contains(option.Name) || option.ShortNames.Any(rules.AllowedOptions.Contains);

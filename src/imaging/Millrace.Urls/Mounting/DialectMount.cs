@@ -54,6 +54,16 @@ public sealed class DialectMount
                 .ThenByDescending(mount => mount.Dialect.FixedPath.Length),
         ];
 
+    /// <summary>Returns the names of the settings that an unsigned mount should have but that this one lacks.</summary>
+    /// <param name="isTenants">Whether a tenant owns the mount, so that its base URL is not a boundary.</param>
+    public IEnumerable<string> GetMissingRestrictions(bool isTenants)
+    {
+        if (isTenants && Settings.Sources.Count == 0) yield return nameof(Settings.Sources);
+        if (!RestrictsSizes) yield return nameof(Settings.Sizes);
+        if (Settings.Options.Count == 0 && Dialect is not NextJs.NextJsDialect) yield return nameof(Settings.Options);
+        if (!Settings.PlainSources) yield return nameof(Settings.PlainSources);
+    }
+
     /// <summary>Creates a pair without a salt, whose key is the UTF-8 encoding of the text.</summary>
     public static UrlSigningPair CreatePair(string key) =>
         new("key", Convert.ToHexStringLower(Encoding.UTF8.GetBytes(key)), Salt: "");
@@ -69,10 +79,11 @@ public sealed class DialectMount
         && target.StartsWith(PathPrefix, StringComparison.Ordinal)
         && target.AsSpan(PathPrefix.Length) is ['/', ..] rest && rest.StartsWith(Dialect.FixedPath);
 
-    /// <summary>Returns the owner's rules with this mount's base URL and formats.</summary>
+    /// <summary>Returns the owner's rules with this mount's base URL, options and formats.</summary>
     public ImageUrlRules Apply(ImageUrlRules rules) => rules with
     {
         BaseUrl = Settings.BaseUrl is { Length: > 0 } url ? (url.EndsWith('/') ? url : url + "/") : rules.BaseUrl,
+        MountOptions = Settings.Options.Count == 0 ? null : new(Settings.Options),
         AllowsSvg = Settings.AllowSvg,
         RespectsOrientation = Settings.RespectOrientation,
         AutoFormats = Settings.AutoFormats.Count == 0
@@ -90,15 +101,19 @@ public sealed class DialectMount
             AllowsUnsigned = Settings.AllowUnsigned || (_ownPairs is null && signing.AllowsUnsigned),
         };
 
-    /// <summary>Parses a URL like <see cref="IUrlDialect.Parse"/>, and checks its size and quality.</summary>
+    /// <summary>Parses a URL like <see cref="IUrlDialect.Parse"/>, and checks its size, quality and sources.</summary>
     /// <param name="target">The request target without <see cref="PathPrefix"/>.</param>
     public UrlParseResult Parse(string target, SigningPolicy signing, ImageUrlRules rules)
     {
         var result = Dialect.Parse(target, signing, rules);
+        if (CheckSources(result) is { } variant) return new InvalidUrl(variant);
         if (result is not ParsedImageUrl parsed) return result;
         if ((CheckSize(parsed) ?? CheckQuality(parsed)) is { } error) return new InvalidUrl(error);
         return RestrictsSizes ? parsed with { Url = parsed.Url with { Bound = GetBound(GetSize(parsed)) } } : parsed;
     }
+
+    private ImageUrlError? CheckSources(UrlParseResult result) =>
+        Settings.PlainSources ? PlainSourceCheck.Check(result) : null;
 
     // A URL that matches a wildcard could have requested the larger size directly.
     private SizeBound? GetBound(RequestedSize size) =>

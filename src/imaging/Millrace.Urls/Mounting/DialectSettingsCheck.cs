@@ -26,7 +26,8 @@ public static class DialectSettingsCheck
         if (UrlDialects.Find(settings.Name) is not { } dialect)
             return $"'{settings.Name}' is not a dialect. Use one of {string.Join(", ", UrlDialects.Names)}.";
         var error = CheckPrefix(settings.PathPrefix) ?? CheckHost(settings.Host) ?? CheckSources(settings)
-            ?? CheckOutput(settings) ?? CheckKey(settings.Key, dialect) ?? CheckLength(settings.SignatureLength);
+            ?? CheckOutput(settings) ?? CheckOptions(settings.Options)
+            ?? CheckKey(settings.Key, dialect) ?? CheckLength(settings.SignatureLength);
         return error is null ? null : $"The dialect {settings.Name} is invalid: {error}";
     }
 
@@ -75,6 +76,11 @@ public static class DialectSettingsCheck
             return $"'{format}' is not a supported format. Use avif or webp.";
         return settings.Ttl is { TotalDays: < 0 or > TtlDaysMax } ? "the TTL must be from 0 to 10 years." : null;
     }
+
+    private static string? CheckOptions(IReadOnlyList<string> options) => options
+        .Where(option => option is null || !IsSegment(option.Split('=')[0]))
+        .Select(option => $"the option '{option}' must have the form NAME or NAME=VALUE, such as fit=cover.")
+        .FirstOrDefault();
 
     private static string? CheckLength(int length) =>
         length is 0 or (>= 8 and <= 88) ? null : "the signature length must be from 8 to 88, or 0 for no truncation.";

@@ -33,7 +33,7 @@ public sealed class ThumborDialect : IUrlDialect
         if (!ThumborSignature.IsAuthorized(signature, path, signing)) return new InvalidSignature();
 
         var draft = new ThumborDraft { Transform = new() { AutoOrient = rules.RespectsOrientation } };
-        if (ThumborPathReader.Read(path, draft) is { } error) return new InvalidUrl(error);
+        if (ThumborPathReader.Read(path, draft, rules.MountOptions) is { } error) return new InvalidUrl(error);
         if (ResolveSource(draft.Source, rules) is not { } source) return Reject("source", draft.Source, SourceAllowed);
         RemoveUnsupported(draft);
         return draft.IsMeta ? BuildMeta(draft, source, rules) : BuildImage(draft, source, rules);

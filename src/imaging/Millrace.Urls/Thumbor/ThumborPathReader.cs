@@ -15,8 +15,16 @@ internal static partial class ThumborPathReader
     // thumbor measures the Euclidean distance between colors, which is √3 times the difference between two grays.
     private const decimal DistancePerLevel = 1.732m;
 
+    // The names under which a mount lists the segments.
+    private static readonly (string Group, string Name)[] Segments =
+    [
+        ("meta", "meta"), ("trim", "trim"), ("crop", "crop"), ("fit", "fit-in"), ("stretch", "stretch"),
+        ("size", "size"), ("flipX", "flip"), ("flipY", "flip"), ("padding", "padding"), ("alignX", "align"),
+        ("alignY", "align"), ("smart", "smart"),
+    ];
+
     /// <summary>Reads a non-empty path into the draft, and returns the first error or null.</summary>
-    public static ImageUrlError? Read(string path, ThumborDraft draft)
+    public static ImageUrlError? Read(string path, ThumborDraft draft, OptionAllowList? allowed)
     {
         var options = Options().Match(path);
         var groups = options.Groups;
@@ -26,8 +34,15 @@ internal static partial class ThumborPathReader
         if (groups["crop"].Success) ReadCrop(groups["crop"], draft);
         ReadFit(groups, draft);
         draft.Source = path[options.Length..];
-        return ReadSize(groups, draft) ?? ReadPadding(groups["padding"], draft) ?? ReadFilters(draft);
+        return CheckSegments(groups, allowed) ?? ReadSize(groups, draft) ?? ReadPadding(groups["padding"], draft)
+            ?? ReadFilters(draft, allowed);
     }
+
+    private static ImageUrlError? CheckSegments(GroupCollection groups, OptionAllowList? allowed) => allowed is null
+        ? null
+        : Segments.Where(segment => groups[segment.Group].Success)
+            .Select(segment => allowed.Check(segment.Name, string.Join(',', groups[segment.Group].Captures).Trim('/')))
+            .FirstOrDefault(error => error is not null);
 
     private static void ReadTrim(GroupCollection groups, ThumborDraft draft)
     {
@@ -98,7 +113,7 @@ internal static partial class ThumborPathReader
     }
 
     // A filters segment ends at the first ")/", so arguments can contain slashes.
-    private static ImageUrlError? ReadFilters(ThumborDraft draft)
+    private static ImageUrlError? ReadFilters(ThumborDraft draft, OptionAllowList? allowed)
     {
         const string Prefix = "filters:";
         var count = 0;
@@ -111,6 +126,8 @@ internal static partial class ThumborPathReader
                 return ImageUrlError.Create("filters", draft.Source, $"at most {FiltersMax} filters");
             foreach (var filter in filters)
             {
+                if (filter.Split('(', 2) is [var name, var value] && allowed?.Check(name, value) is { } unlisted)
+                    return unlisted;
                 if (ThumborFilters.Apply(filter + ")", draft) is { } error) return error;
             }
             draft.Source = draft.Source[(end + 2)..];

@@ -63,7 +63,8 @@ public static class IdentityPages
 
     private static int CountCharacters(DialectSettings dialect) =>
         $"{dialect}{dialect.BaseUrl}{string.Join(',', dialect.Qualities)}".Length
-        + dialect.Sizes.Concat(dialect.Sources).Concat(dialect.AutoFormats).Sum(text => text.Length);
+        + dialect.Sizes.Concat(dialect.Sources).Concat(dialect.Options).Concat(dialect.AutoFormats)
+            .Sum(text => text.Length);
 
     private static int CountCharacters(TenantExtras extras) =>
         extras.SigningPairs.Sum(pair => pair.Id.Length + pair.Key.Length + pair.Salt.Length)

@@ -9,7 +9,7 @@ public enum KeyScopes
     /// <summary>The <c>convert</c> scope allows synchronous image conversion.</summary>
     Convert = 1,
 
-    /// <summary>The <c>jobs</c> scope allows access to durable jobs, uploads and webhook deliveries.</summary>
+    /// <summary>The <c>jobs</c> scope allows access to durable jobs, uploads, originals and webhooks.</summary>
     Jobs = 2,
 
     /// <summary>The <c>usage</c> scope allows reading the tenant's usage.</summary>
@@ -21,5 +21,35 @@ public enum KeyScopes
     /// </summary>
     Account = 8,
 
+    /// <summary>Every permission, because <see cref="Jobs"/> includes <see cref="Originals"/>.</summary>
     All = Convert | Jobs | Usage | Account,
+
+    OriginalsRead = 16,
+    OriginalsWrite = 32,
+    OriginalsDelete = 64,
+    Originals = OriginalsRead | OriginalsWrite | OriginalsDelete,
+}
+
+/// <summary>The API names of scopes, and the scopes that others include.</summary>
+public static class KeyScopeNames
+{
+    /// <summary>All names, for messages and descriptions.</summary>
+    public const string Text = "convert, jobs, usage, account, originals:read, originals:write and originals:delete";
+
+    private static readonly (string Name, KeyScopes Scope)[] Names =
+    [
+        ("convert", KeyScopes.Convert), ("jobs", KeyScopes.Jobs), ("usage", KeyScopes.Usage),
+        ("account", KeyScopes.Account), ("originals:read", KeyScopes.OriginalsRead),
+        ("originals:write", KeyScopes.OriginalsWrite), ("originals:delete", KeyScopes.OriginalsDelete),
+    ];
+
+    /// <summary>Returns <see cref="KeyScopes.None"/> for an unknown name.</summary>
+    public static KeyScopes Parse(string name) => Array.Find(Names, each => each.Name == name).Scope;
+
+    public static IReadOnlyList<string> GetNames(this KeyScopes scopes) =>
+        [.. Names.Where(each => scopes.HasFlag(each.Scope)).Select(each => each.Name)];
+
+    /// <summary>Adds the scopes that the given ones include.</summary>
+    public static KeyScopes Expand(this KeyScopes scopes) =>
+        scopes.HasFlag(KeyScopes.Jobs) ? scopes | KeyScopes.Originals : scopes;
 }

@@ -10,6 +10,9 @@ namespace Millrace.Core.Objects;
 /// </remarks>
 public interface IObjectStore
 {
+    /// <summary>The space that is left for new objects, or null if the store is not on a local disk.</summary>
+    long? FreeBytes => null;
+
     /// <summary>Stores an object and returns when the object is durable.</summary>
     /// <param name="content">The data, which is read once to the end and is not disposed.</param>
     /// <param name="length">The exact length of <paramref name="content"/>, in bytes.</param>
@@ -46,6 +49,9 @@ public interface IObjectStore
 
     /// <summary>Deletes an object. Succeeds even if the object does not exist.</summary>
     Task DeleteAsync(ObjectKey key, CancellationToken cancellationToken);
+
+    /// <summary>Removes the remains of deleted objects from a local disk, unless a backup is reading them.</summary>
+    Task CompactAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }
 
 /// <summary>Specifies whether a write may replace an existing object.</summary>

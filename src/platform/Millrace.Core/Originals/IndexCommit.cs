@@ -11,9 +11,10 @@ namespace Millrace.Core.Originals;
 /// <param name="Today">The stored bytes on the day of this commit.</param>
 /// <param name="History">The name of the object that lists the earlier days, or null if there are none.</param>
 /// <param name="Garbage">The keys of the objects that are not needed after this commit.</param>
+/// <param name="GarbageBytes">The estimated size of the garbage of this commit and all earlier ones.</param>
 internal sealed record IndexCommit(
     long Number, Guid Id, DateTimeOffset At, IndexNode Root, long Count, StoredBytesDay Today, string? History,
-    IReadOnlyList<string> Garbage)
+    IReadOnlyList<string> Garbage, long GarbageBytes = 0)
 {
     /// <summary>The state of a tenant that has never stored an original.</summary>
     public static IndexCommit None { get; } = new(0, default, default, IndexNode.Empty, 0, default, null, []);

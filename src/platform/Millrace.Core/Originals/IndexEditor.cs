@@ -15,6 +15,7 @@ internal sealed class IndexEditor(string tenant, IndexCommit basis, Guid id, Ind
     private long _bytes = basis.Bytes;
     private long _peak = basis.Bytes;
     private long _count = basis.Count;
+    private long _garbageBytes = basis.GarbageBytes + basis.Root.EstimateBytes();
     private int _names;
 
     /// <summary>The nodes that must be stored before the commit, by name.</summary>
@@ -34,7 +35,7 @@ internal sealed class IndexEditor(string tenant, IndexCommit basis, Guid id, Ind
         if (current is not null)
         {
             _garbage.Add(OriginalKeys.Content(tenant, current.Version).ToString());
-            (_bytes, _count) = (_bytes - current.Bytes, _count - 1);
+            (_bytes, _count, _garbageBytes) = (_bytes - current.Bytes, _count - 1, _garbageBytes + current.Bytes);
         }
         if (change.Original is { } added)
         {
@@ -63,7 +64,7 @@ internal sealed class IndexEditor(string tenant, IndexCommit basis, Guid id, Ind
             if (history is not null) _garbage.Add(OriginalKeys.Node(tenant, history).ToString());
             history = CreateName();
         }
-        return new(basis.Number + 1, id, now, _root, _count, today, history, _garbage);
+        return new(basis.Number + 1, id, now, _root, _count, today, history, _garbage, _garbageBytes);
     }
 
     private ValueTask<StoredOriginal?> FindAsync(string path, CancellationToken cancellationToken)
@@ -111,7 +112,9 @@ internal sealed class IndexEditor(string tenant, IndexCommit basis, Guid id, Ind
     {
         if (_added.Remove(child.Name, out var node)) return node;
         _garbage.Add(OriginalKeys.Node(tenant, child.Name).ToString());
-        return await tree.ReadAsync(tenant, child.Name, cancellationToken);
+        node = await tree.ReadAsync(tenant, child.Name, cancellationToken);
+        _garbageBytes += node.EstimateBytes();
+        return node;
     }
 
     private IndexChild Add(IndexNode node)

@@ -50,6 +50,9 @@ internal static class OriginalKeys
     /// <param name="id">A version 7 ID, so that a listing returns the oldest change first.</param>
     public static ObjectKey Change(string tenant, Guid id) => ObjectKey.Parse($"{Changes}{id:N}.{tenant}");
 
+    public static bool IsIndex(string key) => key.StartsWith(Changes, StringComparison.Ordinal)
+        || (key.StartsWith("originals/", StringComparison.Ordinal) && key.Split('/') is not [_, _, "contents", _]);
+
     /// <summary>Parses the result of <see cref="Change"/>. Returns null for any other key.</summary>
     public static (string Tenant, Guid Id)? ParseChange(ObjectKey key) =>
         GetName(key).Split('.') is [var id, { Length: > 0 } tenant] && Guid.TryParseExact(id, "N", out var parsed)

@@ -14,6 +14,7 @@ public sealed class OriginalLibrary
     private readonly IndexTree _tree;
     private readonly LatestCommits _latest;
     private readonly ChangeBatcher _batcher;
+    private readonly GarbageLimiter _garbage;
 
     public OriginalLibrary(IObjectStore store, TimeProvider time)
     {
@@ -22,11 +23,18 @@ public sealed class OriginalLibrary
         var writer = new IndexWriter(store, log, _latest, _tree, time);
         _batcher = new(writer, time);
         Sweep = new(store, log, _tree, writer, time);
+        _garbage = new(store, log, Sweep);
     }
 
     public IObjectStore Store { get; }
 
     public OriginalSweep Sweep { get; }
+
+    /// <summary>Whether the store's disk is almost full, so that garbage should not be kept.</summary>
+    public bool IsLowOnSpace => _garbage.IsLowOnSpace;
+
+    /// <summary>Returns whether an object belongs to the index. A deletion writes only such objects.</summary>
+    public static bool IsIndexKey(ObjectKey key) => OriginalKeys.IsIndex(key.ToString());
 
     /// <summary>Returns the current original at a path, or null if there is none.</summary>
     public async Task<StoredOriginal?> FindAsync(string tenant, string path, CancellationToken cancellationToken)
@@ -48,11 +56,31 @@ public sealed class OriginalLibrary
     }
 
     /// <summary>Opens the file of an original that was found recently. The caller must dispose the result.</summary>
+    /// <param name="range">The bytes to read, or null to read the whole file and verify its hash.</param>
     public async Task<StoredObject> OpenAsync(
         string tenant, StoredOriginal original, ByteRange? range, CancellationToken cancellationToken)
     {
         var key = OriginalKeys.Content(tenant, original.Version);
-        return await Store.GetAsync(key, range, cancellationToken) ?? throw IndexObjects.Missing(key);
+        var file = await Store.GetAsync(key, range, cancellationToken) ?? throw IndexObjects.Missing(key);
+        return range is null ? new(file.Head, new VerifyingStream(file.Content, tenant, original)) : file;
+    }
+
+    /// <summary>Reads an original's file. Returns a description of its damage, or null if it is intact.</summary>
+    public async Task<string?> FindDamageAsync(
+        string tenant, StoredOriginal original, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var file = await OpenAsync(tenant, original, null, cancellationToken);
+            await file.Content.CopyToAsync(Stream.Null, cancellationToken);
+            return null;
+        }
+        catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Broken)
+        {
+            // The file is not damaged if it has been replaced and collected in the meantime.
+            var current = await FindAsync(tenant, original.Path, cancellationToken);
+            return current?.Version == original.Version ? exception.Message : null;
+        }
     }
 
     /// <summary>Returns a page of the originals whose paths start with a prefix.</summary>
@@ -69,37 +97,74 @@ public sealed class OriginalLibrary
     }
 
     /// <summary>Stores or replaces an original, and returns when it is durable.</summary>
-    public Task<WriteResult> PutAsync(
+    public async Task<WriteResult> PutAsync(
         string tenant, OriginalUpload upload, WriteConditions conditions, CancellationToken cancellationToken)
     {
         var original = upload.ToOriginal(Guid.CreateVersion7(_time.GetUtcNow()), _time.GetUtcNow());
-        return WriteAsync(
-            tenant, new(original.Version, upload.Path, original, conditions), upload.Content, cancellationToken);
+        var change = new OriginalChange(original.Version, upload.Path, original, conditions);
+        var uploading = _garbage.AddUploading(tenant, upload.Path, original.Bytes);
+        try
+        {
+            var (commit, expected) = await PredictAsync(tenant, change, cancellationToken);
+            if (expected.Status != WriteStatus.Written) return expected;
+            if (conditions.Garbage is { } limit && !await _garbage.TryMakeRoomAsync(tenant, commit, uploading, limit))
+                return expected with { Status = WriteStatus.TooMuchGarbage, After = expected.Before };
+            return await WriteAsync(tenant, change, upload.Content, cancellationToken);
+        }
+        finally
+        {
+            _garbage.AddUploading(tenant, upload.Path, -original.Bytes);
+        }
     }
 
-    /// <summary>Deletes an original. <see cref="Sweep"/> deletes its file later.</summary>
-    public Task<WriteResult> DeleteAsync(
-        string tenant, string path, WriteConditions conditions, CancellationToken cancellationToken) => WriteAsync(
-        tenant, new(Guid.CreateVersion7(_time.GetUtcNow()), path, null, conditions), default, cancellationToken);
+    /// <summary>Deletes an original. <see cref="Sweep"/> deletes its file later, unless space is low.</summary>
+    public async Task<WriteResult> DeleteAsync(
+        string tenant, string path, WriteConditions conditions, CancellationToken cancellationToken)
+    {
+        var change = new OriginalChange(Guid.CreateVersion7(_time.GetUtcNow()), path, null, conditions);
+        var (commit, expected) = await PredictAsync(tenant, change, cancellationToken);
+        if (expected.Status != WriteStatus.Written) return expected;
+
+        // A deletion is allowed even if the garbage stays above the limit.
+        if (conditions.Garbage is { } limit) _ = await _garbage.TryMakeRoomAsync(tenant, commit, 0, limit);
+        var result = await WriteAsync(tenant, change, default, cancellationToken);
+        if (IsLowOnSpace) await _garbage.ReleaseAllAsync(tenant, grace: null);
+        return result;
+    }
+
+    // This check only avoids storing a file in vain. The commit evaluates the conditions again.
+    private async Task<(IndexCommit Commit, WriteResult Expected)> PredictAsync(
+        string tenant, OriginalChange change, CancellationToken cancellationToken)
+    {
+        if (!IdentityNames.IsValid(tenant)) throw new ArgumentException("The tenant ID is invalid.", nameof(tenant));
+        if (OriginalPath.Check(change.Path) is { } reason) throw new ArgumentException(reason, nameof(change));
+        var commit = await _latest.ReadAsync(tenant, cancellationToken);
+        var current = await _tree.FindAsync(tenant, commit.Root, change.Path, cancellationToken);
+        return (commit, change.Conditions.Evaluate(current, change.Original, commit.Bytes));
+    }
 
     private async Task<WriteResult> WriteAsync(
         string tenant, OriginalChange change, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
     {
-        if (!IdentityNames.IsValid(tenant)) throw new ArgumentException("The tenant ID is invalid.", nameof(tenant));
-        if (OriginalPath.Check(change.Path) is { } reason) throw new ArgumentException(reason, nameof(change));
-
-        // This check only avoids storing a file in vain. The commit evaluates the conditions again.
-        var commit = await _latest.ReadAsync(tenant, cancellationToken);
-        var current = await _tree.FindAsync(tenant, commit.Root, change.Path, cancellationToken);
-        var expected = change.Conditions.Evaluate(current, change.Original, commit.Bytes);
-        if (expected.Status != WriteStatus.Written) return expected;
-
         // The announcement comes first, so that the sweep finds the file if this process crashes.
+        var (announcement, file) = (OriginalKeys.Change(tenant, change.Id), OriginalKeys.Content(tenant, change.Id));
         await Store.WriteJsonAsync(
-            OriginalKeys.Change(tenant, change.Id), change.Path, IndexJson.Default.String, PutMode.Create,
-            cancellationToken);
-        if (change.Original is not null)
-            await Store.PutAsync(OriginalKeys.Content(tenant, change.Id), content, PutMode.Create, cancellationToken);
-        return await _batcher.WriteAsync(tenant, change).WaitAsync(cancellationToken);
+            announcement, change.Path, IndexJson.Default.String, PutMode.Create, cancellationToken);
+        try
+        {
+            if (change.Original is not null) await Store.PutAsync(file, content, PutMode.Create, cancellationToken);
+        }
+        catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Full)
+        {
+            await Store.DeleteAsync(announcement, cancellationToken);
+            throw;
+        }
+        var result = await _batcher.WriteAsync(tenant, change).WaitAsync(cancellationToken);
+        if (result.Status == WriteStatus.Written || result.After?.Version == change.Id) return result;
+
+        // No commit lists the objects of a write that lost a race, so they would not count as garbage.
+        await Store.DeleteAsync(file, cancellationToken);
+        await Store.DeleteAsync(announcement, cancellationToken);
+        return result;
     }
 }

@@ -74,18 +74,21 @@ public sealed class OriginalSweep
     /// <summary>Deletes all of a tenant's files and paths. Only the history of its stored bytes remains.</summary>
     public async Task EraseAsync(string tenant, CancellationToken cancellationToken)
     {
+        // Announcements contain paths. Those of later writes must remain, because they reopen the erasure.
+        var announced = await ListKeysAsync(OriginalKeys.Changes, null, cancellationToken)
+            .Where(key => OriginalKeys.ParseChange(key)?.Tenant == tenant).ToListAsync(cancellationToken);
         var commit = await _writer.ClearAsync(tenant);
         await _log.TruncateAsync(tenant, commit.Number, cancellationToken);
         var nodes = ListKeysAsync(OriginalKeys.GetNodesPrefix(tenant), null, cancellationToken)
             .Where(key => OriginalKeys.ParseNumber(key) <= commit.Number)
             .Where(key => OriginalKeys.GetName(key) != commit.History);
         var contents = ListKeysAsync(OriginalKeys.GetContentsPrefix(tenant), null, cancellationToken);
-        await DeleteAsync(contents.Concat(nodes), cancellationToken);
+        await DeleteAsync(contents.Concat(nodes).Concat(announced.ToAsyncEnumerable()), cancellationToken);
         await _store.PutAsync(OriginalKeys.Erasure(tenant), Stream.Null, 0, PutMode.Replace, cancellationToken);
     }
 
     // Ages are measured by the store's clock, so a server whose clock is ahead cannot delete files that are in use.
-    private async Task<DateTimeOffset> ReadClockAsync(CancellationToken cancellationToken)
+    internal async Task<DateTimeOffset> ReadClockAsync(CancellationToken cancellationToken)
     {
         await _store.PutAsync(OriginalKeys.Clock, Stream.Null, 0, PutMode.Replace, cancellationToken);
         var head = await _store.HeadAsync(OriginalKeys.Clock, cancellationToken)
@@ -108,7 +111,7 @@ public sealed class OriginalSweep
     {
         await ReopenErasureAsync(tenant, cancellationToken);
         int collected;
-        do collected = await CollectCommitsAsync(tenant, before, cancellationToken);
+        do collected = await CollectCommitsAsync(tenant, before, BatchSize, cancellationToken);
         while (collected == BatchSize);
 
         // The garbage of a commit includes its announcements, so the remaining ones belong to failed writes.
@@ -123,15 +126,15 @@ public sealed class OriginalSweep
         }
     }
 
-    // Returns the number of commits whose garbage was deleted.
-    private async Task<int> CollectCommitsAsync(
-        string tenant, DateTimeOffset before, CancellationToken cancellationToken)
+    /// <summary>Deletes the garbage of a tenant's oldest commits, and returns the number of those commits.</summary>
+    internal async Task<int> CollectCommitsAsync(
+        string tenant, DateTimeOffset before, int countMax, CancellationToken cancellationToken)
     {
         var collected = await _log.ReadCollectedAsync(tenant, cancellationToken);
         var oldest = await _log.ListAsync(tenant, cancellationToken).FirstOrDefaultAsync(cancellationToken);
         var first = Math.Max(collected + 1, oldest);
         List<string> committedNodes = [];
-        while (committedNodes.Count < BatchSize
+        while (committedNodes.Count < countMax
             && await _log.ReadIfOlderAsync(tenant, first + committedNodes.Count, before, cancellationToken)
                 is { } commit)
         {

@@ -11,6 +11,10 @@ public sealed record StoredOriginal(
     string Path, Guid Version, long Bytes, string Sha256, string Format, string ContentType, int Width, int Height,
     DateTimeOffset ModifiedAt)
 {
+    /// <summary>A hash of the upload's idempotency key, or null if it had none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Request { get; init; }
+
     /// <summary>The strong entity tag, including its quotes.</summary>
     [JsonIgnore] public string ETag => $"\"{Sha256}\"";
 
@@ -19,6 +23,10 @@ public sealed record StoredOriginal(
 
     /// <summary>The cache tag of the images that are converted from this version.</summary>
     [JsonIgnore] public string CacheTag => $"original:{Version:N}";
+
+    /// <summary>Returns whether an upload with this idempotency key and content has stored this version.</summary>
+    public bool IsResultOf(string? request, string sha256) =>
+        request is not null && request == Request && sha256 == Sha256;
 }
 
 /// <summary>A probed image to store.</summary>
@@ -29,9 +37,13 @@ public sealed record OriginalUpload(
     /// <summary>The SHA-256 hash of the content, or null to compute it.</summary>
     public byte[]? Hash { get; init; }
 
+    /// <inheritdoc cref="StoredOriginal.Request"/>
+    public string? Request { get; init; }
+
     internal StoredOriginal ToOriginal(Guid version, DateTimeOffset now) => new(
         Path, version, Content.Length, Convert.ToHexStringLower(Hash ?? SHA256.HashData(Content.Span)), Format,
-        ContentType, Width, Height, DateTimeOffset.FromUnixTimeMilliseconds(now.ToUnixTimeMilliseconds()));
+        ContentType, Width, Height, DateTimeOffset.FromUnixTimeMilliseconds(now.ToUnixTimeMilliseconds()))
+    { Request = Request };
 }
 
 /// <summary>A page of a tenant's originals, in ordinal order of their paths.</summary>

@@ -20,6 +20,17 @@ public sealed record WriteConditions
     /// </summary>
     public long? StoredBytesMax { get; init; }
 
+    /// <summary>The latest allowed modification time, to the second, or null for no condition.</summary>
+    public DateTimeOffset? IfUnmodifiedSince { get; init; }
+
+    /// <summary>The limit on the tenant's garbage, which is checked before the write, or null for no limit.</summary>
+    public GarbageLimit? Garbage { get; init; }
+
+    /// <summary>Evaluates <see cref="IfMatch"/> or, if there is none, <see cref="IfUnmodifiedSince"/>.</summary>
+    public bool IsUnchanged(StoredOriginal? current) => IfMatch is not null
+        ? Matches(IfMatch, current)
+        : !(current?.ModifiedAt.ToUnixTimeSeconds() > IfUnmodifiedSince?.ToUnixTimeSeconds());
+
     /// <summary>Returns whether an original exists and has one of the entity tags.</summary>
     public static bool Matches(IReadOnlyList<string> tags, StoredOriginal? original) =>
         original is not null && (tags.Contains(Any) || tags.Contains(original.ETag));
@@ -28,15 +39,20 @@ public sealed record WriteConditions
     /// <param name="storedBytes">The size of all of the tenant's originals before the write.</param>
     internal WriteResult Evaluate(StoredOriginal? current, StoredOriginal? wanted, long storedBytes)
     {
-        var status = !AreMet(current) ? WriteStatus.PreconditionFailed
-            : wanted is null ? (current is null ? WriteStatus.NotFound : WriteStatus.Written)
-            : Fits(wanted.Bytes - (current?.Bytes ?? 0), storedBytes) ? WriteStatus.Written
-            : WriteStatus.LimitExceeded;
+        var status = wanted is not null && current?.IsResultOf(wanted.Request, wanted.Sha256) == true
+            ? WriteStatus.Repeated
+            : GetStatus(current, wanted, storedBytes);
         return new(status, current, status == WriteStatus.Written ? wanted : current, storedBytes);
     }
 
+    private WriteStatus GetStatus(StoredOriginal? current, StoredOriginal? wanted, long storedBytes) =>
+        !AreMet(current) ? WriteStatus.PreconditionFailed
+        : wanted is null ? (current is null ? WriteStatus.NotFound : WriteStatus.Written)
+        : Fits(wanted.Bytes - (current?.Bytes ?? 0), storedBytes) ? WriteStatus.Written
+        : WriteStatus.LimitExceeded;
+
     private bool AreMet(StoredOriginal? current) =>
-        (IfMatch is null || Matches(IfMatch, current)) && (IfNoneMatch is null || !Matches(IfNoneMatch, current));
+        IsUnchanged(current) && (IfNoneMatch is null || !Matches(IfNoneMatch, current));
 
     private bool Fits(long growth, long storedBytes) =>
         growth <= 0 || StoredBytesMax is not { } limit || storedBytes + growth <= limit;
@@ -51,6 +67,12 @@ public enum WriteStatus
 
     /// <summary>There is no original to delete.</summary>
     NotFound,
+
+    /// <summary>An earlier attempt of the same request has stored the original.</summary>
+    Repeated,
+
+    /// <summary>The tenant's garbage is above its limit and too recent to delete.</summary>
+    TooMuchGarbage,
 }
 
 /// <summary>The result of an upload or a deletion.</summary>

@@ -7,6 +7,8 @@ internal sealed class DiskSpaceGuard(FileObjectStoreOptions options)
 {
     private readonly DriveInfo _drive = new(Path.GetFullPath(options.Folder));
 
+    public long FreeBytes => _drive.AvailableFreeSpace - options.FreeBytesMin;
+
     /// <summary>
     /// Returns an exception if writing the given number of bytes would leave too little free space; otherwise, null.
     /// </summary>

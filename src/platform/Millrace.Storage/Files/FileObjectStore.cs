@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Objects;
+using Millrace.Core.Originals;
 
 namespace Millrace.Storage.Files;
 
@@ -21,6 +22,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     private readonly FileObjectStoreOptions _options;
     private readonly TimeProvider _time;
     private readonly DiskThreads _disk;
+    private readonly DiskSpaceGuard _space;
     private readonly ContentFiles _files;
     private readonly ContentTransfer _transfer;
     private readonly ObjectDatabase _database;
@@ -33,18 +35,20 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
         (_options, _time) = (options.Value, time);
         ThrowIfLegacyLayout(_options.Folder);
         _files = new ContentFiles(_options.Folder);
-        var room = new DiskSpaceGuard(_options);
+        _space = new DiskSpaceGuard(_options);
         _database = new ObjectDatabase(Path.Combine(Path.GetFullPath(_options.Folder), DatabaseName), _options.Timeout);
         _disk = new DiskThreads(_options, time);
-        _transfer = new ContentTransfer(_files, _disk, room, newId);
-        _writer = new ObjectWriter(_database, _database.Open(), room, _options, time);
+        _transfer = new ContentTransfer(_files, _disk, _space, newId);
+        _writer = new ObjectWriter(_database, _database.Open(), _space, _options, time);
     }
+
+    public long? FreeBytes => _space.FreeBytes;
 
     public async Task<PutOutcome> PutAsync(
         ObjectKey key, Stream content, long length, PutMode mode, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(length);
-        if (length <= _options.RowBytesMax)
+        if (length <= _options.RowBytesMax || OriginalLibrary.IsIndexKey(key))
         {
             var bytes = new byte[length];
             await ContentTransfer.ReadAsync(content, bytes, cancellationToken);
@@ -91,6 +95,14 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
             },
             bytes: 0, cancellationToken);
         await DeleteFileAsync(file);
+    }
+
+    public async Task CompactAsync(CancellationToken cancellationToken)
+    {
+        bool hasMore;
+        do hasMore = await _writer.ExecuteAsync(table => table.ReleaseFreePages(), bytes: 0, cancellationToken);
+        while (hasMore);
+        await _disk.RunAsync(_database.TryTruncateLog, cancellationToken);
     }
 
     public void Dispose()
@@ -151,6 +163,8 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
 
     private async Task<PutOutcome> PutAsync(ObjectRow row, PutMode mode, CancellationToken cancellationToken)
     {
+        // The index may use the reserved space, because deleting an original writes to it first.
+        var bytes = OriginalLibrary.IsIndexKey(row.Head.Key) ? 0 : row.Bytes?.Length ?? 0;
         var (outcome, useless) = await _writer.ExecuteAsync(
             table =>
             {
@@ -160,7 +174,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
                 table.Replace(row);
                 return (PutOutcome.Stored, old?.File);
             },
-            row.Bytes?.Length ?? 0, cancellationToken);
+            bytes, cancellationToken);
         await DeleteFileAsync(useless);
         return outcome;
     }

@@ -40,7 +40,9 @@ internal sealed class ObjectDatabase : IDisposable
             if (change is not null)
                 table.Connection.Execute(FormatInvariant($"{change} PRAGMA user_version = {Version}"));
             table.Connection.Execute("COMMIT");
-            return version <= Version ? version : throw CreateNewerSchemaException(version);
+            if (version > Version) throw CreateNewerSchemaException(version);
+            EnableShrinking(table.Connection, isNew: version == 0);
+            return version;
         });
     }
 
@@ -66,6 +68,14 @@ internal sealed class ObjectDatabase : IDisposable
     /// <summary>Opens a dedicated connection, which the caller must dispose.</summary>
     public ObjectTable Open() => TranslateErrors(OpenTable);
 
+    /// <summary>Empties the write-ahead log, which has copies of deleted rows. Returns false if it is in use.</summary>
+    public bool TryTruncateLog() => TranslateErrors(() =>
+    {
+        // Writers are blocked while a checkpoint waits for readers, so the wait must be short.
+        using var connection = SqliteConnections.Open(_path, SqliteOpenMode.ReadWrite, TimeSpan.FromMilliseconds(200));
+        return connection.QueryInt64("PRAGMA wal_checkpoint(TRUNCATE)") == 0;
+    });
+
     /// <summary>Converts a SQLite error to an <see cref="ObjectStoreException"/>.</summary>
     public ObjectStoreException TranslateError(SqliteException exception) => exception.SqliteErrorCode switch
     {
@@ -86,6 +96,21 @@ internal sealed class ObjectDatabase : IDisposable
     {
         _isDisposed = true;
         while (_idle.TryTake(out var table)) table.Dispose();
+    }
+
+    // This rewrites the file, so a database from before release 0.4 is converted only when it is mostly empty.
+    private static void EnableShrinking(SqliteConnection connection, bool isNew)
+    {
+        if (connection.QueryInt64("PRAGMA auto_vacuum") != 0) return;
+        if (!isNew && connection.GetFreeBytes() < connection.GetUsedBytes()) return;
+        try
+        {
+            connection.Execute("PRAGMA auto_vacuum = INCREMENTAL; VACUUM");
+        }
+        catch (SqliteException exception) when (exception.SqliteErrorCode != SQLitePCL.raw.SQLITE_CORRUPT)
+        {
+            // A lack of temporary space must not prevent startup. The file is unchanged, and the next start retries.
+        }
     }
 
     private ObjectTable OpenTable()

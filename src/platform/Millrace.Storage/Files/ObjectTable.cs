@@ -81,6 +81,14 @@ internal sealed class ObjectTable : IDisposable
     /// <summary>Checks whether any row references a content file.</summary>
     public bool HasFile(string file) => _hasFile.QueryInt64(file) == 1;
 
+    /// <summary>Shrinks the file by up to 1 MiB. Returns whether another call would shrink it further.</summary>
+    public bool ReleaseFreePages()
+    {
+        var before = Connection.GetFreeBytes();
+        Connection.Execute("PRAGMA incremental_vacuum(256)");
+        return Connection.GetFreeBytes() is > 0 and var after && after < before;
+    }
+
     public void Dispose()
     {
         foreach (var statement in new[] { _create, _replace, _remove, _find, _read, _list, _hasFile })

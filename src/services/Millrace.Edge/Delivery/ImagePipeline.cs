@@ -80,7 +80,7 @@ internal sealed class ImagePipeline(
         var representation = results.Describe(
             work.Request, fetched.Version, upload.SourceHash, header, upload.Source.Length);
         if (ResultFactory.IsPassthrough(work.Request, header))
-            return ResultFactory.FromSource(representation, upload.Source, source.Transfer());
+            return ResultFactory.FromSource(work.Request, representation, upload, source.Transfer());
 
         var (image, failure, timing) = await processor.ConvertAsync(work, upload, header!, abandoned);
         if (image is null) return new ImageResult.Failed(failure!, header, upload.Source.Length) { Timing = timing };

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Sources;
+using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
@@ -24,8 +25,11 @@ internal sealed class ResultFactory(IOptions<ConvertOptions> convert, IOptions<I
             && CanonicalTransform.GetExplicitFormat(request.ResolveTransform(source).Format) == source.Format);
 
     public static ImageResult.Ready FromSource(
-        Representation representation, ReadOnlyMemory<byte> bytes, IDisposable owner)
+        ImageRequest request, Representation representation, Upload source, IDisposable owner)
     {
+        if (HidesLocation(request)) source.RemoveLocation();
+        var bytes = source.Source;
+
         // The media type and extension of SVG do not apply to an SVGZ file.
         var format = Gzip.Matches(bytes.Span) ? null : representation.Source?.Format;
         var mediaType = format?.MediaType() ?? representation.Version.MediaType ?? "application/octet-stream";
@@ -38,7 +42,7 @@ internal sealed class ResultFactory(IOptions<ConvertOptions> convert, IOptions<I
         var transform = source is null ? request.Url.Transform : request.ResolveTransform(source);
         var etag = request.Info is { } url
             ? ResultETag.Compute(sourceHash, url, info.Value.Location ? Build : Build + " without location")
-            : ResultETag.Compute(sourceHash, transform, IsPassthrough(request, source) ? "" : Build);
+            : ResultETag.Compute(sourceHash, transform, GetProducer(request, source));
         return new(etag, version, source, sourceBytes);
     }
 
@@ -53,6 +57,12 @@ internal sealed class ResultFactory(IOptions<ConvertOptions> convert, IOptions<I
         ConversionTiming timing) =>
         new(Describe(request, entry, entry.Source.Version), status, CreateBody(request, entry, source),
             new ConversionCharge(timing));
+
+    private static bool HidesLocation(ImageRequest request) =>
+        request.Url is { IsRaw: false, Transform.Metadata: not MetadataPolicy.Keep };
+
+    private string GetProducer(ImageRequest request, ImageHeader? source) =>
+        !IsPassthrough(request, source) ? Build : HidesLocation(request) ? "without location" : "";
 
     // The cache stores the kernel's complete metadata, so the body and the ETag of an info response are recreated with
     // the current location setting.

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
+using Millrace.Core.Identity;
 using Millrace.Management.Callers;
-using Millrace.Management.Keys;
 using Millrace.Management.Operators;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
@@ -42,7 +42,7 @@ internal sealed class WhoAmIEndpoints(TenantRepository tenants, ExtrasRepository
         var (publicUrl, regions) = await urls.FindAsync(call.Http, tenant.Value!.Regions);
         var key = call.Caller.Key!;
         var identity = new KeyIdentity(
-            call.Tenant, tenant.Value.Name, key.Id, ScopeNames.Format(key.Scopes), regions, settings.Value!.Hosts);
+            call.Tenant, tenant.Value.Name, key.Id, key.Scopes.GetNames(), regions, settings.Value!.Hosts);
         return ApiResponse.Json(identity with { PublicUrl = publicUrl }, WhoAmIJson.Default.KeyIdentity);
     }
 }

@@ -12,7 +12,7 @@ internal sealed record KeyBody
     [Description("Display name, at most 200 characters.")]
     public required string Name { get; init; }
 
-    [Description("The key's scopes: one or more of convert, jobs, usage and account.")]
+    [Description($"The key's scopes: one or more of {KeyScopeNames.Text}.")]
     public required IReadOnlyList<string> Scopes { get; init; }
 
     [Description("Expiration time. Omit or set to null for a key that never expires.")]
@@ -28,7 +28,7 @@ internal record KeyForm
     [Description("Display name.")]
     public required string Name { get; init; }
 
-    [Description("The key's scopes: one or more of convert, jobs, usage and account.")]
+    [Description($"The key's scopes: one or more of {KeyScopeNames.Text}.")]
     public required IReadOnlyList<string> Scopes { get; init; }
 
     [Description("Creation time.")]
@@ -44,7 +44,7 @@ internal record KeyForm
     {
         Id = key.Id,
         Name = key.Name,
-        Scopes = ScopeNames.Format(key.Scopes),
+        Scopes = key.Scopes.GetNames(),
         CreatedAt = key.CreatedAt,
         ExpiresAt = key.ExpiresAt,
         RevokedAt = key.RevokedAt,
@@ -62,39 +62,30 @@ internal sealed record NewKeyForm : KeyForm
         Key = made.Text,
         Id = made.Key.Id,
         Name = made.Key.Name,
-        Scopes = ScopeNames.Format(made.Key.Scopes),
+        Scopes = made.Key.Scopes.GetNames(),
         CreatedAt = made.Key.CreatedAt,
         ExpiresAt = made.Key.ExpiresAt,
     };
 }
 
-/// <summary>Converts between scopes and their API names.</summary>
+/// <summary>Parses the scopes in a request.</summary>
 internal static class ScopeNames
 {
-    private static readonly (string Name, KeyScopes Scope)[] All =
-    [
-        ("convert", KeyScopes.Convert), ("jobs", KeyScopes.Jobs), ("usage", KeyScopes.Usage),
-        ("account", KeyScopes.Account),
-    ];
-
-    public static IReadOnlyList<string> Format(KeyScopes scopes) =>
-        [.. All.Where(each => scopes.HasFlag(each.Scope)).Select(each => each.Name)];
-
     public static Problem? Parse(IReadOnlyList<string> names, out KeyScopes scopes)
     {
         scopes = KeyScopes.None;
         foreach (var name in names)
         {
-            var found = Array.Find(All, each => each.Name == name).Scope;
+            var found = KeyScopeNames.Parse(name);
             if (found == KeyScopes.None)
             {
                 return FieldProblem.Invalid(
-                    "scopes", "the list contains an unknown scope", "one or more of convert, jobs, usage and account");
+                    "scopes", "the list contains an unknown scope", $"one or more of {KeyScopeNames.Text}");
             }
             scopes |= found;
         }
         return scopes == KeyScopes.None
-            ? FieldProblem.Invalid("scopes", "the list is empty", "one or more of convert, jobs, usage and account")
+            ? FieldProblem.Invalid("scopes", "the list is empty", $"one or more of {KeyScopeNames.Text}")
             : null;
     }
 }

@@ -103,7 +103,7 @@ internal sealed class KeyEndpoints(KeyRepository keys, TimeProvider time)
     }
 
     private static bool ExceedsCallerScopes(ApiRequest call, KeyScopes scopes) =>
-        call.Caller.Key is { } own && (scopes & ~own.Scopes) != 0;
+        call.Caller.Key is { } own && (scopes & ~own.Scopes.Expand()) != 0;
 
     private static Problem? ReadOverlap(ApiRequest call, out TimeSpan overlap)
     {

@@ -100,8 +100,8 @@ public sealed class KeyRepository
             return ManagementError.Invalid(
                 $"The key name must have at most {NameMax} characters and no control characters.");
         }
-        if (wanted.Scopes == KeyScopes.None || (wanted.Scopes & ~KeyScopes.All) != 0)
-            return ManagementError.Invalid("scopes must contain one or more of convert, jobs, usage and account.");
+        if (wanted.Scopes == KeyScopes.None || (wanted.Scopes & ~KeyScopes.All.Expand()) != 0)
+            return ManagementError.Invalid($"scopes must contain one or more of {KeyScopeNames.Text}.");
         return wanted.ExpiresAt <= change.Now ? ManagementError.Invalid("expiresAt must be in the future.") : null;
     }
 

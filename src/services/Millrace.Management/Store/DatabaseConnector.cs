@@ -115,10 +115,10 @@ internal sealed class DatabaseConnector
     private static int GetTimeoutSeconds(StoreOptions store) => (int)Math.Ceiling(store.StatementTimeout.TotalSeconds);
 }
 
-/// <summary>Sets <c>synchronous = FULL</c> on every SQLite connection, so that commits are durable.</summary>
+/// <summary>Makes every SQLite connection sync its commits and overwrite deleted rows.</summary>
 internal sealed class SqlitePragmas : DbConnectionInterceptor
 {
-    private const string Durable = "PRAGMA synchronous = FULL";
+    private const string Durable = "PRAGMA synchronous = FULL; PRAGMA secure_delete = ON";
 
     public override void ConnectionOpened(DbConnection connection, ConnectionEndEventData eventData)
     {

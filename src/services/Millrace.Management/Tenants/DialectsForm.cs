@@ -37,6 +37,12 @@ internal sealed record DialectForm
     [Description("Allowed qualities, from 1 to 100. Default: 75 for nextjs, and all qualities for other dialects.")]
     public IReadOnlyList<int>? Qualities { get; init; }
 
+    [Description("Allowed options, under the dialect's own names, such as width or fit=cover. Default: all options.")]
+    public IReadOnlyList<string>? Options { get; init; }
+
+    [Description("Whether to reject sources that have a query or a redundant spelling. Default: false.")]
+    public bool? PlainSources { get; init; }
+
     [Description("Formats to select from the Accept header, in order of preference, such as avif and webp.")]
     public IReadOnlyList<string>? AutoFormats { get; init; }
 
@@ -61,6 +67,8 @@ internal sealed record DialectForm
         Sources = settings.Sources,
         Sizes = settings.Sizes,
         Qualities = settings.Qualities,
+        Options = settings.Options,
+        PlainSources = settings.PlainSources,
         AutoFormats = settings.AutoFormats,
         TtlSeconds = (int?)settings.Ttl?.TotalSeconds,
         AllowUnsigned = settings.AllowUnsigned,
@@ -77,6 +85,8 @@ internal sealed record DialectForm
         Sources = Sources ?? [],
         Sizes = Sizes ?? [],
         Qualities = Qualities ?? [],
+        Options = Options ?? [],
+        PlainSources = PlainSources == true,
         AutoFormats = AutoFormats ?? [],
         Ttl = TtlSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
         AllowUnsigned = AllowUnsigned ?? false,

@@ -9,6 +9,8 @@ public sealed partial class KeysView
     [
         ("convert", "convert uploads"), ("jobs", "jobs, originals and webhook deliveries"), ("usage", "read usage"),
         ("account", "manage the account and sign in to this console"),
+        ("originals:read", "list and download"), ("originals:write", "upload and replace"),
+        ("originals:delete", "delete"),
     ];
 
     private readonly HashSet<string> _scopes = ["convert", "jobs"];

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Millrace.Core.Identity;
 
 namespace Millrace.WebConsole.Api;
 
@@ -46,7 +47,8 @@ public sealed class ConsoleSession
     /// <summary>Returns whether the user has at least this role. Pages hide actions that would fail.</summary>
     public bool HasRole(OperatorRole role) => Operator?.Role >= role;
 
-    public bool HasScope(string scope) => IsOpen || Tenant?.Scopes.Contains(scope) == true;
+    public bool HasScope(string scope) => IsOpen
+        || Tenant?.Scopes.Any(own => (KeyScopeNames.Parse(own).Expand() & KeyScopeNames.Parse(scope)) != 0) == true;
 
     internal void Begin(Visitor visitor) => _visitor = visitor;
 

@@ -13,6 +13,29 @@ public sealed class SignedUploadTests
     private static readonly (string, string) OtherOrigin = ("Origin", "https://shop.example");
 
     [Fact]
+    public async Task SingleUseUrl_AcceptsOneAllowedImageAndItsRetry()
+    {
+        await using var server = await StartAsync();
+        string[] formats = ["PNG", "jpg", "pdf"];
+        var url = await server.SignAsync(new { path = "a", singleUse = true, formats, pixelsMax = 300 });
+
+        Assert.Equal("415 format-not-allowed", await PutAsync(FakeImages.Body(FakeImages.Gif(1, 1, 1))));
+        Assert.Equal("422 too-many-pixels", await PutAsync(Image(11)));
+        Assert.Equal("412 precondition-failed", await PutAsync(Image(1), ("If-Match", "*")));
+        var race = await Task.WhenAll(Enumerable.Range(1, 10).Select(SendVersionAsync));
+        Assert.Equal("201", Assert.Single(race, outcome => outcome != "403 upload-url-used"));
+        var winner = Array.IndexOf(race, "201") + 1;
+        Assert.Equal("200", await SendVersionAsync(winner));
+        await server.SendAsync("DELETE", "/v1/originals/a");
+        Assert.Equal("403 upload-url-used", await SendVersionAsync(winner));
+
+        Task<string> SendVersionAsync(int version) => PutAsync(Image(version), ("Idempotency-Key", "same"));
+
+        async Task<string> PutAsync(HttpContent image, params (string, string)[] headers) =>
+            (await server.SendAnonymouslyAsync("PUT", url, image, headers)).Outcome;
+    }
+
+    [Fact]
     public async Task SignedUrl_FromAnotherOriginOnAnotherEdge_StoresTheSignersOriginal()
     {
         await using var signer = await StartAsync();
@@ -78,6 +101,7 @@ public sealed class SignedUploadTests
             "", "[]", "{}", """{"path":1}""", """{"path":"../a"}""", """{"path":"\ud800"}""",
             """{"path":"a","bytesMax":0}""", """{"path":"a","expiresInSeconds":604801}""",
             """{"path":"a","overwrite":"no"}""", """{"path":"a","tenant":"tenant-b"}""",
+            """{"path":"a","formats":[]}""", """{"path":"a","formats":["exe"]}""", """{"path":"a","formats":"png"}""",
         ];
 
         foreach (var body in bodies)

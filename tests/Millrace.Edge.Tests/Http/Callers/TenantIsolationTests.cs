@@ -45,13 +45,14 @@ public sealed class TenantIsolationTests
         new("GET", "/v1/webhooks/deliveries/{id}", KeyScopes.Jobs, Delivery, IsOwned: true),
         new("HEAD", "/v1/webhooks/deliveries/{id}", KeyScopes.Jobs, Delivery, IsOwned: true),
         new("POST", "/v1/webhooks/deliveries/{id}", KeyScopes.Jobs, Replay, IsOwned: true),
-        new("GET", "/v1/originals", KeyScopes.Jobs, _ => "/v1/originals"),
-        new("HEAD", "/v1/originals", KeyScopes.Jobs, _ => "/v1/originals"),
-        new("GET", AnyOriginal, KeyScopes.Jobs, _ => "/v1/originals/" + KeyServer.Original, IsOwned: true),
-        new("HEAD", AnyOriginal, KeyScopes.Jobs, _ => "/v1/originals/" + KeyServer.Original, IsOwned: true),
-        new("DELETE", AnyOriginal, KeyScopes.Jobs, _ => "/v1/originals/" + KeyServer.Original, IsOwned: true),
-        new("PUT", AnyOriginal, KeyScopes.Jobs, _ => "/v1/originals/new.png"),
-        new("POST", SignUpload, KeyScopes.Jobs, _ => SignUpload),
+        new("GET", "/v1/originals", KeyScopes.OriginalsRead, _ => "/v1/originals"),
+        new("HEAD", "/v1/originals", KeyScopes.OriginalsRead, _ => "/v1/originals"),
+        new("GET", AnyOriginal, KeyScopes.OriginalsRead, _ => "/v1/originals/" + KeyServer.Original, IsOwned: true),
+        new("HEAD", AnyOriginal, KeyScopes.Originals, _ => "/v1/originals/" + KeyServer.Original, IsOwned: true),
+        new("DELETE", AnyOriginal, KeyScopes.OriginalsDelete, _ => "/v1/originals/" + KeyServer.Original,
+            IsOwned: true),
+        new("PUT", AnyOriginal, KeyScopes.OriginalsWrite, _ => "/v1/originals/new.png"),
+        new("POST", SignUpload, KeyScopes.OriginalsWrite, _ => SignUpload),
         new("GET", "/v1/account/usage", KeyScopes.Usage, _ => "/v1/account/usage"),
     ];
 
@@ -136,7 +137,7 @@ public sealed class TenantIsolationTests
 
     [Theory]
     [InlineData(KeyServer.ConvertOnly, KeyScopes.Convert)]
-    [InlineData(KeyServer.JobsOnly, KeyScopes.Jobs)]
+    [InlineData(KeyServer.JobsOnly, KeyScopes.Jobs | KeyScopes.Originals)]
     public async Task Call_WithoutScope_ReportsInsufficientScope(int key, KeyScopes scope)
     {
         await using var server = await KeyServer.StartAsync();
@@ -146,8 +147,8 @@ public sealed class TenantIsolationTests
         {
             using var answer = await SendAsync(server, call, key);
 
-            Assert.Equal((call, call.Scope != scope), (call, answer.StatusCode == HttpStatusCode.Forbidden));
-            if (call.Scope == scope) continue;
+            Assert.Equal((call, !scope.HasFlag(call.Scope)), (call, answer.StatusCode == HttpStatusCode.Forbidden));
+            if (scope.HasFlag(call.Scope)) continue;
             Assert.Contains("insufficient_scope", answer.Headers.WwwAuthenticate.ToString(), StringComparison.Ordinal);
             await AssertNoLeakAsync(server, answer);
         }

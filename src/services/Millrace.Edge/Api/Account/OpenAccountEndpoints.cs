@@ -28,9 +28,6 @@ internal sealed class OpenAccountEndpoints(
     public const string SignPath = "/v1/account/urls:sign";
     public const string ExplainPath = "/v1/account/urls:explain";
 
-    private static readonly KeyScopes[] Scopes =
-        [KeyScopes.Convert, KeyScopes.Jobs, KeyScopes.Usage, KeyScopes.Account];
-
     private readonly UrlOwner _owner = new(
         rules.PathPrefix, options.Value.CreateSigningPolicy(isOpen: true),
         [.. dialects.All.Select(dialect => dialect.ToOwnerDialect())]);
@@ -54,7 +51,7 @@ internal sealed class OpenAccountEndpoints(
             writer.WriteString("tenant", tenant);
             writer.WriteString("name", tenant);
             writer.WriteBoolean("open", true);
-            WriteList(writer, "scopes", Scopes.Select(scope => scope.Name()));
+            WriteList(writer, "scopes", KeyScopes.All.GetNames());
             writer.WriteString("publicUrl", GetPublicUrl(context.Request));
             WriteList(writer, "regions", []);
             WriteList(writer, "hosts", []);

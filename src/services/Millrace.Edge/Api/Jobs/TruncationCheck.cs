@@ -19,13 +19,17 @@ internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
     /// <summary>Checks the source image of a draft.</summary>
     /// <returns>An error if the image is truncated, or null if it is complete or the check was inconclusive.</returns>
     public async Task<Problem?> CheckAsync(JobDraft draft) =>
-        draft.Transforms.Any(KeepsDamaged) ? null : await CheckAsync(draft.Tenant, draft.Source, draft.Trace);
+        draft.Transforms.Any(KeepsDamaged) || LacksEnd(draft.Source) != true
+            ? null
+            : await DecodeAsync(draft.Tenant, draft.Source, draft.Trace);
 
-    /// <summary>Checks an image that has been probed.</summary>
+    /// <summary>Checks an original. It can replace an only copy, so a format without a marker is decoded too.</summary>
     /// <returns>An error if the image is truncated, or null if it is complete or the check was inconclusive.</returns>
-    public async Task<Problem?> CheckAsync(string tenant, DraftImage source, string? trace)
+    public async Task<Problem?> CheckOriginalAsync(string tenant, DraftImage source, string? trace) =>
+        LacksEnd(source) == false ? null : await DecodeAsync(tenant, source, trace);
+
+    private async Task<Problem?> DecodeAsync(string tenant, DraftImage source, string? trace)
     {
-        if (!MayBeTruncated(source)) return null;
         using var timeout = new CancellationTokenSource(TimeLimit, time);
         try
         {
@@ -64,7 +68,8 @@ internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
         return jpeg.LastIndexOf(end) < jpeg.LastIndexOf(scan);
     }
 
-    private static bool MayBeTruncated(DraftImage source)
+    // Returns null if only a decoder can tell.
+    private static bool? LacksEnd(DraftImage source)
     {
         var bytes = source.Bytes.Span;
         return source.Header.Format switch
@@ -72,7 +77,8 @@ internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
             ImageFormat.Jpeg => LacksEndMarker(bytes),
             ImageFormat.Png => bytes.LastIndexOf("IEND"u8) < 0,
             ImageFormat.Webp => BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..]) + 8L > bytes.Length,
-            _ => false,
+            ImageFormat.Heic or ImageFormat.Avif => !HeifItems.IsComplete(bytes),
+            _ => null,
         };
     }
 }

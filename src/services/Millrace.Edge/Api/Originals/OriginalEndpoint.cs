@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
 using Microsoft.Net.Http.Headers;
 using Millrace.Core.Originals;
 using Millrace.Edge.Api.Jobs;
@@ -9,8 +10,9 @@ using Millrace.Edge.Http.Serving;
 namespace Millrace.Edge.Api.Originals;
 
 /// <summary>Handles <c>PUT</c>, <c>GET</c>, <c>HEAD</c> and <c>DELETE /v1/originals/{path}</c>.</summary>
-internal sealed class OriginalEndpoint(
-    JobErrorHandler errors, OriginalLibraries libraries, OriginalUploader uploader, OriginalPurger purger)
+internal sealed partial class OriginalEndpoint(
+    JobErrorHandler errors, OriginalLibraries libraries, OriginalUploader uploader, OriginalWriter writer,
+    ILogger<OriginalEndpoint> log)
 {
     public Task PutAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Originals, HandlePutAsync);
 
@@ -18,22 +20,18 @@ internal sealed class OriginalEndpoint(
 
     public Task DeleteAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Originals, HandleDeleteAsync);
 
-    private async Task<Problem?> HandlePutAsync(HttpContext context) =>
-        OriginalRequest.Read(context, out var path, out var conditions)
-        ?? await uploader.UploadAsync(context, path, conditions, long.MaxValue);
-
-    private async Task<Problem?> HandleDeleteAsync(HttpContext context)
+    private async Task<Problem?> HandlePutAsync(HttpContext context)
     {
         if (OriginalRequest.Read(context, out var path, out var conditions) is { } invalid) return invalid;
-        var caller = AuthenticatedCaller.From(context).Caller;
-        // The write is not canceled if the client disconnects, so that its purge is not lost.
-        var result = await libraries.Select(caller)
-            .DeleteAsync(caller.Tenant, path, conditions, CancellationToken.None);
-        if (OriginalResponse.ToProblem(result, conditions) is { } rejected) return rejected;
-        purger.Add(caller.Tenant, result.Before!);
-        context.Response.StatusCode = StatusCodes.Status204NoContent;
-        return null;
+        var text = (string?)context.Request.Query[UploadRules.RemoveLocationName] ?? bool.FalseString;
+        return bool.TryParse(text, out var removes)
+            ? await uploader.UploadAsync(context, new(path, conditions, new(RemoveLocation: removes)))
+            : OriginalRequest.BadParameter(UploadRules.RemoveLocationName, "true or false");
     }
+
+    private async Task<Problem?> HandleDeleteAsync(HttpContext context) =>
+        OriginalRequest.Read(context, out var path, out var conditions)
+        ?? await writer.DeleteAsync(context, path, conditions);
 
     private async Task<Problem?> HandleGetAsync(HttpContext context)
     {
@@ -42,8 +40,7 @@ internal sealed class OriginalEndpoint(
         var library = libraries.Select(caller);
         if (await library.FindAsync(caller.Tenant, path, context.RequestAborted) is not { } original)
             return Problem.Create(OriginalProblems.NotFound);
-        if (conditions.IfMatch is { } required && !WriteConditions.Matches(required, original))
-            return OriginalResponse.PreconditionFailed(original);
+        if (!conditions.IsUnchanged(original)) return OriginalResponse.PreconditionFailed(original);
         if (conditions.IfNoneMatch is not { } known || !WriteConditions.Matches(known, original))
             return await SendAsync(context, library, caller.Tenant, original);
         SetValidators(context.Response, original);
@@ -51,7 +48,7 @@ internal sealed class OriginalEndpoint(
         return null;
     }
 
-    private static async Task<Problem?> SendAsync(
+    private async Task<Problem?> SendAsync(
         HttpContext context, OriginalLibrary library, string tenant, StoredOriginal original)
     {
         var (response, range) = (context.Response, RequestedRange.Read(context.Request, original.ETag, original.Bytes));
@@ -60,9 +57,16 @@ internal sealed class OriginalEndpoint(
             response.Headers.ContentRange = new ContentRangeHeaderValue(original.Bytes).ToString();
             return Problem.Create(ProblemKinds.RangeNotSatisfiable);
         }
-        await using var file = HttpMethods.IsHead(context.Request.Method)
-            ? null
-            : await library.OpenAsync(tenant, original, range.Bytes, context.RequestAborted);
+
+        // The file is read twice, because the status cannot change once the body has started.
+        var isHead = HttpMethods.IsHead(context.Request.Method);
+        if (!isHead && await library.FindDamageAsync(tenant, original, context.RequestAborted) is { } damage)
+        {
+            LogDamaged(damage);
+            return Problem.Create(OriginalProblems.Corrupt);
+        }
+        await using var file =
+            isHead ? null : await library.OpenAsync(tenant, original, range.Bytes, context.RequestAborted);
         SetValidators(response, original);
         response.Headers.AcceptRanges = "bytes";
         range.SetContentHeaders(response, original.ContentType, original.Bytes);
@@ -76,4 +80,7 @@ internal sealed class OriginalEndpoint(
         response.Headers.LastModified = HeaderUtilities.FormatDate(original.ModifiedAt);
         response.Headers.CacheControl = "private, no-cache, no-transform";
     }
+
+    [LoggerMessage(3165, LogLevel.Error, "A stored original is damaged. {Reason}")]
+    private partial void LogDamaged(string reason);
 }

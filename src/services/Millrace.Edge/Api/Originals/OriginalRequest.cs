@@ -36,7 +36,10 @@ internal static partial class OriginalRequest
         conditions = WriteConditions.None;
         if (!TryReadTags(headers.IfMatch, allowsWeak: false, out var match)) return BadTags(HeaderNames.IfMatch);
         if (!TryReadTags(headers.IfNoneMatch, allowsWeak: true, out var none)) return BadTags(HeaderNames.IfNoneMatch);
-        conditions = new() { IfMatch = match, IfNoneMatch = none };
+
+        // RFC 9110 requires an invalid date to be ignored.
+        var hasDate = HeaderUtilities.TryParseDate(headers.IfUnmodifiedSince.ToString(), out var since);
+        conditions = new() { IfMatch = match, IfNoneMatch = none, IfUnmodifiedSince = hasDate ? since : null };
         return null;
     }
 

@@ -38,7 +38,9 @@ internal static class OriginalResponse
     /// <summary>Returns the error for a write, or null if the write took effect.</summary>
     public static Problem? ToProblem(WriteResult result, WriteConditions conditions) => result.Status switch
     {
-        WriteStatus.Written => null,
+        WriteStatus.Written or WriteStatus.Repeated => null,
+        WriteStatus.TooMuchGarbage =>
+            Problem.Create(OriginalProblems.ReplacingTooFast) with { RetryAfter = conditions.Garbage!.Grace },
         WriteStatus.NotFound => Problem.Create(OriginalProblems.NotFound),
         WriteStatus.PreconditionFailed => PreconditionFailed(result.Before),
         _ => Problem.Create(OriginalProblems.StorageLimitExceeded) with

@@ -22,14 +22,16 @@ internal sealed partial class OriginalSweepService(
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
         await TryAsync(() => libraries.MarkSharingAsync(cancellationToken));
-        foreach (var sweep in libraries.All.Select(library => library.Sweep))
+        foreach (var library in libraries.All)
         {
-            var isClaimed = false;
+            var (sweep, isClaimed) = (library.Sweep, false);
             await TryAsync(
                 async () => isClaimed = await sweep.TryClaimAsync(options.Value.SweepInterval, cancellationToken));
             if (!isClaimed) continue;
             await TryAsync(() => EraseTenantsAsync(sweep, cancellationToken));
-            await TryAsync(() => sweep.CollectAsync(options.Value.ReplacedKeep, cancellationToken));
+            await TryAsync(() => sweep.CollectAsync(GetKeep(library), cancellationToken));
+            await TryAsync(() => UploadClaim.DeleteExpiredAsync(library.Store, time, cancellationToken));
+            await TryAsync(() => library.Store.CompactAsync(cancellationToken));
         }
     }
 
@@ -38,6 +40,9 @@ internal sealed partial class OriginalSweepService(
         using var timer = new PeriodicTimer(options.Value.SweepInterval, time);
         while (await timer.WaitForNextTickAsync(stoppingToken)) await RunOnceAsync(stoppingToken);
     }
+
+    private TimeSpan GetKeep(OriginalLibrary library) =>
+        library.IsLowOnSpace ? options.Value.GetGarbageLimit().Grace : options.Value.ReplacedKeep;
 
     // A tenant's absence from the table proves nothing, so the management service must confirm each erasure.
     private async Task EraseTenantsAsync(OriginalSweep sweep, CancellationToken cancellationToken)

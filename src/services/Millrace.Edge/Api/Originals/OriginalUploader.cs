@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Originals;
@@ -16,56 +18,57 @@ namespace Millrace.Edge.Api.Originals;
 
 /// <summary>Admits, reads, probes and stores the body of an upload. A rejected image is never stored.</summary>
 internal sealed class OriginalUploader(
-    OriginalLibraries libraries, OriginalPurger purger, BodyReader body, AdmissionGate gate, TruncationCheck truncation,
+    OriginalWriter writer, BodyReader body, AdmissionGate gate, TruncationCheck truncation,
     IOptions<ConvertOptions> convert, TimeProvider time)
 {
     /// <summary>Stores the request body for the authenticated caller and responds, or returns an error.</summary>
-    /// <param name="bytesMax">A limit on the size of the request body, in addition to the plan's.</param>
-    public async Task<Problem?> UploadAsync(HttpContext context, string path, WriteConditions conditions, long bytesMax)
+    public async Task<Problem?> UploadAsync(HttpContext context, UploadOrder order)
     {
         var (media, length) = (MediaKinds.From(context.Request), context.Request.ContentLength);
         if (media == MediaKind.Unsupported)
             return Problem.Create(ProblemKinds.UnsupportedMediaType) with { ClosesConnection = true };
-        if (media == MediaKind.Raw && length > bytesMax) return HashedBuffer.TooManyBytes(bytesMax);
+        if (media == MediaKind.Raw && length > order.BytesMax) return HashedBuffer.TooManyBytes(order.BytesMax);
         using var admitted = gate.Enter(
             AuthenticatedCaller.From(context).Caller, Lane.Bulk, length ?? HashedBuffer.InitialBytes,
             SubmitEndpoint.UnlimitedWait, out var refusal);
         if (admitted is null) return refusal;
         using var deadline = new RequestDeadline(
             convert.Value.BodyTimeout, time, context.RequestAborted, admitted.Shed);
-        var reading = await body.ReadAsync(context, media, admitted, deadline.Token, bytesMax);
+        using var digests = new BodyDigests(context.Request);
+        var reading = await body.ReadAsync(context, media, admitted, deadline.Token, order.BytesMax);
         using var upload = reading.Upload;
         if (upload is null) return reading.Problem;
-        if (admitted.Pin() is { } shed) return shed;
-        var (header, problem) = await ProbeAsync(context, upload, admitted.Limits);
-        return CurlHint.Append(context.Request, problem)
-            ?? await StoreAsync(context, Describe(path, upload, header!), conditions);
+        if (!digests.Match()) return Problem.Create(OriginalProblems.DigestMismatch);
+        return admitted.Pin() ?? await StoreAsync(context, order, upload, admitted.Limits);
+    }
+
+    private async Task<Problem?> StoreAsync(HttpContext context, UploadOrder order, Upload upload, ImageLimits limits)
+    {
+        var (header, problem) = await ProbeAsync(context, upload, limits, order.Rules);
+        if (problem is not null) return CurlHint.Append(context.Request, problem);
+        if (order.Rules.RemoveLocation) upload.RemoveLocation();
+        var original = Describe(order.Path, upload, header!) with { Request = HashIdempotencyKey(context.Request) };
+        return await writer.PutAsync(context, original, order.Conditions, order.Claim);
     }
 
     private async Task<(ImageHeader? Header, Problem? Problem)> ProbeAsync(
-        HttpContext context, Upload upload, ImageLimits limits)
+        HttpContext context, Upload upload, ImageLimits limits, UploadRules rules)
     {
         if (!upload.Watermark.IsEmpty)
             return (null, Problem.Create(ProblemKinds.BadMultipart, "An original cannot include a watermark field."));
         var verdict = SourceCheck.Check(upload.Source.Span, 1, limits);
         if (verdict.Failure is { } failure)
             return (null, Problem.Create(ProblemKinds.FromFailure(failure), verdict.Reason));
+        if (rules.Check(verdict.Header!) is { } forbidden) return (null, forbidden);
         var image = new DraftImage(upload.Source, Convert.ToHexStringLower(upload.SourceHash), verdict.Header!);
         var trace = EdgeActivities.GetTraceParent(context.Request);
-        return (verdict.Header, await truncation.CheckAsync(JobErrorHandler.GetTenant(context), image, trace));
+        return (verdict.Header, await truncation.CheckOriginalAsync(JobErrorHandler.GetTenant(context), image, trace));
     }
 
-    private async Task<Problem?> StoreAsync(HttpContext context, OriginalUpload upload, WriteConditions conditions)
-    {
-        var caller = AuthenticatedCaller.From(context).Caller;
-        conditions = conditions with { StoredBytesMax = caller.Limits?.StoredBytesMax };
-        // The write is not canceled if the client disconnects, so that its purge is not lost.
-        var result = await libraries.Select(caller).PutAsync(caller.Tenant, upload, conditions, CancellationToken.None);
-        if (OriginalResponse.ToProblem(result, conditions) is { } rejected) return rejected;
-        if (result.Before is { } replaced) purger.Add(caller.Tenant, replaced);
-        await OriginalResponse.SendAsync(context, result.After!, isNew: result.Before is null);
-        return null;
-    }
+    private static string? HashIdempotencyKey(HttpRequest request) =>
+        request.Headers[IdempotencyKey.Name].ToString() is { Length: > 0 } key
+            ? Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)), 0, 8)
+            : null;
 
     private static OriginalUpload Describe(string path, Upload upload, ImageHeader header)
     {
@@ -76,3 +79,10 @@ internal sealed class OriginalUploader(
         return new(path, upload.Source, header.Format.Name(), type, width, height) { Hash = upload.SourceHash };
     }
 }
+
+/// <summary>Where and under which restrictions an upload is stored.</summary>
+/// <param name="BytesMax">A limit on the size of the file, in addition to the plan's.</param>
+/// <param name="Claim">The claim of a single-use upload URL, or null.</param>
+internal sealed record UploadOrder(
+    string Path, WriteConditions Conditions, UploadRules Rules, long BytesMax = long.MaxValue,
+    UploadClaim? Claim = null);

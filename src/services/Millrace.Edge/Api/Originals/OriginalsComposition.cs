@@ -21,7 +21,7 @@ public static class OriginalsComposition
     public static IServiceCollection AddEdgeOriginals(this IServiceCollection services)
     {
         services.AddSingleton<OriginalLibraries>().AddSingleton<OriginalUploader>().AddSingleton<UploadTokens>();
-        services.AddSingleton<OriginalEndpoint>().AddSingleton<OriginalListEndpoint>();
+        services.AddSingleton<OriginalEndpoint>().AddSingleton<OriginalListEndpoint>().AddSingleton<OriginalWriter>();
         services.AddSingleton<SignUploadEndpoint>().AddSingleton<SignedUploadEndpoint>();
         services.AddSingleton<OriginalPurger>().AddSingleton<OriginalSweepService>();
         services.AddHostedService(provider => provider.GetRequiredService<OriginalPurger>());
@@ -46,13 +46,18 @@ public static class OriginalsComposition
         if (services.GetService<OriginalEndpoint>() is not { } original) return;
         const string one = OriginalRequest.Path + "/{**path}";
         string[] reading = [HttpMethods.Get, HttpMethods.Head];
-        var owned = routes.MapGroup("").Requires(KeyScopes.Jobs);
-        owned.MapMethods(OriginalRequest.Path, reading, services.GetRequiredService<OriginalListEndpoint>().HandleAsync)
-            .AcceptsQuery("prefix", "limit", "cursor");
-        owned.MapMethods(one, reading, original.GetAsync);
-        owned.MapPut(one, original.PutAsync);
-        owned.MapDelete(one, original.DeleteAsync);
-        owned.MapPost(SignUploadEndpoint.Path, services.GetRequiredService<SignUploadEndpoint>().HandleAsync);
+        var list = services.GetRequiredService<OriginalListEndpoint>();
+        routes.MapMethods(OriginalRequest.Path, reading, list.HandleAsync)
+            .Requires(KeyScopes.OriginalsRead).AcceptsQuery("prefix", "limit", "cursor");
+        routes.MapGet(one, original.GetAsync).Requires(KeyScopes.OriginalsRead);
+
+        // Conditional writes and deletions need the ETag.
+        routes.MapMethods(one, [HttpMethods.Head], original.GetAsync).Requires(KeyScopes.Originals);
+        routes.MapPut(one, original.PutAsync)
+            .Requires(KeyScopes.OriginalsWrite).AcceptsQuery(UploadRules.RemoveLocationName);
+        routes.MapDelete(one, original.DeleteAsync).Requires(KeyScopes.OriginalsDelete);
+        routes.MapPost(SignUploadEndpoint.Path, services.GetRequiredService<SignUploadEndpoint>().HandleAsync)
+            .Requires(KeyScopes.OriginalsWrite);
         routes.MapPut(SignedUploadEndpoint.Path, services.GetRequiredService<SignedUploadEndpoint>().HandleAsync)
             .AllowAnonymous().AcceptsQuery(SignedUploadEndpoint.Token);
     }

@@ -10,6 +10,7 @@ namespace Millrace.Edge.Api.Originals;
 internal sealed class OriginalsDescription : IOpenApiDocumentTransformer
 {
     private const string One = OriginalRequest.Path + "/{path}";
+    private const string Removal = "Whether to remove the location from the file's metadata. Default: false.";
 
     private static readonly ProblemKind[] CommonProblems =
     [
@@ -28,6 +29,7 @@ internal sealed class OriginalsDescription : IOpenApiDocumentTransformer
         ProblemKinds.EmptyBody, ProblemKinds.LaneNotAllowed, OriginalProblems.StorageLimitExceeded,
         OriginalProblems.PreconditionFailed, ProblemKinds.TooManyBytes, ProblemKinds.UnsupportedMediaType,
         ProblemKinds.UnsupportedFormat, ProblemKinds.Damaged, ProblemKinds.TooManyPixels,
+        OriginalProblems.DigestMismatch, OriginalProblems.FormatNotAllowed, OriginalProblems.ReplacingTooFast,
     ];
 
     public Task TransformAsync(
@@ -44,14 +46,18 @@ internal sealed class OriginalsDescription : IOpenApiDocumentTransformer
     private static void AddUploads(OpenApiDocument document, IOpenApiSchema original)
     {
         var put = Create(
-            document, "putOriginal", "Store or replace an original", [DescribePath(), .. DescribeConditions()],
+            document, "putOriginal", "Store or replace an original",
+            [DescribePath(), Query(UploadRules.RemoveLocationName, Removal, Flag(Removal)), .. DescribeUploadHeaders()],
             DescribeStored(original), [.. KeyProblems, OriginalProblems.BadPath, .. UploadProblems]);
         var token = Query(SignedUploadEndpoint.Token, "The token in the URL that signOriginalUpload returned.");
         token.Required = true;
         var signed = Create(
-            document, "putSignedUpload", "Upload an original to a signed URL", [token, .. DescribeConditions()],
+            document, "putSignedUpload", "Upload an original to a signed URL", [token, .. DescribeUploadHeaders()],
             DescribeStored(original),
-            [OriginalProblems.UploadUrlInvalid, OriginalProblems.UploadUrlExpired, .. UploadProblems]);
+            [
+                OriginalProblems.UploadUrlInvalid, OriginalProblems.UploadUrlExpired, OriginalProblems.UploadUrlUsed,
+                .. UploadProblems,
+            ]);
         signed.Security = [new()];
         put.RequestBody = signed.RequestBody =
             new OpenApiRequestBody { Required = true, Description = "The image.", Content = DescribeFile() };
@@ -66,7 +72,7 @@ internal sealed class OriginalsDescription : IOpenApiDocumentTransformer
             ["200"] = DescribeFound("The file as it was uploaded.", DescribeFile()),
             ["206"] = DescribeFound("The part of the file that the Range header selects.", DescribeFile()),
             ["304"] = DescribeFound("The original matches If-None-Match.", null),
-        });
+        }, OriginalProblems.Corrupt);
         Add(HttpMethod.Head, "headOriginal", "Get the size, type and ETag of an original", new()
         {
             ["200"] = DescribeFound("The original exists.", null),
@@ -75,9 +81,10 @@ internal sealed class OriginalsDescription : IOpenApiDocumentTransformer
         Add(HttpMethod.Delete, "deleteOriginal", "Delete an original and its cached images",
             new() { ["204"] = new OpenApiResponse { Description = "The original was deleted." } });
 
-        void Add(HttpMethod method, string id, string summary, OpenApiResponses responses) => document.AddOperation(
-            One, method,
-            Create(document, id, summary, [DescribePath(), .. DescribeConditions()], responses, LookupProblems));
+        void Add(HttpMethod method, string id, string summary, OpenApiResponses responses, params ProblemKind[] more) =>
+            document.AddOperation(One, method, Create(
+                document, id, summary, [DescribePath(), .. DescribeConditions()], responses,
+                [.. LookupProblems, .. more]));
     }
 
     private static void AddList(OpenApiDocument document, IOpenApiSchema original)
@@ -108,6 +115,10 @@ internal sealed class OriginalsDescription : IOpenApiDocumentTransformer
             ("expiresInSeconds", Integer($"Lifetime of the URL. Range: 1 to {SignUploadRequest.SecondsMax}. "
                 + $"Default: {SignUploadRequest.SecondsDefault}.")),
             ("bytesMax", Integer("Maximum size of the file. Default and upper bound: the image size limit.")),
+            ("pixelsMax", Integer("Maximum number of pixels in all frames together. Default: the image limits.")),
+            ("formats", List(Text("An allowed format, such as jpeg. By default, all formats are allowed."))),
+            ("singleUse", Flag("Whether the URL accepts only one upload. Default: false.")),
+            (UploadRules.RemoveLocationName, Flag(Removal)),
             ("overwrite", Flag("Whether the upload may replace an existing original. Default: true.")))
             .WithRequired("path");
         var signed = Object(
@@ -145,6 +156,15 @@ internal sealed class OriginalsDescription : IOpenApiDocumentTransformer
     [
         Header("If-Match", "ETags of which the current original must have one, or * if it must exist."),
         Header("If-None-Match", "ETags that the current original must not have, or * if it must not exist."),
+        Header("If-Unmodified-Since", "The latest allowed modification time. If-Match takes precedence."),
+    ];
+
+    private static OpenApiParameter[] DescribeUploadHeaders() =>
+    [
+        .. DescribeConditions(),
+        Header("Content-Digest", "The sha-256 or sha-512 digest of the request body (RFC 9530)."),
+        Header("Content-MD5", "The MD5 digest of the request body, in Base64."),
+        Header("Idempotency-Key", "A unique value. A retry with the same value and file does not fail its conditions."),
     ];
 
     private static OpenApiResponses DescribeStored(IOpenApiSchema original) => new()

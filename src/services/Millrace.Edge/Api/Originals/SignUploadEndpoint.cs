@@ -30,7 +30,9 @@ internal sealed class SignUploadEndpoint(
         var grant = new UploadGrant(
             caller.Tenant, caller.Key is null ? null : ApiKeyCallerSource.GetKeyHash(context).ToString(), request.Path,
             Math.Min(request.BytesMax, PlanErrors.GetEffectiveLimits(limits, caller.Limits).BytesMax),
-            time.GetUtcNow().AddSeconds(request.ExpiresInSeconds), request.Overwrite);
+            time.GetUtcNow().AddSeconds(request.ExpiresInSeconds), request.Overwrite,
+            new(request.Formats, request.PixelsMax, request.RemoveLocation),
+            request.SingleUse ? Guid.CreateVersion7(time.GetUtcNow()) : null);
         var token = await tokens.ProtectAsync(grant, context.RequestAborted);
         await JobResponse.SendAsync(context, StatusCodes.Status200OK, writer =>
         {

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
-using Millrace.Core.Originals;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Http.Callers;
@@ -32,8 +31,7 @@ internal sealed class SignedUploadEndpoint(
         context.Features.Set(new AuthenticatedCaller(caller, TimeSpan.Zero));
         if (rates.Check(context, caller) is { } limited) return limited;
         if (OriginalRequest.ReadConditions(context.Request.Headers, out var conditions) is { } invalid) return invalid;
-        if (!grant.Overwrite) conditions = conditions with { IfNoneMatch = [WriteConditions.Any] };
-        return await uploader.UploadAsync(context, grant.Path, conditions, grant.BytesMax);
+        return await uploader.UploadAsync(context, grant.ToOrder(conditions));
     }
 
     private async Task<CallerResult> FindCallerAsync(HttpContext context, UploadGrant grant)

@@ -11,8 +11,15 @@ namespace Millrace.Edge.Api.Originals;
 /// <summary>What a signed upload URL permits.</summary>
 /// <param name="KeyHash">The hash of the API key that requested the URL, or null if keys are disabled.</param>
 /// <param name="Overwrite">Whether the upload may replace an existing original.</param>
+/// <param name="SingleUse">The ID of a URL that accepts only one upload, or null.</param>
 internal sealed record UploadGrant(
-    string Tenant, string? KeyHash, string Path, long BytesMax, DateTimeOffset ExpiresAt, bool Overwrite);
+    string Tenant, string? KeyHash, string Path, long BytesMax, DateTimeOffset ExpiresAt, bool Overwrite,
+    UploadRules? Rules = null, Guid? SingleUse = null)
+{
+    public UploadOrder ToOrder(WriteConditions conditions) => new(
+        Path, Overwrite ? conditions : conditions with { IfNoneMatch = [WriteConditions.Any] }, Rules ?? new(),
+        BytesMax, SingleUse is { } id ? new(id, ExpiresAt) : null);
+}
 
 /// <summary>
 /// Converts grants to tokens and back. A token is encrypted and authenticated with AES-GCM, so it reveals nothing and

@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using Millrace.Core.Originals;
 
 namespace Millrace.Edge.Delivery.Sources;
 
@@ -17,8 +18,8 @@ public sealed record OriginalsOptions
 
     /// <summary>
     /// Time for which replaced and deleted files remain in the object store, where they are neither served nor billed.
-    /// It must exceed the duration of a backup. Use the same value on all edges. Range: 10 min to 30 days. Default:
-    /// 1 h.
+    /// It must exceed the duration of a bucket's backup. Use the same value on all edges. Range: 10 min to 30 days.
+    /// Default: 1 h.
     /// </summary>
     [Range(typeof(TimeSpan), "00:10:00", "30.00:00:00")]
     public TimeSpan ReplacedKeep { get; init; } = TimeSpan.FromHours(1);
@@ -29,4 +30,14 @@ public sealed record OriginalsOptions
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "1.00:00:00")]
     public TimeSpan SweepInterval { get; init; } = TimeSpan.FromMinutes(10);
+
+    /// <summary>
+    /// Maximum size of one tenant's replaced and deleted files, or the tenant's stored bytes if those are more. Above
+    /// it, the oldest files are deleted early, which can make a running backup of a bucket incomplete. Default: 32 MiB
+    /// on a local disk, and no limit in a bucket.
+    /// </summary>
+    [Range(0L, 1L << 50)] public long? ReplacedBytesMax { get; init; }
+
+    // A request needs some time between finding an original and opening its file.
+    internal GarbageLimit GetGarbageLimit() => new(ReplacedBytesMax, RefreshInterval + TimeSpan.FromSeconds(2));
 }

@@ -41,14 +41,17 @@ internal sealed class CallerGate(ICallerSource source, IRegionDirectory regions,
     private Problem? CheckResidency(Caller caller) =>
         regions.CheckResidency(caller) is { } problem ? problem with { ClosesConnection = true } : null;
 
-    private static Problem? Check(Caller caller, KeyScopes scope) => (caller.Scopes & scope) == scope
-        ? null
-        : Problem.Create(
-            ProblemKinds.ScopeMissing, $"This request requires an API key with the {scope.Name()} scope.") with
+    private static Problem? Check(Caller caller, KeyScopes scopes)
+    {
+        if ((caller.Scopes.Expand() & scopes) != 0) return null;
+        var names = ((scopes & KeyScopes.Originals) == 0 ? scopes : scopes | KeyScopes.Jobs).GetNames();
+        var detail = $"This request requires an API key with the {string.Join(" or ", names)} scope.";
+        return Problem.Create(ProblemKinds.ScopeMissing, detail) with
         {
-            Challenge = $"Bearer realm=\"millrace\", error=\"insufficient_scope\", scope=\"{scope.Name()}\"",
+            Challenge = $"Bearer realm=\"millrace\", error=\"insufficient_scope\", scope=\"{names[0]}\"",
             ClosesConnection = true,
         };
+    }
 }
 
 /// <summary>The authenticated caller, which <see cref="CallerGate"/> stores as a request feature.</summary>
@@ -61,23 +64,13 @@ internal sealed record AuthenticatedCaller(Caller Caller, TimeSpan Took)
         ?? throw new InvalidOperationException($"{context.Request.Path} is mapped without RequiredScope.");
 }
 
-/// <summary>Endpoint metadata that specifies the single scope that callers must have.</summary>
+/// <summary>Endpoint metadata that specifies the scopes of which callers must have one.</summary>
 internal sealed record RequiredScope(KeyScopes Scope) : IAccessPolicy;
 
 /// <summary>Extension methods for declaring the scope that an endpoint requires.</summary>
 internal static class RequiredScopes
 {
-    /// <summary>Restricts the endpoint to callers that have the given scope.</summary>
+    /// <summary>Restricts the endpoint to callers that have one of the given scopes.</summary>
     public static TBuilder Requires<TBuilder>(this TBuilder route, KeyScopes scope)
         where TBuilder : IEndpointConventionBuilder => route.WithMetadata(new RequiredScope(scope));
-
-    /// <summary>Returns the name of the scope as it appears in responses.</summary>
-    public static string Name(this KeyScopes scope) => scope switch
-    {
-        KeyScopes.Convert => "convert",
-        KeyScopes.Jobs => "jobs",
-        KeyScopes.Usage => "usage",
-        KeyScopes.Account => "account",
-        _ => throw new ArgumentOutOfRangeException(nameof(scope), scope, "Exactly one scope must be specified."),
-    };
 }

@@ -20,9 +20,29 @@ internal static class OriginalProblems
         "The original was not found", "Check the path, which is case-sensitive, with GET /v1/originals.");
 
     public static ProblemKind PreconditionFailed { get; } = new(412, "precondition-failed",
-        "The original does not meet the If-Match or If-None-Match condition",
+        "The original does not meet the request's conditions",
         "Get the current ETag with a HEAD request before you retry.");
 
+    public static ProblemKind DigestMismatch { get; } = new(400, "digest-mismatch",
+        "The body does not match its Content-Digest or Content-MD5 header",
+        "Compute the digest of the whole request body, encode it in Base64, and send the file again.");
+
+    public static ProblemKind UploadUrlUsed { get; } = new(403, "upload-url-used",
+        "The upload URL has already been used", "Request a new upload URL.");
+
+    public static ProblemKind FormatNotAllowed { get; } = new(415, "format-not-allowed",
+        "This upload does not allow the image's format", "Convert the image to an allowed format.");
+
+    public static ProblemKind ReplacingTooFast { get; } = new(429, "replacing-too-fast",
+        "Too many of the tenant's replaced files are waiting to be deleted", "Retry after the time in Retry-After.");
+
+    public static ProblemKind Corrupt { get; } = new(500, "original-corrupt",
+        "The stored file is missing or does not match its hash",
+        "Upload the original again, or ask the operator to restore it from a backup.");
+
     public static IReadOnlyList<ProblemKind> All { get; } =
-        [BadPath, UploadUrlInvalid, UploadUrlExpired, StorageLimitExceeded, NotFound, PreconditionFailed];
+    [
+        BadPath, DigestMismatch, UploadUrlInvalid, UploadUrlExpired, UploadUrlUsed, StorageLimitExceeded, NotFound,
+        PreconditionFailed, FormatNotAllowed, ReplacingTooFast, Corrupt,
+    ];
 }

@@ -1,3 +1,7 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using Millrace.Imaging.Privacy;
+
 namespace Millrace.Edge.Http.Uploads;
 
 /// <summary>
@@ -22,7 +26,7 @@ internal sealed class Upload : IDisposable
     public ReadOnlyMemory<byte> Source => _source.Bytes;
 
     /// <summary>The SHA-256 hash of <see cref="Source"/>.</summary>
-    public byte[] SourceHash { get; }
+    public byte[] SourceHash { get; private set; }
 
     /// <summary>The watermark image data, or an empty buffer if there is no watermark.</summary>
     public ReadOnlyMemory<byte> Watermark => _attachedWatermark ?? _watermark?.Bytes ?? default;
@@ -37,6 +41,13 @@ internal sealed class Upload : IDisposable
     public void AttachWatermark(byte[]? bytes, byte[]? hash)
     {
         if (bytes is not null) (_attachedWatermark, WatermarkHash) = (bytes, hash);
+    }
+
+    /// <summary>Overwrites the location in the source image's metadata, and updates the hash.</summary>
+    public void RemoveLocation()
+    {
+        LocationEraser.Erase(MemoryMarshal.AsMemory(Source).Span);
+        SourceHash = SHA256.HashData(Source.Span);
     }
 
     /// <summary>

@@ -1,0 +1,94 @@
+using Millrace.Core.Objects;
+
+namespace Millrace.Core.Originals;
+
+/// <summary>A limit on a tenant's garbage: its replaced files, deleted files and outdated parts of the index.</summary>
+/// <param name="BytesMax">The limit, or null for the store's default. A tenant's stored bytes raise it.</param>
+/// <param name="Grace">The time for which readers can still use an outdated commit.</param>
+public sealed record GarbageLimit(long? BytesMax, TimeSpan Grace);
+
+/// <summary>Deletes garbage ahead of the sweep, so that one tenant cannot fill the store. Thread-safe.</summary>
+internal sealed class GarbageLimiter(IObjectStore store, CommitLog log, OriginalSweep sweep)
+{
+    private const long LocalBytesDefault = 32L << 20;
+    private const long LowSpaceBytes = 64L << 20;
+
+    // Small steps spread the work over many uploads.
+    private const int CommitsPerStep = 16;
+    private const int StepsMax = 64;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<(string Tenant, string Path), long> _uploading = [];
+    private readonly Dictionary<string, Task<int>> _steps = new(StringComparer.Ordinal);
+
+    public bool IsLowOnSpace => store.FreeBytes < LowSpaceBytes;
+
+    /// <summary>Changes the size of the uploads in flight for a path, and returns its previous value.</summary>
+    public long AddUploading(string tenant, string path, long bytes)
+    {
+        lock (_lock)
+        {
+            _uploading.Remove((tenant, path), out var before);
+            if (before + bytes > 0) _uploading[(tenant, path)] = before + bytes;
+            return before;
+        }
+    }
+
+    /// <summary>Deletes garbage until the rest is within the limit. Returns false if too much is in use.</summary>
+    /// <param name="uploading">The size of the uploads in flight that will become garbage.</param>
+    public async Task<bool> TryMakeRoomAsync(string tenant, IndexCommit latest, long uploading, GarbageLimit limit)
+    {
+        if ((limit.BytesMax ?? (store.FreeBytes is null ? null : LocalBytesDefault)) is not { } bytesMax) return true;
+        if (IsLowOnSpace) await ReleaseAllAsync(tenant, limit.Grace);
+        var required = latest.GarbageBytes + uploading - Math.Max(bytesMax, latest.Bytes);
+        if (required <= 0) return true;
+        for (var step = 0; step < StepsMax; step++)
+        {
+            if (await ReadCollectedBytesAsync(tenant) >= required) return true;
+            if (await JoinStepAsync(tenant, limit.Grace) == 0) break;
+        }
+        return await ReadCollectedBytesAsync(tenant) >= required;
+    }
+
+    /// <summary>Deletes a tenant's garbage and returns its space to the disk.</summary>
+    /// <param name="grace">The minimum age of the garbage, or null to include the latest commit.</param>
+    public async Task ReleaseAllAsync(string tenant, TimeSpan? grace)
+    {
+        if (await CollectAsync(tenant, grace, int.MaxValue) > 0) await store.CompactAsync(CancellationToken.None);
+    }
+
+    private async Task<long> ReadCollectedBytesAsync(string tenant)
+    {
+        var number = await log.ReadCollectedAsync(tenant, CancellationToken.None);
+        return (await log.ReadAsync(tenant, number, CancellationToken.None))?.GarbageBytes ?? 0;
+    }
+
+    // Concurrent uploads share a step, because they would all delete the same objects.
+    private Task<int> JoinStepAsync(string tenant, TimeSpan grace)
+    {
+        lock (_lock)
+        {
+            if (!_steps.TryGetValue(tenant, out var step))
+                _steps[tenant] = step = Task.Run(() => RunStepAsync(tenant, grace));
+            return step;
+        }
+    }
+
+    private async Task<int> RunStepAsync(string tenant, TimeSpan grace)
+    {
+        try
+        {
+            return await CollectAsync(tenant, grace, CommitsPerStep);
+        }
+        finally
+        {
+            lock (_lock) _ = _steps.Remove(tenant);
+        }
+    }
+
+    private async Task<int> CollectAsync(string tenant, TimeSpan? grace, int commitsMax)
+    {
+        var before = await sweep.ReadClockAsync(CancellationToken.None) - grace ?? DateTimeOffset.MaxValue;
+        return await sweep.CollectCommitsAsync(tenant, before, commitsMax, CancellationToken.None);
+    }
+}

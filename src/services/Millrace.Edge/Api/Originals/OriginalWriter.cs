@@ -1,0 +1,74 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
+using Millrace.Core.Originals;
+using Millrace.Edge.Delivery.Sources;
+using Millrace.Edge.Http.Callers;
+using Millrace.Edge.Http.Problems;
+
+namespace Millrace.Edge.Api.Originals;
+
+/// <summary>
+/// Stores or deletes one of the caller's originals and responds, or returns an error. A write is not canceled if the
+/// client disconnects, so that its purge and its log entry are not lost.
+/// </summary>
+internal sealed partial class OriginalWriter(
+    OriginalLibraries libraries, OriginalPurger purger, IOptions<OriginalsOptions> options,
+    ILogger<OriginalWriter> log)
+{
+    /// <param name="claim">The claim of a single-use upload URL, or null.</param>
+    public async Task<Problem?> PutAsync(
+        HttpContext context, OriginalUpload upload, WriteConditions conditions, UploadClaim? claim)
+    {
+        var caller = AuthenticatedCaller.From(context).Caller;
+        var library = libraries.Select(caller);
+        conditions = AddLimits(conditions, caller);
+        if (claim is not null && !await claim.TryTakeAsync(library.Store))
+            return await RepeatAsync(context, library, caller.Tenant, upload);
+        var result = await library.PutAsync(caller.Tenant, upload, conditions, CancellationToken.None);
+        if (OriginalResponse.ToProblem(result, conditions) is { } rejected)
+        {
+            if (claim is not null) await claim.ReleaseAsync(library.Store);
+            return rejected;
+        }
+        if (result is { Status: WriteStatus.Written, Before: { } replaced }) Retire(caller, "replaced", replaced);
+        await OriginalResponse.SendAsync(context, result.After!, isNew: result.Before is null);
+        return null;
+    }
+
+    public async Task<Problem?> DeleteAsync(HttpContext context, string path, WriteConditions conditions)
+    {
+        var caller = AuthenticatedCaller.From(context).Caller;
+        var result = await libraries.Select(caller)
+            .DeleteAsync(caller.Tenant, path, AddLimits(conditions, caller), CancellationToken.None);
+        if (OriginalResponse.ToProblem(result, conditions) is { } rejected) return rejected;
+        Retire(caller, "deleted", result.Before!);
+        context.Response.StatusCode = StatusCodes.Status204NoContent;
+        return null;
+    }
+
+    // A used URL still answers a retry of the request that used it.
+    private static async Task<Problem?> RepeatAsync(
+        HttpContext context, OriginalLibrary library, string tenant, OriginalUpload upload)
+    {
+        var current = await library.FindAsync(tenant, upload.Path, context.RequestAborted);
+        if (current?.IsResultOf(upload.Request, Convert.ToHexStringLower(upload.Hash!)) != true)
+            return Problem.Create(OriginalProblems.UploadUrlUsed);
+        await OriginalResponse.SendAsync(context, current, isNew: false);
+        return null;
+    }
+
+    private WriteConditions AddLimits(WriteConditions conditions, Caller caller) =>
+        conditions with { StoredBytesMax = caller.Limits?.StoredBytesMax, Garbage = options.Value.GetGarbageLimit() };
+
+    private void Retire(Caller caller, string action, StoredOriginal original)
+    {
+        purger.Add(caller.Tenant, original);
+        LogRetired(caller.Tenant, action, original.Path, original.Sha256, caller.Key ?? "none");
+    }
+
+    [LoggerMessage(3164, LogLevel.Information,
+        "Tenant {Tenant} {Action} the original '{Path}' (SHA-256 {Hash}, API key {Key})")]
+    private partial void LogRetired(string tenant, string action, string path, string hash, string key);
+}
