@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using Millrace.Urls;
 using static Millrace.Edge.Tests.Delivery.CachingEdge;
 
@@ -9,6 +10,31 @@ public sealed class CacheHeaderBehaviorTests
     private const string Photo = "local:///photo.png";
 
     private static readonly (string, string) PassCacheControl = ("Pictures:PassCacheControl", "true");
+
+    [Fact]
+    public async Task Get_WhenSourceVariesByAnything_IsNotCached()
+    {
+        await using var edge = await StartAsync();
+        var url = Url("w:20", edge.Origin.Put("a.png", OriginFile.Image(1) with { Vary = "Accept, *" }));
+        Assert.True((await edge.GetAsync(url)).CacheControl.NoStore);
+
+        edge.Origin.Put("a.png", OriginFile.Image(2));
+
+        Assert.Equal(2, (await edge.GetAsync(url)).Version);
+    }
+
+    [Fact]
+    public async Task Get_OfAPrivateCompressedObject_IsDecodedAndNotPublic()
+    {
+        await using var server = await ImageUrlServer.StartAsync();
+        var packed = new byte[999];
+        Assert.True(BrotliEncoder.TryCompress(FakeImages.Png(), packed, out var length));
+        (server.Originals["/photo.png"], server.Originals.Headers) = (packed[..length], ("private, no-store", "br"));
+
+        var reply = await ImageReply.ReadAsync(server.GetAsync(Url("w:20", Photo)));
+
+        Assert.Equal((200, true), (reply.Status, reply.CacheControl.NoStore));
+    }
 
     [Theory]
     [InlineData("private, no-store", "false")]

@@ -58,6 +58,7 @@ internal sealed class ScriptedOrigin : IAsyncDisposable
         response.Headers.Date = _time.GetUtcNow().ToString("R");
         response.Headers.ETag = file.ETag;
         response.Headers.CacheControl = file.CacheControl;
+        response.Headers.Vary = file.Vary;
         response.Headers.Expires = file.Expires?.ToString("R");
         if (response.StatusCode == StatusCodes.Status304NotModified) return;
         response.ContentLength = file.Bytes.Length;
@@ -78,6 +79,8 @@ internal sealed record OriginFile(byte[] Bytes, string? CacheControl = null)
     public const string OneHour = "max-age=3600";
 
     public string ETag { get; init; } = $"\"{System.Convert.ToHexString(SHA256.HashData(Bytes))}\"";
+
+    public string? Vary { get; init; }
 
     public DateTimeOffset? Expires { get; init; }
 

@@ -9,7 +9,6 @@ using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Regions;
 using Millrace.Edge.Tests.Api.Jobs;
-using Millrace.Edge.Tests.Delivery;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Http;

@@ -13,6 +13,37 @@ public abstract class BucketStoreContract : OriginalStoreContract
     protected abstract string AccessDeniedCode { get; }
 
     [Theory]
+    [InlineData(403, "The billing account for the owning project is disabled")]
+    [InlineData(400, "Bucket is a requester pays bucket but no user project provided")]
+    public async Task Open_WhenTheAccountIsUnusable_ThrowsRefused(int status, string message)
+    {
+        await using var service = await StubService.StartAsync(
+            context => StubService.FailAsync(context, status, "AccountProblem", message));
+
+        Assert.Equal(ObjectStoreFault.Refused, await GetFaultAsync(service.Endpoint));
+    }
+
+    [Fact]
+    public async Task Open_ReportsTheHeadersOfTheObject()
+    {
+        await using var service = await StubService.StartAsync(context =>
+        {
+            var headers = context.Response.Headers;
+            (headers.ETag, headers.CacheControl, headers.ContentEncoding) = ("\"0a-1\"", "private", "br");
+            if (context.Request.Headers.IfNoneMatch.Count > 0) context.Response.StatusCode = 304;
+            return Task.CompletedTask;
+        });
+        var store = Connect(service.Endpoint, Bucket);
+        using var owner = store as IDisposable;
+
+        await using var found = await store.OpenAsync($"{Bucket}/a.jpg", "", null, Cancel);
+        await using var unchanged = await store.OpenAsync($"{Bucket}/a.jpg", "", found!.Version, Cancel);
+
+        Assert.Equal(("br", store.Scheme == "gs://" ? null : "private"), (found.ContentEncoding, found.CacheControl));
+        Assert.Equal(store.Scheme == "s3://" ? "private" : null, unchanged!.CacheControl);
+    }
+
+    [Theory]
     [InlineData("photos", "")]
     [InlineData("photos", "photos")]
     [InlineData("photos", "photos/")]

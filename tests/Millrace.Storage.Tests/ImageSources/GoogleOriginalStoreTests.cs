@@ -21,7 +21,7 @@ public sealed class GoogleOriginalStoreTests : BucketStoreContract
     private StubService? _service;
     private int _generation;
 
-    protected override string AccessDeniedCode => "forbidden";
+    protected override string AccessDeniedCode => "The caller does not have storage.objects.get access";
 
     [Theory]
     [InlineData("?1", "image")]

@@ -53,8 +53,18 @@ public sealed class Original(Stream content, long? length, string? version, Date
     /// <summary>The last modification time according to the store's clock, or null if unknown.</summary>
     public DateTimeOffset? ModifiedAt { get; } = modifiedAt;
 
+    /// <summary>The object's Cache-Control header, or null if it has none.</summary>
+    public string? CacheControl { get; init; }
+
+    /// <summary>The object's Expires header, or null if it has none.</summary>
+    public string? Expires { get; init; }
+
+    /// <summary>The Content-Encoding of <see cref="Content"/>, or null if it has none.</summary>
+    public string? ContentEncoding { get; init; }
+
     /// <summary>Creates the result for an image that still has the version that the caller knows.</summary>
-    public static Original NotModified(string version) => new(Stream.Null, null, version, null);
+    public static Original NotModified(string version, string? cacheControl = null) =>
+        new(Stream.Null, null, version, null) { CacheControl = cacheControl };
 
     public ValueTask DisposeAsync() => Content.DisposeAsync();
 }

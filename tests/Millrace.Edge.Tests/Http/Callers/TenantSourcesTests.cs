@@ -5,7 +5,6 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Edge.Tests.Api.Jobs;
-using Millrace.Edge.Tests.Delivery;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Http.Callers;

@@ -56,7 +56,11 @@ public sealed class AzureOriginalStore(AzureOriginalsOptions options)
 
     private static Original ToOriginal(BlobDownloadStreamingResult blob) => new(
         new DownloadStream(blob.Content, blob.Details.ContentLength, blob), blob.Details.ContentLength,
-        blob.Details.ETag.ToString("H"), blob.Details.LastModified);
+        blob.Details.ETag.ToString("H"), blob.Details.LastModified)
+    {
+        CacheControl = blob.Details.CacheControl,
+        ContentEncoding = blob.Details.ContentEncoding,
+    };
 
     private static BlobServiceClient CreateClient(AzureOriginalsOptions options)
     {

@@ -1,5 +1,6 @@
 using System.Net;
 using Amazon.Runtime;
+using Amazon.Runtime.Internal;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Millrace.Core.Objects;
@@ -51,7 +52,9 @@ public sealed class S3OriginalStore(BucketOriginalsOptions options, AWSCredentia
         catch (AmazonS3Exception exception) when (
             exception.StatusCode == HttpStatusCode.NotModified && knownVersion is not null)
         {
-            return Original.NotModified(knownVersion);
+            // In S3, a change of an object's headers does not change its ETag.
+            var response = (exception.InnerException as HttpErrorResponseException)?.Response;
+            return Original.NotModified(knownVersion, response?.GetHeaderValue("Cache-Control"));
         }
         catch (AmazonS3Exception exception) when (
             exception.StatusCode == HttpStatusCode.NotFound || NotFoundCodes.Contains(exception.ErrorCode))
@@ -72,6 +75,11 @@ public sealed class S3OriginalStore(BucketOriginalsOptions options, AWSCredentia
     {
         long? length = response.ContentLength >= 0 ? response.ContentLength : null;
         DateTimeOffset? modified = response.LastModified is { } at ? new(at.ToUniversalTime()) : null;
-        return new(new DownloadStream(response.ResponseStream, length, response), length, response.ETag, modified);
+        return new(new DownloadStream(response.ResponseStream, length, response), length, response.ETag, modified)
+        {
+            CacheControl = response.Headers.CacheControl,
+            Expires = response.ExpiresString,
+            ContentEncoding = response.Headers.ContentEncoding,
+        };
     }
 }

@@ -16,6 +16,8 @@ namespace Millrace.Storage.ImageSources.GoogleCloud;
 public sealed class GoogleOriginalStore(GoogleOriginalsOptions options, GoogleCredential? credential = null)
     : BucketOriginalStore(options.Buckets, hasRevisions: true), IDisposable
 {
+    private const int ErrorBytesMax = 64 << 10;
+
     private StorageClient? _client;
 
     public override string Scheme => "gs://";
@@ -39,16 +41,25 @@ public sealed class GoogleOriginalStore(GoogleOriginalsOptions options, GoogleCr
         if (response.StatusCode == HttpStatusCode.OK) return await ToOriginalAsync(response, cancellationToken);
         using (response)
         {
-            return response.StatusCode switch
-            {
-                HttpStatusCode.NotModified when knownVersion is not null => Original.NotModified(knownVersion),
-
-                // Invalid credentials get 401. An invalid bucket or object name gets 400.
-                HttpStatusCode.NotFound or HttpStatusCode.Forbidden or HttpStatusCode.BadRequest => null,
-                var status => throw CreateFailure(target, (int)status, $"{(int)status} {status}", null),
-            };
+            var status = response.StatusCode;
+            if (status == HttpStatusCode.NotModified && knownVersion is not null)
+                return Original.NotModified(knownVersion);
+            await response.Content.LoadIntoBufferAsync(ErrorBytesMax, cancellationToken);
+            var text = (await response.Content.ReadAsStringAsync(cancellationToken)).ReplaceLineEndings(" ");
+            return IsAboutObject(status, text)
+                ? null
+                : throw CreateFailure(target, (int)status, $"{(int)status} {text[..Math.Min(text.Length, 300)]}", null);
         }
     }
+
+    // A failed download has a message but no error code. Problems with the account or the project also get 400 or 403.
+    private static bool IsAboutObject(HttpStatusCode status, string message) => status switch
+    {
+        HttpStatusCode.Forbidden => message.Contains("storage.objects.get", StringComparison.Ordinal),
+        HttpStatusCode.BadRequest => message.Contains("bucket name", StringComparison.OrdinalIgnoreCase)
+            || message.Contains("object name", StringComparison.OrdinalIgnoreCase),
+        _ => status == HttpStatusCode.NotFound,
+    };
 
     private static HttpRequestMessage CreateRequest(StorageService service, BucketObject target, string? knownVersion)
     {
@@ -74,7 +85,11 @@ public sealed class GoogleOriginalStore(GoogleOriginalsOptions options, GoogleCr
         var body = await response.Content.ReadAsStreamAsync(cancellationToken);
         return new(
             new DownloadStream(body, headers.ContentLength, response), headers.ContentLength, generation,
-            headers.LastModified);
+            headers.LastModified)
+        {
+            // Cache-Control is omitted, because the service sends a restrictive default for every non-public object.
+            ContentEncoding = string.Join(',', headers.ContentEncoding),
+        };
     }
 
     private GoogleCredential? ReadKey() => string.IsNullOrEmpty(options.Key)

@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using System.Net;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Outbound;
@@ -72,7 +71,7 @@ internal sealed class HttpSourceFetcher(GuardedClient client, IOptions<SourceOpt
     private static async Task<HttpFetchOutcome> ReadAsync(
         HttpFetch fetch, OutboundResponse response, SourceVersion version, CancellationToken cancellationToken)
     {
-        await using var decoder = CreateDecoder(response);
+        await using var decoder = ContentDecoder.Create(response.Content, response.ContentHeaders.ContentEncoding);
         try
         {
             var length = decoder is null ? response.ContentHeaders.ContentLength : null;
@@ -90,21 +89,10 @@ internal sealed class HttpSourceFetcher(GuardedClient client, IOptions<SourceOpt
             return new(Unavailable("The connection was interrupted while downloading the source image."), false);
         }
         catch (Exception exception)
-            when (decoder is not null && exception is InvalidDataException or InvalidOperationException)
+            when (decoder is not null && ContentDecoder.IsFailure(exception))
         {
             return new(Unavailable("The source server's response does not match its Content-Encoding."), true);
         }
-    }
-
-    // Browsers also ignore unknown codings. Object stores often have values such as "aws-chunked" or "UTF-8".
-    private static Stream? CreateDecoder(OutboundResponse response)
-    {
-        foreach (var coding in response.ContentHeaders.ContentEncoding.Select(each => each.ToLowerInvariant()))
-        {
-            if (coding is "gzip" or "x-gzip") return new GZipStream(response.Content, CompressionMode.Decompress);
-            if (coding is "br") return new BrotliStream(response.Content, CompressionMode.Decompress);
-        }
-        return null;
     }
 
     // S3 returns 403 for a missing key. Of the server errors, only 502 to 504 indicate a problem with the whole host.

@@ -112,23 +112,27 @@ internal sealed partial class ImageSources(
         {
             await using var found = await store.OpenAsync(path, folder, known.Tag, cancellationToken);
             if (found is null) return new SourceFetchResult.Failed(SourceProblems.NotFound(), SourceFailure.Gone);
-            var version = new SourceVersion
-            {
-                Tag = found.Version,
-                ModifiedAt = found.ModifiedAt ?? (found.Version == known.Tag ? known.ModifiedAt : null),
-                SaidAt = time.GetUtcNow(),
-            };
-            if (version.Tag is not null && version.Tag == known.Tag) return new SourceFetchResult.NotModified(version);
-            var reading = await ImageStreamReader.ReadAsync(found.Content, found.Length, held, cancellationToken);
+            var version = SourceVersionReader.Read(found, time.GetUtcNow());
+            if (version.Tag is not null && version.Tag == known.Tag)
+                return new SourceFetchResult.NotModified(SourceVersionReader.Refresh(known, version));
+            var reading = await ReadBodyAsync(found, held, cancellationToken);
             return SourceFetchResult.FromBody(
                 reading.Upload, reading.Problem, version with { MediaType = GetMediaType(path) });
         }
-        catch (IOException exception)
+        catch (Exception exception) when (exception is IOException || ContentDecoder.IsFailure(exception))
         {
             LogUnreadable(store.Scheme, exception);
             return new SourceFetchResult.Failed(
                 SourceProblems.Failed("The source image cannot be read from storage."), SourceFailure.Unavailable);
         }
+    }
+
+    private static async Task<UploadReadResult> ReadBodyAsync(
+        Original found, IByteGrant held, CancellationToken cancellationToken)
+    {
+        await using var decoder = ContentDecoder.Create(found.Content, found.ContentEncoding?.Split(',') ?? []);
+        return await ImageStreamReader.ReadAsync(
+            decoder ?? found.Content, decoder is null ? found.Length : null, held, cancellationToken);
     }
 
     // The type is derived from the file extension. Only image types are trusted.

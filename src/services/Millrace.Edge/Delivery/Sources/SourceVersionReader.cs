@@ -1,4 +1,6 @@
 using System.Text;
+using Microsoft.Net.Http.Headers;
+using Millrace.Core.Objects;
 using Millrace.Outbound;
 
 namespace Millrace.Edge.Delivery.Sources;
@@ -17,6 +19,18 @@ internal static class SourceVersionReader
         MediaType = AsciiOrNull(response.ContentHeaders.ContentType?.MediaType),
     };
 
+    /// <summary>Reads the version of an object that was opened at <paramref name="now"/>.</summary>
+    public static SourceVersion Read(Original found, DateTimeOffset now) => new()
+    {
+        Tag = found.Version,
+        ModifiedAt = found.ModifiedAt,
+        CacheControl = Sanitize(found.CacheControl),
+        Lifetime = string.IsNullOrEmpty(found.Expires) ? null
+            : HeaderUtilities.TryParseDate(found.Expires, out var end) ? NotNegative(end - now)
+            : TimeSpan.Zero,
+        SaidAt = now,
+    };
+
     /// <summary>
     /// Applies the headers of a 304 response to the cached version. Without a new Expires header, the previous
     /// expiration time still applies (RFC 9111, section 4.3.4).
@@ -29,11 +43,16 @@ internal static class SourceVersionReader
         SaidAt = update.SaidAt,
     };
 
-    // Characters that cannot be forwarded are replaced, because dropping the header would lose "private" or "no-store".
+    // A response with "Vary: *" never matches a later request (RFC 9111, section 4.1).
     private static string? ReadCacheControl(OutboundResponse response) =>
-        response.Headers.NonValidated.TryGetValues("Cache-Control", out var values)
-            ? string.Concat(values.ToString().Select(letter => letter is '\t' or (>= ' ' and <= '~') ? letter : '?'))
-            : null;
+        response.Headers.Vary.Contains("*") ? "no-store"
+        : response.Headers.NonValidated.TryGetValues("Cache-Control", out var values) ? Sanitize(values.ToString())
+        : null;
+
+    // Characters that cannot be forwarded are replaced, because dropping the header would lose "private" or "no-store".
+    private static string? Sanitize(string? header) => string.IsNullOrEmpty(header)
+        ? null
+        : string.Concat(header.Select(letter => letter is '\t' or (>= ' ' and <= '~') ? letter : '?'));
 
     private static TimeSpan? ReadLifetime(OutboundResponse response, DateTimeOffset now) =>
         response.ContentHeaders.NonValidated.Contains("Expires")

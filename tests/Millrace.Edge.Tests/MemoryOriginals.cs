@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Millrace.Core.Objects;
 
-namespace Millrace.Edge.Tests.Delivery;
+namespace Millrace.Edge.Tests;
 
 /// <summary>An in-memory store of source images for <c>local://</c> URLs.</summary>
 internal sealed class MemoryOriginals : IOriginalStore
@@ -24,6 +24,9 @@ internal sealed class MemoryOriginals : IOriginalStore
     /// <summary>A task that <see cref="OpenAsync"/> awaits before returning.</summary>
     public Task Held { get; set; } = Task.CompletedTask;
 
+    /// <summary>The headers of every image, as a bucket would report them.</summary>
+    public (string? CacheControl, string? Encoding) Headers { get; set; }
+
     public byte[] this[string path]
     {
         set => _pictures[path] = value;
@@ -39,6 +42,10 @@ internal sealed class MemoryOriginals : IOriginalStore
         var version = System.Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(bytes));
         return version == knownVersion
             ? Original.NotModified(version)
-            : new Original(new MemoryStream(bytes), bytes.Length, version, ModifiedAt);
+            : new Original(new MemoryStream(bytes), bytes.Length, version, ModifiedAt)
+            {
+                CacheControl = Headers.CacheControl,
+                ContentEncoding = Headers.Encoding,
+            };
     }
 }
