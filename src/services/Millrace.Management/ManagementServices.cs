@@ -48,7 +48,7 @@ public static class ManagementServices
             provider.GetRequiredService<SecretEncryptor>()));
         services.AddSingleton<IIdentityFeed, DatabaseIdentityFeed>();
         services.AddSingleton<PurgeRepository>().AddSingleton<IPurgeFeed, DatabasePurgeFeed>();
-        services.AddSingleton<IOriginalsFeed, DatabaseOriginalsFeed>();
+        services.AddSingleton<IOriginalsFeed, DatabaseOriginalsFeed>().AddSingleton<ISignOutLog, AuditSignOutLog>();
         services.AddSingleton<IStatusReceiver, DatabaseStatusReceiver>();
         services.AddSingleton<OverviewReader>().AddSingleton<QuarantineRepository>();
         services.AddSingleton<Housekeeping>();

@@ -1,3 +1,5 @@
+using Millrace.Core.Identity;
+
 namespace Millrace.WebConsole;
 
 /// <summary>What the console needs to know about the process that hosts it.</summary>
@@ -17,6 +19,9 @@ public sealed record ConsoleEnvironment
 
     /// <summary>A file with a secret that all replicas share. The cookie key is derived from it.</summary>
     public required string SecretPath { get; init; }
+
+    /// <summary>The shared log of sign-outs, or null if the server has no management database.</summary>
+    public ISignOutLog? SignOuts { get; init; }
 
     /// <summary>The issuer whose tokens management accepts, or an empty string.</summary>
     public string OidcIssuer { get; init; } = "";

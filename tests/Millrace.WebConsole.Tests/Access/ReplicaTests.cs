@@ -12,6 +12,32 @@ public sealed class ReplicaTests(ConsoleFixture console)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task SignOut_InvalidatesCopiesOfItsCookieOnEveryReplica()
+    {
+        using var data = CreateDataDirectory();
+        await using var first = await ConsoleServer.ManageAsync(data.Path);
+        await using var second = await ConsoleServer.ManageAsync(data.Path);
+        var copied = await Sessions.GetCookieAsync(first, first.OwnerToken);
+        var other = await Sessions.GetCookieAsync(first, first.OwnerToken);
+        const string whoAmI = "console/_management/admin/v1/whoami";
+
+        Assert.Equal(303, await SendAsync(first, HttpMethod.Post, "console/sign-out", copied));
+
+        Assert.Equal(401, await SendAsync(second, HttpMethod.Get, whoAmI, copied));
+        Assert.Equal(200, await SendAsync(second, HttpMethod.Get, whoAmI, other));
+
+        static async Task<int> SendAsync(ConsoleServer server, HttpMethod method, string path, string cookie)
+        {
+            using var client = server.CreateClient();
+            using var request = new HttpRequestMessage(method, path);
+            request.Headers.Add("Cookie", cookie);
+            request.Headers.Add("Origin", Sessions.GetOrigin(server));
+            using var response = await client.SendAsync(request, Cancel);
+            return (int)response.StatusCode;
+        }
+    }
+
+    [Fact]
     public async Task SingleSignOn_WorksOnTwoReplicasBehindAPrefix_AndSurvivesTheirShutdown()
     {
         using var data = CreateDataDirectory();

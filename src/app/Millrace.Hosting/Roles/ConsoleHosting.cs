@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
+using Millrace.Core.Identity;
 using Millrace.Edge.Api.OpenApi;
 using Millrace.Edge.Internal;
 using Millrace.Management.Operators;
@@ -56,6 +57,7 @@ internal static class ConsoleHosting
             Account = listener,
             Admin = listener,
             SecretPath = management.GetRequiredService<IOptions<StoreOptions>>().Value.SealFile,
+            SignOuts = management.GetRequiredService<ISignOutLog>(),
             OidcIssuer = oidc.Issuer,
             OidcAudience = oidc.Audience,
         };

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Millrace.WebConsole.Api;
 
 namespace Millrace.WebConsole.Access;
 
@@ -29,9 +30,17 @@ internal static class SessionServices
                 session.Cookie.SameSite = SameSiteMode.Lax;
                 session.ExpireTimeSpan = options.SessionLifetime;
                 session.SlidingExpiration = false;
+                session.Events.OnValidatePrincipal = RejectIfEndedAsync;
             });
-        services.AddSingleton<SignInEndpoints>().AddSingleton<OidcSignIn>();
+        services.AddSingleton<SignInEndpoints>().AddSingleton<OidcSignIn>().AddSingleton<EndedSessions>();
         if (!OidcSignIn.IsConfigured(environment, options)) return;
         authentication.AddOpenIdConnect(OidcSignIn.Scheme, oidc => OidcSignIn.Configure(oidc, environment, options));
+    }
+
+    private static async Task RejectIfEndedAsync(CookieValidatePrincipalContext context)
+    {
+        var ended = context.HttpContext.RequestServices.GetRequiredService<EndedSessions>();
+        if (ConsoleUser.From(context.Principal!) is { } user && await ended.ContainsAsync(user))
+            context.RejectPrincipal();
     }
 }

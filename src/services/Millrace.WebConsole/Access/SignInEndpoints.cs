@@ -11,10 +11,14 @@ namespace Millrace.WebConsole.Access;
 
 /// <summary>The routes for signing in and out. The API verifies each credential and limits failed attempts.</summary>
 internal sealed class SignInEndpoints(
-    ApiGateway gateway, OidcSignIn oidc, ConsoleEnvironment environment, ConsoleOptions options, TimeProvider time)
+    ApiGateway gateway, OidcSignIn oidc, EndedSessions ended, ConsoleEnvironment environment, ConsoleOptions options,
+    TimeProvider time)
 {
     private const int CredentialLengthMax = 8 * 1024;
     private const int FormBytesMax = 32 * 1024;
+
+    private const string NotRecorded = "You are signed out in this browser, but the database is unavailable. If "
+        + "someone may have copied your session, revoke your key or token.";
 
     private bool HasOidc => OidcSignIn.IsConfigured(environment, options);
 
@@ -54,10 +58,11 @@ internal sealed class SignInEndpoints(
         }
     }
 
-    private static async Task SignOutAsync(HttpContext context)
+    private async Task SignOutAsync(HttpContext context)
     {
         await context.SignOutAsync();
-        Redirect(context, "");
+        if (context.User is not Visitor { User: { } user } || await ended.AddAsync(user)) Redirect(context, "");
+        else await ShowAsync(context, StatusCodes.Status503ServiceUnavailable, NotRecorded);
     }
 
     private static async Task<string?> ReadCredentialAsync(HttpContext context)

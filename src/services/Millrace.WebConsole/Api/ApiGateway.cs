@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+
 namespace Millrace.WebConsole.Api;
 
 /// <summary>Selects the server and the credential for each API call, and identifies credentials.</summary>
@@ -37,7 +39,10 @@ internal sealed class ApiGateway(ConsoleEnvironment environment, ApiTransport tr
     public async Task<ConsoleUser> IdentifyAsync(
         string credential, DateTimeOffset expiresAt, ClientInfo client, CancellationToken cancellationToken)
     {
-        var user = new ConsoleUser(credential, expiresAt, null, null, null);
+        var user = new ConsoleUser(credential, expiresAt, null, null, null)
+        {
+            Session = RandomNumberGenerator.GetHexString(32, lowercase: true),
+        };
         var api = Connect(path => FindManagement(new Visitor(user, client), path));
         if (environment.IsOpen)
         {
@@ -58,10 +63,12 @@ internal sealed class ApiGateway(ConsoleEnvironment environment, ApiTransport tr
 
     /// <summary>Returns the visitor with the current identity of its credential.</summary>
     /// <inheritdoc cref="IdentifyAsync" path="/exception"/>
-    public async Task<Visitor> RefreshAsync(Visitor visitor, CancellationToken cancellationToken) =>
-        visitor is { User: { } user, Client: var client }
-            ? new(await IdentifyAsync(user.Credential, user.ExpiresAt, client, cancellationToken), client)
-            : visitor;
+    public async Task<Visitor> RefreshAsync(Visitor visitor, CancellationToken cancellationToken)
+    {
+        if (visitor.User is not { } user) return visitor;
+        var current = await IdentifyAsync(user.Credential, user.ExpiresAt, visitor.Client, cancellationToken);
+        return new(current with { Session = user.Session }, visitor.Client);
+    }
 
     public void Dispose() => _http.Dispose();
 

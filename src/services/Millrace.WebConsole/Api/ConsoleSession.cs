@@ -9,12 +9,14 @@ public sealed class ConsoleSession
     private static readonly TenantIdentity OpenTenant = new("open", "open", null, ["convert", "jobs", "usage"]);
 
     private readonly ApiGateway _gateway;
+    private readonly EndedSessions _ended;
     private readonly TimeProvider _time;
     private Visitor _visitor = null!;
 
     public ConsoleSession(IServiceProvider services, ConsoleEnvironment environment, TimeProvider time)
     {
         (_gateway, _time, IsOpen) = (services.GetRequiredService<ApiGateway>(), time, environment.IsOpen);
+        _ended = services.GetRequiredService<EndedSessions>();
         // An edge can lag behind management and reject a new key, so only management's rejection ends the session.
         Edge = _gateway.Connect(_ => _gateway.FindEdge(_visitor));
         Management = _gateway.Connect(path => _gateway.FindManagement(_visitor, path), End);
@@ -56,7 +58,7 @@ public sealed class ConsoleSession
     internal async Task RecheckAsync(CancellationToken cancellationToken)
     {
         if (_visitor.User is not { } user) return;
-        if (user.ExpiresAt <= _time.GetUtcNow())
+        if (user.ExpiresAt <= _time.GetUtcNow() || await _ended.ContainsAsync(user))
         {
             End();
             return;

@@ -11,6 +11,9 @@ internal sealed record ConsoleUser(
 {
     private const string ClaimType = "millrace";
 
+    /// <summary>The random ID of the session. Empty in a cookie of release 0.3, which is not accepted.</summary>
+    public string Session { get; init; } = "";
+
     public static ConsoleUser? From(ClaimsPrincipal principal) =>
         principal.FindFirstValue(ClaimType) is { } json ? JsonSerializer.Deserialize<ConsoleUser>(json) : null;
 
