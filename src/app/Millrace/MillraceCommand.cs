@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Runtime.CompilerServices;
 using Millrace.Admin;
+using Millrace.Backups;
 using Millrace.Bills;
 using Millrace.Config;
 using Millrace.Convert;
@@ -62,6 +63,8 @@ internal static class MillraceCommand
             InvoicesCommand.Create(),
             BillCommand.Create(),
             ArchiveCommand.Create(),
+            BackupCommands.CreateBackup(),
+            BackupCommands.CreateRestore(),
             DoctorCommand.Create(),
             HealthCommand.Create(),
             TopCommand.Create(),

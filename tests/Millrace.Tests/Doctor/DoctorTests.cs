@@ -25,6 +25,28 @@ public sealed class DoctorTests
         ["broker 127.0.0.1:1", "queue", "feed", "member 127.0.0.1:1", "member 127.0.0.1:2"];
 
     [Fact]
+    public async Task Doctor_WithUnrestrictedMounts_NamesTheMissingSettings()
+    {
+        using var data = new TemporaryDirectory();
+        data.Write("millrace.json", """
+            {"Pictures": {"Dialects": [{"Name": "cloudflare", "BaseUrl": "original:///", "Sizes": ["9"]}]}}
+            """u8.ToArray());
+        await using var server = MillraceProcess.Start(Service.Arguments(data).SkipLast(1));
+        using var client = await KeyedClient.ConnectAsync(server);
+        using var mount = new StringContent(
+            """{"dialects": [{"name": "nextjs", "baseUrl": "original:///", "plainSources": true}]}""", Encoding.UTF8,
+            "application/json");
+        client.DefaultRequestHeaders.Add("If-Match", "*");
+        using var put = await client.PutAsync("/v1/account/dialects", mount, TestContext.Current.CancellationToken);
+        put.EnsureSuccessStatusCode();
+
+        var (_, said) = await RunAsync("--data", data.Path);
+
+        Assert.Matches("POOR mounts of the server: cloudflare .* Options, PlainSources[.]", said);
+        Assert.Matches("POOR mounts of t-.*: nextjs .* Sources[.]", said);
+    }
+
+    [Fact]
     public async Task Doctor_WithARunningServer_ReportsNoErrors()
     {
         await using var service = await Service.StartAsync();

@@ -47,7 +47,7 @@ internal static partial class AtomicFile
         File.Exists(path) && File.ReadLines(path).FirstOrDefault("").Trim() is { Length: > 0 } line ? line : null;
 
     // The directory must also be flushed, or a power failure could lose the rename.
-    private static void FlushDirectory(string folder)
+    public static void FlushDirectory(string folder)
     {
         using var handle = Open(folder, 0);
         if (!handle.IsInvalid && Flush(handle) == 0) return;

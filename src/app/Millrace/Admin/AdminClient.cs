@@ -120,7 +120,8 @@ internal sealed class AdminClient(Uri address, string token, bool json) : IDispo
 
     public void Dispose() => _server.Dispose();
 
-    private async Task<(JsonArray Items, bool IsTruncated)> ReadListAsync(
+    /// <summary>Fetches all pages of a list, up to the limit.</summary>
+    public async Task<(JsonArray Items, bool IsTruncated)> ReadListAsync(
         string path, int limit, CancellationToken cancellationToken)
     {
         var all = new JsonArray();

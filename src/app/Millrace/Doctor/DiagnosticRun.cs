@@ -77,15 +77,27 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
             if (await clocks.RunAsync(name, address, cancellationToken) is { } finding) yield return finding;
         }
         await using var app = builder.Build();
-        foreach (var (part, examine) in GetBackendChecks(app.Services))
-        {
-            foreach (var finding in await RunWithTimeoutAsync(part, examine, cancellationToken)) yield return finding;
-        }
+        await foreach (var finding in CheckBackendsAsync(app.Services, cancellationToken)) yield return finding;
         if (app.Services.GetService<IIdentityFeed>() is not { } feed) yield break;
         var access = await RunWithTimeoutAsync(
             "feed", token => FeedDiagnostics.RunAsync(app.Services, arguments.SecretPath, token), cancellationToken);
         foreach (var finding in access) yield return finding;
         await foreach (var finding in CheckFeedRevisionsAsync(feed, cancellationToken)) yield return finding;
+    }
+
+    private async IAsyncEnumerable<Finding> CheckBackendsAsync(
+        IServiceProvider services, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var checks = GetBackendChecks(services)
+            .Append((MountDiagnostics.Part, token => MountDiagnostics.RunAsync(services, arguments.Data, token)));
+        foreach (var (part, examine) in checks)
+        {
+            foreach (var finding in await RunWithTimeoutAsync(part, examine, cancellationToken)) yield return finding;
+        }
+
+        // A scan has no time limit, because its duration depends on the stored bytes.
+        if (!arguments.Scans) yield break;
+        foreach (var finding in await OriginalDiagnostics.RunAsync(services, cancellationToken)) yield return finding;
     }
 
     private async IAsyncEnumerable<Finding> CheckFeedRevisionsAsync(
@@ -128,6 +140,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         foreach (var open in ReadableSecrets.Find(builder.Configuration.AsEnumerable())) ReadableSecrets.Warn(open);
         ObjectStores.Add(builder);
         Originals.AddBuckets(builder);
+        SharedOriginals.Add(builder.Services, builder.Configuration);
         Ledgers.Add(builder);
         if (arguments.Brokers is not null)
         {

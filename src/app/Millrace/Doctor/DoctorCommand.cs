@@ -53,12 +53,17 @@ internal static class DoctorCommand
             + "available.",
     };
 
+    private static readonly Option<bool> Scan = new("--scan")
+    {
+        Description = "Also read every stored original, and report those that do not match their hashes.",
+    };
+
     public static Command Create()
     {
         var command = new Command(
             "doctor", "Checks stores, queues, disks, clocks, the sandbox and running processes, and reports problems.")
         {
-            SettingsFile, Data, Brokers, Management, SecretFile, FeedSecretFile, Members, Urls,
+            SettingsFile, Data, Brokers, Management, SecretFile, FeedSecretFile, Members, Urls, Scan,
         };
         command.SetAction((parsed, cancellationToken) => RoleHost.GuardAsync(
             () => RunAsync(parsed, cancellationToken)));
@@ -75,6 +80,7 @@ internal static class DoctorCommand
         FeedSecretPath = (parsed.GetValue(FeedSecretFile) ?? parsed.GetValue(SecretFile))?.FullName,
         Members = parsed.GetValue(Members),
         Urls = parsed.GetValue(Urls),
+        Scans = parsed.GetValue(Scan),
     };
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
@@ -127,6 +133,9 @@ internal sealed record DoctorArguments
 
     /// <summary>The listen URLs to check, separated by semicolons.</summary>
     public string? Urls { get; init; }
+
+    /// <summary>Whether to verify all stored originals.</summary>
+    public bool Scans { get; init; }
 
     /// <summary>
     /// Returns the URLs of all processes to check, including management, or null if any URL is invalid.

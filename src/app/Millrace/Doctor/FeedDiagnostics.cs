@@ -9,7 +9,7 @@ internal static class FeedDiagnostics
 {
     private const string WorkerPart = "workers' secret";
 
-    private static readonly IdentityReader Reader = new("doctor", IdentityRole.Sender);
+    public static readonly IdentityReader Reader = new("doctor", IdentityRole.Sender);
 
     /// <summary>Runs the checks.</summary>
     /// <param name="workerSecretPath">The file with the workers' secret, or null to skip that check.</param>

@@ -1,0 +1,106 @@
+using Microsoft.Data.Sqlite;
+using Millrace.Sqlite;
+
+namespace Millrace.Backups;
+
+/// <summary>
+/// The state of a data directory at one instant, as a crash would leave it. Writers wait only while it is taken. It
+/// does not keep the server from deleting the object store's files.
+/// </summary>
+internal sealed class DataSnapshot(string data) : IDisposable
+{
+    public const string Objects = "objects/objects.db";
+
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(10);
+
+    // The busiest database comes first, so that no lock is held during the longest wait.
+    private static readonly string[] DatabaseNames =
+        [Objects, "queue/queue.db", "queue/poison.db", "ledger/ledger.db", "management/management.db"];
+
+    private static readonly string[] FileNames =
+        ["millrace.json", "operator.secret", "first.key", "management/management.seal"];
+
+    private readonly Dictionary<string, SqliteConnection> _databases = [];
+    private readonly Dictionary<string, byte[]> _files = [];
+
+    /// <summary>Takes the snapshot. Returns false if a usage journal was added or deleted meanwhile.</summary>
+    public bool TryTake()
+    {
+        List<SqliteConnection> locks = [];
+        try
+        {
+            foreach (var name in DatabaseNames.Where(name => File.Exists(Path.Combine(data, name))))
+            {
+                locks.Add(Open(Path.Combine(data, name)));
+                locks[^1].Execute("BEGIN IMMEDIATE");
+                _databases[name] = Open(Path.Combine(data, name));
+                _databases[name].Execute("BEGIN; SELECT count(*) FROM sqlite_master");
+            }
+            var names = ListFiles();
+            return names.TrueForAll(TryRead) && names.SequenceEqual(ListFiles());
+        }
+        finally
+        {
+            locks.ForEach(connection => connection.Dispose());
+        }
+    }
+
+    /// <summary>Returns the object store's files, as paths in a backup.</summary>
+    public List<string> ListContents()
+    {
+        using var query = new Statement(_databases[Objects], "SELECT file FROM objects WHERE file IS NOT NULL");
+        return query.Query(row => row.GetString(0)).ConvertAll(id => $"{BackupDirectory.Contents}/{id[..2]}/{id}");
+    }
+
+    /// <summary>Copies everything except the object store's files, and returns the hashes by relative path.</summary>
+    public Dictionary<string, string> CopyTo(string directory)
+    {
+        var hashes = new Dictionary<string, string>();
+        foreach (var (name, source) in _databases) hashes[name] = Copy(source, Path.Combine(directory, name));
+        foreach (var (name, bytes) in _files)
+        {
+            using var content = new MemoryStream(bytes);
+            hashes[name] = BackupDirectory.Write(Path.Combine(directory, name), content);
+        }
+        return hashes;
+    }
+
+    public void Dispose()
+    {
+        foreach (var connection in _databases.Values) connection.Dispose();
+    }
+
+    private static SqliteConnection Open(string path) =>
+        SqliteConnections.Open(path, SqliteOpenMode.ReadWrite, LockTimeout);
+
+    private static string Copy(SqliteConnection source, string path)
+    {
+        // SQLite would create a file that other users can read.
+        _ = BackupDirectory.Write(path, Stream.Null);
+        using (var copy = Open(path))
+        {
+            source.BackupDatabase(copy);
+            if (copy.QueryInt64("SELECT count(*) FROM pragma_quick_check WHERE quick_check <> 'ok'") > 0)
+                throw new InvalidDataException($"'{source.DataSource}' is corrupt. Restore the previous backup.");
+        }
+        return BackupDirectory.ComputeHash(path);
+    }
+
+    // Journals keep growing. In descending order, a journal is read after its successor and after the progress files,
+    // so it has every record that they depend on.
+    private List<string> ListFiles() =>
+    [
+        .. FileNames.Where(name => File.Exists(Path.Combine(data, name))),
+        .. BackupDirectory.ListFiles(data, "usage")
+            .Where(name => Path.GetExtension(name) is ".json" or ".journal" || Path.GetFileName(name) == "latest-epoch")
+            .OrderDescending(StringComparer.Ordinal),
+    ];
+
+    private bool TryRead(string name)
+    {
+        using var file = BackupDirectory.TryOpen(Path.Combine(data, name));
+        if (file is null) return false;
+        var bytes = _files[name] = new byte[file.Length];
+        return file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false) == bytes.Length;
+    }
+}
