@@ -20,10 +20,11 @@ public sealed class OriginalSweepTests
 
         Assert.Equal(WriteStatus.TooMuchGarbage, (await PutAsync(library, "a", "new", limited)).Status);
         Assert.Equal(4, _harness.Count("/contents/"));
+        Assert.Equal(WriteStatus.Written, (await PutAsync(library, "b", "new", limited)).Status);
         _harness.Time.Advance(TimeSpan.FromSeconds(4));
         await PutAsync(library, "a", "new", limited);
 
-        Assert.Equal(("new", 2), (await ReadAsync(_harness.Open(), "a"), _harness.Count("/contents/")));
+        Assert.Equal(("new", 3), (await ReadAsync(_harness.Open(), "a"), _harness.Count("/contents/")));
     }
 
     [Fact]

@@ -107,7 +107,11 @@ public sealed class OriginalLibrary
         {
             var (commit, expected) = await PredictAsync(tenant, change, cancellationToken);
             if (expected.Status != WriteStatus.Written) return expected;
-            if (conditions.Garbage is { } limit && !await _garbage.TryMakeRoomAsync(tenant, commit, uploading, limit))
+            var hasRoom = conditions.Garbage is not { } limit
+                || await _garbage.TryMakeRoomAsync(tenant, commit, uploading, limit);
+
+            // A fast import exceeds the limit with its index alone, but only by a few seconds' worth.
+            if (!hasRoom && (expected.Before is not null || uploading > 0))
                 return expected with { Status = WriteStatus.TooMuchGarbage, After = expected.Before };
             return await WriteAsync(tenant, change, upload.Content, cancellationToken);
         }
