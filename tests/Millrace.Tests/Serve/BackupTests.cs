@@ -70,6 +70,8 @@ public sealed class BackupTests : IDisposable
         await RunAsync(2, "restore", "data");
         await RunAsync(0, "restore", "intact");
         Assert.Equal(CreateFile(7), await File.ReadAllBytesAsync(Find("intact/objects/contents"), Cancel));
+        _folder.Write("intact/operator.secret", "the secret of another server"u8.ToArray());
+        await RunAsync(2, "backup", "intact");
         Corrupt("backup/contents");
         await RunAsync(1, "restore", "partial");
         Corrupt("backup/snapshots");

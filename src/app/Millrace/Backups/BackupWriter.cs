@@ -25,6 +25,7 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
         using var held = Prepare();
         foreach (var (name, hash) in ReadManifest(backup).Where(file => File.Exists(Path.Combine(backup, file.Key))))
             _present[name] = hash;
+        RequireSameServer();
         for (var pass = 0; pass < PassesMax; pass++)
         {
             if (TryFinish(out var wanted) is { } result) return result;
@@ -42,6 +43,15 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
             throw new IOException($"'{backup}' contains other files. Use an empty directory or an earlier backup.");
         Directory.CreateDirectory(backup);
         return new FileStream(lockPath, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+    }
+
+    // A server that has lost its disk starts empty, with a new secret. Its next backup must not delete the only copy.
+    private void RequireSameServer()
+    {
+        var saved = _present.FirstOrDefault(file => ToDataPath(file.Key) == DataSnapshot.Secret).Value;
+        if (saved is null || saved == ComputeHash(Path.Combine(data, DataSnapshot.Secret))) return;
+        throw new IOException(
+            $"'{backup}' belongs to a server with another operator secret. Restore it, or use a new directory.");
     }
 
     // A file that was absent before the snapshot is lost. One that disappears afterward requires a new snapshot.

@@ -10,6 +10,7 @@ namespace Millrace.Backups;
 internal sealed class DataSnapshot(string data) : IDisposable
 {
     public const string Objects = "objects/objects.db";
+    public const string Secret = "operator.secret";
 
     private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(10);
 
@@ -18,7 +19,7 @@ internal sealed class DataSnapshot(string data) : IDisposable
         [Objects, "queue/queue.db", "queue/poison.db", "ledger/ledger.db", "management/management.db"];
 
     private static readonly string[] FileNames =
-        ["millrace.json", "operator.secret", "first.key", "management/management.seal"];
+        ["millrace.json", Secret, "first.key", "management/management.seal"];
 
     private readonly Dictionary<string, SqliteConnection> _databases = [];
     private readonly Dictionary<string, byte[]> _files = [];
