@@ -12,6 +12,11 @@ internal sealed class FakeTenantDirectory : ITenantDirectory
 
     public TenantExtras? GetExtras(string tenant) => _extras.GetValueOrDefault(tenant);
 
+    public IEnumerable<string> ListBudgeted() => _extras.Keys;
+
+    public void SetBudget(string tenant, TenantBudget budget) =>
+        _extras[tenant] = _extras[tenant] with { Budgets = [budget] };
+
     public void SetEndpoints(string tenant, params TenantEndpoint[] endpoints) =>
         _extras[tenant] = new TenantExtras { Endpoints = endpoints };
 }

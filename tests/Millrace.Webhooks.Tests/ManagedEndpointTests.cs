@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Webhooks;
+using Millrace.Webhooks.Budgets;
 using Millrace.Webhooks.Sending;
 
 namespace Millrace.Webhooks.Tests;
@@ -13,6 +14,34 @@ public sealed class ManagedEndpointTests : IDisposable
     private readonly FakeTenantDirectory _tenants = new();
 
     public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact]
+    public async Task BudgetAlert_GoesOnceToEachSubscriber_AlsoAfterARestart()
+    {
+        await using var receiver = await Receiver.StartAsync(204);
+        var endpoint = new TenantEndpoint("a", receiver.Url, ["budget.exceeded"], [Sender.Secret]);
+        _tenants.SetEndpoints(
+            Sender.Tenant, endpoint, endpoint with { Name = "b" }, endpoint with { Name = "jobs", Types = [] });
+        await using var sender = CreateSender();
+        await sender.OpenAsync();
+        var (now, cancel) = (sender.Time.GetUtcNow(), TestContext.Current.CancellationToken);
+        _tenants.SetBudget(Sender.Tenant, new TenantBudget(TenantBudget.Tenant, 5, true, []).WithUsage(7, now));
+
+        // The first scheduled attempts are lost, as in a crash directly after the deliveries were stored.
+        foreach (var isLost in new[] { true, false, false })
+        {
+            await new BudgetAlertScanner(sender.Objects, sender.Get<IOptions<SenderOptions>>(), sender.Time, _tenants)
+                .ScanAsync(cancel);
+            foreach (var key in await sender.DueAsync())
+            {
+                var ticket = WebhookTickets.Create((await sender.Objects.GetDueAsync(key, cancel))!, 0, now);
+                if (!isLost) await sender.Get<DeliveryHandler>().HandleAsync(ticket, cancel);
+                await sender.Store.DeleteAsync(key, cancel);
+            }
+        }
+
+        Assert.Equal([1, 1], receiver.All.CountBy(message => message.Id).Select(id => id.Value));
+    }
 
     [Fact]
     public async Task Send_ToManagedEndpoint_IsSignedWithItsSecret()

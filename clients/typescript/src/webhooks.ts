@@ -13,6 +13,15 @@ export interface WebhookEvent {
   data: { id: string; [field: string]: unknown };
 }
 
+/**
+ * A message about a monthly budget. If an endpoint lists these types, cast the result of `verifyWebhook` to
+ * `WebhookEvent | BudgetEvent | undefined`.
+ */
+export interface BudgetEvent extends Pick<WebhookEvent, "id" | "timestamp"> {
+  type: "budget.warning" | "budget.exceeded";
+  data: { id: string; tenant: string; owner: "operator" | "tenant"; conversions: number; hard: boolean; used: number };
+}
+
 /** The headers of a Fetch API request or of a Node.js request. */
 type RequestHeaders = Pick<Headers, "get"> | Record<string, string | string[] | undefined>;
 

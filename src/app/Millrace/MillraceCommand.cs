@@ -44,6 +44,7 @@ internal static class MillraceCommand
             KeysCommand.Create(),
             SigningPairsCommand.Create(),
             ListSetting.Sources.CreateCommand("sources", "Manages the origins from which tenants may fetch images."),
+            BudgetCommand.Create(),
             PresetsCommand.Create(),
             ListSetting.Hosts.CreateCommand("hosts", "Manages the host names that serve tenants' images."),
             DialectsCommand.Create(),

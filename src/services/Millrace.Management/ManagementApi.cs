@@ -1,4 +1,5 @@
 using Millrace.Management.Audit;
+using Millrace.Management.Budgets;
 using Millrace.Management.Discovery;
 using Millrace.Management.ImageUrls;
 using Millrace.Management.Keys;
@@ -16,7 +17,7 @@ namespace Millrace.Management;
 internal sealed class ManagementApi(
     TenantRepository tenants, KeyRepository keys, PlanRepository plans, ExtrasRepository extras, AuditReader audit,
     PurgeRepository purges, WhoAmIEndpoints identities, UrlEndpoints urls, TimeProvider time, TenantNames names,
-    OperatorTokens tokens, ReportEndpoints reports)
+    OperatorTokens tokens, ReportEndpoints reports, BudgetEndpoints budgets)
 {
     private readonly TenantEndpoints _tenants = new(tenants, plans);
 
@@ -48,6 +49,7 @@ internal sealed class ManagementApi(
         urls.Map(routes, at);
         new PurgeEndpoints(purges).Map(routes, at);
         reports.Map(routes, at);
+        budgets.Map(routes, at);
         new SigningPairEndpoints(extras).Map(routes, at);
         new WebhookConfigEndpoints(extras).Map(routes, at);
         new ExtrasEndpoints(extras, tenants).Map(routes, at);

@@ -8,6 +8,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Core.Availability;
+using Millrace.Management.Budgets;
 using Millrace.Management.Callers;
 using Millrace.Management.Discovery;
 using Millrace.Management.Edges;
@@ -49,7 +50,8 @@ public static class ManagementHttp
         services.AddSingleton<PublicUrls>().AddSingleton<WhoAmIEndpoints>().AddSingleton<UrlEndpoints>();
         services.TryAddSingleton(new Lazy<EdgeUrlSettings>(EdgeUrlSettings.Default));
         services.AddWebDefaults<ServingOptions>(new ProblemWriter(ProblemKinds.FromStatus));
-        services.AddSingleton<ReportEndpoints>();
+        services.AddSingleton<ReportAccess>().AddSingleton<ReportEndpoints>();
+        services.AddSingleton<BudgetEndpoints>().AddHostedService<BudgetMonitor>();
         services.AddSingleton<ManagementReadiness>();
         services.AddSingleton<ManagementApi>();
         services.AddSingleton<IConfigureOptions<KestrelServerOptions>, KestrelLimits>();

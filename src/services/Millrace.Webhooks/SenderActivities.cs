@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Millrace.Core.Jobs;
 using Millrace.Core.Webhooks;
 
 namespace Millrace.Webhooks;
@@ -13,13 +12,13 @@ internal static class SenderActivities
     private static readonly ActivitySource Source = new("Millrace.Webhooks");
 
     /// <summary>Starts the span for a delivery attempt.</summary>
-    public static Activity? StartDelivery(JobRecord record)
+    public static Activity? StartDelivery(WebhookDelivery delivery, string? trace)
     {
         if (!Source.HasListeners()) return null;
-        ActivityContext.TryParse(record.Trace, null, isRemote: true, out var request);
+        ActivityContext.TryParse(trace, null, isRemote: true, out var request);
         return Source.StartActivity("deliver", ActivityKind.Client, request)?
-            .SetTag("millrace.job", record.Id.ToString())
-            .SetTag("millrace.tenant", record.Tenant);
+            .SetTag("millrace.job", delivery.Id.ToString())
+            .SetTag("millrace.tenant", delivery.Tenant);
     }
 
     /// <summary>Records the result of a delivery attempt on its span.</summary>

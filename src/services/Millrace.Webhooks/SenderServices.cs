@@ -6,6 +6,7 @@ using Millrace.Core.Jobs;
 using Millrace.Core.Retries;
 using Millrace.Core.Webhooks;
 using Millrace.Outbound;
+using Millrace.Webhooks.Budgets;
 using Millrace.Webhooks.Endpoints;
 using Millrace.Webhooks.Retries;
 using Millrace.Webhooks.Sending;
@@ -42,6 +43,7 @@ public static class SenderServices
         services.AddSingleton<LeaseManager>();
         services.AddSingleton<DueAttemptScanner>();
         services.AddSingleton<DeliveryLogSweeper>();
+        services.AddSingleton<BudgetAlertScanner>();
         services.AddHostedService<RetryScheduler>();
         services.AddHostedService<SendLoop>();
         return services;

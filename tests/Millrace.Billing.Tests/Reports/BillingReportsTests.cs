@@ -46,6 +46,19 @@ public sealed class BillingReportsTests : IAsyncLifetime
         return ValueTask.CompletedTask;
     }
 
+    [Theory]
+    [InlineData(0, 7)]
+    [InlineData(1, 3)]
+    public async Task CountConversions_AddsTheReadableRegionsWithoutCacheHits(int unreachable, long expected)
+    {
+        if (unreachable > 0) _regions.Records[1] = _regions.Records[1] with { Ledger = new UnreachableLedger() };
+        using var reports = _regions.CreateReports("2026-11-30T23:30:00Z");
+
+        var counts = await reports.CountConversionsAsync([Tenant], new(2026, 11, 1, 0, 0, 0, TimeSpan.Zero), Cancel);
+
+        Assert.Equal((expected, unreachable), (counts.ByTenant[Tenant], counts.Failures.Count));
+    }
+
     [Fact]
     public async Task GetUsage_ListsEachRegionAndClassAndTheStoredBytes()
     {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.IO.Pipelines;
+using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Time.Testing;
 using Millrace.Contracts.Objects;
 using Millrace.Core.Objects;
@@ -12,6 +13,25 @@ public sealed class FileObjectStoreTests
 {
     private static readonly string Short = new('s', 64 << 10);
     private static readonly string Long = new('l', (64 << 10) + 1);
+
+    [Fact]
+    public async Task Open_WithAMostlyEmptyDatabaseOfAnEarlierRelease_ShrinksIt()
+    {
+        using var folder = new StoreDirectory();
+        await folder.Open().PutAsync("kept", "text");
+        var path = Path.Combine(folder.Options.Folder, "objects.db");
+        using (var old = SqliteConnections.Open(path, SqliteOpenMode.ReadWrite, TimeSpan.FromMinutes(1)))
+        {
+            old.Execute("PRAGMA auto_vacuum = NONE; VACUUM; CREATE TABLE t AS SELECT zeroblob(5000000); DROP TABLE t");
+            Assert.Equal(0, old.QueryInt64("PRAGMA auto_vacuum"));
+        }
+
+        var store = folder.Open();
+        await store.CompactAsync(Token);
+
+        Assert.InRange(new FileInfo(path).Length, 1, 200_000);
+        Assert.Equal("text", await store.GetAsync("kept"));
+    }
 
     [Fact]
     public async Task Compact_LeavesNeitherTheDataNorTheSpaceOfDeletedObjects()

@@ -43,7 +43,7 @@ public sealed class ActivityTests(ConsoleFixture console)
         await tab.CheckAsync();
 
         await page.OpenFromMenuAsync("webhooks");
-        await page.Button($"Replay the event of job {job}").ClickAsync();
+        await page.Button($"Replay the event {job}").ClickAsync();
         await tab.CheckAsync();
 
         await page.OpenFromMenuAsync("invoices");
@@ -52,6 +52,10 @@ public sealed class ActivityTests(ConsoleFixture console)
 
         await page.OpenFromMenuAsync("usage");
         await Expect(page.GetByTestId("usage-results").Locator(".stat-value")).ToHaveTextAsync("1");
+        await page.GetByLabel("Conversions per month").FillAsync("1");
+        await page.Button("Set budget").ClickAsync();
+        await Expect(page.GetByTestId("budget-notice")).ToBeVisibleAsync(new() { Timeout = 60_000 });
+        await tab.ScreenshotAsync("budget");
         await page.Button("By region").ClickAsync();
         await Expect(page.Locator(".chart-legend")).ToHaveTextAsync("local");
         await Expect(page.Locator(".chart-column > div")).ToHaveCountAsync(1);

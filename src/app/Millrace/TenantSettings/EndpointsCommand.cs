@@ -11,7 +11,7 @@ internal static class EndpointsCommand
     private static readonly Argument<string> Url = new("url") { Description = "URL that receives the webhooks." };
 
     private static readonly Option<string[]> Types =
-        ListOption("--types", "Comma-separated event types to deliver, for example job.failed. Default: all types.");
+        ListOption("--types", "Comma-separated event types to deliver, such as job.failed. Default: all job events.");
 
     public static Command Create() => Group(
         "endpoints", "Manages tenants' webhook endpoints.",

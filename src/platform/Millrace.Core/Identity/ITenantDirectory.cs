@@ -13,4 +13,7 @@ public interface ITenantDirectory
     /// Returns a tenant's optional settings, or null if the tenant has none, is deleted or is unknown.
     /// </summary>
     TenantExtras? GetExtras(string tenant);
+
+    /// <summary>Returns the IDs of the tenants that have a budget.</summary>
+    IEnumerable<string> ListBudgeted();
 }

@@ -102,6 +102,10 @@ public sealed class IdentityTable
             ? now.Extras
             : null;
 
+    /// <inheritdoc cref="ITenantDirectory.ListBudgeted"/>
+    public IEnumerable<string> ListBudgeted() =>
+        _tenants.Where(row => row.Value.Current?.Extras?.Budgets is not null).Select(row => row.Key);
+
     /// <summary>Applies a page of changes and advances the table's position.</summary>
     public void Apply(IdentityPage page)
     {

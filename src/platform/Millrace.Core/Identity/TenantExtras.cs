@@ -33,8 +33,11 @@ public sealed record TenantExtras
     /// <summary>The dialects of the tenant's image URLs. At most 8. If null, imgproxy URLs are served.</summary>
     public IReadOnlyList<DialectSettings>? Dialects { get; init; }
 
-    /// <summary>The webhook endpoints that are notified when a job finishes. At most 20.</summary>
+    /// <summary>The webhook endpoints that receive job and budget events. At most 20.</summary>
     public IReadOnlyList<TenantEndpoint> Endpoints { get; init; } = [];
+
+    /// <summary>The monthly budgets, at most one for each owner. Null if there are none.</summary>
+    public IReadOnlyList<TenantBudget>? Budgets { get; init; }
 
     /// <summary>
     /// The names of the regions that may serve the tenant. Empty means every region. The management service stores the
@@ -74,7 +77,7 @@ public sealed record AllowedSource(string Scheme, string HostSuffix, int? Port)
 
 /// <summary>A tenant's webhook endpoint. <see cref="ToString"/> omits the secrets.</summary>
 /// <param name="Name">1 to 64 characters from <c>a-z 0-9 -</c>.</param>
-/// <param name="Types">The event types to deliver, for example <c>job.failed</c>. Empty means all types.</param>
+/// <param name="Types">The event types to deliver, such as <c>job.failed</c>. Empty means all job events.</param>
 /// <param name="Secrets">
 /// One or two signing secrets that start with <c>whsec_</c>. Empty on edges, which do not sign webhooks.
 /// </param>

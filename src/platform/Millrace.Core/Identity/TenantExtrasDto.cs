@@ -22,6 +22,8 @@ internal sealed class TenantExtrasDto
 
     public List<TenantEndpointDto?>? Endpoints { get; set; }
 
+    public List<TenantBudget?>? Budgets { get; set; }
+
     public List<string?>? Regions { get; set; }
 
     public static TenantExtrasDto From(TenantExtras extras) => new()
@@ -44,6 +46,7 @@ internal sealed class TenantExtrasDto
             : null,
         Dialects = ToListOrNull(extras.Dialects ?? [], dialect => dialect),
         Endpoints = ToListOrNull(extras.Endpoints, TenantEndpointDto.From),
+        Budgets = ToListOrNull(extras.Budgets ?? [], budget => budget),
         Regions = ToListOrNull<string, string>(extras.Regions, region => region),
     };
 
@@ -51,7 +54,8 @@ internal sealed class TenantExtrasDto
     public TenantExtras? ToExtras() =>
         ConvertAll<string, string>(Regions, name => RegionNames.IsValid(name) ? name : null) is { } regions
         && ConvertAll(Dialects, dialect => dialect) is { } dialects && ToExtras(regions) is { } extras
-            ? extras with { Dialects = dialects.Count == 0 ? null : dialects }
+        && ConvertAll(Budgets, budget => budget.IsValid() ? budget : null) is { } budgets
+            ? extras with { Dialects = NullIfEmpty(dialects), Budgets = NullIfEmpty(budgets) }
             : null;
 
     private TenantExtras? ToExtras(List<string> regions)
@@ -71,7 +75,7 @@ internal sealed class TenantExtrasDto
         {
             SigningPairs = pairs,
             Sources = sources,
-            Originals = originals.Count == 0 ? null : originals,
+            Originals = NullIfEmpty(originals),
             Presets = presets,
             Hosts = hosts,
             Pictures = Pictures is null ? null : new ImageUrlSettings(Pictures.Unsigned, Pictures.Fallback),
@@ -79,6 +83,8 @@ internal sealed class TenantExtrasDto
             Regions = regions,
         };
     }
+
+    private static List<T>? NullIfEmpty<T>(List<T> items) => items.Count == 0 ? null : items;
 
     private static string? ParseDirectory(string text) => OriginalDirectories.IsValid(text) ? text : null;
 

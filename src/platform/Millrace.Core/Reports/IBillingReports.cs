@@ -11,6 +11,11 @@ public interface IBillingReports
     /// <param name="until">The day after the last day, at most 400 days after the first.</param>
     Task<UsageReport> GetUsageAsync(string tenant, DateOnly from, DateOnly until, CancellationToken cancellationToken);
 
+    /// <summary>Counts the billable conversions of several tenants in the regions that can be read.</summary>
+    /// <param name="month">The start of the month, in UTC.</param>
+    Task<ConversionCounts> CountConversionsAsync(
+        IReadOnlyCollection<string> tenants, DateTimeOffset month, CancellationToken cancellationToken);
+
     /// <summary>Returns the invoices that a tenant gets for the current month if it sends no more requests.</summary>
     Task<InvoicePreview> PreviewAsync(string tenant, CancellationToken cancellationToken);
 
@@ -27,6 +32,11 @@ public interface IBillingReports
     /// <summary>Returns the progress of billing and anything that blocks it.</summary>
     Task<BillingStatus> GetStatusAsync(CancellationToken cancellationToken);
 }
+
+/// <summary>Numbers of conversions. Tenants without usage are omitted.</summary>
+/// <param name="Failures">One error for each region that is not completely included.</param>
+public sealed record ConversionCounts(
+    IReadOnlyDictionary<string, long> ByTenant, IReadOnlyList<BillingReportException> Failures);
 
 /// <summary>A store or ledger that a report needs is not configured or cannot be read.</summary>
 /// <param name="message">A message that can be shown to tenants.</param>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
+using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
@@ -16,16 +17,31 @@ public static class WebhookBody
     private const string TimeFormat = "yyyy-MM-ddTHH:mm:ss.fffZ";
 
     /// <summary>Serializes the event for a finished job as UTF-8 JSON.</summary>
-    public static byte[] Write(JobRecord record, JobOutcome outcome)
+    public static byte[] Write(JobRecord record, JobOutcome outcome) =>
+        Write(WebhookEvents.From(outcome), outcome.FinishedAt, writer => WriteJob(writer, record, outcome));
+
+    /// <summary>Serializes the event for a budget alert as UTF-8 JSON.</summary>
+    public static byte[] Write(string tenant, TenantBudget budget, BudgetAlert alert) =>
+        Write(WebhookEvents.From(alert), alert.At, writer =>
+        {
+            writer.WriteString("id", alert.Id);
+            writer.WriteString("tenant", tenant);
+            writer.WriteString("owner", budget.Owner);
+            writer.WriteNumber("conversions", budget.Conversions);
+            writer.WriteBoolean("hard", budget.IsHard);
+            writer.WriteNumber("used", alert.Used);
+        });
+
+    private static byte[] Write(WebhookEvent type, DateTimeOffset at, Action<Utf8JsonWriter> writeData)
     {
         var json = new ArrayBufferWriter<byte>(1024);
         using (var writer = new Utf8JsonWriter(json))
         {
             writer.WriteStartObject();
-            writer.WriteString("type", WebhookEvents.From(outcome).ToTypeName());
-            writer.WriteString("timestamp", FormatTime(outcome.FinishedAt));
+            writer.WriteString("type", type.ToTypeName());
+            writer.WriteString("timestamp", FormatTime(at));
             writer.WriteStartObject("data");
-            WriteJob(writer, record, outcome);
+            writeData(writer);
             writer.WriteEndObject();
             writer.WriteEndObject();
         }

@@ -1,15 +1,17 @@
+using System.Text.Json.Serialization;
+
 namespace Millrace.Core.Webhooks;
 
 /// <summary>
-/// The delivery status and attempt history of a job's webhook message. Tenants read it as the delivery log, and senders
-/// use it to schedule retries. One object is stored per job and is replaced after each attempt.
+/// The delivery status and attempt history of a webhook message. Tenants read it as the delivery log, and senders
+/// use it to schedule retries. One object is stored per message and is replaced after each attempt.
 /// </summary>
 public sealed record WebhookDelivery
 {
     /// <summary>Maximum number of attempts retained in the log.</summary>
     public const int LogMax = 24;
 
-    /// <summary>The job ID, which also identifies the delivery.</summary>
+    /// <summary>The ID of the delivery. For a job's event, it is the job ID.</summary>
     public required Guid Id { get; init; }
 
     /// <summary>The tenant that owns the job.</summary>
@@ -23,6 +25,10 @@ public sealed record WebhookDelivery
 
     /// <summary>The endpoint name, or empty if no endpoint matches the job's webhook.</summary>
     public required string Endpoint { get; init; }
+
+    /// <summary>The body of the message. Null for a job's event, whose body is built from the job.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Body { get; init; }
 
     public required DeliveryState State { get; init; }
 

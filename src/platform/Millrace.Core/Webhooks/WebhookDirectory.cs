@@ -113,7 +113,7 @@ public sealed class WebhookDirectory
 
     private static IReadOnlyList<WebhookEvent> ParseEvents(IReadOnlyList<string> types) =>
         types.Count == 0
-            ? WebhookEvents.All
+            ? WebhookEvents.OfJobs
             : [.. types.Select(type => WebhookEvents.FromTypeName(type)).OfType<WebhookEvent>()];
 
     private static bool IsValidName(string name) =>

@@ -1,10 +1,11 @@
 using System.Globalization;
+using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 
 namespace Millrace.Core.Webhooks;
 
 /// <summary>
-/// The event that a webhook reports for a job. Each job produces exactly one event, when it finishes.
+/// The event that a webhook reports. Each job produces exactly one event, when it finishes.
 /// </summary>
 public enum WebhookEvent
 {
@@ -19,12 +20,25 @@ public enum WebhookEvent
 
     /// <summary>The client canceled the job before it started.</summary>
     Cancelled,
+
+    /// <summary>The tenant has used 80% of a monthly budget.</summary>
+    BudgetWarning,
+
+    /// <summary>The tenant has used up a monthly budget.</summary>
+    BudgetExceeded,
 }
 
 /// <summary>Converts between webhook events, event type names and message IDs.</summary>
 public static class WebhookEvents
 {
     public static IReadOnlyList<WebhookEvent> All { get; } = Enum.GetValues<WebhookEvent>();
+
+    /// <summary>The events of an endpoint that lists no types. Such a receiver expects a job in each message.</summary>
+    public static IReadOnlyList<WebhookEvent> OfJobs { get; } =
+        [WebhookEvent.Succeeded, WebhookEvent.Partial, WebhookEvent.Failed, WebhookEvent.Cancelled];
+
+    public static WebhookEvent From(BudgetAlert alert) =>
+        alert.Percent < TenantBudget.ExceededPercent ? WebhookEvent.BudgetWarning : WebhookEvent.BudgetExceeded;
 
     public static WebhookEvent From(JobOutcome outcome)
     {
@@ -35,7 +49,8 @@ public static class WebhookEvents
     }
 
     /// <summary>Returns the <c>type</c> field of a message, for example <c>job.succeeded</c>.</summary>
-    public static string ToTypeName(this WebhookEvent told) => "job." + GetName(told);
+    public static string ToTypeName(this WebhookEvent told) =>
+        (OfJobs.Contains(told) ? "job." : "budget.") + GetName(told);
 
     /// <summary>Returns the event for a type name, or null if the name is unknown.</summary>
     public static WebhookEvent? FromTypeName(string? type)
@@ -60,6 +75,8 @@ public static class WebhookEvents
         WebhookEvent.Partial => "partial",
         WebhookEvent.Failed => "failed",
         WebhookEvent.Cancelled => "cancelled",
+        WebhookEvent.BudgetWarning => "warning",
+        WebhookEvent.BudgetExceeded => "exceeded",
         _ => throw new ArgumentOutOfRangeException(nameof(told), told, "Unknown webhook event."),
     };
 }

@@ -23,6 +23,14 @@ public sealed class WebhookObjects(IObjectStore store)
         WebhookKeys.GetDeliveryKey(delivery.Tenant, delivery.Id), WebhookSerializer.Write(delivery), PutMode.Replace,
         cancellationToken);
 
+    /// <summary>Stores a delivery unless it exists, and returns the stored one.</summary>
+    public async Task<WebhookDelivery?> GetOrCreateAsync(WebhookDelivery delivery, CancellationToken cancellationToken)
+    {
+        var key = WebhookKeys.GetDeliveryKey(delivery.Tenant, delivery.Id);
+        await store.PutAsync(key, WebhookSerializer.Write(delivery), PutMode.Create, cancellationToken);
+        return await GetDeliveryAsync(delivery.Tenant, delivery.Id, cancellationToken);
+    }
+
     /// <summary>Stores a scheduled attempt. This operation is idempotent.</summary>
     public Task PutAsync(WebhookDue due, CancellationToken cancellationToken) => store.PutAsync(
         WebhookKeys.GetDueKey(due), WebhookSerializer.Write(due), PutMode.Replace, cancellationToken);

@@ -38,7 +38,7 @@ public sealed record WebhookEndpointSettings
     /// <summary>Paths of files that each contain one signing secret.</summary>
     public IReadOnlyList<string> SecretFiles { get; init; } = [];
 
-    /// <summary>Event types to send to the endpoint, for example <c>job.failed</c>. Default: all types.</summary>
+    /// <summary>Event types to send to the endpoint, for example <c>job.failed</c>. Default: all job events.</summary>
     public IReadOnlyList<string> Types { get; init; } = [];
 
     /// <summary>Returns the tenant and name only, without secrets or their file paths.</summary>

@@ -47,6 +47,8 @@ public sealed class IdentityCache(IOptions<IdentityOptions> options, TimeProvide
 
     public TenantExtras? GetExtras(string tenant) => _table?.GetExtras(tenant);
 
+    public IEnumerable<string> ListBudgeted() => _table?.ListBudgeted() ?? [];
+
     /// <summary>Replaces the current table.</summary>
     internal void ReplaceTable(IdentityTable table, TimeSpan age)
     {

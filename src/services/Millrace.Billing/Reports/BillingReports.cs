@@ -26,6 +26,10 @@ public sealed class BillingReports(
         string tenant, DateOnly from, DateOnly until, CancellationToken cancellationToken) =>
         new UsageReporter(_reader, time).ReadAsync(tenant, from, until, cancellationToken);
 
+    public Task<ConversionCounts> CountConversionsAsync(
+        IReadOnlyCollection<string> tenants, DateTimeOffset month, CancellationToken cancellationToken) =>
+        new ConversionCounter(_reader, tenants, month).CountAsync(cancellationToken);
+
     public Task<InvoicePreview> PreviewAsync(string tenant, CancellationToken cancellationToken) =>
         new InvoicePreviewer(_reader, sources.OpenPlans, options, time).PreviewAsync(tenant, cancellationToken);
 

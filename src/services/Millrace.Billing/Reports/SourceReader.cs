@@ -17,6 +17,10 @@ internal sealed partial class SourceReader(ReportSources sources, TimeSpan timeo
         "Management's settings lack the Storage section that names billing's object store.")
     { IsNotConfigured = true };
 
+    public static IUsageLedger GetLedger(NamedLedger region) => region.Ledger ?? throw new BillingReportException(
+        $"No usage ledger is configured for region {region.Region}.")
+    { IsNotConfigured = true };
+
     /// <summary>Runs a read operation.</summary>
     /// <param name="source">The subject of the error message, which tenants can see.</param>
     public async Task<T> ReadAsync<T>(
@@ -63,9 +67,7 @@ internal sealed partial class SourceReader(ReportSources sources, TimeSpan timeo
         Func<IUsageLedger, CancellationToken, IAsyncEnumerable<UsageSum>> query, Action<UsageSum> add,
         CancellationToken cancellationToken) => ReadAsync($"The usage ledger of region {region.Region}", async token =>
         {
-            var ledger = region.Ledger ?? throw new BillingReportException(
-                $"No usage ledger is configured for region {region.Region}.")
-            { IsNotConfigured = true };
+            var ledger = GetLedger(region);
             var epochs = await ledger.ListEpochsAsync(from, token).ToListAsync(token);
             await foreach (var sum in query(ledger, token)) add(sum);
             return UsageFreshness.Compute(epochs, time.GetUtcNow());

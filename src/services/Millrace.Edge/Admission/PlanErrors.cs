@@ -1,3 +1,4 @@
+using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission.State;
@@ -6,7 +7,7 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Admission;
 
-/// <summary>Creates the errors for requests that exceed a tenant's plan. Each error states the limit.</summary>
+/// <summary>Creates the errors for requests that exceed a tenant's plan or budget.</summary>
 internal static class PlanErrors
 {
     /// <summary>Creates the error for an exceeded rate limit.</summary>
@@ -49,6 +50,20 @@ internal static class PlanErrors
             Allowed = lanes,
             ClosesConnection = true,
         };
+    }
+
+    /// <summary>Returns an error if a hard budget is used up. Visitors can see it, so it omits the amount.</summary>
+    public static Problem? CheckBudget(in Caller caller, TimeProvider time)
+    {
+        foreach (var budget in caller.Extras?.Budgets ?? [])
+        {
+            if (!budget.IsHard || budget.GetReachedPercent(time.GetUtcNow()) < TenantBudget.ExceededPercent) continue;
+            return Problem.Create(ProblemKinds.BudgetExceeded, $"The {budget.Owner} has limited the conversions.") with
+            {
+                ClosesConnection = true,
+            };
+        }
+        return null;
     }
 
     /// <summary>Returns the lower of the service's image limits and the plan's.</summary>

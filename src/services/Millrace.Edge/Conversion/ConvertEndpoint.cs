@@ -65,6 +65,7 @@ internal sealed class ConvertEndpoint(
 
     private async Task<Problem?> ProcessAsync(HttpContext context, ConversionContext call, Problem? opening)
     {
+        opening ??= PlanErrors.CheckBudget(AuthenticatedCaller.From(context).Caller, time);
         if (opening is not null) return opening;
         using var admitted = Admit(context, call, out var refusal);
         if (admitted is null) return refusal;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Options;
 using Millrace.Core.Purges;
+using Millrace.Edge.Admission;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Sources;
@@ -94,7 +95,7 @@ internal sealed class ImagePipeline(
     {
         if (source is null) return null;
         var (work, request) = (attempt.Work, attempt.Work.Request);
-        if (attempt.Cached?.Entry is { } entry && entry.Build == results.Build && entry.Source.HasSameContent(source))
+        if (attempt.Cached?.Entry is { } entry && AcceptsBuild(request, entry) && entry.Source.HasSameContent(source))
             return results.FromCache(request, entry, source.Version, CacheStatus.Revalidated);
         var representation = results.Describe(request, source.Version, source.Hash, source.Header, sourceBytes: 0);
         // Nobody would receive the result of a refresh that cannot be stored.
@@ -102,6 +103,10 @@ internal sealed class ImagePipeline(
             ? new ImageResult.NotModified(representation, attempt.Status)
             : null;
     }
+
+    // Past a hard budget, the result of an earlier build cannot be replaced, so it stays in use.
+    private bool AcceptsBuild(ImageRequest request, CacheEntry entry) =>
+        entry.Build == results.Build || PlanErrors.CheckBudget(request.Owner.Caller, time) is not null;
 
     // If the source is no longer an image or may no longer be cached, its cached variants must not be served again.
     private async Task RecordAsync(Attempt attempt, KnownSource? source)

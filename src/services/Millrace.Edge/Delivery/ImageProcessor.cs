@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Options;
 using Millrace.Core.Tickets;
+using Millrace.Edge.Admission;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
@@ -37,6 +38,7 @@ internal sealed class ImageProcessor(
         ImageWork work, Upload upload, ImageHeader header, CancellationToken abandoned)
     {
         var request = work.Request;
+        if (PlanErrors.CheckBudget(request.Owner.Caller, time) is { } exceeded) return (null, exceeded, default);
         var call = request.CreateContext(work.Identity, time);
         (call.Header, call.Transform) = (header, request.ResolveTransform(header));
         upload.AttachWatermark(request.Watermark?.Bytes, request.Watermark?.Hash);

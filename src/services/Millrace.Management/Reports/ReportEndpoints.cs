@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
-using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Core.Reports;
@@ -14,27 +13,20 @@ using Millrace.Management.Tenants;
 namespace Millrace.Management.Reports;
 
 /// <summary>The endpoints for usage, invoices and the billing status.</summary>
-/// <param name="services">Provides <see cref="IBillingReports"/>, which opens its stores on first use.</param>
 internal sealed class ReportEndpoints(
-    TenantRepository tenants, PlanRepository plans, TimeProvider time, IServiceProvider services)
+    TenantRepository tenants, PlanRepository plans, TimeProvider time, ReportAccess access)
 {
     private const int DaysMax = 366;
     private const int ReportsPerSecond = 5;
     private const int ReportsBurst = 200;
     private const int Buckets = 4096;
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
-
-    private static readonly ProblemKind[] Failures =
-        [ProblemKinds.BillingNotConfigured, ProblemKinds.BillingUnavailable];
-
     private static readonly Dictionary<string, string> FileTypes =
         new(StringComparer.Ordinal) { ["csv"] = "text/csv", ["html"] = "text/html" };
 
     // Reports read the stores that all tenants share. String hashes differ in each process, so no seed is needed.
     private readonly HashedRateLimiter _budget = new(Buckets, ReportsPerSecond, ReportsBurst, seed: 0);
 
-    private IBillingReports Reports => services.GetService<IBillingReports>()
-        ?? throw new BillingReportException("This server has no access to billing data.") { IsNotConfigured = true };
+    private IBillingReports Reports => access.Reports;
 
     /// <summary>Maps the billing status, which only operators can read.</summary>
     public void MapStatus(RouteTable routes) => new OperationMap(routes, "/admin/v1/billing", ReportJson.Default).Get(
@@ -42,8 +34,8 @@ internal sealed class ReportEndpoints(
         {
             Description = "Shows which usage is sealed, which months are billed, and what blocks the next month.",
             ResponseType = ReportJson.Default.BillingStatus,
-            Problems = Failures,
-        }, call => GuardAsync(call, GetStatusAsync));
+            Problems = ReportAccess.Failures,
+        }, call => ReportAccess.GuardAsync(call, GetStatusAsync));
 
     /// <summary>Maps the usage and the invoices of a tenant.</summary>
     public void Map(RouteTable routes, TenantRoute at)
@@ -80,13 +72,16 @@ internal sealed class ReportEndpoints(
 
         void Get(string path, Func<ApiRequest, TenantView, Task<ApiResponse>> handle, Operation operation) => map.Get(
             path, at.Read,
-            operation with { Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.TooManyReports, .. Failures] },
+            operation with
+            {
+                Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.TooManyReports, .. ReportAccess.Failures],
+            },
             async call =>
             {
                 if (CheckRate(call) is { } limited) return limited;
                 var (tenant, error) = await tenants.FindAsync(call.Tenant, call.RequestAborted);
                 return error is null
-                    ? await GuardAsync(call, request => handle(request, tenant!))
+                    ? await ReportAccess.GuardAsync(call, request => handle(request, tenant!))
                     : ManagementErrors.ToProblem(error);
             });
     }
@@ -96,23 +91,6 @@ internal sealed class ReportEndpoints(
         if (call.Caller.Key is null) return null;
         var wait = _budget.Take((uint)call.Tenant.GetHashCode(StringComparison.Ordinal), time.GetElapsedTime(0));
         return wait == TimeSpan.Zero ? null : Problem.Create(ProblemKinds.TooManyReports) with { RetryAfter = wait };
-    }
-
-    private static async Task<ApiResponse> GuardAsync(ApiRequest call, Func<ApiRequest, Task<ApiResponse>> handle)
-    {
-        try
-        {
-            return await handle(call);
-        }
-        catch (BillingReportException exception)
-        {
-            var detail = call.Caller.Key is null && exception.InnerException is { } cause
-                ? $"{exception.Message} {cause.Message}"
-                : exception.Message;
-            return exception.IsNotConfigured
-                ? Problem.Create(ProblemKinds.BillingNotConfigured, detail)
-                : Problem.Create(ProblemKinds.BillingUnavailable, detail) with { RetryAfter = RetryDelay };
-        }
     }
 
     private async Task<ApiResponse> GetStatusAsync(ApiRequest call) =>

@@ -83,6 +83,13 @@ public sealed record StoreOptions
     [Range(1, 1_000_000)] public int PurgesKept { get; init; } = 100_000;
 
     /// <summary>
+    /// Interval at which usage is compared with the tenants' budgets. Each comparison queries the ledgers for every
+    /// tenant that has a budget. Range: 1 s to 1 h. Default: 15 s.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
+    public TimeSpan BudgetInterval { get; init; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>
     /// Interval for polling for changes made by other replicas. Range: 50 ms to 10 s. Default: 250 ms.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.050", "00:00:10")]

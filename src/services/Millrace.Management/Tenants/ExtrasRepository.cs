@@ -63,6 +63,23 @@ public sealed class ExtrasRepository
         _tenants.EditAsync(
             actor, tenant, expected, (change, row) => ApplyAsync(change, row, edit), cancellationToken);
 
+    /// <summary>
+    /// Updates a tenant's budgets without validating its other settings. Otherwise, a tenant could disable the
+    /// operator's budget by filling its settings up to the size limit.
+    /// </summary>
+    internal Task<Outcome<TenantView>> UpdateBudgetsAsync(
+        string actor, string tenant, Func<IReadOnlyList<TenantBudget>, IEnumerable<TenantBudget>> edit,
+        CancellationToken cancellationToken) => _tenants.EditAsync(
+        actor, tenant, expected: null,
+        (change, row) =>
+        {
+            var before = Decrypt(row);
+            List<TenantBudget> budgets = [.. edit(before.Budgets ?? []).OrderBy(budget => budget.Owner)];
+            var after = before with { Budgets = budgets.Count == 0 ? null : budgets };
+            return Task.FromResult(Save(change, row, before, after, int.MaxValue));
+        },
+        cancellationToken);
+
     internal TenantExtras Decrypt(TenantRow row) => row.Extras is null
         ? new TenantExtras()
         : JsonSerializer.Deserialize(_sealing.Decrypt(row.Extras, row.Id), StoreJson.Default.TenantExtras)!;
@@ -77,12 +94,16 @@ public sealed class ExtrasRepository
         if (outcome.Error is { } refused) return refused;
         if (Check(before, outcome.Value!) is { } sentence) return ManagementError.Invalid(sentence);
         var after = Canonicalize(outcome.Value!);
-        if (await UpdateHostsAsync(change, row.Id, after.Hosts) is { } taken) return taken;
+        return await UpdateHostsAsync(change, row.Id, after.Hosts) ?? Save(change, row, before, after, BytesMax);
+    }
+
+    private ManagementError? Save(Change change, TenantRow row, TenantExtras before, TenantExtras after, int bytesMax)
+    {
         var text = JsonSerializer.SerializeToUtf8Bytes(after, StoreJson.Default.TenantExtras);
         if (text.AsSpan().SequenceEqual(JsonSerializer.SerializeToUtf8Bytes(before, StoreJson.Default.TenantExtras)))
             return null;
-        if (text.Length > BytesMax)
-            return ManagementError.Limit($"The total size of a tenant's settings must not exceed {BytesMax} bytes.");
+        if (text.Length > bytesMax)
+            return ManagementError.Limit($"The total size of a tenant's settings must not exceed {bytesMax} bytes.");
         row.Extras = _sealing.Encrypt(text, row.Id);
         change.Audit("tenant.extras", $"tenant/{row.Id}", FormatForAudit(before), FormatForAudit(after));
         return null;
@@ -116,7 +137,12 @@ public sealed class ExtrasRepository
         $"hosts {string.Join(' ', extras.Hosts)}",
         $"pictures {(extras.Pictures?.AllowsUnsigned == true ? "unsigned" : "signed")} {extras.Pictures?.Fallback}",
         $"dialects {string.Join(", ", (extras.Dialects ?? []).Select(DialectForm.From).Select(FormatForAudit))}",
-        $"endpoints {string.Join(' ', extras.Endpoints.Select(endpoint => $"{endpoint.Name}={endpoint.Url}"))}");
+        $"endpoints {string.Join(' ', extras.Endpoints.Select(endpoint => $"{endpoint.Name}={endpoint.Url}"))}")
+        + string.Concat((extras.Budgets ?? []).Select(FormatForAudit));
+
+    private static string FormatForAudit(TenantBudget budget) =>
+        $"; {budget.Owner} budget {budget.Conversions} {(budget.IsHard ? "hard" : "soft")}"
+        + string.Concat(budget.Alerts.Select(alert => $", {alert.Percent}% in {alert.At:yyyy-MM}"));
 
     private static string FormatForAudit(DialectForm dialect) =>
         JsonSerializer.Serialize(dialect, TenantJson.Default.DialectForm);

@@ -36,7 +36,7 @@ internal sealed record EndpointBody
     [Description("URL that receives the webhooks. Must use HTTPS unless the service is configured to allow HTTP.")]
     public required string Url { get; init; }
 
-    [Description("Event types to deliver, for example job.failed. An empty list means all types.")]
+    [Description("Event types to deliver, for example job.failed. An empty list means all job events.")]
     public IReadOnlyList<string> Types { get; set; } = [];
 }
 
@@ -49,7 +49,7 @@ internal sealed record EndpointForm
     [Description("URL that receives the webhooks.")]
     public required string Url { get; init; }
 
-    [Description("Event types to deliver. An empty list means all types.")]
+    [Description("Event types to deliver. An empty list means all job events.")]
     public required IReadOnlyList<string> Types { get; init; }
 
     [Description("Number of active signing secrets: one, or two after a rotation.")]

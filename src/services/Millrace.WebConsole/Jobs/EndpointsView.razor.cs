@@ -6,7 +6,8 @@ namespace Millrace.WebConsole.Jobs;
 /// <summary>Lists, saves and deletes a tenant's webhook endpoints, and rotates their secrets.</summary>
 public sealed partial class EndpointsView
 {
-    private static readonly string[] EventTypes = ["job.succeeded", "job.partial", "job.failed", "job.cancelled"];
+    private static readonly string[] EventTypes =
+        ["job.succeeded", "job.partial", "job.failed", "job.cancelled", "budget.warning", "budget.exceeded"];
 
     private Remote<IReadOnlyList<WebhookEndpoint>> _endpoints = null!;
     private string _name = "";

@@ -2,13 +2,14 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Retries;
+using Millrace.Webhooks.Budgets;
 
 namespace Millrace.Webhooks.Retries;
 
-/// <summary>A background service that enqueues due retries and periodically cleans up the delivery log.</summary>
+/// <summary>A background service that enqueues due retries and budget alerts, and cleans up the delivery log.</summary>
 internal sealed partial class RetryScheduler(
-    DueAttemptScanner due, DeliveryLogSweeper sweep, Jitter jitter, IOptions<SenderOptions> options, TimeProvider time,
-    ILogger<RetryScheduler> logger) : BackgroundService
+    DueAttemptScanner due, DeliveryLogSweeper sweep, BudgetAlertScanner alerts, Jitter jitter,
+    IOptions<SenderOptions> options, TimeProvider time, ILogger<RetryScheduler> logger) : BackgroundService
 {
     // Minimum polling interval while the object store or the queue is unavailable.
     private static readonly TimeSpan FaultInterval = TimeSpan.FromSeconds(10);
@@ -17,7 +18,14 @@ internal sealed partial class RetryScheduler(
         RepeatAsync(
             async token => await due.ScanAsync(token) >= options.Value.LookMax, options.Value.LookInterval,
             stoppingToken),
+        RepeatAsync(ScanAlertsAsync, BudgetAlertScanner.Interval, stoppingToken),
         RepeatAsync(sweep.SweepAsync, options.Value.SweepInterval, stoppingToken));
+
+    private async Task<bool> ScanAlertsAsync(CancellationToken cancellationToken)
+    {
+        await alerts.ScanAsync(cancellationToken);
+        return false;
+    }
 
     // A full batch indicates that more work remains, so the next pass starts immediately.
     private async Task RepeatAsync(

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Jobs;
@@ -53,6 +54,17 @@ internal sealed partial class DeliveryHandler(
 
     private async Task<PendingDelivery?> ReadAsync(Ticket ticket, CancellationToken cancellationToken)
     {
+        var known = await objects.GetDeliveryAsync(ticket.Tenant, ticket.Id, cancellationToken);
+        var isReplay = WebhookTickets.IsReplay(ticket);
+        if (isReplay && known is { State: not DeliveryState.Pending }) known = Restart(known);
+        if (known?.Body is not { } body) return await ReadJobAsync(ticket, known, cancellationToken);
+        var choice = book.Find(known.Tenant, known.Endpoint, known.BegunAt);
+        return new(Encoding.UTF8.GetBytes(body), choice, known, isReplay, Trace: null);
+    }
+
+    private async Task<PendingDelivery?> ReadJobAsync(
+        Ticket ticket, WebhookDelivery? known, CancellationToken cancellationToken)
+    {
         var (tenant, id) = (ticket.Tenant, ticket.Id);
         var record = await jobs.GetRecordAsync(tenant, id, cancellationToken);
         var outcome = record is null ? null : await jobs.GetOutcomeAsync(tenant, id, cancellationToken);
@@ -64,12 +76,8 @@ internal sealed partial class DeliveryHandler(
             return null;
         }
         var choice = book.Find(tenant, webhook, record.AcceptedAt);
-        var known = await objects.GetDeliveryAsync(tenant, id, cancellationToken);
-        var isReplay = WebhookTickets.IsReplay(ticket);
-        var delivery = known is null ? PendingDelivery.CreateDelivery(record, outcome, choice.Webhook)
-            : isReplay && known.State != DeliveryState.Pending ? Restart(known)
-            : known;
-        return new PendingDelivery(record, outcome, choice, delivery, isReplay);
+        var delivery = known ?? PendingDelivery.CreateDelivery(record, outcome, choice.Webhook);
+        return new(WebhookBody.Write(record, outcome), choice, delivery, WebhookTickets.IsReplay(ticket), record.Trace);
     }
 
     private WebhookDelivery Restart(WebhookDelivery known) => known with
@@ -90,7 +98,7 @@ internal sealed partial class DeliveryHandler(
             await FailOrDeferAsync(pending, cancellationToken);
             return;
         }
-        if (!endpoint.Events.Contains(pending.Event))
+        if (!endpoint.Events.Any(wanted => wanted.ToTypeName() == pending.Delivery.Type))
         {
             metrics.RecordOutcome("unwanted");
             return;
@@ -164,7 +172,7 @@ internal sealed partial class DeliveryHandler(
     private async Task<(WebhookVerdict Verdict, WebhookAttempt Try)> AttemptDeliveryAsync(
         PendingDelivery pending, CancellationToken cancellationToken)
     {
-        using var span = SenderActivities.StartDelivery(pending.Record);
+        using var span = SenderActivities.StartDelivery(pending.Delivery, pending.Trace);
         var made = await post.SendAsync(pending.ToMessage(), cancellationToken);
         SenderActivities.SetResult(span, made.Verdict.Result, made.Try.Status);
         return made;
@@ -227,7 +235,7 @@ internal sealed partial class DeliveryHandler(
 
     // Truncate to milliseconds to match the precision of the object key.
     private static WebhookDue CreateDue(PendingDelivery pending, DateTimeOffset at, bool isReplay) => new(
-        pending.Record.Tenant, pending.Record.Id,
+        pending.Delivery.Tenant, pending.Delivery.Id,
         DateTimeOffset.FromUnixTimeMilliseconds(at.ToUnixTimeMilliseconds()), isReplay);
 
     private static string GetFailureReason(WebhookVerdict verdict) => verdict.Result switch

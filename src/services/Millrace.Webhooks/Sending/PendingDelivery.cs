@@ -10,14 +10,11 @@ namespace Millrace.Webhooks.Sending;
 /// <param name="Choice">The resolved endpoint and its secrets.</param>
 /// <param name="Delivery">The stored delivery, or a new one if there were no earlier attempts.</param>
 /// <param name="IsReplay">Whether the tenant requested a replay.</param>
+/// <param name="Trace">The <c>traceparent</c> of the request that submitted the job, or null.</param>
 internal sealed record PendingDelivery(
-    JobRecord Record, JobOutcome Outcome, EndpointResolution Choice, WebhookDelivery Delivery, bool IsReplay)
+    byte[] Body, EndpointResolution Choice, WebhookDelivery Delivery, bool IsReplay, string? Trace)
 {
-    /// <summary>The event to report.</summary>
-    public WebhookEvent Event { get; } = WebhookEvents.From(Outcome);
-
-    public Message ToMessage() => new(
-        Delivery.MessageId, WebhookBody.Write(Record, Outcome), Choice.Webhook.Url!, Choice.Secrets);
+    public Message ToMessage() => new(Delivery.MessageId, Body, Choice.Webhook.Url!, Choice.Secrets);
 
     /// <summary>Creates a pending delivery with no attempts.</summary>
     public static WebhookDelivery CreateDelivery(JobRecord record, JobOutcome outcome, WebhookResolution choice)

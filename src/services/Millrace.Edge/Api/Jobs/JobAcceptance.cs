@@ -1,8 +1,10 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
+using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Health;
 using Millrace.Edge.Http.Problems;
 
@@ -33,6 +35,15 @@ internal sealed partial class JobAcceptance(
         return draft.Key is { } key
             ? await AcceptKeyedAsync(draft, key, timeout.Token)
             : await AcceptUnkeyedAsync(draft, timeout.Token);
+    }
+
+    /// <summary>Returns an error if a budget is used up, unless the request repeats an earlier submission.</summary>
+    public async Task<Problem?> CheckBudgetAsync(Caller caller, string? key, CancellationToken cancellationToken)
+    {
+        var problem = PlanErrors.CheckBudget(caller, time);
+        if (problem is null || key is null) return problem;
+        var first = await objects.GetIdempotencyEntryAsync(caller.Tenant, key, cancellationToken);
+        return time.GetUtcNow() - first?.At < IdempotencyEntry.Lifetime ? null : problem;
     }
 
     private async Task<AcceptanceResult> AcceptUnkeyedAsync(JobDraft draft, CancellationToken cancellationToken)

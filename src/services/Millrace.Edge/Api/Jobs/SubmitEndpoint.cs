@@ -37,7 +37,9 @@ internal sealed class SubmitEndpoint(
     {
         var request = context.Request;
         if (IdempotencyKey.Read(request, out var key) is { } badKey) return badKey;
-        var asked = SubmitContext.From(AuthenticatedCaller.From(context).Caller, key, IsJson(request), options.Value);
+        var caller = AuthenticatedCaller.From(context).Caller;
+        if (await acceptance.CheckBudgetAsync(caller, key, context.RequestAborted) is { } exceeded) return exceeded;
+        var asked = SubmitContext.From(caller, key, IsJson(request), options.Value);
         var (accepted, problem) = await AcceptAsync(context, asked);
         if (problem is not null) return problem;
         return await RespondAsync(context, accepted);

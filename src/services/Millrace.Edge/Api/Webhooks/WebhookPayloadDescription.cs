@@ -8,14 +8,25 @@ namespace Millrace.Edge.Api.Webhooks;
 /// <summary>Describes the request that a webhook endpoint receives. See <see cref="WebhookBody"/>.</summary>
 internal static class WebhookPayloadDescription
 {
-    public static void AddTo(OpenApiDocument document)
+    public static void AddTo(OpenApiDocument document) => document.Webhooks = new Dictionary<string, IOpenApiPathItem>
+    {
+        ["jobFinished"] = Describe(
+            "jobFinished", "A job has finished", "the job's webhook",
+            document.AddSchema("WebhookEvent", DescribeEvent(WebhookEvents.OfJobs, DescribeJob()))),
+        ["budgetReached"] = Describe(
+            "budgetReached", "80% or 100% of a monthly budget is used", "the endpoints that list the event type",
+            document.AddSchema(
+                "BudgetEvent", DescribeEvent(WebhookEvents.All.Except(WebhookEvents.OfJobs), DescribeAlert()))),
+    };
+
+    private static OpenApiPathItem Describe(string id, string summary, string receiver, IOpenApiSchema body)
     {
         var item = new OpenApiPathItem();
         item.AddOperation(HttpMethod.Post, new OpenApiOperation
         {
-            OperationId = "jobFinished",
-            Summary = "A job has finished",
-            Description = "Sent to the job's webhook, and signed as the Standard Webhooks specification defines. A "
+            OperationId = id,
+            Summary = summary,
+            Description = $"Sent to {receiver}, and signed as the Standard Webhooks specification defines. A "
                 + "message can arrive more than once.",
             Security = [],
             Parameters =
@@ -28,17 +39,26 @@ internal static class WebhookPayloadDescription
             RequestBody = new OpenApiRequestBody
             {
                 Required = true,
-                Content = JsonContent(document.AddSchema("WebhookEvent", DescribeEvent())),
+                Content = JsonContent(body),
             },
             Responses = new() { ["2XX"] = new OpenApiResponse { Description = "The endpoint accepted the message." } },
         });
-        document.Webhooks = new Dictionary<string, IOpenApiPathItem> { ["jobFinished"] = item };
+        return item;
     }
 
-    private static OpenApiSchema DescribeEvent() => Object(
-        ("type", Text("The event type.", WebhookEvents.All.Select(each => each.ToTypeName()))),
-        ("timestamp", Time("The time at which the job finished.")),
-        ("data", DescribeJob())).WithRequired("type", "timestamp", "data");
+    private static OpenApiSchema DescribeEvent(IEnumerable<WebhookEvent> types, OpenApiSchema data) => Object(
+        ("type", Text("The event type.", types.Select(each => each.ToTypeName()))),
+        ("timestamp", Time("The time at which the event occurred.")),
+        ("data", data)).WithRequired("type", "timestamp", "data");
+
+    private static OpenApiSchema DescribeAlert() => Object(
+        ("id", Text("The alert ID.")),
+        ("tenant", Text("The tenant ID.")),
+        ("owner", Text("Who set the budget.", "operator", "tenant")),
+        ("conversions", Integer("The budget.")),
+        ("hard", Flag("Whether conversions are rejected once the budget is used up.")),
+        ("used", Integer("The month's conversions at the time of the event.")))
+            .WithRequired("id", "tenant", "owner", "conversions", "hard", "used");
 
     private static OpenApiSchema DescribeJob() => Object(
         ("id", Text("The job ID.")),

@@ -54,6 +54,9 @@ public static class ProblemKinds
     public static ProblemKind TenantSuspended { get; } = new(403, "tenant-suspended",
         "The tenant is suspended", "Contact the service operator. The tenant's data has not been deleted.");
 
+    public static ProblemKind BudgetExceeded { get; } = new(403, "budget-exceeded",
+        "The monthly budget is used up", "Raise the budget, or wait for the next month. Cached images still work.");
+
     public static ProblemKind RegionNotAllowed { get; } = new(403, "region-not-allowed",
         "The tenant is restricted to other regions", "Send the request to one of the tenant's regions.");
 
@@ -301,7 +304,7 @@ public static class ProblemKinds
     public static IReadOnlyList<ProblemKind> All { get; } =
     [
         JobInOtherRegion, BadParameter, BadRequest, AmbiguousLength, EmptyBody, BadMultipart, WatermarkMismatch, BadJob,
-        LaneNotAllowed, RegionNotAllowed,
+        LaneNotAllowed, RegionNotAllowed, BudgetExceeded,
         BadIdempotencyKey, KeyMissing, KeyUnknown, ScopeMissing, TenantSuspended, SourceRefused, NotFound,
         JobNotFound, DeliveryNotFound, ResultNotFound, SourceNotFound,
         MethodNotAllowed,

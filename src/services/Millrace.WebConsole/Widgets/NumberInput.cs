@@ -1,9 +1,9 @@
 using System.Globalization;
 using MudBlazor;
 
-namespace Millrace.WebConsole.Operators;
+namespace Millrace.WebConsole.Widgets;
 
-/// <summary>A number field in the style of <see cref="Widgets.TextInput"/>.</summary>
+/// <summary>A number field in the style of <see cref="TextInput"/>.</summary>
 public sealed class NumberInput<T> : MudNumericField<T>
 {
     public NumberInput() => (Variant, Margin, ShrinkLabel, HideSpinButtons, Culture) =
