@@ -21,6 +21,9 @@ internal sealed class FleetScenario(FleetRoles roles, FleetClient client, FleetM
     /// <summary>An edge's cost per request falls with its concurrency, so calibration uses one edge's share.</summary>
     private const int CalibrationClientsPerCore = CpuBoundClientsPerCore / FleetRoles.EdgeCount;
 
+    /// <summary>On a shared machine, two equal periods can differ by more than the plan's tolerance.</summary>
+    private const int PlanRounds = 2;
+
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan ShortSettle = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan WarmUpRamp = TimeSpan.FromSeconds(20);
@@ -37,13 +40,14 @@ internal sealed class FleetScenario(FleetRoles roles, FleetClient client, FleetM
         var light = await RunShortAsync(FleetRoles.EdgeCount, LightClientsPerCore, cancellationToken);
         // Requests cost much more CPU time at light load, so the plan gets its costs from a load test of one edge. The
         // order is symmetric, so that a drift in the machine's speed affects the plan and the measured limit equally.
-        List<FleetSample> calibration = [await RunShortAsync(1, CalibrationClientsPerCore, cancellationToken)];
-        List<FleetSample> cpuBound =
-        [
-            await RunShortAsync(FleetRoles.EdgeCount, CpuBoundClientsPerCore, cancellationToken),
-            await RunShortAsync(FleetRoles.EdgeCount, CpuBoundClientsPerCore, cancellationToken),
-        ];
-        calibration.Add(await RunShortAsync(1, CalibrationClientsPerCore, cancellationToken));
+        List<FleetSample> calibration = [], cpuBound = [];
+        for (var round = 0; round < PlanRounds; round++)
+        {
+            calibration.Add(await RunShortAsync(1, CalibrationClientsPerCore, cancellationToken));
+            cpuBound.Add(await RunShortAsync(FleetRoles.EdgeCount, CpuBoundClientsPerCore, cancellationToken));
+            cpuBound.Add(await RunShortAsync(FleetRoles.EdgeCount, CpuBoundClientsPerCore, cancellationToken));
+            calibration.Add(await RunShortAsync(1, CalibrationClientsPerCore, cancellationToken));
+        }
 
         Console.Out.WriteLine("occupying all kernels through one edge, three edges, and two after a kill");
         UseEdges(1);
