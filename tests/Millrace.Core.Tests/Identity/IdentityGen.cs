@@ -67,6 +67,9 @@ internal static class IdentityGen
             Hosts = hosts,
             Pictures = pictures,
             Dialects = port is null ? null : [new() { Name = "nextjs", Sizes = hosts, Ttl = TimeSpan.Zero }],
+            Budgets = port is { } limit
+                ? [new(TenantBudget.Tenant, limit, true, [new(Guid.Empty, DateTimeOffset.UnixEpoch, 80, limit)])]
+                : null,
             Endpoints = endpoints,
         };
 
