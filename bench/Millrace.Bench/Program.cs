@@ -20,6 +20,7 @@ using Millrace.Bench.SideBySide;
 
 Command[] sideBySide =
 [
+    EnduranceCommand.Create(),
     KernelCommand.Create(), ServiceCommand.Create(), CompareCommand.Create(), MemoryCommand.Create(),
     KernelCrashCommand.Create(),
     QueueCommand.Create(), RegionCommand.Create(), DurableCommand.Create(), IdentityCommand.Create(),

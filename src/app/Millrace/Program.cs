@@ -1,11 +1,17 @@
 using System.CommandLine;
 using System.CommandLine.Help;
+using System.CommandLine.Parsing;
 using Millrace;
+using Millrace.Core.Http;
 using Millrace.Help;
 using Millrace.Hosting;
+using Millrace.Hosting.Configuration;
 
 var parsed = MillraceCommand.Parse(args);
 if (UsageErrors.Find(parsed) is { Count: > 0 } errors) return UsageErrors.Print(parsed, errors);
+EnvironmentProxy.Install();
+if (parsed.CommandResult.Children.Any(given => given is OptionResult { Option.Name: "--urls", Implicit: false }))
+    Settings.PreferListenUrls();
 var exitCode = await parsed.InvokeAsync(new InvocationConfiguration
 {
     // The default of two seconds would interrupt a service's graceful shutdown, which has its own timeouts.

@@ -1,9 +1,10 @@
 using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Http;
 using Millrace.Core.Outbound;
 
 namespace Millrace.Outbound;
@@ -14,8 +15,12 @@ namespace Millrace.Outbound;
 /// </summary>
 public sealed partial class GuardedClient : IDisposable
 {
+    private const int IssuerRedirectsMax = 3;
+    private static readonly TimeSpan IssuerTimeout = TimeSpan.FromSeconds(5);
+
     private readonly HttpMessageInvoker _http;
     private readonly ConnectionSlots _slots;
+    private readonly IssuerCache _issuers;
     private readonly TimeProvider _time;
 
     /// <summary>Creates the client and logs a warning for each setting that weakens the default restrictions.</summary>
@@ -25,7 +30,8 @@ public sealed partial class GuardedClient : IDisposable
         _time = time;
         _slots = new ConnectionSlots(options.Value.ConnectionsPerHostMax);
         Rules = options.Value.ToRules();
-        _http = new HttpMessageInvoker(CreateHandler(options.Value, Rules, resolve, time));
+        _issuers = new IssuerCache(time);
+        _http = new(HttpHandlers.CreateExternal(handler => Configure(handler, options.Value, resolve)));
         if (Rules.Networks.Count > 0) LogNetworks(logger, string.Join(", ", Rules.Networks));
         if (Rules.AllowsHttp) LogHttp(logger);
         if (options.Value.AllowInvalidCertificates) LogCertificates(logger);
@@ -71,9 +77,7 @@ public sealed partial class GuardedClient : IDisposable
             var verdict = OutboundUrl.Check(text, call.Rules ?? Rules);
             if (verdict.Url is not { } url) return OutboundResult.Failure(verdict.Refusal!.Value);
             if (call.Allows?.Invoke(url) == false) return OutboundResult.Failure(OutboundUrlError.HostNotListed);
-            using var request = call.CreateRequest(RequestTargets.Create(text, url));
-            cookies.AddTo(request, url);
-            var response = await SendOnceAsync(call, request, url, cancellationToken);
+            var response = await SendWithIssuersAsync(call, text, url, cookies, cancellationToken);
             if (call.RedirectsMax == 0 || RequestTargets.GetRedirect(response.Message, text, url) is not { } next)
                 return new(response, null);
             using (response) cookies.Store(response.Message, url);
@@ -81,6 +85,55 @@ public sealed partial class GuardedClient : IDisposable
         }
         return OutboundResult.Failure(
             OutboundFaultKind.TooManyRedirects, $"The request was redirected more than {call.RedirectsMax} times.");
+    }
+
+    // Any request can be repeated after a failed handshake, because the server has not received it.
+    private async Task<OutboundResponse> SendWithIssuersAsync(
+        OutboundCall call, string text, Uri url, RedirectCookies cookies, CancellationToken cancellationToken)
+    {
+        for (var downloads = 0; ; downloads++)
+        {
+            using var request = call.CreateRequest(RequestTargets.Create(text, url));
+            cookies.AddTo(request, url);
+            try
+            {
+                return await SendOnceAsync(call, request, url, cancellationToken);
+            }
+            catch (HttpRequestException exception) when (downloads < IssuerCache.MissingMax
+                && exception.GetBaseException() is MissingIssuerException missing)
+            {
+                if (!await TryDownloadIssuerAsync(missing.Url, call.Partition, cancellationToken)) throw;
+            }
+        }
+    }
+
+    // Issuers are published over plain HTTP. A redirect to HTTPS is rejected, because it could need an issuer itself.
+    private async Task<bool> TryDownloadIssuerAsync(string url, string partition, CancellationToken cancellationToken)
+    {
+        var call = new OutboundCall
+        {
+            Url = url,
+            CreateRequest = target => new(HttpMethod.Get, target),
+            Partition = partition,
+            Timeout = IssuerTimeout,
+            BodyBytesMax = IssuerCache.FileBytesMax,
+            Rules = Rules with { AllowsHttp = true },
+            Allows = target => target.Scheme == Uri.UriSchemeHttp,
+            RedirectsMax = IssuerRedirectsMax,
+        };
+        using var result = await SendAsync(call, cancellationToken);
+        if (result.Response is not { Status: HttpStatusCode.OK } response) return false;
+        try
+        {
+            using var file = new MemoryStream();
+            await response.Content.CopyToAsync(file, cancellationToken);
+            _issuers.Add(url, file.ToArray());
+            return true;
+        }
+        catch (Exception exception) when (exception is IOException or CryptographicException)
+        {
+            return false;
+        }
     }
 
     private async Task<OutboundResponse> SendOnceAsync(
@@ -119,36 +172,23 @@ public sealed partial class GuardedClient : IDisposable
                 "The connection was interrupted, or the response was not valid HTTP.");
     }
 
-    private static SocketsHttpHandler CreateHandler(
-        OutboundOptions options, OutboundRules rules, ResolveHost resolve, TimeProvider time)
+    private void Configure(SocketsHttpHandler handler, OutboundOptions options, ResolveHost resolve)
     {
         // With a proxy, the client connects only to the proxy, which may have a private address.
-        var allows = options.Proxy is null ? rules.Allows : (Func<IPAddress, bool>)(_ => true);
-        var dialler = new GuardedConnector(allows, options.AddressesMax, resolve, time);
-        return new SocketsHttpHandler
-        {
-            ConnectCallback = async (context, cancellationToken) =>
-                await dialler.ConnectToHostAsync(context.DnsEndPoint, cancellationToken),
-            UseProxy = options.Proxy is not null,
-            Proxy = options.Proxy is { } proxy ? new EgressProxy(new Uri(proxy)) : null,
-            UseCookies = false,
-            AllowAutoRedirect = false,
-            Credentials = null,
-            // A caller that decodes a body must limit the decoded size itself.
-            AutomaticDecompression = DecompressionMethods.None,
-            // Do not send trace headers to third parties.
-            ActivityHeadersPropagator = null,
-            ConnectTimeout = options.ConnectTimeout,
-            MaxResponseHeadersLength = options.HeadKibMax,
-            MaxResponseDrainSize = 0,
-            PooledConnectionLifetime = options.ConnectionLifetime,
-            SslOptions = new SslClientAuthenticationOptions
-            {
-                EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-                RemoteCertificateValidationCallback =
-                    (_, _, _, errors) => errors == SslPolicyErrors.None || options.AllowInvalidCertificates,
-            },
-        };
+        var allows = options.Proxy is null ? Rules.Allows : (Func<IPAddress, bool>)(_ => true);
+        var connector = new GuardedConnector(allows, options.AddressesMax, resolve, _time);
+        handler.ConnectCallback = async (context, cancellationToken) =>
+            await connector.ConnectToHostAsync(context.DnsEndPoint, cancellationToken);
+        handler.UseProxy = options.Proxy is not null;
+        handler.Proxy = options.Proxy is { } proxy ? new EgressProxy(new Uri(proxy)) : null;
+        handler.ConnectTimeout = options.ConnectTimeout;
+        handler.MaxResponseHeadersLength = options.HeadKibMax;
+        handler.MaxResponseDrainSize = 0;
+        handler.PooledConnectionLifetime = options.ConnectionLifetime;
+        handler.SslOptions.EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13;
+        handler.SslOptions.CertificateChainPolicy = IssuerCache.CreatePolicy();
+        handler.SslOptions.RemoteCertificateValidationCallback =
+            (_, _, chain, errors) => options.AllowInvalidCertificates || _issuers.Validate(chain, errors);
     }
 
     /// <summary>Sends all requests through the proxy. The built-in WebProxy bypasses some hosts.</summary>

@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -13,7 +14,7 @@ namespace Millrace.Web;
 /// <summary>The services and middleware that the edge and the management service share.</summary>
 public static class WebComposition
 {
-    private const int HeadersMax = 64;
+    private const int HeadersMax = 128;
 
     /// <summary>Registers the common Kestrel limits, graceful shutdown and error responses.</summary>
     public static void AddWebDefaults<TOptions>(this IServiceCollection services, ProblemWriter problems)
@@ -63,6 +64,8 @@ public static class WebComposition
     private static void ConfigureLimits(KestrelServerOptions server, HttpServerOptions options)
     {
         server.AddServerHeader = false;
+        // Browsers send other applications' cookies in any encoding. This encoding replaces invalid bytes.
+        server.RequestHeaderEncodingSelector = _ => Encoding.UTF8;
         var limits = server.Limits;
         limits.MaxConcurrentConnections = options.ConnectionsMax;
         limits.KeepAliveTimeout = options.KeepAliveTimeout;

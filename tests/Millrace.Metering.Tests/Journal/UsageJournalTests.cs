@@ -21,6 +21,7 @@ public sealed class UsageJournalTests
                 JournalThread.RunOnce(journal);
             }
             Assert.Null(journal.DiskError);
+            File.Create(Path.Combine(journal.Epoch.Path, "._1" + JournalFile.Extension)).Dispose();
             Assert.True(journal.Epoch.GetFileNumbers().Count > 8);
         }
 

@@ -286,14 +286,15 @@ public sealed class FileObjectStoreTests
         using var folder = new StoreDirectory { Time = time };
         var store = folder.Open();
         await store.PutAsync("long", Long);
-        folder.CreateOrphan(new string('a', 32), time.GetUtcNow());
+        var orphan = folder.CreateOrphan(new string('a', 32), time.GetUtcNow());
+        File.Copy(orphan, Path.Combine(Path.GetDirectoryName(orphan)!, ".DS_Store"));
         Assert.Equal(0, await store.SweepAsync(CancellationToken.None));
 
         time.Advance(folder.Options.OrphanAge + TimeSpan.FromMinutes(1));
         var young = folder.CreateOrphan(new string('f', 32), time.GetUtcNow());
 
         Assert.Equal(1, await store.SweepAsync(CancellationToken.None));
-        Assert.Equal(2, folder.Contents.Count());
+        Assert.Equal(3, folder.Contents.Count());
         Assert.Contains(young, folder.Contents);
         Assert.Equal(Long, await store.GetAsync("long"));
     }

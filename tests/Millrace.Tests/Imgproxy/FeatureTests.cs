@@ -113,7 +113,7 @@ public sealed class FeatureTests
     }
 
     [Fact]
-    public async Task UnixSocket_IsCheckedByHealthAndLeavesNoDataAfterShutdown()
+    public async Task UnixSocket_IsReplacedOnlyAfterACrash_AndIsCheckedByHealth()
     {
         using var files = new TemporaryDirectory();
         var environment = Small + $"""
@@ -122,11 +122,13 @@ public sealed class FeatureTests
             Edge__Serving__DrainDelay=00:00:00
             """;
         var key = files.Write("key", "# Comment\nabcd\n"u8.ToArray());
+        await using (await ImgproxyProcess.StartAsync(environment))
+            Assert.Equal(2, (await ImgproxyProcess.RunAsync(environment)).ExitCode);
         await using var server = await ImgproxyProcess.StartAsync(environment, "-keypath", key, "-saltpath", key);
 
         Assert.Equal(0, (await ImgproxyProcess.RunAsync(environment, "health")).ExitCode);
         Assert.DoesNotContain("IMGPROXY_KEY", server.Process.Errors, StringComparison.Ordinal);
-        Assert.Single(server.TemporaryEntries);
+        Assert.Empty(server.TemporaryEntries);
         Signals.Send(server.Process.Id, Signals.Terminate);
 
         Assert.Equal(0, await server.Process.WaitForExitAsync());

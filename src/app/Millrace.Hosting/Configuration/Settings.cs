@@ -28,8 +28,30 @@ internal static class Settings
         // File watching must be disabled through an environment variable, because the builder starts watching before it
         // reads command-line arguments.
         Environment.SetEnvironmentVariable(WatchSwitch, "false");
-        return WebApplication.CreateSlimBuilder();
+        try
+        {
+            return WebApplication.CreateSlimBuilder();
+        }
+        catch (Exception exception) when (exception is DirectoryNotFoundException or FileNotFoundException)
+        {
+            throw new IOException(
+                $"The working directory '{new FileInfo("/proc/self/cwd").LinkTarget}' was removed, or this user cannot "
+                + "access it. Change to another directory, for example with 'cd /'.", exception);
+        }
+        catch (InvalidDataException exception)
+        {
+            throw new InvalidDataException($"{exception.Message} {exception.GetBaseException().Message}", exception);
+        }
     }
+
+    /// <summary>Gives <c>--urls</c> precedence over <c>Kestrel:Endpoints</c> in every later builder.</summary>
+    public static void PreferListenUrls() =>
+        Environment.SetEnvironmentVariable("ASPNETCORE_" + WebHostDefaults.PreferHostingUrlsKey, "true");
+
+    /// <summary>Returns the files that were read without being named, such as <c>appsettings.json</c>.</summary>
+    public static IEnumerable<string> FindImplicitFiles(ConfigurationManager configuration) =>
+        configuration.Sources.OfType<FileConfigurationSource>().Where(source => source is not SettingsFile)
+            .Select(source => source.FileProvider?.GetFileInfo(source.Path!).PhysicalPath ?? "").Where(File.Exists);
 
     /// <summary>
     /// Adds a JSON settings file. Environment variables and sources added later, such as the command line, take
@@ -43,7 +65,7 @@ internal static class Settings
         if (!File.Exists(full))
         {
             if (isOptional) return;
-            throw new InvalidDataException($"--settings: The file '{path}' does not exist.");
+            throw new InvalidDataException($"--settings: The file '{path}' does not exist or is not accessible.");
         }
         // The default file provider ignores files whose names start with a dot.
         var folder = new PhysicalFileProvider(Path.GetDirectoryName(full)!, ExclusionFilters.None);

@@ -19,7 +19,7 @@ internal static class EdgeRole
     /// <summary>Runs the role until it is stopped, and returns an <see cref="ExitCode"/>.</summary>
     public static Task<int> RunAsync(
         RoleArguments arguments, bool open, string? name, CancellationToken cancellationToken) =>
-        RoleHost.RunAsync(Compose(arguments, open, name), Map, GetReadyMessage, cancellationToken);
+        RoleHost.RunAsync(Compose(arguments, open, name), Map, GetReadyMessage, cancellationToken, isOpen: open);
 
     private static WebApplicationBuilder Compose(RoleArguments arguments, bool open, string? name)
     {

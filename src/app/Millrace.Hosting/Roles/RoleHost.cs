@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Millrace.Core.Usage;
@@ -10,7 +12,7 @@ using OpenTelemetry.Metrics;
 namespace Millrace.Hosting.Roles;
 
 /// <summary>Runs a role until shutdown and prints startup errors to stderr.</summary>
-internal static class RoleHost
+internal static partial class RoleHost
 {
     /// <summary>
     /// Validates the settings, starts the application, prints the ready message and waits for shutdown.
@@ -19,17 +21,19 @@ internal static class RoleHost
     /// <param name="map">Maps the role's endpoints.</param>
     /// <param name="greeting">Builds the ready message for stdout from the first listen URL.</param>
     /// <param name="told">A newly generated secret that the ready message shows, if any.</param>
+    /// <param name="isOpen">Whether the role accepts requests without API keys.</param>
     /// <returns>An <see cref="ExitCode"/>.</returns>
     public static async Task<int> RunAsync(
         WebApplicationBuilder builder, Action<WebApplication> map, Func<WebApplication, string, string> greeting,
-        CancellationToken cancellationToken, FirstSecret? told = null)
+        CancellationToken cancellationToken, FirstSecret? told = null, bool isOpen = false)
     {
-        ThreadReserve.Apply();
+        ServerDefaults.Apply(builder, isOpen);
         Proxies.Add(builder);
         if (Settings.Validate(builder.Services) is { Count: > 0 } failures) return Fail([.. failures]);
         await using var app = builder.Build();
         ReadableSecrets.Warn(app.Logger, builder.Configuration.AsEnumerable());
         var given = ConfiguredSetting.Read(builder.Configuration);
+        foreach (var file in Settings.FindImplicitFiles(builder.Configuration)) LogImplicitFile(app.Logger, file);
         OverriddenSettings.Warn(app.Logger, given);
         OtherRolesSettings.Warn(app.Logger, given, builder.Services);
         // Create the meter provider first. Counters record an initial 0 on creation, which a later listener would miss.
@@ -38,6 +42,11 @@ internal static class RoleHost
         map(app);
         using var supervisor = new SystemdNotifier(TimeProvider.System);
         app.Lifetime.ApplicationStopping.Register(supervisor.NotifyStopping);
+        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
+        {
+            signal.Cancel = true;
+            app.Lifetime.StopApplication();
+        });
         await StartAsync(app, cancellationToken);
         supervisor.NotifyReady();
         Console.Out.WriteLine(greeting(app, GetListenUrls(app).First()));
@@ -63,7 +72,7 @@ internal static class RoleHost
         }
         catch (Exception exception) when (exception is KernelStartException or IOException
             or UnauthorizedAccessException or InvalidDataException or ManagementStoreException
-            or UsageLedgerException)
+            or UsageLedgerException or SocketException)
         {
             return Fail(exception.Message);
         }
@@ -96,4 +105,8 @@ internal static class RoleHost
             throw;
         }
     }
+
+    [LoggerMessage(1082, LogLevel.Information,
+        "Reading settings from {Path}. If it belongs to another application, start Millrace in another directory.")]
+    private static partial void LogImplicitFile(ILogger log, string path);
 }

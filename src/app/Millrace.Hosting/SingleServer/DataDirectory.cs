@@ -60,6 +60,7 @@ internal sealed class DataDirectory : IDisposable
         var opened = AcquireLock(folder);
         try
         {
+            opened.RemoveUrls();
             opened.EnsureGitIgnore();
             opened.EnsureSecret();
             return opened;
@@ -119,9 +120,15 @@ internal sealed class DataDirectory : IDisposable
 
     public void Dispose()
     {
+        if (Directory.Exists(_path)) RemoveUrls();
+        _lock.Dispose();
+    }
+
+    // Commands send the operator secret to these URLs, so they must not outlast their listeners.
+    private void RemoveUrls()
+    {
         File.Delete(Path.Combine(_path, AddressName));
         File.Delete(Path.Combine(_path, ManagementName));
-        _lock.Dispose();
     }
 
     // Replaces a secret that is too short, such as the empty file that release 0.1 leaves after an interrupted first

@@ -52,6 +52,9 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
         builder.Services.AddSettings<AdminListenerOptions>();
         if (builder.Configuration[AdminListenerOptions.UrlsSetting] is { } chosen) builder.WebHost.UseUrls(chosen);
         builder.Services.AddSingleton<IHostLifetime, OuterHostLifetime>();
+        ServerDefaults.Apply(builder, isOpen: false);
+        // The Kestrel section describes the public listener.
+        builder.WebHost.ConfigureKestrel(server => server.Configure());
         if (Settings.Validate(builder.Services) is { Count: > 0 } failures)
             throw new SettingsException(failures);
         var app = builder.Build();

@@ -30,15 +30,15 @@ internal static partial class ImgproxyServer
             var builder = Settings.CreateBuilder();
             builder.Configuration.AddInMemoryCollection([new("Queue:Sqlite:Folder", scratch.FullName)]);
             var risks = ImgproxyDefaults.AddTo(builder.Configuration, variables);
-            builder.WebHost.UseUrls(url);
+            builder.WebHost.UseUrls(url).PreferHostingUrls(true);
             Compose(builder);
             return await RoleHost.RunAsync(
-                builder, app => Map(app, warnings, risks),
+                builder, app => Map(app, scratch, warnings, risks),
                 (_, address) => $"millrace is ready: serving imgproxy URLs at {address}", cancellationToken);
         }
         finally
         {
-            scratch.Delete(recursive: true);
+            Remove(scratch);
         }
     }
 
@@ -60,11 +60,19 @@ internal static partial class ImgproxyServer
         builder.Services.AddMillraceTelemetry(builder.Configuration, "imgproxy");
     }
 
-    private static void Map(WebApplication app, IEnumerable<string> warnings, IEnumerable<string> risks)
+    private static void Map(
+        WebApplication app, DirectoryInfo scratch, IEnumerable<string> warnings, IEnumerable<string> risks)
     {
+        // The queue's open files remain usable, and their space is freed even if the process is killed.
+        app.Lifetime.ApplicationStarted.Register(() => Remove(scratch));
         foreach (var warning in warnings) LogIgnored(app.Logger, warning);
         foreach (var risk in risks) LogRisk(app.Logger, risk);
         app.MapEdgeWithoutApi();
+    }
+
+    private static void Remove(DirectoryInfo scratch)
+    {
+        if (Directory.Exists(scratch.FullName)) scratch.Delete(recursive: true);
     }
 
     // A container with a read-only root file system may have no writable temporary directory, but it has /dev/shm.

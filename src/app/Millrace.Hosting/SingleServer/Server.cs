@@ -9,6 +9,7 @@ using Millrace.Edge.Api.Originals;
 using Millrace.Edge.Api.Webhooks;
 using Millrace.Edge.Dispatch;
 using Millrace.Edge.Http.Callers;
+using Millrace.Edge.Http.Health;
 using Millrace.Edge.Http.Telemetry;
 using Millrace.Edge.Internal;
 using Millrace.Edge.Status;
@@ -51,7 +52,7 @@ internal static class Server
                     + ExampleImageUrl.BuildMessage(app.Services, address, arguments)
                     + (management is null ? "" : $"\nadmin API: {management.Address} (token in '{folder.SecretPath}')")
                     + ConsoleHosting.BuildMessage(app, address),
-                cancellationToken, management is null ? null : folder.FirstKey);
+                cancellationToken, management is null ? null : folder.FirstKey, arguments.Open);
         });
     }
 
@@ -79,6 +80,8 @@ internal static class Server
         builder.Services.AddWorkerLeases();
         builder.Services.AddWorkerJobs();
         builder.Services.AddEdge();
+        builder.Services.AddSingleton<IReadinessCheck>(
+            provider => new RemovedDataCheck(folder, provider.GetRequiredService<IHostApplicationLifetime>()));
         AddCallers(builder.Services, management);
         builder.Services.AddEdgeDispatch();
         builder.Services.AddEdgeJobs().AddEdgeWebhooks().AddEdgeOriginals();

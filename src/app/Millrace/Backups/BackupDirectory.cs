@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Millrace.Hosting;
 using Millrace.Hosting.Secrets;
 
 namespace Millrace.Backups;
@@ -13,8 +14,6 @@ internal static class BackupDirectory
     public const string Snapshots = "snapshots";
     public const string Manifest = "SHA256SUMS";
     public const string LockName = "backup.lock";
-
-    private const string VolumeEntry = "lost+found";
 
     /// <summary>Returns the hash of each file by its relative path. Empty if no backup has been completed.</summary>
     public static Dictionary<string, string> ReadManifest(string backup)
@@ -86,20 +85,19 @@ internal static class BackupDirectory
     {
         foreach (var path in Directory.EnumerateDirectories(root, "*", Recursive))
         {
-            if (Path.GetFileName(path) != VolumeEntry) AtomicFile.FlushDirectory(path);
+            if (Path.GetFileName(path) != FileTree.VolumeEntry) AtomicFile.FlushDirectory(path);
         }
         AtomicFile.FlushDirectory(root);
     }
 
     /// <summary>Returns whether a directory is missing or empty. The root of a new volume counts as empty.</summary>
     public static bool IsUnused(string path) => !Directory.Exists(path)
-        || Directory.EnumerateFileSystemEntries(path).All(entry => Path.GetFileName(entry) == VolumeEntry);
+        || Directory.EnumerateFileSystemEntries(path).All(entry => Path.GetFileName(entry) == FileTree.VolumeEntry);
 
     /// <summary>Returns the relative paths of the files in a subdirectory, which need not exist.</summary>
     public static IEnumerable<string> ListFiles(string root, string subdirectory) =>
         Path.Combine(root, subdirectory) is var path && Directory.Exists(path)
-            ? Directory.EnumerateFiles(path, "*", SearchOption.AllDirectories)
-                .Select(file => Path.GetRelativePath(root, file))
+            ? FileTree.List(path).Select(file => Path.GetRelativePath(root, file))
             : [];
 
     private static EnumerationOptions Recursive => new() { RecurseSubdirectories = true };

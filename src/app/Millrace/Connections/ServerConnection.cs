@@ -1,4 +1,5 @@
 using Millrace.Client;
+using Millrace.Core.Http;
 using Millrace.Hosting;
 using Millrace.Hosting.Roles;
 
@@ -15,7 +16,7 @@ internal sealed class ServerConnection : IDisposable
     public ServerConnection(MillraceOptions options, TimeSpan timeout, string? openTenant = null)
     {
         _address = options.BaseUrl;
-        _http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false }) { Timeout = timeout };
+        _http = new HttpClient(HttpHandlers.CreateExternal()) { Timeout = timeout };
         if (openTenant is not null) _http.DefaultRequestHeaders.Add("Millrace-Tenant", openTenant);
         Client = new MillraceClient(options, _http);
     }

@@ -31,7 +31,7 @@ internal sealed record DirectoryContent(IReadOnlyList<string> Images, IReadOnlyL
         var results = FileIdentity.FromPath(target);
         var isApart = results is not null && results != FileIdentity.FromPath(root);
         var isResults = new Dictionary<string, bool>(StringComparer.Ordinal) { [root] = false };
-        var files = Directory.EnumerateFiles(root, "*", SearchOption.AllDirectories)
+        var files = FileTree.List(root)
             .Where(path => !isApart || !IsIn(Path.GetDirectoryName(path)!))
             .Order(StringComparer.Ordinal)
             .ToLookup(IsImage);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Millrace.Core.Http;
 
 namespace Millrace.Doctor;
 
@@ -15,7 +16,7 @@ internal sealed class ClockDiagnostics(TimeProvider time) : IDisposable
     // Amazon's services reject signed requests at this clock skew or more.
     private static readonly TimeSpan ErrorSkew = TimeSpan.FromMinutes(5);
 
-    private readonly HttpClient _client = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false })
+    private readonly HttpClient _client = new(HttpHandlers.CreateExternal())
     {
         Timeout = TimeLimit,
     };

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Millrace.Core.Http;
 using Millrace.Core.Identity;
 
 namespace Millrace.Doctor;
@@ -13,7 +14,7 @@ internal sealed class MemberDiagnostics : IDisposable
         "those workers cannot process durable jobs. The edge's log lists them (event 3046). "
         + "Use the same Storage settings for all processes";
 
-    private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false })
+    private readonly HttpClient _client = new(HttpHandlers.CreateInternal())
     {
         Timeout = TimeLimit,
     };

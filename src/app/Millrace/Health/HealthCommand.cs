@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net.Sockets;
+using Millrace.Core.Http;
 using Millrace.Hosting;
 using Millrace.Hosting.Imgproxy;
 using Millrace.Hosting.Roles;
@@ -36,13 +37,13 @@ internal static class HealthCommand
         string listenUrl, string path, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var url = await ListenAddress.ResolveAsync(listenUrl, cancellationToken);
-        using var handler = new SocketsHttpHandler { UseProxy = false };
         if (url.StartsWith(ListenAddress.UnixPrefix, StringComparison.Ordinal))
         {
-            var socketPath = url[ListenAddress.UnixPrefix.Length..];
-            handler.ConnectCallback = (_, token) => ConnectAsync(socketPath, token);
-            url = "http://localhost";
+            using var unix = HttpHandlers.CreateInternal(sockets =>
+                sockets.ConnectCallback = (_, token) => ConnectAsync(url[ListenAddress.UnixPrefix.Length..], token));
+            return await CheckAsync(unix, new("http://localhost"), path, timeout, cancellationToken);
         }
+        using var handler = HttpHandlers.CreateInternal();
         var server = new UriBuilder(url);
         if (server.Host is "0.0.0.0" or "[::]") server.Host = "127.0.0.1";
         return await CheckAsync(handler, server.Uri, path, timeout, cancellationToken);
@@ -53,7 +54,7 @@ internal static class HealthCommand
         var timeout = TimeSpan.FromSeconds(parsed.GetValue(Timeout));
         if (parsed.GetResult(Server) is not { Implicit: false } && ImgproxyVariables.GetListenUrl() is { } listenUrl)
             return await CheckListenerAsync(listenUrl, ReadyPath, timeout, cancellationToken);
-        using var handler = new SocketsHttpHandler { UseProxy = false };
+        using var handler = HttpHandlers.CreateInternal();
         return await CheckAsync(handler, parsed.GetRequiredValue(Server), ReadyPath, timeout, cancellationToken);
     }
 

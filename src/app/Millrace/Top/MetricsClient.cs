@@ -1,4 +1,5 @@
 using System.Net;
+using Millrace.Core.Http;
 
 namespace Millrace.Top;
 
@@ -10,7 +11,7 @@ internal sealed class MetricsClient : IDisposable
 
     private readonly TimeProvider _time;
 
-    private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false })
+    private readonly HttpClient _client = new(HttpHandlers.CreateInternal())
     {
         Timeout = TimeLimit,
         MaxResponseContentBufferSize = PageBytesMax,

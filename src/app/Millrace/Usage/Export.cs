@@ -7,6 +7,7 @@ using Millrace.Billing.Exporting;
 using Millrace.Billing.Regions;
 using Millrace.Bills;
 using Millrace.Connections;
+using Millrace.Core.Http;
 using Millrace.Core.Retries;
 using Millrace.Core.Usage;
 using Millrace.Hosting;
@@ -258,7 +259,11 @@ internal static class Export
     private static HttpClient? CreateClient(ExportArguments arguments)
     {
         if (arguments.Post is not { } address) return null;
-        var client = new HttpClient { BaseAddress = address, Timeout = ResponseTimeout };
+        var client = new HttpClient(HttpHandlers.CreateExternal(handler => handler.AllowAutoRedirect = true))
+        {
+            BaseAddress = address,
+            Timeout = ResponseTimeout,
+        };
         if (arguments.TokenFile is { } file)
         {
             ReadableSecrets.Warn(file.FullName);

@@ -62,7 +62,8 @@ internal static partial class InstalledFonts
         return
             from directory in (string[])[ConfigurationDirectory, included]
             where Directory.Exists(directory)
-            from file in Directory.EnumerateFiles(directory, "*.conf").Order(StringComparer.Ordinal)
+            from file in Directory.EnumerateFiles(directory, "*.conf", new EnumerationOptions())
+                .Order(StringComparer.Ordinal)
             from match in DirectoryElement().Matches(ReadText(file))
             where match.Groups[1].Success
             select Path.TrimEndingDirectorySeparator(match.Groups[1].Value);

@@ -8,6 +8,9 @@ public interface IOriginalStore
     /// <summary>The URL prefix that this store handles, for example <c>local://</c>.</summary>
     string Scheme { get; }
 
+    /// <summary>Whether a failure to read is a failure of this server, instead of a remote one.</summary>
+    bool IsLocal => false;
+
     /// <summary>
     /// Opens an image. Returns null if the image does not exist or access is denied, without distinguishing the two
     /// cases. The caller must dispose the result.

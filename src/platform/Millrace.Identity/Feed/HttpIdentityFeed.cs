@@ -1,8 +1,8 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Http;
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
 using Millrace.Core.Purges;
@@ -37,19 +37,14 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
         (_options, _time) = (options.Value, time);
         _addresses = [.. _options.Addresses.Select(text => HttpFeedConnectionValidator.ParseUrl(text)!)];
         _authorization = "Bearer " + HttpFeedConnectionValidator.ReadSecret(_options);
-        _http = new HttpMessageInvoker(new SocketsHttpHandler
+        _http = new HttpMessageInvoker(HttpHandlers.CreateInternal(handler =>
         {
-            AllowAutoRedirect = false,
-            AutomaticDecompression = DecompressionMethods.None,
-            ConnectTimeout = _options.ConnectTimeout,
-            MaxConnectionsPerServer = ConnectionsMax,
-            MaxResponseHeadersLength = HeaderKilobytesMax,
-            PooledConnectionIdleTimeout = IdleTimeout,
-            PooledConnectionLifetime = Lifetime,
-            UseCookies = false,
-            UseProxy = false,
-            ActivityHeadersPropagator = null,
-        });
+            handler.ConnectTimeout = _options.ConnectTimeout;
+            handler.MaxConnectionsPerServer = ConnectionsMax;
+            handler.MaxResponseHeadersLength = HeaderKilobytesMax;
+            handler.PooledConnectionIdleTimeout = IdleTimeout;
+            handler.PooledConnectionLifetime = Lifetime;
+        }));
     }
 
     public async IAsyncEnumerable<IdentityPage> ReadSnapshotAsync(
@@ -214,8 +209,7 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
         {
             return await call();
         }
-        catch (Exception exception) when (exception is HttpRequestException or IOException or InvalidDataException
-            or SocketException)
+        catch (Exception exception) when (exception is HttpRequestException or IOException or InvalidDataException)
         {
             throw FailOver(
                 $"The request to the management service at {address} failed: {exception.Message}", exception);

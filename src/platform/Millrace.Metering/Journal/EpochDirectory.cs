@@ -59,7 +59,8 @@ internal sealed class EpochDirectory
     [
         .. Directory.EnumerateFiles(Path, "*" + JournalFile.Extension)
             .Select(file => System.IO.Path.GetFileNameWithoutExtension(file))
-            .Select(text => int.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture))
+            .Select(text => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) ? n : -1)
+            .Where(number => number >= 0)
             .Order(),
     ];
 

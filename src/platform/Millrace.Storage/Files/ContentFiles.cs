@@ -104,7 +104,8 @@ internal sealed class ContentFiles : IDisposable
     {
         var path = Path.Combine(_path, GetDirectoryName(folder));
         if (!Directory.Exists(path)) return [];
-        return [.. new DirectoryInfo(path).EnumerateFiles()
+        return [.. new DirectoryInfo(path).EnumerateFiles(GetDirectoryName(folder) + "*")
+            .Where(file => Guid.TryParseExact(file.Name, "N", out _))
             .Where(file => file.LastWriteTimeUtc < before.UtcDateTime).Select(file => file.Name)];
     }
 

@@ -75,9 +75,11 @@ internal sealed class S3Uploader(
     {
         var file = new FileStream(
             Path.GetTempFileName(), FileMode.Create, FileAccess.ReadWrite, FileShare.None, SpoolBufferBytes,
-            FileOptions.DeleteOnClose | FileOptions.Asynchronous);
+            FileOptions.Asynchronous);
         try
         {
+            // The open file stays usable, and its space is freed even if the process is killed.
+            File.Delete(file.Name);
             await content.CopyToAsync(file, cancellationToken);
             file.Position = 0;
             return file;

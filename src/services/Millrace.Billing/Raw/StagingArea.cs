@@ -12,12 +12,6 @@ namespace Millrace.Billing.Raw;
 internal sealed class StagingArea(IObjectStore store, BillingOptions options)
 {
     private const int BufferBytes = 128 * 1024;
-    private readonly string _folder =
-        Directory.CreateDirectory(Path.Combine(options.WorkFolder!, "staged")).FullName;
-
-    private readonly string _aside =
-        Directory.CreateDirectory(Path.Combine(options.WorkFolder!, "set-aside")).FullName;
-
     /// <summary>
     /// Downloads objects concurrently. Completed downloads remain on disk if the operation is cancelled.
     /// </summary>
@@ -45,7 +39,7 @@ internal sealed class StagingArea(IObjectStore store, BillingOptions options)
     }
 
     /// <summary>Returns a local path for writing a totals file before it is uploaded.</summary>
-    public string GetTemporaryPath(string name) => Path.Combine(_folder, name);
+    public string GetTemporaryPath(string name) => Path.Combine(GetDirectory("staged"), name);
 
     /// <summary>Deletes the downloaded files with the specified hashes.</summary>
     public void Remove(IEnumerable<string> hashes)
@@ -71,7 +65,7 @@ internal sealed class StagingArea(IObjectStore store, BillingOptions options)
                 File.Move(part, path, overwrite: true);
                 return new(key, hash, path, null);
             }
-            var aside = Path.Combine(_aside, $"{found}.parquet");
+            var aside = Path.Combine(GetDirectory("set-aside"), $"{found}.parquet");
             File.Move(part, aside, overwrite: true);
             return new(key, hash, null,
                 $"'{key}' is corrupt: its SHA-256 hash is {found}; expected {hash}. A copy was saved as '{aside}'.");
@@ -105,7 +99,11 @@ internal sealed class StagingArea(IObjectStore store, BillingOptions options)
         }
     }
 
-    private string GetPath(string hash) => Path.Combine(_folder, $"{hash}.parquet");
+    // A cleaner of temporary files can remove the directories between two billing rounds.
+    private string GetDirectory(string name) =>
+        Directory.CreateDirectory(Path.Combine(options.WorkFolder!, name)).FullName;
+
+    private string GetPath(string hash) => Path.Combine(GetDirectory("staged"), $"{hash}.parquet");
 }
 
 /// <summary>The result of downloading one object.</summary>

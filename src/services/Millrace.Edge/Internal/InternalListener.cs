@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -52,17 +51,23 @@ internal static class InternalListener
         if (options.ClientAuthority.Length == 0) return;
         var authority = InternalFiles.LoadClientAuthority(options);
         https.ClientCertificateMode = ClientCertificateMode.RequireCertificate;
-        https.ClientCertificateValidation = (certificate, _, errors) =>
-            (errors & SslPolicyErrors.RemoteCertificateNotAvailable) == 0 && IsSignedBy(authority, certificate);
+        https.OnAuthenticate = (_, tls) => tls.CertificateChainPolicy = CreatePolicy(authority);
+        https.ClientCertificateValidation = (certificate, presented, _) =>
+        {
+            // The handshake's own result also requires the key usage of a client, which a host's certificate may lack.
+            using var chain = new X509Chain { ChainPolicy = CreatePolicy(authority) };
+            chain.ChainPolicy.ExtraStore.AddRange(presented?.ChainPolicy.ExtraStore ?? []);
+            return chain.Build(certificate);
+        };
     }
 
-    // A private certificate authority publishes no revocation lists. Worker certificates are short-lived instead.
-    private static bool IsSignedBy(X509Certificate2 authority, X509Certificate2 certificate)
+    private static X509ChainPolicy CreatePolicy(X509Certificate2 authority) => new()
     {
-        using var chain = new X509Chain();
-        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        chain.ChainPolicy.CustomTrustStore.Add(authority);
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        return chain.Build(certificate);
-    }
+        TrustMode = X509ChainTrustMode.CustomRootTrust,
+        CustomTrustStore = { authority },
+        // A private certificate authority publishes no revocation lists. Worker certificates are short-lived instead.
+        RevocationMode = X509RevocationMode.NoCheck,
+        // Otherwise, any client could make the edge request the issuer URL in its certificate.
+        DisableCertificateDownloads = true,
+    };
 }

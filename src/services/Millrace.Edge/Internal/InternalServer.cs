@@ -12,6 +12,7 @@ using Millrace.Edge.Api.Usage;
 using Millrace.Edge.Dispatch;
 using Millrace.Edge.Http.Serving;
 using Millrace.Edge.Status;
+using Millrace.Web.Listening;
 
 namespace Millrace.Edge.Internal;
 
@@ -54,6 +55,7 @@ internal sealed partial class InternalServer(
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrel(server => InternalListener.Configure(server, options.Value));
         builder.Services.AddRoutingCore();
+        ListenerFactory.AddTo(builder.Services);
         builder.Services.AddSingleton(logs);
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>, BlockPool>();
 

@@ -5,6 +5,7 @@ using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Protocols;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Microsoft.IdentityModel.Tokens;
+using Millrace.Core.Http;
 
 namespace Millrace.Management.Operators;
 
@@ -36,7 +37,7 @@ internal sealed partial class OidcTokenValidator : IDisposable
     {
         (_options, _log) = (options.Value, log);
         if (_options.Issuer.Length == 0) return;
-        _http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false })
+        _http = new HttpClient(HttpHandlers.CreateExternal())
         {
             Timeout = TimeLimit,
             MaxResponseContentBufferSize = ResponseBytesMax,

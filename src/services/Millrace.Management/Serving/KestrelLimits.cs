@@ -10,7 +10,7 @@ namespace Millrace.Management.Serving;
 internal sealed class KestrelLimits : IConfigureOptions<KestrelServerOptions>
 {
     private const int RequestLineBytesMax = 4 * 1024;
-    private const int HeaderBytesMax = 16 * 1024;
+    private const int HeaderBytesMax = 64 * 1024;
 
     public void Configure(KestrelServerOptions server)
     {

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Millrace.Core.Http;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Layout;
 
@@ -26,6 +27,7 @@ internal sealed partial class OidcSignIn(
         // Management accepts a plain HTTP issuer only on a loopback address.
         oidc.RequireHttpsMetadata = !new Uri(environment.OidcIssuer).IsLoopback;
         oidc.BackchannelTimeout = TimeSpan.FromSeconds(10);
+        oidc.BackchannelHttpHandler = HttpHandlers.CreateExternal(handler => handler.AllowAutoRedirect = true);
         oidc.ClientId = options.OidcClientId;
         if (options.OidcClientSecretFile.Length > 0)
             oidc.ClientSecret = File.ReadAllText(options.OidcClientSecretFile).Trim();

@@ -1,3 +1,5 @@
+using Millrace.Core.Http;
+
 namespace Millrace.WebConsole.Api;
 
 /// <summary>
@@ -7,8 +9,8 @@ internal sealed class ApiTransport(ConsoleEnvironment environment) : HttpMessage
 {
     public static readonly HttpRequestOptionsKey<ClientInfo> ClientKey = new(nameof(ClientInfo));
 
-    private readonly HttpMessageInvoker _remote = new(CreateHandler());
-    private readonly HttpMessageInvoker _local = new(CreateLocalHandler());
+    private readonly HttpMessageInvoker _remote = new(HttpHandlers.CreateExternal(Configure));
+    private readonly HttpMessageInvoker _local = new(HttpHandlers.CreateInternal(ConfigureLocal));
 
     protected override Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)
@@ -31,21 +33,13 @@ internal sealed class ApiTransport(ConsoleEnvironment environment) : HttpMessage
     private bool IsOwnListener(Uri url) => new[] { environment.Edge, environment.Account, environment.Admin }
         .Any(own => own is not null && own.Scheme == url.Scheme && own.Authority == url.Authority);
 
-    private static SocketsHttpHandler CreateHandler() => new()
-    {
-        AllowAutoRedirect = false,
-        UseCookies = false,
-        ConnectTimeout = TimeSpan.FromSeconds(5),
-        PooledConnectionLifetime = TimeSpan.FromMinutes(2),
-    };
+    private static void Configure(SocketsHttpHandler handler) => handler.ConnectTimeout = TimeSpan.FromSeconds(5);
 
-    private static SocketsHttpHandler CreateLocalHandler()
+    private static void ConfigureLocal(SocketsHttpHandler handler)
     {
-        var handler = CreateHandler();
-        handler.UseProxy = false;
+        Configure(handler);
 #pragma warning disable CA5359 // The peer is this process, and its certificate does not name the listen address.
         handler.SslOptions.RemoteCertificateValidationCallback = (_, _, _, _) => true;
 #pragma warning restore CA5359
-        return handler;
     }
 }

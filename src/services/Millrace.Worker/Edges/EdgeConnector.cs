@@ -1,8 +1,10 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Http;
 using Millrace.Core.WorkerProtocol;
 
 namespace Millrace.Worker.Edges;
@@ -26,15 +28,24 @@ internal sealed class EdgeConnector : IDisposable
 
     /// <summary>Loads the cluster secret and the certificates.</summary>
     /// <exception cref="IOException">A file cannot be read.</exception>
-    /// <exception cref="InvalidDataException">The secret is invalid.</exception>
+    /// <exception cref="InvalidDataException">The secret or a certificate is invalid.</exception>
     public EdgeConnector(IOptions<EdgeLinkOptions> options, LocalWorker worker, TimeProvider time)
     {
         _options = options.Value;
         _worker = worker;
         _time = time;
         Secret = ClusterSecret.Read(_options.SecretPath);
-        _tls = CreateTlsOptions();
-        _calls = new HttpMessageInvoker(CreateHandler());
+        try
+        {
+            _tls = CreateTlsOptions();
+        }
+        catch (Exception exception) when (exception is CryptographicException or ArgumentException)
+        {
+            string?[] paths = [_options.CertificatePath, _options.KeyPath, _options.AuthorityPath];
+            throw new InvalidDataException(
+                $"A TLS file is invalid ({string.Join(", ", paths.OfType<string>())}): {exception.Message}", exception);
+        }
+        _calls = new HttpMessageInvoker(HttpHandlers.CreateInternal(Configure));
     }
 
     /// <summary>The secret that authenticates this worker to edges.</summary>
@@ -69,32 +80,26 @@ internal sealed class EdgeConnector : IDisposable
 
     /// <summary>Creates the invoker for one session, whose connection is not part of the pool for images.</summary>
     /// <param name="onReceived">Called whenever data arrives from the edge.</param>
-    public HttpMessageInvoker CreateSessionInvoker(Action onReceived)
+    public HttpMessageInvoker CreateSessionInvoker(Action onReceived) => new(HttpHandlers.CreateInternal(handler =>
     {
-        var handler = CreateHandler();
+        Configure(handler);
         handler.PlaintextStreamFilter = (context, _) => new(new SessionStream(context.PlaintextStream, onReceived));
-        return new HttpMessageInvoker(handler);
-    }
+    }));
 
     public void Dispose() => _calls.Dispose();
 
     private bool RequiresTls => (_options.CertificatePath ?? _options.AuthorityPath) is not null;
 
-    private SocketsHttpHandler CreateHandler() => new()
+    private void Configure(SocketsHttpHandler handler)
     {
-        AllowAutoRedirect = false,
-        AutomaticDecompression = DecompressionMethods.None,
-        ConnectCallback = ConnectAsync,
-        ConnectTimeout = _options.ConnectTimeout + _options.RequestTimeout,
-        MaxConnectionsPerServer = _options.ConnectionsMax,
-        MaxResponseHeadersLength = HeaderKilobytesMax,
-        PooledConnectionIdleTimeout = IdleTimeout,
-        PooledConnectionLifetime = Lifetime,
-        UseCookies = false,
-        UseProxy = false,
-        ActivityHeadersPropagator = null,
-        SslOptions = _tls,
-    };
+        handler.ConnectCallback = ConnectAsync;
+        handler.ConnectTimeout = _options.ConnectTimeout + _options.RequestTimeout;
+        handler.MaxConnectionsPerServer = _options.ConnectionsMax;
+        handler.MaxResponseHeadersLength = HeaderKilobytesMax;
+        handler.PooledConnectionIdleTimeout = IdleTimeout;
+        handler.PooledConnectionLifetime = Lifetime;
+        handler.SslOptions = _tls;
+    }
 
     // The handler's own timeout also counts the time in which this process is stalled, so it is only an upper limit.
     private async ValueTask<Stream> ConnectAsync(

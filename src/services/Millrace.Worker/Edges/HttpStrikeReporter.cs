@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Millrace.Core.Poison;
 using Millrace.Core.WorkerProtocol;
@@ -31,8 +30,7 @@ internal sealed partial class HttpStrikeReporter(
             // Edges of releases 0.1 and 0.2 do not have this route.
             if (response.StatusCode != HttpStatusCode.NotFound) response.EnsureSuccessStatusCode();
         }
-        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException
-            or SocketException)
+        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
         {
             LogNotReported(edge, exception.Message);
         }

@@ -125,6 +125,7 @@ internal sealed class ChildProcess
             // service drains. Unlike a handler, the mask also covers the child's startup.
             _ = Posix.sigaddset(signals, Posix.SignalTerminate);
             _ = Posix.sigaddset(signals, Posix.SignalInterrupt);
+            _ = Posix.sigaddset(signals, Posix.SignalHangUp);
             _ = Posix.posix_spawnattr_setsigmask(attributes, signals);
             _ = Posix.posix_spawn_file_actions_adddup2(actions, socket, 0);
             _ = Posix.posix_spawn_file_actions_addopen(actions, 1, "/dev/null", WriteOnly, 0);

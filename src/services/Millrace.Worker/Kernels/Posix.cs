@@ -11,6 +11,7 @@ internal static partial class Posix
     public const int FamilyUnix = 1;
     public const int SocketStream = 1;
     public const int CloseOnExec = 0x80000;
+    public const int SignalHangUp = 1;
     public const int SignalInterrupt = 2;
     public const int SignalKill = 9;
     public const int SignalTerminate = 15;

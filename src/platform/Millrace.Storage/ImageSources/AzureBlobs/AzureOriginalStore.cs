@@ -1,8 +1,10 @@
 using System.Net;
 using Azure;
+using Azure.Core.Pipeline;
 using Azure.Identity;
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
+using Millrace.Core.Http;
 using Millrace.Core.Objects;
 using Millrace.Storage.ImageSources.Buckets;
 
@@ -66,6 +68,8 @@ public sealed class AzureOriginalStore(AzureOriginalsOptions options)
     {
         var settings = new BlobClientOptions
         {
+            // The default transport reads the proxy variables itself, and would apply them to loopback addresses.
+            Transport = new HttpClientTransport(HttpHandlers.CreateExternal()),
             Retry = { MaxRetries = 0 },
             Diagnostics = { IsTelemetryEnabled = false },
         };

@@ -5,7 +5,8 @@ namespace Millrace.Storage.ImageSources.Local;
 
 /// <summary>
 /// Opens a file and validates the open descriptor instead of the path, because a path can refer to a different file
-/// between the check and the open. Linux only.
+/// between the check and the open. Linux only. An I/O error or a lack of descriptors throws
+/// <see cref="IOException"/>.
 /// </summary>
 internal static partial class ConfinedFile
 {
@@ -20,6 +21,9 @@ internal static partial class ConfinedFile
     private const int TypeMask = 0xF000;
     private const int RegularFile = 0x8000;
 
+    // EPERM, ENOENT, EACCES, ENOTDIR, EINVAL, ENAMETOOLONG and ELOOP are caused by the path, not by the machine.
+    private static readonly int[] PathErrors = [1, 2, 13, 20, 22, 36, 40];
+
     /// <summary>
     /// Opens a regular file for reading. Returns null if the file does not exist, is not a regular file, or resolves to
     /// a location outside the directory.
@@ -29,7 +33,7 @@ internal static partial class ConfinedFile
     public static SafeFileHandle? OpenRead(string folder, string path)
     {
         // O_PATH does not open the file for I/O, so it neither blocks on a named pipe nor touches a device.
-        using var found = Open(path, PathOnly | CloseOnExec);
+        using var found = Find(path);
         if (found.IsInvalid || !IsRegular(found)) return null;
         if (RealPath(found)?.StartsWith(folder, StringComparison.Ordinal) != true) return null;
         try
@@ -54,8 +58,17 @@ internal static partial class ConfinedFile
     /// </summary>
     public static string? RealPath(string path)
     {
-        using var found = Open(path, PathOnly | CloseOnExec);
+        using var found = Find(path);
         return found.IsInvalid ? null : RealPath(found);
+    }
+
+    private static SafeFileHandle Find(string path)
+    {
+        var found = Open(path, PathOnly | CloseOnExec);
+        var error = Marshal.GetLastPInvokeError();
+        if (!found.IsInvalid || PathErrors.Contains(error)) return found;
+        found.Dispose();
+        throw new IOException($"Cannot open '{path}': {Marshal.GetPInvokeErrorMessage(error)}.");
     }
 
     private static string? RealPath(SafeFileHandle file) =>
@@ -66,8 +79,9 @@ internal static partial class ConfinedFile
     private static bool IsRegular(SafeFileHandle file)
     {
         Span<byte> stat = stackalloc byte[StatBytes];
-        return Stat(file, "", EmptyPath, TypeWanted, stat) == 0
-            && (MemoryMarshal.Read<ushort>(stat[ModeOffset..]) & TypeMask) == RegularFile;
+        if (Stat(file, "", EmptyPath, TypeWanted, stat) != 0)
+            throw new IOException($"Cannot read a file's type: {Marshal.GetLastPInvokeErrorMessage()}.");
+        return (MemoryMarshal.Read<ushort>(stat[ModeOffset..]) & TypeMask) == RegularFile;
     }
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]

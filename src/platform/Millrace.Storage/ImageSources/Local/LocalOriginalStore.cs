@@ -17,14 +17,11 @@ public sealed class LocalOriginalStore : IOriginalStore
     /// <exception cref="DirectoryNotFoundException">The directory does not exist.</exception>
     public LocalOriginalStore(string folder)
     {
-        var real = Directory.Exists(folder) ? ConfinedFile.RealPath(Path.GetFullPath(folder)) : null;
-        if (real is null)
-        {
-            throw new DirectoryNotFoundException(
-                $"The source image directory '{folder}' does not exist. Create it or specify a different directory.");
-        }
-        _directory = real.EndsWith('/') ? real : real + "/";
+        _directory = Path.GetFullPath(folder).TrimEnd('/') + "/";
+        ResolveRoot();
     }
+
+    public bool IsLocal => true;
 
     public string Scheme => "local://";
 
@@ -32,9 +29,10 @@ public sealed class LocalOriginalStore : IOriginalStore
         string path, string within, string? knownVersion, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (path.Length == 0 || path.Contains('\0') || ResolveDirectory(within) is not { } folder)
+        var root = ResolveRoot();
+        if (path.Length == 0 || path.Contains('\0') || ResolveDirectory(root, within) is not { } folder)
             return Task.FromResult<Original?>(null);
-        var file = ConfinedFile.OpenRead(folder, GetFullPath(path));
+        var file = ConfinedFile.OpenRead(folder, GetFullPath(root, path));
         return Task.FromResult(file is null ? null : CreateOriginal(file, knownVersion));
     }
 
@@ -44,26 +42,33 @@ public sealed class LocalOriginalStore : IOriginalStore
     /// </remarks>
     public bool IsUnchanged(string path, string version)
     {
-        var file = new FileInfo(GetFullPath(path));
+        var file = new FileInfo(GetFullPath(_directory, path));
         return file.Exists && FormatVersion(file.LastWriteTimeUtc, file.Length) == version
             && ConfinedFile.CanRead(file.FullName);
     }
 
     // Applications append a query such as ?v=2 to bypass caches. It is ignored unless it is part of the file's name.
-    private string GetFullPath(string path)
+    private static string GetFullPath(string root, string path)
     {
         var query = path.IndexOf('?');
-        var full = _directory + path.TrimStart('/');
-        return query < 0 || File.Exists(full) ? full : _directory + path[..query].TrimStart('/');
+        var full = root + path.TrimStart('/');
+        return query < 0 || File.Exists(full) ? full : root + path[..query].TrimStart('/');
     }
 
     // The subdirectory may be a symbolic link, as long as its target is inside the root directory.
-    private string? ResolveDirectory(string within)
+    private static string? ResolveDirectory(string root, string within)
     {
-        if (within.Length == 0) return _directory;
-        var real = ConfinedFile.RealPath(_directory + within.TrimStart('/'));
-        return real?.StartsWith(_directory, StringComparison.Ordinal) == true ? real + "/" : null;
+        if (within.Length == 0) return root;
+        var real = ConfinedFile.RealPath(root + within.TrimStart('/'));
+        return real?.StartsWith(root, StringComparison.Ordinal) == true ? real + "/" : null;
     }
+
+    // A deployment can repoint a symbolic link at any time, so the directory is resolved for each request.
+    private string ResolveRoot() => ConfinedFile.RealPath(_directory) is { } real
+        ? real.TrimEnd('/') + "/"
+        : throw new DirectoryNotFoundException(
+            $"The source image directory '{_directory[..^1]}' does not exist or is not accessible. Create it or "
+            + "specify a different directory.");
 
     private static Original CreateOriginal(SafeFileHandle file, string? knownVersion)
     {

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Http;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
 using RegionInfo = Millrace.Core.Identity.RegionInfo;
@@ -26,13 +26,8 @@ internal sealed partial class RegionUsageClient(
     // The regions whose last read timed out. The value is true while a read tests whether the region has recovered.
     private readonly ConcurrentDictionary<string, bool> _unresponsive = new(StringComparer.Ordinal);
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler
-    {
-        AllowAutoRedirect = false,
-        UseCookies = false,
-        ConnectTimeout = TimeSpan.FromSeconds(5),
-        PooledConnectionLifetime = TimeSpan.FromMinutes(1),
-    })
+    private readonly HttpClient _http = new(
+        HttpHandlers.CreateExternal(handler => handler.ConnectTimeout = TimeSpan.FromSeconds(5)))
     {
         MaxResponseContentBufferSize = ResponseBytesMax,
         Timeout = Timeout.InfiniteTimeSpan,
@@ -56,7 +51,7 @@ internal sealed partial class RegionUsageClient(
             _unresponsive.TryRemove(region.Name, out _);
             return usage;
         }
-        catch (Exception e) when (e is HttpRequestException or SocketException or JsonException or InvalidDataException
+        catch (Exception e) when (e is HttpRequestException or JsonException or InvalidDataException
             || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
             LogUnavailable(region.Name, e is OperationCanceledException ? "The request timed out." : e.Message);

@@ -12,13 +12,6 @@ internal sealed class CacheDirectory
 {
     private const string TemporarySuffix = ".new";
 
-    private static readonly EnumerationOptions Subdirectories = new()
-    {
-        RecurseSubdirectories = true,
-        MaxRecursionDepth = 1,
-        IgnoreInaccessible = false,
-    };
-
     private readonly ImageCacheOptions _options;
     private readonly PurgeLog _purges;
     private readonly TimeProvider _time;
@@ -117,10 +110,13 @@ internal sealed class CacheDirectory
 
     private void Load()
     {
-        Directory.CreateDirectory(_path);
+        var root = Directory.CreateDirectory(_path);
+        // Other directories, such as lost+found, belong to someone else and may be unreadable.
+        var own = root.EnumerateDirectories().Where(each => each.Name.Length == 2 && each.Name.All(Uri.IsHexDigit));
         var found = new List<CacheFileInfo>();
-        foreach (var file in new DirectoryInfo(_path).EnumerateFiles("*", Subdirectories))
+        foreach (var file in own.Append(root).SelectMany(directory => directory.EnumerateFiles()))
         {
+            if (!file.Exists) continue;
             if (CacheFileInfo.Parse(file.Name, file.Length) is { } stored) found.Add(stored);
             else if (IsTemporary(file.Name)) file.Delete();
         }

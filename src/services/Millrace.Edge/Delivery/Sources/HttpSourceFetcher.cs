@@ -6,7 +6,7 @@ using Millrace.Outbound;
 
 namespace Millrace.Edge.Delivery.Sources;
 
-/// <summary>Fetches HTTP sources for both image URLs and jobs. Never retries. Thread-safe.</summary>
+/// <summary>Fetches HTTP sources for both image URLs and jobs. Thread-safe.</summary>
 internal sealed class HttpSourceFetcher(GuardedClient client, IOptions<SourceOptions> options, TimeProvider time)
 {
     /// <summary>The allowance for compression framing, in addition to 1/16 of the size limit.</summary>

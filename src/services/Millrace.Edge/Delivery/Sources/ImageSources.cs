@@ -122,8 +122,7 @@ internal sealed partial class ImageSources(
         catch (Exception exception) when (exception is IOException || ContentDecoder.IsFailure(exception))
         {
             LogUnreadable(store.Scheme, exception);
-            return new SourceFetchResult.Failed(
-                SourceProblems.Failed("The source image cannot be read from storage."), SourceFailure.Unavailable);
+            return new SourceFetchResult.Failed(SourceProblems.Unreadable(store.IsLocal), SourceFailure.Unavailable);
         }
     }
 

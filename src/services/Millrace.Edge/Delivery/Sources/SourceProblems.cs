@@ -37,6 +37,15 @@ internal static class SourceProblems
     /// <summary>The origin or store failed.</summary>
     public static Problem Failed(string reason) => Problem.Create(ProblemKinds.SourceFailed, reason);
 
+    /// <summary>One of the operator's stores failed.</summary>
+    public static Problem Unreadable(bool isLocal)
+    {
+        const string Reason = "The source image cannot be read from storage.";
+        return isLocal
+            ? Problem.Create(ProblemKinds.StoreUnavailable, Reason) with { RetryAfter = TimeSpan.FromSeconds(1) }
+            : Failed(Reason);
+    }
+
     /// <summary>The source did not arrive before the timeout.</summary>
     public static Problem TimedOut(string reason) => Problem.Create(TimedOutKind, reason);
 }

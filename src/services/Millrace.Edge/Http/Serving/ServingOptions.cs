@@ -14,9 +14,9 @@ public sealed record ServingOptions : HttpServerOptions
     [Range(1, 1_000_000)]
     public override int ConnectionsMax { get; init; } = 10_000;
 
-    /// <summary>Maximum total size of the request headers, in bytes. Range: 1 KiB to 64 KiB. Default: 16 KiB.</summary>
+    /// <summary>Maximum total size of the request headers, in bytes. Range: 1 KiB to 64 KiB. Default: 64 KiB.</summary>
     [Range(1024, 64 * 1024)]
-    public int HeaderBytesMax { get; init; } = 16 * 1024;
+    public int HeaderBytesMax { get; init; } = 64 * 1024;
 
     /// <summary>
     /// Maximum time to wait for requests in flight after the drain delay. Range: 0 to 10 min. Default: 30 s.

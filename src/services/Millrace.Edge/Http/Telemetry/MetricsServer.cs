@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Web.Listening;
 using OpenTelemetry.Metrics;
 
 namespace Millrace.Edge.Http.Telemetry;
@@ -37,6 +38,7 @@ internal sealed partial class MetricsServer(
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(ConfigureLimits);
         builder.WebHost.UseUrls([.. options.Value.Addresses]);
+        ListenerFactory.AddTo(builder.Services);
         builder.Services.AddSingleton(logs);
         builder.Services.AddSingleton<IHostLifetime, OuterHostLifetime>();
         var app = builder.Build();
