@@ -18,6 +18,22 @@ public sealed class StrikeHistoryTests
     private StrikeHistory History => _state.GetHistory(Image(1), _now);
 
     [Theory]
+    [InlineData(CrashCause.Killed, PoisonVerdict.Clear, PoisonVerdict.Held)]
+    [InlineData(CrashCause.Worker, PoisonVerdict.Clear, PoisonVerdict.Held)]
+    [InlineData(CrashCause.Signal, PoisonVerdict.Suspect, PoisonVerdict.Quarantined)]
+    public void OtherTransform_IsIsolatedOnlyAfterCrash(CrashCause cause, PoisonVerdict first, PoisonVerdict second)
+    {
+        var other = Request(1, 2)!.Value;
+
+        Fail(cause);
+        Assert.Equal((PoisonVerdict.Suspect, first), (GetVerdict(Thumbnail), GetVerdict(other)));
+        Fail(cause);
+        Assert.Equal(second, GetVerdict(other));
+
+        PoisonVerdict GetVerdict(Fingerprint request) => _state.GetVerdict(Image(1), request, Tenant(1), null, _now);
+    }
+
+    [Theory]
     [MemberData(nameof(Interruptions))]
     public void Interruption_OfManyConversions_CountsOnce(CrashCause cause)
     {

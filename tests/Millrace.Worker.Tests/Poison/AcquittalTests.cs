@@ -138,6 +138,19 @@ public sealed class AcquittalTests
     }
 
     [Fact]
+    public async Task Interruption_WhileQuarantineIsBusy_DelaysOnlyItsOwnTransform()
+    {
+        await using var worker = await RunningWorker.StartAsync();
+        var loss = CreateLossStrike(worker, worker.Ticket(Good)) with { Attempt = new(1, IsIsolated: false) };
+        await worker.Ledger.AddStrikeAsync(loss, TestContext.Current.CancellationToken);
+        using var busy = await worker.Slots.Quarantine.EnterAsync(TestContext.Current.CancellationToken);
+
+        Assert.Null(await worker.Queue.Put(worker.Ticket(Good, "width=50")).End);
+        Assert.NotNull(await worker.Queue.Put(worker.Ticket(Good)).End);
+        Assert.Empty(worker.Ledger.Acquitted);
+    }
+
+    [Fact]
     public async Task Success_AfterKernelCrash_DoesNotAcquit()
     {
         await using var worker = await RunningWorker.StartAsync();

@@ -85,8 +85,9 @@ public sealed class PoisonState
         var verdict = (PoisonVerdict)Math.Max((int)GetOwnVerdict(image), (int)GetOwnVerdict(request));
         return verdict == PoisonVerdict.Clear && IsOverBudget(tenant, work, now) ? PoisonVerdict.Suspect : verdict;
 
-        PoisonVerdict GetOwnVerdict(Fingerprint fingerprint) =>
-            Fingerprints.ContainsKey(fingerprint) ? GetHistory(fingerprint, now).Verdict : PoisonVerdict.Clear;
+        PoisonVerdict GetOwnVerdict(Fingerprint fingerprint) => Fingerprints.ContainsKey(fingerprint)
+            ? GetHistory(fingerprint, now).GetVerdict(request)
+            : PoisonVerdict.Clear;
     }
 
     /// <summary>

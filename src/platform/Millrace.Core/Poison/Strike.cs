@@ -25,6 +25,10 @@ public sealed record Strike(
 
     /// <summary>Whether a retry may cost another kernel, so that concurrent strikes get only one retry.</summary>
     public bool NeedsConfirmation => (IsCrash || Cause == CrashCause.Stall) && Attempt is { IsIsolated: false };
+
+    // Releases up to 0.3 rely on their strikes to isolate the whole image.
+    internal bool IsInterruptionOfAnother(Fingerprint request) =>
+        this is { IsCrash: false, Attempt: not null, Request: { } own } && own != request && Fingerprint != request;
 }
 
 /// <summary>The conditions under which a conversion started.</summary>

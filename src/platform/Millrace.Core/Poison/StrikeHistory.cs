@@ -69,6 +69,15 @@ public sealed class StrikeHistory
     private IEnumerable<IGrouping<(int, Guid), Strike>> AcquittedRounds =>
         _strikes.Where(_state.IsAcquitted).GroupBy(GetRound).Take(_rules.AcquittalsMax);
 
+    /// <summary>
+    /// Returns the verdict for one request. Interruptions of other transforms do not isolate it: its success could not
+    /// lift them, and the requests for a popular image would crowd the retry out of the few quarantine kernels.
+    /// </summary>
+    public PoisonVerdict GetVerdict(Fingerprint request) =>
+        Verdict == PoisonVerdict.Suspect && _active.TrueForAll(strike => strike.IsInterruptionOfAnother(request))
+            ? PoisonVerdict.Clear
+            : Verdict;
+
     /// <summary>Returns a history that also counts strikes that the ledger may not have stored yet.</summary>
     public StrikeHistory With(IReadOnlyList<Strike> unstored) => unstored.Count == 0
         ? this

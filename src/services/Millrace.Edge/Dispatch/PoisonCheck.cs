@@ -51,7 +51,8 @@ internal sealed partial class PoisonCheck
             .Where(left => left > TimeSpan.Zero).DefaultIfEmpty().Min();
 
     /// <summary>
-    /// Describes a conversion that a worker is starting now. A worker isolates every image that has a strike.
+    /// Describes a conversion that a worker is starting now. It counts as isolated if the image has any strike, so that
+    /// changing the transform does not avoid a hold. A quarantine kernel would not protect the worker anyway.
     /// </summary>
     /// <param name="hasStrikes">Whether the ticket tells the worker to isolate the image.</param>
     public StrikeAttempt DescribeAttempt(ConversionOrder order, Guid worker, bool hasStrikes)

@@ -25,7 +25,7 @@ internal sealed partial class PoisonDetector(
     public PoisonStatus GetStatus(PoisonSuspect suspect)
     {
         var (image, request) = (pending.GetHistory(suspect.Image), pending.GetHistory(suspect.Request));
-        var verdict = (PoisonVerdict)Math.Max((int)image.Verdict, (int)request.Verdict);
+        var verdict = (PoisonVerdict)Math.Max((int)image.GetVerdict(suspect.Request), (int)request.Verdict);
         if (verdict == PoisonVerdict.Clear && (suspect.IsFlagged || ledger.IsOverBudget(suspect.Tenant, suspect.Work)))
             verdict = PoisonVerdict.Suspect;
         return new(suspect, verdict, image, request);
