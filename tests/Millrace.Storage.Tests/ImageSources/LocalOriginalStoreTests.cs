@@ -149,7 +149,7 @@ public sealed class LocalOriginalStoreTests : IDisposable
     {
         var refusal = Assert.Throws<DirectoryNotFoundException>(() => new LocalOriginalStore(_folder + "-none"));
 
-        Assert.Contains("does not exist. Create it", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("is not accessible. Create it", refusal.Message, StringComparison.Ordinal);
     }
 
     public void Dispose() => Directory.Delete(_outside, recursive: true);

@@ -90,6 +90,21 @@ public sealed class NetworkTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task UrlOfKilledServer_DoesNotReceiveTheToken()
+    {
+        await _host.StartAsync(flags: "--urls http://127.0.0.1:0");
+        Signals.Send(_host.Process.Id, Signals.Kill);
+        await _host.Process.WaitForExitAsync();
+        using var other = new RawServer(stream => RawServer.RespondAsync(stream, """{"items":[]}"""u8.ToArray()));
+        _host.Files.Write("data/management.url", Encoding.ASCII.GetBytes("http://" + other.Authority));
+
+        var result = await MillraceProcess.RunAsync(["tenants", "list", "--data", _host.Files["data"]]);
+
+        Assert.Equal(0, other.Connections);
+        Assert.Contains("No server", result.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task OtherApplicationsHeaders_DoNotRejectAnImage()
     {
         await _host.StartAsync();

@@ -9,6 +9,7 @@ internal sealed class DataDirectory : IDisposable
     private const string SecretName = "operator.secret";
     private const string AddressName = "operator.url";
     private const string ManagementName = "management.url";
+    private const string LockName = "millrace.lock";
     private const string IgnoreName = ".gitignore";
     private const int SecretBytes = 32;
 
@@ -79,7 +80,7 @@ internal sealed class DataDirectory : IDisposable
     public static (Uri Address, string SecretPath) GetOperatorEndpoint(DirectoryInfo folder)
     {
         var address = Path.Combine(folder.FullName, AddressName);
-        return File.Exists(address)
+        return IsCurrent(address)
             ? (new Uri(File.ReadAllText(address).Trim()), Path.Combine(folder.FullName, SecretName))
             : throw new IOException(
                 $"--data: No server is running in '{folder.FullName}'. Start one with 'millrace serve --data'.");
@@ -103,7 +104,7 @@ internal sealed class DataDirectory : IDisposable
     public static (Uri Address, string TokenPath) GetManagementEndpoint(DirectoryInfo folder)
     {
         var address = Path.Combine(folder.FullName, ManagementName);
-        return File.Exists(address)
+        return IsCurrent(address)
             ? (new Uri(File.ReadAllText(address).Trim()), Path.Combine(folder.FullName, SecretName))
             : throw new IOException(
                 $"--data: No server with API keys enabled is running in '{folder.FullName}'. Start one with "
@@ -131,6 +132,22 @@ internal sealed class DataDirectory : IDisposable
         File.Delete(Path.Combine(_path, ManagementName));
     }
 
+    // A server that is killed leaves its URL files, but releases its lock. Another program may now have its ports.
+    private static bool IsCurrent(string urlPath)
+    {
+        if (!File.Exists(urlPath)) return false;
+        try
+        {
+            File.OpenHandle(Path.Combine(Path.GetDirectoryName(urlPath)!, LockName)).Dispose();
+            return false;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The lock is held, or cannot be tested.
+            return true;
+        }
+    }
+
     // Replaces a secret that is too short, such as the empty file that release 0.1 leaves after an interrupted first
     // startup. This is safe because no server can have run with such a secret.
     private void EnsureSecret()
@@ -149,7 +166,7 @@ internal sealed class DataDirectory : IDisposable
 
     private static DataDirectory AcquireLock(DirectoryInfo folder)
     {
-        var lockPath = Path.Combine(folder.FullName, "millrace.lock");
+        var lockPath = Path.Combine(folder.FullName, LockName);
         try
         {
             folder.Create();

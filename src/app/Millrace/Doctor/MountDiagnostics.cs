@@ -30,8 +30,8 @@ internal static class MountDiagnostics
             else if (data is not null && DataDirectory.HasManagement(new(data)))
                 await CheckServerAsync(data, findings, cancellationToken);
         }
-        catch (Exception exception) when (
-            exception is IdentityFeedException or HttpRequestException or MillraceException or RequestRejectedException)
+        catch (Exception exception) when (exception is IdentityFeedException or HttpRequestException or IOException
+            or MillraceException or RequestRejectedException)
         {
             findings.Add(Finding.Warning(Part, $"The tenants' mounts could not be read. {exception.Message}"));
         }
