@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.CommandLine;
+using System.Globalization;
 using Millrace.Bench.SideBySide;
 
 namespace Millrace.Bench.Memory;
@@ -13,6 +14,7 @@ internal static class EnduranceCommand
     private const int Visitors = 8;
     private const double Megabyte = 1e6;
 
+    private static readonly Uri Metrics = new("/metrics", UriKind.Relative);
     private static readonly string[] Formats = ["jpg", "webp", "jpg", "webp", "jpg", "webp", "avif", "png", "gif"];
 
     private static readonly Option<int?> Minutes =
@@ -39,7 +41,8 @@ internal static class EnduranceCommand
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = server.Address };
         string[] sources = [.. photos.Keys.Select(name => origin.Address + name)];
         var outcomes = new ConcurrentDictionary<string, int>(StringComparer.Ordinal);
-        var table = new Table("minute", "requests", "server RSS MB", "kernels RSS MB", "descriptors", "threads");
+        var table = new Table(
+            "minute", "requests", "server RSS MB", "used heap MB", "kernels RSS MB", "descriptors", "threads");
         for (var sample = 1; sample <= Samples; sample++)
         {
             var end = Task.Delay(TimeSpan.FromMinutes(minutes) / Samples, TimeProvider.System, cancellationToken);
@@ -51,12 +54,23 @@ internal static class EnduranceCommand
             var tree = ProcessStats.Tree(server.ProcessId);
             table.Add(
                 (double)minutes * sample / Samples, outcomes.Values.Sum(), tree[0].ResidentBytes / Megabyte,
+                GetUsedHeap(await http.GetStringAsync(Metrics, cancellationToken)) / Megabyte,
                 tree.Skip(1).Sum(kernel => kernel.ResidentBytes) / Megabyte, Count("fd"), Count("task"));
         }
         table.Print();
         Console.Out.WriteLine("Outcomes: " + string.Join(", ", outcomes.Select(each => $"{each.Key}: {each.Value}")));
 
         int Count(string entries) => Directory.GetFileSystemEntries($"/proc/{server.ProcessId}/{entries}").Length;
+    }
+
+    // Resident memory includes free space that the garbage collector keeps, so it cannot show a small leak.
+    private static double GetUsedHeap(string metrics)
+    {
+        return Sum("size") - Sum("fragmentation_size");
+
+        double Sum(string name) => metrics.Split('\n')
+            .Where(line => line.StartsWith($"dotnet_gc_last_collection_heap_{name}_bytes", StringComparison.Ordinal))
+            .Sum(line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
     }
 
     // One request in ten names a missing source, and one in ten is abandoned within 50 ms.
