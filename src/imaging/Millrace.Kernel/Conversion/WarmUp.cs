@@ -17,8 +17,8 @@ using NetVips;
 namespace Millrace.Kernel.Conversion;
 
 /// <summary>
-/// Runs every code path once before the sandbox is enabled. The .NET runtime and libvips load assemblies, types and
-/// tables on first use, which is impossible once the sandbox blocks file access.
+/// Loads libraries and assemblies before the sandbox blocks file access. A native kernel only has to run each codec.
+/// The .NET runtime loads assemblies on first use, so a managed kernel runs every code path.
 /// </summary>
 internal static class WarmUp
 {
@@ -49,28 +49,29 @@ internal static class WarmUp
         ExternalCodecs.Load();
         var samples = ImageFormats.OutputFormats.Except([ImageFormat.Heic, ImageFormat.Jxl]).ToDictionary(
             format => format, CreateSample);
-        var mark = samples[ImageFormat.Png];
-        foreach (var (format, sample) in samples)
-        {
-            Decode(converter, format, sample);
-            Convert(converter, samples[ImageFormat.Jpeg], mark, "width=20&format=" + format.Name());
-        }
+        foreach (var (format, sample) in samples) Decode(converter, format, sample);
         LoadOptionalCodecs(converter, announce);
         Accelerators.Load(samples[ImageFormat.Avif], announce);
-        foreach (var text in Transforms)
+        Convert(converter, SvgSamples.CreateCompressed(), [], "format=png");
+        if (RuntimeFeature.IsDynamicCodeCompiled) LoadManagedCode(converter, samples);
+        ConverterMemory.Release();
+    }
+
+    private static void LoadManagedCode(Converter converter, Dictionary<ImageFormat, byte[]> samples)
+    {
+        var mark = samples[ImageFormat.Png];
+        foreach (var text in samples.Keys.Select(format => "width=20&format=" + format.Name()).Concat(Transforms))
         {
             Convert(converter, samples[ImageFormat.Jpeg], mark, text);
         }
         if (CopyrightNotices.FilterXmp(Notice) is null)
             throw new InvalidOperationException("Warm-up failed: the sample XMP copyright notice was not recognized.");
         Execute(converter, ConversionRequest.CreateInspection(mark, ImageInspector.FullRequest));
-        Convert(converter, SvgSamples.CreateCompressed(), mark, "format=png");
         Convert(converter, SvgSamples.CreateCompressed(), mark, "format=svg");
         ConvertInvalid(converter, SvgSamples.CreateDamaged());
         LoadReferences();
         ConvertInvalid(converter, []);
         ConvertInvalid(converter, "plain text"u8.ToArray());
-        ConverterMemory.Release();
     }
 
     private static void LoadOptionalCodecs(Converter converter, Action<OptionalCodec?> announce)
@@ -114,12 +115,10 @@ internal static class WarmUp
     private static void ConvertInvalid(Converter converter, byte[] bytes) =>
         _ = converter.Convert(new ConversionRequest(bytes, Parse("width=20")));
 
-    // Loads all referenced assemblies for rare code paths that the warm-up does not cover. Native AOT does not need
-    // this.
+    // Loads all referenced assemblies for rare code paths that the warm-up does not cover.
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Runs only in untrimmed builds.")]
     private static void LoadReferences()
     {
-        if (!RuntimeFeature.IsDynamicCodeCompiled) return;
         Assembly[] users =
         [
             typeof(WarmUp).Assembly, typeof(ConversionRequest).Assembly, typeof(Image).Assembly,

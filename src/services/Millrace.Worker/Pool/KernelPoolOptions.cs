@@ -107,7 +107,7 @@ public sealed record KernelPoolOptions
 
     /// <summary>
     /// Number of images after which a kernel is replaced with a new process. Range: 1 to 1,000,000. Default: 1,000.
-    /// Starting a native kernel takes 70 ms of CPU time, which is a 1% overhead at the default.
+    /// Starting a kernel takes a few tenths of a second of CPU time.
     /// </summary>
     [Range(1, 1_000_000)] public int RecycleAfter { get; init; } = 1_000;
 
