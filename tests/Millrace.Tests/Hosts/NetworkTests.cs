@@ -34,11 +34,13 @@ public sealed class NetworkTests : IAsyncDisposable
             new X509Certificate2Collection { chain.Intermediate, chain.Root }.Export(X509ContentType.Pkcs7)!;
     }
 
-    [Fact]
-    public async Task HangingIssuer_BlocksNoThread()
+    [Theory]
+    [InlineData("")]
+    [InlineData(" DOTNET_ThreadPool_ForceMaxWorkerThreads=8")]
+    public async Task HangingIssuer_BlocksNoThread(string poolLimit)
     {
         // A pool that cannot grow turns the delay of a blocked thread into a failure, so no time is measured.
-        await _host.StartAsync(AllowOrigins + " DOTNET_ThreadPool_ForceMaxWorkerThreads=8");
+        await _host.StartAsync(AllowOrigins + poolLimit);
         var chain = new IncompleteChain();
         using var issuer = new RawServer(_ => Task.CompletedTask);
         using var origin = chain.StartOrigin(issuer);
