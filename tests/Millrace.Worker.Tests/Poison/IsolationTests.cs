@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Millrace.Core.Poison;
+using Millrace.Core.Tickets;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Transforms;
 using Millrace.Testing;
@@ -68,13 +69,29 @@ public sealed class IsolationTests
         Assert.Equal(expected, (await converting).Failure);
         Assert.Equal(2, Assert.Single(worker.Ledger.List()).Strikes);
 
-        Task AddStrikeAsync(int round) => worker.Ledger.AddStrikeAsync(
-            new Strike(
-                new Guid(round, 0, 0, new byte[8]),
-                Fingerprint.ForRequest(ticket.ContentHash, worker.Pool.Build, ticket.Transform), "somebody", cause,
-                "other", TimeProvider.System.GetUtcNow(), Attempt: new(round, IsIsolated: round > 1)),
-            Token);
+        Task AddStrikeAsync(int round) =>
+            worker.Ledger.AddStrikeAsync(CreateStrike(worker, ticket, cause, round), Token);
     }
+
+    // A paused worker reports its hang late, after the edge has retried the image in isolation on this worker.
+    [Fact]
+    public async Task Hang_InRetryAfterLostWorker_ConfirmsLateStrikeOfThatWorker()
+    {
+        await using var worker = await RunningWorker.StartAsync(
+            RunningWorker.Faulty with { ConversionTimeout = TimeSpan.FromSeconds(2) });
+        var retry = worker.Ticket(BadImage.Faulty("hang")) with { Strikes = 1 };
+        await worker.ConvertAsync(retry);
+        await worker.Ledger.AddStrikeAsync(CreateStrike(worker, retry, CrashCause.Stall, round: 1), Token);
+
+        var next = await worker.ConvertAsync(worker.Ticket(BadImage.Faulty("hang")));
+
+        Assert.Equal((ConversionFailure.WorkerLost, 0), (next.Failure, next.Timing.Attempts));
+    }
+
+    private static Strike CreateStrike(RunningWorker worker, Ticket ticket, CrashCause cause, int round) => new(
+        new Guid(round, 0, 0, new byte[8]),
+        Fingerprint.ForRequest(ticket.ContentHash, worker.Pool.Build, ticket.Transform), "somebody", cause, "other",
+        TimeProvider.System.GetUtcNow(), Attempt: new(round, IsIsolated: round > 1));
 
     private static void Kill(IEnumerable<int> ids)
     {

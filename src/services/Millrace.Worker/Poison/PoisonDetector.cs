@@ -44,12 +44,13 @@ internal sealed partial class PoisonDetector(
 
         // If the transform or the watermark may be the cause, only this request gets the strike. Otherwise an attacker
         // could get another tenant's image blocked.
-        var (fingerprint, history) =
-            hasWatermark || death.IsAtLimit ? (suspect.Request, start.Request) : (suspect.Image, start.Image);
+        var (fingerprint, round) = hasWatermark || death.IsAtLimit
+            ? (suspect.Request, start.RequestRound)
+            : (suspect.Image, start.Image.NextRound);
         var strike = new Strike(
             newId(), fingerprint, suspect.Tenant, ToCrashCause(death), self.Name, time.GetUtcNow(),
             death.IsInterruption && !hasWatermark ? suspect.Request : null, suspect.GetChargedWorkKind(death, request),
-            new StrikeAttempt(history.NextRound, IsIsolated: start.Verdict != PoisonVerdict.Clear));
+            new StrikeAttempt(round, IsIsolated: start.Verdict != PoisonVerdict.Clear));
         pending.Add(strike);
         metrics.RecordStrike(strike.Cause);
         return strike;

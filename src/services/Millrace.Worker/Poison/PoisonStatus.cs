@@ -16,6 +16,14 @@ internal sealed record PoisonStatus(
     /// </summary>
     public bool IsConfirmed => Verdict == PoisonVerdict.Quarantined || Request.Verdict == PoisonVerdict.Held;
 
+    /// <summary>
+    /// The round of a strike against the request. The retry after a lost worker or a killed kernel follows that event,
+    /// although a hang in the interrupted attempt may be recorded later.
+    /// </summary>
+    public int RequestRound => Verdict != PoisonVerdict.Clear && (Suspect.IsFlagged || Image.Active.Count > 0)
+        ? Math.Max(2, Request.NextRound)
+        : Request.NextRound;
+
     /// <summary>Returns the outcome for an image that must not reach a kernel, or null for any other image.</summary>
     public ConversionOutcome? GetRejection() => Verdict switch
     {
