@@ -21,7 +21,7 @@ internal static class Converters
 
     public static ConversionOutcome Success(ConversionRequest request, Action? released = null)
     {
-        var format = CanonicalTransform.GetExplicitFormat(request.Workload.Format) ?? ImageFormat.Png;
+        var format = request.Workload.Format.Explicit ?? ImageFormat.Png;
         var bytes = request.Operation == KernelOperation.Convert
             ? System.Text.Encoding.UTF8.GetBytes(request.Transform.ToString())
             : new ImageMetadata().ToBytes();

@@ -70,7 +70,7 @@ internal static class EncodersCommand
             var cpu = ProcessStats.Read(kernel.ProcessId)!.Own;
             var results = await ConvertAllAsync(kernel, photos, width, Query(format, quality, effort));
             cpu = ProcessStats.Read(kernel.ProcessId)!.Own - cpu;
-            var abilities = EncodingDefaults.GetCapabilities(format);
+            var abilities = format.Encoder();
             var mark = quality == abilities.Quality && effort == abilities.Effort ? "**" : "";
             table.Add(
                 mark + format.Name() + mark, $"{quality}", $"{effort}", cpu.TotalMilliseconds / photos.Count,
@@ -84,7 +84,7 @@ internal static class EncodersCommand
     [
         .. trial.Efforts.Select(effort => (trial.Format, trial.Qualities[0], effort)),
         .. trial.Qualities.Skip(1)
-            .Select(quality => (trial.Format, quality, EncodingDefaults.GetCapabilities(trial.Format).Effort)),
+            .Select(quality => (trial.Format, quality, trial.Format.Encoder().Effort)),
     ];
 
     private static string Query(ImageFormat format, int? quality, int? effort) =>

@@ -10,13 +10,13 @@ internal static class FormatPreference
     /// Returns the source format if it is preferred. Otherwise returns the first format that preserves the animation
     /// and the transparency of the result, or the first format if none does.
     /// </summary>
-    /// <param name="preferred">At least one format, or null to keep the source format where possible.</param>
-    public static ImageFormat Choose(
-        IReadOnlyList<ImageFormat>? preferred, Transform transform, ImageFormat source, bool isAnimated, bool isOpaque)
+    /// <param name="preferred">At least one format.</param>
+    public static ImageFormat Choose(IReadOnlyList<ImageFormat> preferred, Transform transform, ImageHeader source)
     {
-        if (preferred is null) return source.ToOutputFormat();
-        if (preferred.Contains(source)) return source;
-        var needsAlpha = transform.Background is not { Alpha: byte.MaxValue } && (!isOpaque || AddsBorder(transform));
+        if (preferred.Contains(source.Format)) return source.Format;
+        var isAnimated = FormatNegotiation.IsAnimated(transform, source);
+        var needsAlpha = transform.Background is not { Alpha: byte.MaxValue }
+            && (!source.IsOpaque || AddsBorder(transform));
         return preferred.FirstOrDefault(
             format => (!isAnimated || format.SupportsAnimation()) && (!needsAlpha || format.SupportsAlpha()),
             preferred[0]);

@@ -23,17 +23,10 @@ public static class SourceLayouts
         // The kernel must apply exactly the orientation that the layout assumes. An upright JPEG keeps the default,
         // which the JPEG fast path requires.
         var orients = source.Shape is { Orientation: not ImageShape.Upright }
-            ? AppliesOrientation(transform.AutoOrient, source)
+            ? source.IsOriented(transform.AutoOrient)
             : source.Format == ImageFormat.Jpeg;
-        var (width, height) = GetSize(source, transform.AutoOrient);
+        var (width, height) = source.GetOrientedSize(transform.AutoOrient);
         return CanonicalTransform.Normalize(layout.Apply(transform with { AutoOrient = orients }, width, height));
-    }
-
-    /// <summary>Returns the dimensions of a source to which the coordinates in a URL refer.</summary>
-    internal static (int Width, int Height) GetSize(ImageHeader source, bool autoOrient)
-    {
-        var shape = source.Shape ?? new(source.Width, source.Height);
-        return AppliesOrientation(autoOrient, source) ? shape.GetUprightSize() : (shape.Width, shape.Height);
     }
 
     /// <summary>Returns a crop area in pixels, limited to the range that a transform can express.</summary>
@@ -55,8 +48,4 @@ public static class SourceLayouts
         };
         return transform with { Rotate = degrees, Flip = flip };
     }
-
-    // The kernel does not orient animations.
-    private static bool AppliesOrientation(bool autoOrient, ImageHeader source) =>
-        autoOrient && (source.Frames == 1 || source.Format == ImageFormat.Tiff);
 }

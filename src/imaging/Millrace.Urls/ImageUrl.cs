@@ -130,33 +130,31 @@ public sealed record ImageUrl
 
     private Transform ResolveFormat(string? accept, ImageHeader source)
     {
-        var isAnimated = source.Frames > 1 && source.Format.SupportsAnimation() && Transform.FramesMax is null or > 1;
-        if (!IsBest || isAnimated)
-            return GetTransformFor(ChooseFormat(accept, source.Format, isAnimated, source.IsOpaque));
-        var others = FormatSet.Png;
-        if (Names(ImageFormat.Webp)) others |= FormatSet.Webp;
-        if (Names(ImageFormat.Avif)) others |= FormatSet.Avif;
-        return GetTransformFor(ImageFormat.Jpeg) with { OrFormats = others };
-
-        bool Names(ImageFormat format) => Negotiable.Contains(format) && AcceptNegotiation.Accepts(accept, format);
+        if (!IsBest || FormatNegotiation.IsAnimated(Transform, source))
+            return GetTransformFor(ChooseFormat(accept, source));
+        var others = GetAccepted(accept).Where(format => format.Info().IsCandidate)
+            .Append(ImageFormat.Png).Aggregate(default(FormatSet), (set, format) => set.With(format));
+        return GetTransformFor(ImageFormat.Jpeg) with { OrFormats = others.Without(ImageFormat.Jpeg) };
     }
+
+    private IEnumerable<ImageFormat> GetAccepted(string? accept) =>
+        Negotiable.Count == 0 ? Negotiable : Negotiable.Where(AcceptHeader.Parse(accept).Lists);
 
     /// <summary>
     /// Selects the output format. The first of these applies: a skipped source format, a negotiable format that the
-    /// client accepts, the format in the URL, a preferred format, the source format.
+    /// client accepts, the format in the URL, a preferred format, the source format. If the format is negotiated, the
+    /// source format is kept only if the client can display it.
     /// </summary>
     /// <param name="accept">The Accept header, or null. Malformed entries are ignored.</param>
-    /// <param name="isAnimated">If true, formats that do not support animation are not negotiated.</param>
-    /// <param name="isOpaque">Whether the source is known to have no transparency.</param>
-    public ImageFormat ChooseFormat(string? accept, ImageFormat source, bool isAnimated, bool isOpaque = false)
+    public ImageFormat ChooseFormat(string? accept, ImageHeader source)
     {
-        if (IsSkipped(source)) return source;
-        foreach (var format in Negotiable)
-        {
-            if ((!isAnimated || format.SupportsAnimation()) && AcceptNegotiation.Accepts(accept, format)) return format;
-        }
-        if (Format is null && SourceFormats?.ConvertedToJpeg.Contains(source) == true) return ImageFormat.Jpeg;
-        return Format ?? FormatPreference.Choose(PreferredFormats, Transform, source, isAnimated, isOpaque);
+        if (IsSkipped(source.Format)) return source.Format;
+        if ((FormatNegotiation.FindFirst(GetAccepted(accept), Transform, source) ?? Format) is { } format) return format;
+        if (SourceFormats?.ConvertedToJpeg.Contains(source.Format) == true) return ImageFormat.Jpeg;
+        if (PreferredFormats is not null) return FormatPreference.Choose(PreferredFormats, Transform, source);
+        return Negotiable.Count == 0
+            ? source.Format.ToOutputFormat()
+            : FormatNegotiation.KeepIfDisplayable(AcceptHeader.Parse(accept), Transform, source);
     }
 
     /// <summary>
@@ -175,9 +173,7 @@ public sealed record ImageUrl
 
     /// <summary>Returns the format for <see cref="Transform"/>.</summary>
     internal static OutputFormat ToOutputFormat(ImageFormat? named, bool isNegotiable) =>
-        isNegotiable ? OutputFormat.Auto
-        : named is { } format ? CanonicalTransform.ToOutputFormat(format)
-        : OutputFormat.Source;
+        isNegotiable ? OutputFormat.Auto : OutputFormat.FromImageFormat(named);
 
     // As in imgproxy, skipping takes precedence over format negotiation.
     private bool IsSkippedSvg(ImageHeader source) =>

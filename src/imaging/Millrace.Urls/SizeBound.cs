@@ -42,7 +42,7 @@ public sealed record SizeBound(RequestedSize Size)
 
     private static (int Width, int Height) GetSourceSize(Transform transform, ImageHeader source)
     {
-        var (width, height) = SourceLayouts.GetSize(source, transform.AutoOrient);
+        var (width, height) = source.GetOrientedSize(transform.AutoOrient);
         return (Math.Max(1, width), Math.Max(1, height));
     }
 }

@@ -27,7 +27,7 @@ public sealed class EncodingDefaultsTests
     [Fact]
     public void GetCapabilities_IsConsistentForEveryFormat() => Assert.All(ImageFormats.OutputFormats, format =>
     {
-        var has = EncodingDefaults.GetCapabilities(format);
+        var has = format.Encoder();
 
         Assert.InRange(has.Quality ?? 1, 1, 100);
         Assert.InRange(has.Effort ?? 0, EncodingDefaults.EffortMin, EncodingDefaults.EffortMax);

@@ -59,7 +59,7 @@ public sealed class TransformParserTests
                 ScalePercent = 25,
                 Margin = 8,
             },
-            Format = OutputFormat.Webp,
+            Format = ImageFormat.Webp,
             Quality = 70,
             Effort = 4,
             Metadata = MetadataPolicy.Copyright,

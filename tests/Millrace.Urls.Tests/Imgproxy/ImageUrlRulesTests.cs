@@ -127,7 +127,7 @@ public sealed class ImageUrlRulesTests
         var url = ImageUrlReader.Read($"/s{Photo}{extension}", rules).Url!;
 
         Assert.Equal(OutputFormat.Auto, url.Transform.Format);
-        Assert.Equal(format, url.ChooseFormat(accept, ImageFormat.Gif, isAnimated));
+        Assert.Equal(format, url.ChooseFormat(accept, new(ImageFormat.Gif, 9, 9, isAnimated ? 2 : 1)));
     }
 
     private static (int? Width, int? Height, int? Quality) GetSizeAndQuality(Transform t) =>

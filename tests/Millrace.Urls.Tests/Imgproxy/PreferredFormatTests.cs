@@ -30,7 +30,7 @@ public sealed class PreferredFormatTests
 
         var transform = Read(options).ResolveTransform(accept: null, header);
 
-        Assert.Equal(expected, CanonicalTransform.GetExplicitFormat(transform.Format));
+        Assert.Equal(expected, transform.Format.Explicit);
     }
 
     [Theory]
@@ -38,7 +38,7 @@ public sealed class PreferredFormatTests
     [InlineData("skp:gif", ImageFormat.Gif)]
     [InlineData("skp:gif/f:png", ImageFormat.Png)]
     public void ChooseFormat_SkipsBeforeNegotiating(string options, ImageFormat expected) =>
-        Assert.Equal(expected, Read(options).ChooseFormat("image/avif", ImageFormat.Gif, isAnimated: false));
+        Assert.Equal(expected, Read(options).ChooseFormat("image/avif", new(ImageFormat.Gif, 9, 9)));
 
     [Fact]
     public void GetTransformFor_AppliesTheEffortOfThatFormatOnly()

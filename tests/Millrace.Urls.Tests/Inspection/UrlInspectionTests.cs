@@ -78,7 +78,7 @@ public sealed class UrlInspectionTests
     {
         var url = ImageUrlReader.Read(target, ImageUrlRules.Default).Url;
 
-        Assert.Equal(expected, url?.ChooseFormat(accept, ImageFormat.Jpeg, isAnimated: false));
+        Assert.Equal(expected, url?.ChooseFormat(accept, new(ImageFormat.Jpeg, 9, 9)));
     }
 
     private static ExplainedUrl Explain(string url, string? baseUrl) =>

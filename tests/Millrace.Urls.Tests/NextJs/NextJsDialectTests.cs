@@ -81,7 +81,7 @@ public sealed class NextJsDialectTests
         var url = Read("url=/a.svg&w=64&q=75", new() { BaseUrl = Site, AllowsSvg = allowsSvg });
 
         Assert.NotEqual(allowsSvg, url.SourceFormats!.Rejected.Contains(ImageFormat.Svg));
-        Assert.Equal(OutputFormat.Svg, url.ResolveTransform("image/webp", new(ImageFormat.Svg, 9, 9)).Format);
+        Assert.Equal(ImageFormat.Svg, url.ResolveTransform("image/webp", new(ImageFormat.Svg, 9, 9)).Format);
     }
 
     [Fact]

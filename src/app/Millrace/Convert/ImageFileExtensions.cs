@@ -9,8 +9,8 @@ internal static class ImageFileExtensions
     // a reason instead of being skipped.
     private static readonly string[] Others =
     [
-        "cur", "svgz", "psd", "psb", "pdf", "jp2", "j2k",
-        "jpx", "jxr", "tga", "dds", "exr", "hdr", "qoi", "pcx", "pbm", "pgm", "ppm", "pnm", "apng",
+        "cur", "svgz", "jp2", "j2k", "jpx", "jxr", "tga", "dds", "exr", "hdr", "qoi", "pcx", "pbm", "pgm", "ppm", "pnm",
+        "apng",
     ];
 
     // Camera RAW files look like TIFF files, but their first page is only a thumbnail.
@@ -19,18 +19,15 @@ internal static class ImageFileExtensions
         "cr2", "cr3", "crw", "nef", "nrw", "arw", "srf", "sr2", "dng", "orf", "rw2", "pef", "raf", "3fr", "iiq", "erf",
     ];
 
-    /// <summary>Returns the format for an extension, or null if the extension is not recognized.</summary>
-    public static ImageFormat? GetFormat(string extension) => Normalize(extension) switch
-    {
-        "jfif" or "jpe" => ImageFormat.Jpeg,
-        "dib" => ImageFormat.Bmp,
-        "heif" or "hif" => ImageFormat.Heic,
-        var name => ImageFormats.ParseResult(name),
-    };
+    /// <summary>Returns the result format for an extension, or null if no result can have that extension.</summary>
+    public static ImageFormat? GetFormat(string extension) =>
+        ImageFormats.FromExtension(Normalize(extension)) is { } format && ImageFormats.ResultFormats.Contains(format)
+            ? format
+            : null;
 
     /// <summary>Determines whether an extension belongs to an image format, supported or not.</summary>
-    public static bool IsImage(string extension) =>
-        GetFormat(extension) is not null || Others.Contains(Normalize(extension)) || IsRaw(extension);
+    public static bool IsImage(string extension) => ImageFormats.FromExtension(Normalize(extension)) is not null
+        || Others.Contains(Normalize(extension)) || IsRaw(extension);
 
     /// <summary>Determines whether an extension belongs to a camera RAW format.</summary>
     public static bool IsRaw(string extension) => Raw.Contains(Normalize(extension));

@@ -156,7 +156,7 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
     // that format's extension.
     private static string GetOutputName(string name, string source, Transform transform)
     {
-        var format = CanonicalTransform.GetExplicitFormat(transform.Format);
+        var format = transform.Format.Explicit;
         if (format is null && ImageFile.DetectFormat(source) is { } found && found.ToOutputFormat() != found)
             format = found.ToOutputFormat();
         return format is { } written ? Path.ChangeExtension(name, written.Extension()) : name;
@@ -167,7 +167,7 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
     {
         var file = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
         var isSame = ImageFileExtensions.GetFormat(Path.GetExtension(file)) is { } format
-            && format == CanonicalTransform.GetExplicitFormat(transform.Format);
+            && format == transform.Format.Explicit;
         return isSame ? file : GetOutputName(file, file, transform);
     }
 

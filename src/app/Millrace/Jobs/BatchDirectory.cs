@@ -46,7 +46,7 @@ internal static class BatchDirectory
 
     // If the transform specifies no format, the server chooses one, so consider every possible extension.
     private static IEnumerable<string> GetResultPaths(BatchImage image, BatchTransform transform) =>
-        CanonicalTransform.GetExplicitFormat(transform.Transform.Format) is { } format
+        transform.Transform.Format.Explicit is { } format
             ? [image.GetResultPath(transform.Name, format)]
             : ImageFormats.OutputFormats.Select(any => image.GetResultPath(transform.Name, any))
                 .Append(image.GetResultPath(transform.Name, format: null));

@@ -1,3 +1,4 @@
+using Millrace.Imaging.Formats;
 using Millrace.Imaging.Info;
 using Millrace.Imaging.Transforms;
 
@@ -17,7 +18,7 @@ public sealed record ConversionRequest(
     /// decodes at most one frame and uses no slow encoder, like a conversion to JPEG. No kernel receives this
     /// transform.
     /// </summary>
-    public static Transform InspectionWorkload { get; } = Transform.None with { Format = OutputFormat.Jpeg };
+    public static Transform InspectionWorkload { get; } = Transform.None with { Format = ImageFormat.Jpeg };
 
     /// <summary>Whether the image is converted or inspected.</summary>
     public KernelOperation Operation { get; private init; }

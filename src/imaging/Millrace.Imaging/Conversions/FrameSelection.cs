@@ -10,12 +10,9 @@ public static class FrameSelection
     /// <exception cref="ArgumentException">
     /// The format is <see cref="OutputFormat.Auto"/>, which the edge must resolve first.
     /// </exception>
-    public static ImageFormat GetOutputFormat(this Transform transform, ImageFormat source)
-    {
-        if (transform.Format == OutputFormat.Source) return source.ToOutputFormat();
-        return CanonicalTransform.GetExplicitFormat(transform.Format)
-            ?? throw new ArgumentException("The format 'auto' must be resolved first.", nameof(transform));
-    }
+    public static ImageFormat GetOutputFormat(this Transform transform, ImageFormat source) => transform.Format.IsAuto
+        ? throw new ArgumentException("The format 'auto' must be resolved first.", nameof(transform))
+        : transform.Format.Explicit ?? source.ToOutputFormat();
 
     /// <summary>Returns the maximum number of source frames or pages that are decoded.</summary>
     public static int GetMaxDecodedFrames(this Transform transform, ImageFormat source) => source switch
@@ -30,7 +27,7 @@ public static class FrameSelection
     /// <summary>Returns the maximum number of output frames. This is 1 unless both formats support animation.</summary>
     public static int GetMaxOutputFrames(this Transform transform, ImageFormat source) =>
         (source.SupportsAnimation() || source == ImageFormat.Png)
-        && (transform.Format == OutputFormat.Auto || transform.GetOutputFormat(source).SupportsAnimationFrom(source))
+        && (transform.Format.IsAuto || transform.GetOutputFormat(source).SupportsAnimationFrom(source))
             ? transform.FramesMax ?? int.MaxValue
             : 1;
 

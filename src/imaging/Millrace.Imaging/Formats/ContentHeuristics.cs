@@ -19,6 +19,15 @@ public static class ContentHeuristics
     // The number of leading bytes to search for metadata, large enough to include an ICC profile.
     private const int HeadBytes = 64 * 1024;
 
+    /// <summary>Adds the shape and the kind of content to a probed header.</summary>
+    /// <param name="bytes">The complete encoded image.</param>
+    public static ImageHeader Complete(ImageHeader header, ReadOnlySpan<byte> bytes) =>
+        ShapeProbe.AddShape(header, bytes) with
+        {
+            IsOpaque = !MayBeTransparent(bytes, header.Format),
+            IsPhotograph = IsOpaquePhotograph(bytes, header),
+        };
+
     /// <summary>
     /// Returns whether the image is probably an opaque photograph, for which JPEG is about a tenth of the size of PNG.
     /// </summary>

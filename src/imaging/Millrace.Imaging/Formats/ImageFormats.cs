@@ -1,85 +1,121 @@
 namespace Millrace.Imaging.Formats;
 
-/// <summary>Names, media types and capabilities of each <see cref="ImageFormat"/>.</summary>
+/// <summary>The table of image formats.</summary>
 public static class ImageFormats
 {
-    /// <summary>All input formats, in declaration order.</summary>
-    public static IReadOnlyList<ImageFormat> All { get; } = Enum.GetValues<ImageFormat>();
+    // In the order of the enumeration. The default qualities of WebP and AVIF have about the SSIMULACRA 2 score of JPEG
+    // quality 80, which most services use.
+    private static readonly FormatInfo[] Table =
+    [
+        new(ImageFormat.Jpeg, "jpeg", "JPEG", "image/jpeg", ["jpg", "jpeg", "jfif", "jpe"])
+        {
+            Encoder = new(Quality: 80, Effort: 3, Progressive: true, Subsampling: true),
+            Alias = "jpg", SideMax = 65_500, HasVipsLoader = true, IsUniversal = true, IsCandidate = true,
+            SupportsAlpha = false,
+        },
+        new(ImageFormat.Png, "png", "PNG", "image/png", ["png"])
+        {
+            Encoder = new(Quality: null, Effort: 6, Progressive: true, AlwaysLossless: true),
+            HasVipsLoader = true, IsUniversal = true, IsCandidate = true,
+        },
+        new(ImageFormat.Webp, "webp", "WebP", "image/webp", ["webp"])
+        {
+            // Efforts up to 4 use Millrace's own encoder for most images. Higher efforts use libwebp.
+            Encoder = new(Quality: 79, Effort: 3, Lossless: true),
+            SideMax = 16_383, HasVipsLoader = true, IsCandidate = true, SupportsAnimation = true,
+        },
+        new(ImageFormat.Avif, "avif", "AVIF", "image/avif", ["avif"])
+        {
+            // Effort 1 takes 2.5 times as long and saves 4%.
+            Encoder = new(Quality: 64, Effort: 0, Lossless: true, Subsampling: true),
+            SideMax = 16_383, HasVipsLoader = true, IsCandidate = true, IsSlow = true,
+        },
+        new(ImageFormat.Gif, "gif", "GIF", "image/gif", ["gif"])
+        {
+            // At 300 pixels, effort 3 takes 78 ms (60 KB) and effort 6 takes 256 ms (56 KB).
+            Encoder = new(Quality: null, Effort: 3, Progressive: true),
+            HasVipsLoader = true, IsUniversal = true, SupportsAnimation = true,
+        },
+        new(ImageFormat.Tiff, "tiff", "TIFF", "image/tiff", ["tiff", "tif"])
+        {
+            Encoder = EncoderCapabilities.Plain, Alias = "tif", HasVipsLoader = true,
+        },
+        new(ImageFormat.Heic, "heic", "HEIC", "image/heic", ["heic", "heif", "hif"])
+        {
+            // At 1024 pixels, encoding takes 0.2 s, and the output is 53% of the size of a JPEG of similar quality.
+            // Effort 1 takes three times as long and saves 3%.
+            Encoder = new(Quality: 50, Effort: 0, Lossless: true, Subsampling: true),
+            DefaultOutput = ImageFormat.Jpeg, SideMax = 16_384, IsSlow = true,
+        },
+        new(ImageFormat.Jxl, "jxl", "JPEG XL", "image/jxl", ["jxl"])
+        {
+            // At 1024 pixels, encoding takes 0.1 s, and the output is 73% of the size of a JPEG. Effort 5 takes twice
+            // as long and saves 4%.
+            Encoder = new(Quality: 86, Effort: 3, Lossless: true), DefaultOutput = ImageFormat.Jpeg, IsSlow = true,
+        },
+        new(ImageFormat.Bmp, "bmp", "BMP", "image/bmp", ["bmp", "dib"])
+        {
+            Encoder = EncoderCapabilities.Plain, DefaultOutput = ImageFormat.Png,
+        },
+        new(ImageFormat.Ico, "ico", "ICO", "image/vnd.microsoft.icon", ["ico"])
+        {
+            Encoder = EncoderCapabilities.Plain, DefaultOutput = ImageFormat.Png, SideMax = 256,
+        },
+        new(ImageFormat.Svg, "svg", "SVG", "image/svg+xml", ["svg"])
+        {
+            DefaultOutput = ImageFormat.Png, IsVector = true,
+        },
+        new(ImageFormat.Psd, "psd", "PSD", "image/vnd.adobe.photoshop", ["psd", "psb"])
+        {
+            DefaultOutput = ImageFormat.Png,
+        },
+        new(ImageFormat.Pdf, "pdf", "PDF", "application/pdf", ["pdf"])
+        {
+            DefaultOutput = ImageFormat.Png, IsVector = true,
+        },
+    ];
 
-    /// <summary>
-    /// All output formats, in declaration order. HEIC and JPEG XL require their encoders to be installed.
-    /// </summary>
+    /// <summary>All input formats.</summary>
+    public static IReadOnlyList<ImageFormat> All { get; } = [.. Table.Select(info => info.Format)];
+
+    /// <summary>All formats with an encoder. HEIC and JPEG XL require their encoders to be installed.</summary>
     public static IReadOnlyList<ImageFormat> OutputFormats { get; } =
-        [.. All.Where(format => format <= ImageFormat.Ico)];
+        [.. All.Where(format => format.Info().Encoder is not null)];
+
+    /// <summary>The formats that a result can have: the output formats, and SVG for an SVG source.</summary>
+    public static IReadOnlyList<ImageFormat> ResultFormats { get; } = [.. OutputFormats, ImageFormat.Svg];
 
     /// <summary>The display names of all input formats, for use in messages: "JPEG, PNG, … and PDF".</summary>
     public static string Titles { get; } =
         string.Join(", ", All.SkipLast(1).Select(Title)) + " and " + All[^1].Title();
 
-    /// <summary>The registered media type, for example <c>image/webp</c>.</summary>
-    public static string MediaType(this ImageFormat format) => format switch
-    {
-        ImageFormat.Ico => "image/vnd.microsoft.icon",
-        ImageFormat.Svg => "image/svg+xml",
-        ImageFormat.Psd => "image/vnd.adobe.photoshop",
-        ImageFormat.Pdf => "application/pdf",
-        _ => "image/" + format.Name(),
-    };
+    public static FormatInfo Info(this ImageFormat format) => Table[(int)format];
 
-    /// <summary>The name used in query strings and canonical text: jpeg, png, webp, avif, gif, tiff, heic, …</summary>
-    public static string Name(this ImageFormat format) => format switch
-    {
-        ImageFormat.Jpeg => "jpeg",
-        ImageFormat.Png => "png",
-        ImageFormat.Webp => "webp",
-        ImageFormat.Avif => "avif",
-        ImageFormat.Gif => "gif",
-        ImageFormat.Tiff => "tiff",
-        ImageFormat.Heic => "heic",
-        ImageFormat.Jxl => "jxl",
-        ImageFormat.Bmp => "bmp",
-        ImageFormat.Ico => "ico",
-        ImageFormat.Svg => "svg",
-        ImageFormat.Psd => "psd",
-        ImageFormat.Pdf => "pdf",
-        _ => throw new ArgumentOutOfRangeException(nameof(format), format, null),
-    };
+    public static string MediaType(this ImageFormat format) => format.Info().MediaType;
 
-    /// <summary>The display name, for example "JPEG", "WebP" or "JPEG XL".</summary>
-    public static string Title(this ImageFormat format) => format switch
-    {
-        ImageFormat.Webp => "WebP",
-        ImageFormat.Jxl => "JPEG XL",
-        _ => format.Name().ToUpperInvariant(),
-    };
+    public static string Name(this ImageFormat format) => format.Info().Name;
+
+    public static string Title(this ImageFormat format) => format.Info().Title;
 
     /// <summary>The usual file extension with its dot, for example <c>.jpg</c>.</summary>
-    public static string Extension(this ImageFormat format) =>
-        format == ImageFormat.Jpeg ? ".jpg" : "." + format.Name();
+    public static string Extension(this ImageFormat format) => "." + format.Info().Extensions[0];
 
-    /// <summary>
-    /// Returns the default output format for a source format. The formats that libvips writes are kept. Otherwise,
-    /// photographic formats become JPEG and other formats become PNG.
-    /// </summary>
-    public static ImageFormat ToOutputFormat(this ImageFormat source) => source switch
-    {
-        <= ImageFormat.Tiff => source,
-        ImageFormat.Heic or ImageFormat.Jxl => ImageFormat.Jpeg,
-        _ => ImageFormat.Png,
-    };
+    /// <summary>Returns the output format for a source format if the request names none.</summary>
+    public static ImageFormat ToOutputFormat(this ImageFormat source) => source.Info().DefaultOutput ?? source;
 
-    /// <summary>Returns whether decoding and encoding take several times as long as for JPEG.</summary>
-    public static bool IsSlow(this ImageFormat format) =>
-        format is ImageFormat.Avif or ImageFormat.Heic or ImageFormat.Jxl;
+    /// <summary>Returns the options of a result format. A sanitized SVG has none.</summary>
+    public static EncoderCapabilities Encoder(this ImageFormat format) =>
+        format.Info().Encoder ?? EncoderCapabilities.Plain;
 
-    /// <summary>Returns whether images in this format can be rendered at any resolution.</summary>
-    public static bool IsVector(this ImageFormat format) => format is ImageFormat.Svg or ImageFormat.Pdf;
+    public static int SideMax(this ImageFormat format) => format.Info().SideMax;
 
-    /// <summary>Returns whether the format supports transparency.</summary>
-    public static bool SupportsAlpha(this ImageFormat format) => format != ImageFormat.Jpeg;
+    public static bool IsSlow(this ImageFormat format) => format.Info().IsSlow;
 
-    /// <summary>Returns whether the format supports animated output for any animated source image.</summary>
-    public static bool SupportsAnimation(this ImageFormat format) => format is ImageFormat.Webp or ImageFormat.Gif;
+    public static bool IsVector(this ImageFormat format) => format.Info().IsVector;
+
+    public static bool SupportsAlpha(this ImageFormat format) => format.Info().SupportsAlpha;
+
+    public static bool SupportsAnimation(this ImageFormat format) => format.Info().SupportsAnimation;
 
     /// <summary>
     /// Returns whether output in this format preserves the animation of the given source format. PNG output is animated
@@ -88,32 +124,34 @@ public static class ImageFormats
     public static bool SupportsAnimationFrom(this ImageFormat format, ImageFormat source) =>
         format.SupportsAnimation() || (format, source) is (ImageFormat.Png, ImageFormat.Png);
 
-    /// <summary>Parses the name of an output format, ignoring case. Also accepts <c>jpg</c> and <c>tif</c>.</summary>
-    public static ImageFormat? Parse(ReadOnlySpan<char> name)
-    {
-        if (name.Equals("jpg", StringComparison.OrdinalIgnoreCase)) return ImageFormat.Jpeg;
-        if (name.Equals("tif", StringComparison.OrdinalIgnoreCase)) return ImageFormat.Tiff;
-        return Parse(name, OutputFormats);
-    }
-
     /// <summary>Returns the format that has the given media type, or null if there is none.</summary>
     public static ImageFormat? FromMediaType(string? mediaType) =>
-        All.Where(format => format.MediaType() == mediaType).Cast<ImageFormat?>().FirstOrDefault();
+        Array.Find(Table, info => info.MediaType == mediaType)?.Format;
 
-    /// <summary>
-    /// Parses the name of a format that a result can have: an output format, or SVG, which requires an SVG source.
-    /// </summary>
-    public static ImageFormat? ParseResult(ReadOnlySpan<char> name) =>
-        name.Equals("svg", StringComparison.OrdinalIgnoreCase) ? ImageFormat.Svg : Parse(name);
+    /// <summary>Returns the format for a file extension without its dot, or null if there is none.</summary>
+    public static ImageFormat? FromExtension(string extension) =>
+        Array.Find(Table, info => info.Extensions.Contains(extension, StringComparer.OrdinalIgnoreCase))?.Format;
 
-    /// <summary>Parses the name of an input format.</summary>
+    /// <summary>Parses the name or alias of an output format, ignoring case.</summary>
+    public static ImageFormat? Parse(ReadOnlySpan<char> name) => Parse(name, OutputFormats);
+
+    /// <summary>Parses the name or alias of one of the <see cref="ResultFormats"/>.</summary>
+    public static ImageFormat? ParseResult(ReadOnlySpan<char> name) => Parse(name, ResultFormats);
+
+    /// <summary>Parses the name or alias of an input format.</summary>
     public static ImageFormat? ParseSource(ReadOnlySpan<char> name) => Parse(name, All);
 
     private static ImageFormat? Parse(ReadOnlySpan<char> name, IReadOnlyList<ImageFormat> formats)
     {
+        // An enumerator would be allocated for every image URL.
         for (var i = 0; i < formats.Count; i++)
         {
-            if (name.Equals(formats[i].Name(), StringComparison.OrdinalIgnoreCase)) return formats[i];
+            var info = formats[i].Info();
+            if (name.Equals(info.Name, StringComparison.OrdinalIgnoreCase)
+                || name.Equals(info.Alias ?? info.Name, StringComparison.OrdinalIgnoreCase))
+            {
+                return info.Format;
+            }
         }
         return null;
     }

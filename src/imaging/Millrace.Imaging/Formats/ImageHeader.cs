@@ -28,9 +28,13 @@ public sealed record ImageHeader(
 
     /// <summary>
     /// Whether the image is known to have no transparency. The probe does not set this property; see
-    /// <see cref="ContentHeuristics.MayBeTransparent"/>.
+    /// <see cref="ContentHeuristics.Complete"/>.
     /// </summary>
     public bool IsOpaque { get; init; }
+
+    /// <summary>Whether <see cref="ContentHeuristics.Complete"/> has found an opaque photograph.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPhotograph { get; init; }
 
     /// <summary>
     /// The result of <see cref="ShapeProbe"/>, or null if that probe has not run or the image is displayed as stored.
@@ -43,6 +47,16 @@ public sealed record ImageHeader(
 
     /// <summary>The number of pixels in all frames. Saturates at <see cref="long.MaxValue"/>.</summary>
     public long PixelsTotal => GetPixelCount(Frames);
+
+    /// <summary>Returns whether the kernel applies the Exif orientation. It does not orient animations.</summary>
+    public bool IsOriented(bool autoOrient) => autoOrient && (Frames == 1 || Format == ImageFormat.Tiff);
+
+    /// <summary>Returns the dimensions to which the coordinates of a transform refer.</summary>
+    public (int Width, int Height) GetOrientedSize(bool autoOrient)
+    {
+        var shape = Shape ?? new(Width, Height);
+        return IsOriented(autoOrient) ? shape.GetUprightSize() : (shape.Width, shape.Height);
+    }
 
     /// <summary>
     /// Returns the number of pixels in the given number of frames (at least 1). Saturates at

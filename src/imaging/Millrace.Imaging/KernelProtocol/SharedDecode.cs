@@ -48,7 +48,7 @@ public static class SharedDecode
     {
         // WebP is excluded because its decoder scales to the output size. GIF and TIFF are loaded by page.
         var isFit = source is { Format: ImageFormat.Jpeg or ImageFormat.Png or ImageFormat.Avif, Frames: 1 }
-            && transform is { Trim: null, Crop: null, Watermark: null, Format: not OutputFormat.Auto };
+            && transform is { Trim: null, Crop: null, Watermark: null, Format.IsAuto: false };
         if (!isFit) return null;
 
         // The header probe does not report the Exif orientation, so also check with the width and height swapped.

@@ -12,14 +12,14 @@ using Placement = TransformPlacement;
 public static class CanonicalTransform
 {
     /// <summary>The only canonical transform whose output format is SVG.</summary>
-    internal static Transform SanitizedSvg { get; } = new() { Format = OutputFormat.Svg };
+    internal static Transform SanitizedSvg { get; } = new() { Format = ImageFormat.Svg };
 
     /// <summary>
     /// Returns the canonical form of a transform whose values are in range. The operation is idempotent.
     /// </summary>
     public static Transform Normalize(Transform t)
     {
-        if (t.Format == OutputFormat.Svg) return SanitizedSvg;
+        if (t.Format == ImageFormat.Svg) return SanitizedSvg;
         t = NormalizeOrientation(NormalizeCrop(NormalizeTrim(t)));
         t = Placement.NormalizeCentering(Placement.Normalize(NormalizeSize(t)));
         return NormalizeEncoding(NormalizeWatermark(NormalizeColors(t)));
@@ -30,25 +30,7 @@ public static class CanonicalTransform
     /// resolve <see cref="OutputFormat.Auto"/>, so the result equals the transform of a request with an explicit
     /// format.
     /// </summary>
-    public static Transform WithFormat(Transform t, ImageFormat format) =>
-        Normalize(t with { Format = ToOutputFormat(format) });
-
-    /// <summary>Returns the explicit output format, or null for source and auto.</summary>
-    public static ImageFormat? GetExplicitFormat(OutputFormat format) => format switch
-    {
-        OutputFormat.Svg => ImageFormat.Svg,
-        OutputFormat.Jpeg => ImageFormat.Jpeg,
-        OutputFormat.Png => ImageFormat.Png,
-        OutputFormat.Webp => ImageFormat.Webp,
-        OutputFormat.Avif => ImageFormat.Avif,
-        OutputFormat.Gif => ImageFormat.Gif,
-        OutputFormat.Tiff => ImageFormat.Tiff,
-        OutputFormat.Heic => ImageFormat.Heic,
-        OutputFormat.Jxl => ImageFormat.Jxl,
-        OutputFormat.Bmp => ImageFormat.Bmp,
-        OutputFormat.Ico => ImageFormat.Ico,
-        _ => null,
-    };
+    public static Transform WithFormat(Transform t, ImageFormat format) => Normalize(t with { Format = format });
 
     /// <summary>Returns whether a watermark gravity is anchored to an edge, so that a margin has an effect.</summary>
     internal static bool IsEdgeAnchored(Gravity gravity) =>
@@ -56,23 +38,7 @@ public static class CanonicalTransform
 
     /// <summary>Returns whether the output format is specified explicitly and never supports animation.</summary>
     internal static bool IsStill(OutputFormat format) =>
-        GetExplicitFormat(format) is { } named && !named.SupportsAnimationFrom(named);
-
-    internal static OutputFormat ToOutputFormat(ImageFormat format) => format switch
-    {
-        ImageFormat.Svg => OutputFormat.Svg,
-        ImageFormat.Jpeg => OutputFormat.Jpeg,
-        ImageFormat.Png => OutputFormat.Png,
-        ImageFormat.Webp => OutputFormat.Webp,
-        ImageFormat.Avif => OutputFormat.Avif,
-        ImageFormat.Gif => OutputFormat.Gif,
-        ImageFormat.Tiff => OutputFormat.Tiff,
-        ImageFormat.Heic => OutputFormat.Heic,
-        ImageFormat.Jxl => OutputFormat.Jxl,
-        ImageFormat.Bmp => OutputFormat.Bmp,
-        ImageFormat.Ico => OutputFormat.Ico,
-        _ => throw new ArgumentOutOfRangeException(nameof(format), format, null),
-    };
+        format.Explicit is { } named && !named.SupportsAnimationFrom(named);
 
     private static Transform NormalizeCrop(Transform t)
     {
@@ -183,8 +149,8 @@ public static class CanonicalTransform
 
     private static Transform NormalizeEncoding(Transform t)
     {
-        if (GetExplicitFormat(t.Format) is not { } format) return t;
-        var has = EncodingDefaults.GetCapabilities(format);
+        if (t.Format.Explicit is not { } format) return t;
+        var has = format.Encoder();
         var lossless = t.Lossless && has.Lossless;
         var hasQuality = has.Quality is not null && !lossless;
         var quality = hasQuality ? t.Quality : null;
@@ -214,19 +180,16 @@ public static class CanonicalTransform
     // Removes the format-specific encoder options that the output format does not support.
     private static Transform NormalizeEncoderOptions(Transform t, ImageFormat format)
     {
-        var alone = FormatSets.From(format);
-        if (t.OrFormats != FormatSet.None)
-            t = t with { OrFormats = alone == FormatSet.None ? FormatSet.None : t.OrFormats & ~alone };
+        if (!t.OrFormats.IsEmpty)
+            t = t with { OrFormats = format.Info().IsCandidate ? t.OrFormats.Without(format) : default };
         if (t is { AutoQuality: null, NearLossless: false, Subsampling: Subsampling.Auto, Jpeg: null, Colors: null })
             return t;
-        var hasQuality = EncodingDefaults.GetCapabilities(format).Quality is not null && !t.Lossless;
+        var hasQuality = format.Encoder().Quality is not null && !t.Lossless;
         return t with
         {
             AutoQuality = hasQuality ? t.AutoQuality : null,
             NearLossless = t is { NearLossless: true, Lossless: false } && format == ImageFormat.Webp,
-            Subsampling = format is ImageFormat.Jpeg or ImageFormat.Avif or ImageFormat.Heic
-                ? t.Subsampling
-                : Subsampling.Auto,
+            Subsampling = format.Encoder().Subsampling ? t.Subsampling : Subsampling.Auto,
             Jpeg = format == ImageFormat.Jpeg ? t.Jpeg : null,
             Colors = format == ImageFormat.Png ? t.Colors : null,
         };

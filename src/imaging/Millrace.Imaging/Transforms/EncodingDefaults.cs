@@ -20,22 +20,7 @@ public enum JpegCoding
     Trellis,
 }
 
-/// <summary>The options that an encoder supports, and their defaults.</summary>
-/// <param name="Quality">
-/// The default quality, from 1 to 100, or null if the output is lossless or uses a palette.
-/// </param>
-/// <param name="Effort">The default effort, from 0 to 9, or null if the encoder has no effort setting.</param>
-/// <param name="Progressive">Whether progressive or interlaced output is supported.</param>
-/// <param name="Lossless">Whether the encoder has both a lossy and a lossless mode.</param>
-/// <param name="AlwaysLossless">Whether the output is always lossless, so the lossless option has no effect.</param>
-public sealed record EncoderCapabilities(
-    int? Quality, int? Effort, bool Progressive = false, bool Lossless = false, bool AlwaysLossless = false);
-
-/// <summary>
-/// Defines the capabilities and defaults of each encoder, and maps effort from 0 (fastest) to 9 (smallest) to each
-/// encoder's native scale. The default qualities of WebP and AVIF have about the SSIMULACRA 2 score of JPEG quality 80,
-/// which most services use. TIFF output uses lossless Deflate compression.
-/// </summary>
+/// <summary>Maps effort from 0 (fastest) to 9 (smallest), and quality, to each encoder's native scale.</summary>
 public static class EncodingDefaults
 {
     /// <summary>The minimum encoder effort (fastest).</summary>
@@ -43,53 +28,6 @@ public static class EncodingDefaults
 
     /// <summary>The maximum encoder effort (smallest output).</summary>
     public const int EffortMax = 9;
-
-    private static readonly EncoderCapabilities Jpeg = new(Quality: 80, Effort: 3, Progressive: true);
-    private static readonly EncoderCapabilities Png =
-        new(Quality: null, Effort: 6, Progressive: true, AlwaysLossless: true);
-
-    // Efforts up to 4 use Millrace's own encoder for most images. Higher efforts use libwebp.
-    private static readonly EncoderCapabilities Webp = new(Quality: 79, Effort: 3, Lossless: true);
-
-    // Effort 1 takes 2.5 times as long and saves 4%.
-    private static readonly EncoderCapabilities Avif = new(Quality: 64, Effort: 0, Lossless: true);
-
-    // At 300 pixels, effort 3 takes 78 ms (60 KB) and effort 6 takes 256 ms (56 KB).
-    private static readonly EncoderCapabilities Gif = new(Quality: null, Effort: 3, Progressive: true);
-    private static readonly EncoderCapabilities Plain = new(Quality: null, Effort: null, AlwaysLossless: true);
-
-    // At 1024 pixels, encoding takes 0.2 s, and the output is 53% of the size of a JPEG of similar quality. Effort 1
-    // takes three times as long and saves 3%.
-    private static readonly EncoderCapabilities Heic = new(Quality: 50, Effort: 0, Lossless: true);
-
-    // At 1024 pixels, encoding takes 0.1 s, and the output is 73% of the size of a JPEG. Effort 5 takes twice as long
-    // and saves 4%.
-    private static readonly EncoderCapabilities Jxl = new(Quality: 86, Effort: 3, Lossless: true);
-
-    /// <summary>Returns the capabilities and defaults of a format's encoder.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The format is not an output format.</exception>
-    public static EncoderCapabilities GetCapabilities(ImageFormat format) => format switch
-    {
-        ImageFormat.Jpeg => Jpeg,
-        ImageFormat.Png => Png,
-        ImageFormat.Webp => Webp,
-        ImageFormat.Avif => Avif,
-        ImageFormat.Gif => Gif,
-        ImageFormat.Tiff or ImageFormat.Bmp or ImageFormat.Ico or ImageFormat.Svg => Plain,
-        ImageFormat.Heic => Heic,
-        ImageFormat.Jxl => Jxl,
-        _ => throw new ArgumentOutOfRangeException(nameof(format), format, null),
-    };
-
-    /// <summary>Returns the maximum width or height that the format's encoder supports, in pixels.</summary>
-    public static int SideMax(this ImageFormat format) => format switch
-    {
-        ImageFormat.Webp or ImageFormat.Avif => 16_383,
-        ImageFormat.Jpeg => 65_500,
-        ImageFormat.Heic => 16_384,
-        ImageFormat.Ico => 256,
-        _ => Transform.SideMax,
-    };
 
     /// <summary>Returns the default quality range for automatic quality selection.</summary>
     public static (int Min, int Max) QualityRange(ImageFormat format) =>

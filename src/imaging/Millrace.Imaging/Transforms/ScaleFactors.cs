@@ -55,7 +55,7 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
 
     // An icon that would exceed the limit of its format is scaled down instead of rejected.
     private static int? GetSideLimit(Transform t) =>
-        t.Format == OutputFormat.Ico ? Math.Min(t.SideLimit ?? int.MaxValue, ImageFormat.Ico.SideMax()) : t.SideLimit;
+        t.Format == ImageFormat.Ico ? Math.Min(t.SideLimit ?? int.MaxValue, ImageFormat.Ico.SideMax()) : t.SideLimit;
 
     // Round to four decimal places first, so that a value such as 2.5 that was computed as 2.4999999 is rounded up.
     public static int RoundDimension(double length) =>

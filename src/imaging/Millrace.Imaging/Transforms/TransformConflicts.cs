@@ -48,7 +48,7 @@ internal static class TransformConflicts
         new("gravity", "gravity only together with crop=W,H, fit=cover, fit=contain or extend=true",
             d => d.Transform.Gravity != Gravity.Center && !TransformPlacement.UsesGravity(d.Transform)),
         new("format", "format=svg only without other parameters, because the SVG is sanitized but not processed",
-            d => d.Transform.Format == OutputFormat.Svg
+            d => d.Transform.Format == ImageFormat.Svg
                 && (d.Transform != CanonicalTransform.SanitizedSvg || d.Watermark.Source.Length > 0)),
         WatermarkRule("watermark-gravity", w => w.Gravity != Gravity.Center),
         WatermarkRule("watermark-opacity", w => w.OpacityPercent != 100),
@@ -72,11 +72,11 @@ internal static class TransformConflicts
         FormatRule("auto-quality", "auto-quality only for lossy jpeg, webp, avif, heic or jxl output",
             (t, has) => t.AutoQuality is not null && (has.Quality is null || (t.Lossless && has.Lossless))),
         DetailRule("or-format", "jpeg, png, webp or avif", (t, format) =>
-            t.OrFormats != FormatSet.None && FormatSets.From(format) == FormatSet.None),
+            !t.OrFormats.IsEmpty && !format.Info().IsCandidate),
         DetailRule("near-lossless", "webp and lossless=true is not set",
             (t, format) => t.NearLossless && (t.Lossless || format != ImageFormat.Webp)),
-        DetailRule("subsampling", "jpeg, avif or heic", (t, format) => t.Subsampling != Subsampling.Auto
-            && format is not (ImageFormat.Jpeg or ImageFormat.Avif or ImageFormat.Heic)),
+        DetailRule("subsampling", "jpeg, avif or heic", (t, format) =>
+            t.Subsampling != Subsampling.Auto && !format.Encoder().Subsampling),
         DetailRule("trellis", "jpeg", (t, format) => t.Jpeg?.Trellis == true && format != ImageFormat.Jpeg),
         DetailRule("deringing", "jpeg", (t, format) => t.Jpeg?.Deringing == true && format != ImageFormat.Jpeg),
         DetailRule("optimize-scans", "jpeg", (t, format) =>
@@ -111,12 +111,12 @@ internal static class TransformConflicts
 
     private static Rule FormatRule(
         string parameter, string allowed, Func<Transform, EncoderCapabilities, bool> broken) =>
-        new(parameter, allowed, d => CanonicalTransform.GetExplicitFormat(d.Transform.Format) is { } format
-            && broken(d.Transform, EncodingDefaults.GetCapabilities(format)));
+        new(parameter, allowed, d => d.Transform.Format.Explicit is { } format
+            && broken(d.Transform, format.Encoder()));
 
     private static Rule DetailRule(string parameter, string formats, Func<Transform, ImageFormat, bool> broken) =>
         new(parameter, $"{parameter} only when the output format is {formats}",
-            d => CanonicalTransform.GetExplicitFormat(d.Transform.Format) is { } format && broken(d.Transform, format));
+            d => d.Transform.Format.Explicit is { } format && broken(d.Transform, format));
 
     private static bool LengthsInRange(TransformDraft d) =>
         InRange(d.Transform.Width) && InRange(d.Transform.Height)

@@ -112,9 +112,9 @@ public static partial class TransformParameters
 
     private static TransformParameter[] CreateEncoderParameters() =>
     [
-        Create("or-format", FormatSets.Value, "Additional output formats to try. The smallest result is returned.",
+        Create("or-format", FormatSet.Value, "Additional output formats to try. The smallest result is returned.",
             "none", "png,webp", Set<FormatSet>((t, v) => t with { OrFormats = v }),
-            t => FormatSets.ToText(t.OrFormats)),
+            t => t.OrFormats.IsEmpty ? null : t.OrFormats.ToString()),
         Create("depth", Depths.Value,
             "Bit depth per channel. The value 'keep' preserves a source depth above 8 bits in PNG, TIFF or AVIF "
             + "output, unless the transform uses filters, trim, padding, extend, background or watermark.",

@@ -39,10 +39,13 @@ public static partial class TransformParameters
         ("both", TrimAxes.Both));
 
     private static readonly ParameterChoice<OutputFormat> Formats = new(
-        ("jpeg", OutputFormat.Jpeg), ("png", OutputFormat.Png), ("webp", OutputFormat.Webp),
-        ("avif", OutputFormat.Avif), ("gif", OutputFormat.Gif), ("tiff", OutputFormat.Tiff),
-        ("heic", OutputFormat.Heic), ("jxl", OutputFormat.Jxl), ("bmp", OutputFormat.Bmp), ("ico", OutputFormat.Ico),
-        ("svg", OutputFormat.Svg), ("auto", OutputFormat.Auto), ("jpg", OutputFormat.Jpeg), ("tif", OutputFormat.Tiff));
+    [
+        .. ImageFormats.ResultFormats.Select(format => (format.Name(), (OutputFormat)format)),
+        ("auto", OutputFormat.Auto),
+        .. from format in ImageFormats.ResultFormats
+           where format.Info().Alias is not null
+           select (format.Info().Alias!, (OutputFormat)format),
+    ]);
 
     private static readonly ParameterChoice<MetadataPolicy> Metadata = new(
         ("strip", MetadataPolicy.Strip), ("copyright", MetadataPolicy.Copyright), ("keep", MetadataPolicy.Keep));
@@ -91,8 +94,8 @@ public static partial class TransformParameters
 
     private static string DescribeDefaultsByFormat(Func<EncoderCapabilities, int?> ability) =>
         string.Join(", ", ImageFormats.OutputFormats
-            .Where(format => ability(EncodingDefaults.GetCapabilities(format)) is not null)
-            .Select(format => $"{format.Name()} {ability(EncodingDefaults.GetCapabilities(format))}"));
+            .Where(format => ability(format.Encoder()) is not null)
+            .Select(format => $"{format.Name()} {ability(format.Encoder())}"));
 
     private static TransformParameter Create<T>(
         string name, ParameterValue<T> value, string description, string fallback, string example,

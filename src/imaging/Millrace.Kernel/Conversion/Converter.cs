@@ -51,7 +51,7 @@ internal sealed class Converter
         var header = check.Header!;
         try
         {
-            if (request.Transform.Format == OutputFormat.Svg) return SvgRequests.Sanitize(request, header, _limits);
+            if (request.Transform.Format == ImageFormat.Svg) return SvgRequests.Sanitize(request, header, _limits);
             var (prepared, warnings) = SvgRequests.Prepare(request, header, _limits);
             var outcome = ConvertPrepared(prepared, header, pixels);
             if (outcome.Image is { } image) image.Warnings = warnings;

@@ -37,7 +37,7 @@ internal static class ConverterMemory
 
     /// <summary>Estimates the bytes needed by a raster decoder outside libvips, or returns 0 for libvips.</summary>
     public static long EstimateDecoder(ImageHeader header) =>
-        header.Format <= ImageFormat.Tiff ? 0 : header.PixelsPerFrame * Foreign;
+        header.Format.Info().HasVipsLoader ? 0 : header.PixelsPerFrame * Foreign;
 
     /// <summary>Estimates the peak memory of a conversion in bytes.</summary>
     /// <param name="source">The source image, opened for this transform.</param>
@@ -62,14 +62,14 @@ internal static class ConverterMemory
         resultPixels * (GetResultBytesPerPixel(transform, format, source.HasAlpha) + (2 * Held));
 
     private static int GetResultBytesPerPixel(Transform transform, ImageFormat format, bool hasAlpha) =>
-        transform.OrFormats.Formats().Prepend(format)
+        transform.OrFormats.Formats.Prepend(format)
             .Max(each => GetOutputBytesPerPixel(each, transform.Lossless, hasAlpha))
         + GetExtraBytesPerPixel(transform);
 
     // Returns the bytes per output pixel that are needed in addition to the encoder's memory.
     private static int GetExtraBytesPerPixel(Transform transform)
     {
-        var isEncodedAgain = transform.OrFormats != FormatSet.None || transform.AutoQuality is not null
+        var isEncodedAgain = !transform.OrFormats.IsEmpty || transform.AutoQuality is not null
             || transform.BytesMax is not null;
         // A watermark that can cover the whole image is composited onto a copy.
         var isCovered = transform.Watermark is { Tiles: not null } or { Size: not null };

@@ -113,7 +113,7 @@ internal sealed class FastPathConverter(ImageLimits limits)
         && PlanarEncoder.GetSampling(transform, format, GetQuality(transform, format)) == 2;
 
     private static int GetQuality(Transform transform, ImageFormat format) =>
-        transform.Quality ?? EncodingDefaults.GetCapabilities(format).Quality!.Value;
+        transform.Quality ?? format.Encoder().Quality!.Value;
 
     private static byte[] Encode(
         PlanarImage planes, ReadOnlyMemory<byte> profile, Transform transform, ImageFormat format)

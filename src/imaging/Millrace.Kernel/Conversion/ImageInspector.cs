@@ -24,7 +24,7 @@ internal static class ImageInspector
     {
         Width = Side,
         Height = Side,
-        Format = OutputFormat.Png,
+        Format = ImageFormat.Png,
     };
 
     /// <summary>A request for all metadata, used by <see cref="WarmUp"/>.</summary>

@@ -89,7 +89,7 @@ internal static class ExternalCodecs
     {
         if (header.Format is ImageFormat.Avif or ImageFormat.Heic) bytes = HeifRepair.Apply(bytes);
         var isAnimatedPng = AnimatedPng.IsNeeded(bytes, header, framesUsed);
-        if (header.Format <= ImageFormat.Tiff && !isAnimatedPng) return (bytes, header);
+        if (header.Format.Info().HasVipsLoader && !isAnimatedPng) return (bytes, header);
         try
         {
             var decoded = isAnimatedPng ? AnimatedPng.Decode(bytes, framesUsed) : Decode(bytes, header);

@@ -22,10 +22,10 @@ internal static class Encoder
         if (transform.Dpi is { } dpi)
             picture.Apply(image => image.Copy(xres: dpi / MillimetresPerInch, yres: dpi / MillimetresPerInch));
         // The pixels are read several times to choose the palette and the row filters, so they must be in memory.
-        var mayBePng = format == ImageFormat.Png || transform.OrFormats != FormatSet.None;
+        var mayBePng = format == ImageFormat.Png || !transform.OrFormats.IsEmpty;
         if (mayBePng && transform.Palette != PaletteUse.Always) picture.Materialize();
-        if (transform.OrFormats == FormatSet.None) return (EncodeOne(picture, transform, format), format);
-        return transform.OrFormats.Formats().Prepend(format)
+        if (transform.OrFormats.IsEmpty) return (EncodeOne(picture, transform, format), format);
+        return transform.OrFormats.Formats.Prepend(format)
             .Distinct()
             .Where(each => each.SupportsAlpha() || !picture.Image.HasAlpha())
             .Where(each => picture.Frames == 1 || each == format || each.SupportsAnimation())
@@ -40,11 +40,11 @@ internal static class Encoder
     /// </summary>
     public static ImageFormat ChooseBackgroundFormat(WorkingImage picture, Transform transform, ImageFormat format)
     {
-        if (transform.OrFormats == FormatSet.None || !picture.Image.HasAlpha()) return format;
+        if (transform.OrFormats.IsEmpty || !picture.Image.HasAlpha()) return format;
         picture.Materialize();
         using var alpha = picture.Image.ExtractBand(picture.Image.Bands - 1);
         if (alpha.Min() < byte.MaxValue)
-            return transform.OrFormats.Formats().Prepend(format).First(each => each.SupportsAlpha());
+            return transform.OrFormats.Formats.Prepend(format).First(each => each.SupportsAlpha());
         picture.Apply(image => image.ExtractBand(0, n: image.Bands - 1));
         return format;
     }
@@ -52,7 +52,7 @@ internal static class Encoder
     private static byte[] EncodeOne(WorkingImage picture, Transform transform, ImageFormat format)
     {
         var (defaultQuality, defaultEffort) =
-            (EncodingDefaults.GetCapabilities(format).Quality, EncodingDefaults.GetCapabilities(format).Effort);
+            (format.Encoder().Quality, format.Encoder().Effort);
         if (format == ImageFormat.Png && picture.Frames > 1)
         {
             return AnimatedPng.Encode(
@@ -88,7 +88,7 @@ internal static class Encoder
     private static byte[] EncodeInterleaved(
         Image image, Transform transform, ImageFormat format, int? quality, Enums.ForeignKeep keep)
     {
-        var effort = transform.Effort ?? EncodingDefaults.GetCapabilities(format).Effort ?? 0;
+        var effort = transform.Effort ?? format.Encoder().Effort ?? 0;
         return format switch
         {
             ImageFormat.Jpeg => EncodeJpeg(image, transform, quality, effort, keep),

@@ -93,7 +93,7 @@ internal static class PlanarEncoder
     private static unsafe ReadOnlySpan<byte> ToSpan(nint start, ulong length) => new((void*)start, (int)length);
 
     private static int GetEffort(Transform transform, ImageFormat format) =>
-        transform.Effort ?? EncodingDefaults.GetCapabilities(format).Effort!.Value;
+        transform.Effort ?? format.Encoder().Effort!.Value;
 
     private static byte[]? EncodeWebp(PlanarImage image, int quality)
     {

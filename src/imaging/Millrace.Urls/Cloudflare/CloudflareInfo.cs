@@ -9,7 +9,7 @@ internal sealed record CloudflareInfo(Transform Transform, CloudflareLayout Layo
 {
     public byte[] Write(ImageHeader source, long sourceBytes)
     {
-        var (width, height) = SourceLayouts.GetSize(source, autoOrient: true);
+        var (width, height) = source.GetOrientedSize(autoOrient: true);
         var result = Geometry.GetResultSize(Layout.Resolve(Transform, source), width, height);
         var info = new JsonObject
         {

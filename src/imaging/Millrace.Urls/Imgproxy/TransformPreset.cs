@@ -48,8 +48,8 @@ internal static class TransformPreset
 
     private static void ApplyEncoding(Transform preset, ref UrlDraft draft)
     {
-        draft.Format = CanonicalTransform.GetExplicitFormat(preset.Format) ?? draft.Format;
-        draft.IsNegotiated |= preset.Format == OutputFormat.Auto;
+        draft.Format = preset.Format.Explicit ?? draft.Format;
+        draft.IsNegotiated |= preset.Format.IsAuto;
         draft.Quality = preset.Quality ?? draft.Quality;
         draft.StripMetadata &= preset.Metadata != MetadataPolicy.Keep;
     }

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
+using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Urls.Imgproxy;
@@ -66,7 +67,7 @@ internal static class UrlOptionSyntax
         ["dpi"] = Rename("dpi"),
         ["lossless"] = (_, _) => "webpo:lossless",
         ["near-lossless"] = (_, _) => "webpo:near_lossless",
-        ["subsampling"] = (value, t) => t.Format == OutputFormat.Jpeg ? null : "avifo:" + value,
+        ["subsampling"] = (value, t) => t.Format == ImageFormat.Jpeg ? null : "avifo:" + value,
         ["metadata"] = (_, t) => t.Metadata == MetadataPolicy.Keep ? "sm:0" : null,
         ["color"] = (_, _) => "scp:0",
         ["frames"] = (_, t) => t.FramesMax == 1 ? "da:1" : null,
@@ -86,8 +87,8 @@ internal static class UrlOptionSyntax
         if (t.Background is { Alpha: < byte.MaxValue } color) yield return "bga:" + Format(color.Alpha / 255m);
         if (t.Watermark is { IsText: true } mark)
             yield return "wmt:" + ToBase64(mark.Source[Watermark.Text.Length..]);
-        if (t.Format != OutputFormat.Png) yield return FormatJpegOptions(t);
-        if (t.Format != OutputFormat.Jpeg) yield return FormatPngOptions(t);
+        if (t.Format != ImageFormat.Png) yield return FormatJpegOptions(t);
+        if (t.Format != ImageFormat.Jpeg) yield return FormatPngOptions(t);
     }
 
     private static Func<string, Transform, string?> Rename(string option) =>

@@ -10,7 +10,7 @@ internal sealed record ThumborMeta(string Url, ThumborLayout Layout, bool AutoOr
 {
     public byte[] Write(ImageHeader source, long sourceBytes)
     {
-        var (width, height) = SourceLayouts.GetSize(source, AutoOrient);
+        var (width, height) = source.GetOrientedSize(AutoOrient);
         var plan = ThumborPlan.Create(Layout, width, height);
         var points = plan.Focals.Count > 0
             ? plan.Focals.Select(point => Describe(point, "Explicit"))

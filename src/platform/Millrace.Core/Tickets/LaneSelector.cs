@@ -27,7 +27,7 @@ public static class LaneSelector
     public static bool IsBrief(ImageHeader source, Transform transform) =>
         SelectLane(source, transform) == Lane.Interactive
         && !source.Format.IsSlow()
-        && transform is { BytesMax: null, AutoQuality: null, OrFormats: FormatSet.None }
+        && transform is { BytesMax: null, AutoQuality: null, OrFormats.IsEmpty: true }
         && source.PixelsPerFrame <= BriefPixelsMax
         && transform.ForSource(source.Format) is var sizing
         && Geometry.GetResultSize(sizing, source.Width, source.Height).Pixels <= BriefResultPixelsMax
@@ -39,7 +39,7 @@ public static class LaneSelector
     {
         var frames = Math.Min(source.Frames, transform.GetMaxDecodedFrames(source.Format));
         var isSlow = transform.GetOutputFormat(source.Format).IsSlow()
-            || transform.OrFormats.HasFlag(FormatSet.Avif)
+            || transform.OrFormats.Contains(ImageFormat.Avif)
             || frames > 1
             || source.PixelsPerFrame > QuickPixelsMax;
         return isSlow ? Lane.Heavy : Lane.Interactive;

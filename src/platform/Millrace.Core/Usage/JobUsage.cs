@@ -49,7 +49,7 @@ public static class JobUsage
             .. job.Transforms.Where(each => made.Count == 0 || made.Contains(each.Name))
                 .Select(each => TransformParser.Parse(each.Transform).Transform)
                 .OfType<Transform>()
-                .Where(transform => transform.Format != OutputFormat.Auto),
+                .Where(transform => !transform.Format.IsAuto),
         ];
     }
 

@@ -13,7 +13,7 @@ public static class UsageClasses
     {
         if (CountFrames(source, transform) > 1) return UsageClass.Animation;
         var isAvif = transform.GetOutputFormat(source.Format) == ImageFormat.Avif
-            || transform.OrFormats.HasFlag(FormatSet.Avif);
+            || transform.OrFormats.Contains(ImageFormat.Avif);
         return isAvif ? UsageClass.Avif : UsageClass.Standard;
     }
 

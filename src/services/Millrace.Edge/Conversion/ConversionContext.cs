@@ -37,7 +37,7 @@ internal sealed class ConversionContext(TimeProvider time)
 
     /// <summary>The expected lane, based on the request parameters before the image is probed.</summary>
     public Lane RequestedLane =>
-        CanonicalTransform.GetExplicitFormat(Transform.Format)?.IsSlow() == true ? Lane.Heavy : Lane.Interactive;
+        Transform.Format.Explicit?.IsSlow() == true ? Lane.Heavy : Lane.Interactive;
 
     /// <summary>The time spent authenticating the caller.</summary>
     public TimeSpan Authenticated { get; init; }

@@ -68,7 +68,7 @@ internal sealed class RequestMetering(IUsageRecorder recorder, TimeProvider time
 
     private UsageRecord CreateRecord(ConversionContext call, int status)
     {
-        var header = call.Transform.Format == OutputFormat.Auto ? null : call.Header;
+        var header = call.Transform.Format.IsAuto ? null : call.Header;
         var frames = header is null ? 1 : UsageClasses.CountFrames(header, call.Workload);
         return new UsageRecord
         {

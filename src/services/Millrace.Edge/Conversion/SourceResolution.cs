@@ -49,13 +49,9 @@ internal static class SourceResolution
     /// <summary>Replaces <c>format=auto</c> with the format that the Accept header prefers.</summary>
     private static void ResolveFormat(string accept, ConversionContext call, ImageHeader source, Upload upload)
     {
-        if (call.Transform.Format != OutputFormat.Auto) return;
-        var animated = source.Frames > 1 && call.Transform.GetMaxOutputFrames(source.Format) > 1;
-        var photograph = ContentHeuristics.IsOpaquePhotograph(upload.Source.Span, source);
-        var format = AcceptNegotiation.Choose(accept, source.Format, animated, photograph);
-        var result = Geometry.GetResultSize(call.Transform.ForSource(source.Format), source.Width, source.Height);
-        if (Math.Max(result.Width, result.Height) > format.SideMax())
-            format = AcceptNegotiation.Choose(accept: null, source.Format, animated, photograph);
+        if (!call.Transform.Format.IsAuto) return;
+        var format = FormatNegotiation.Choose(
+            AcceptHeader.Parse(accept), call.Transform, ContentHeuristics.Complete(source, upload.Source.Span));
         call.Transform = CanonicalTransform.WithFormat(call.Transform, format);
         call.Negotiated = true;
     }

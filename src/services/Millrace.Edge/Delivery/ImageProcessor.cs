@@ -50,12 +50,8 @@ internal sealed class ImageProcessor(
         return (image, problem, call.Timing);
     }
 
-    private static ImageHeader? ReadHeader(ReadOnlySpan<byte> source) => HeaderProbe.Read(source).Header is { } header
-        ? ShapeProbe.AddShape(header, source) with
-        {
-            IsOpaque = !ContentHeuristics.MayBeTransparent(source, header.Format),
-        }
-        : null;
+    private static ImageHeader? ReadHeader(ReadOnlySpan<byte> source) =>
+        HeaderProbe.Read(source).Header is { } header ? ContentHeuristics.Complete(header, source) : null;
 
     private static Problem? CheckDialect(ImageUrl url, ImageHeader source)
     {

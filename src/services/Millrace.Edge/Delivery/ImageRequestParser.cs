@@ -99,11 +99,12 @@ internal sealed class ImageRequestParser(
             (owner.Mount.Dialect.Parse(target, owner.Signing, rules) as ParsedImageUrl)?.Url.Transform;
     }
 
-    // Accept headers that select the same format share a cache entry.
+    // Accept headers that select the same format share a cache entry. WebP is included even if it is not negotiable,
+    // because a WebP source keeps its format only for clients that accept it.
     private string NormalizeAccept(string accept, IReadOnlyList<ImageFormat> formats) => string.Join(
         ", ",
-        formats.Where(format => AcceptNegotiation.Accepts(accept, format) && CanWrite(format))
-            .Select(format => format.MediaType()));
+        formats.Union([ImageFormat.Webp]).Where(AcceptHeader.Parse(accept).Lists).Where(CanWrite)
+            .Select(ImageFormats.MediaType));
 
     // The JPEG XL encoder is optional. Without it, the client gets the next format that it accepts.
     private bool CanWrite(ImageFormat format) => workers is null || KernelBuild.CanWrite(workers.Builds, format);

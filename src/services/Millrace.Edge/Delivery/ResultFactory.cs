@@ -22,7 +22,7 @@ internal sealed class ResultFactory(IOptions<ConvertOptions> convert, IOptions<I
     public static bool IsPassthrough(ImageRequest request, ImageHeader? source) => request.Url.IsRaw
         || request.Url.SourceFormats?.IsUnprocessed(source!) == true
         || (source!.Format != ImageFormat.Svg && request.Url.SkipFormats.Contains(source.Format)
-            && CanonicalTransform.GetExplicitFormat(request.ResolveTransform(source).Format) == source.Format);
+            && request.ResolveTransform(source).Format.Explicit == source.Format);
 
     public static ImageResult.Ready FromSource(
         ImageRequest request, Representation representation, Upload source, IDisposable owner)

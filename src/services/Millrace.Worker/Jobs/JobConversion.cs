@@ -59,7 +59,7 @@ internal sealed class JobConversion(
             // Dispose each slot before the next one is used, because there may be only one quarantine slot.
             using var slot = number == 0 ? first : new KernelSlot(slots, job.Ticket.Lane, time, wait, lent: permit);
             var shared = FindSharedTransforms(job, sources.Header, left, number);
-            using var result = left[number] is { Format: not OutputFormat.Auto }
+            using var result = left[number] is { Format.IsAuto: false }
                 ? await scheduler.ConvertAsync(CreateWork(job, sources, left, number, shared), slot, wait)
                 : new KernelWorkResult(InvalidTransform);
             job.Add(result);

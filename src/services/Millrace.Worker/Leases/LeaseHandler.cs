@@ -113,7 +113,7 @@ internal sealed partial class LeaseHandler(
     {
         using var buffers = fetched;
         var request = OperationSerializer.Read(ticket.Transform, fetched.Source, fetched.Watermark);
-        if (request is not { Transform.Format: not OutputFormat.Auto })
+        if (request is not { Transform.Format.IsAuto: false })
         {
             LogNoTransform(ticket.Id);
             return new(

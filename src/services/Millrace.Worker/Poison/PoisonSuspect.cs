@@ -49,7 +49,7 @@ internal sealed record PoisonSuspect(
 
     /// <summary>Returns a copy that includes the source and output formats, once the source format is known.</summary>
     public PoisonSuspect WithWorkKind(ImageFormat source, Transform transform) =>
-        transform.Format == OutputFormat.Auto ? this : this with { Work = WorkKind.From(source, transform) };
+        transform.Format.IsAuto ? this : this with { Work = WorkKind.From(source, transform) };
 
     /// <summary>
     /// Returns the combination of source and output format under which a crash counts toward the tenant's crash limit.

@@ -14,7 +14,7 @@ namespace Millrace.Edge.Api.Jobs;
 internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
-    private static readonly Transform Small = Transform.None with { Width = 16, Format = OutputFormat.Jpeg };
+    private static readonly Transform Small = Transform.None with { Width = 16, Format = ImageFormat.Jpeg };
 
     /// <summary>Checks the source image of a draft.</summary>
     /// <returns>An error if the image is truncated, or null if it is complete or the check was inconclusive.</returns>

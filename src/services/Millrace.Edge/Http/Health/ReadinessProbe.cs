@@ -21,7 +21,7 @@ internal sealed partial class ReadinessProbe(
     private const string Tenant = "millrace";
 
     private static readonly ConversionRequest Request = new(
-        TinyImage.Png, Transform.None with { Width = 8, Format = OutputFormat.Jpeg });
+        TinyImage.Png, Transform.None with { Width = 8, Format = ImageFormat.Jpeg });
 
     private static readonly ImageHeader Header = HeaderProbe.Read(TinyImage.Png).Header!;
 

@@ -4,7 +4,7 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Imaging.Tests.Transforms;
 
-public sealed class AcceptNegotiationTests
+public sealed class FormatNegotiationTests
 {
     private const string Chrome = "image/avif,image/webp,image/apng,image/svg+xml,image/*,*/*;q=0.8";
 
@@ -30,7 +30,7 @@ public sealed class AcceptNegotiationTests
     [InlineData(";;,=,/,image/webp;v=1;q=1", ImageFormat.Webp)]
     [InlineData("text/html", ImageFormat.Jpeg)]
     public void Choose_WithJpegSource_PicksBestAcceptedFormat(string? accept, ImageFormat expected) =>
-        Assert.Equal(expected, AcceptNegotiation.Choose(accept, ImageFormat.Jpeg));
+        Assert.Equal(expected, Choose(accept, ImageFormat.Jpeg));
 
     [Theory]
     [InlineData(ImageFormat.Jpeg, false, ImageFormat.Jpeg)]
@@ -42,7 +42,7 @@ public sealed class AcceptNegotiationTests
     [InlineData(ImageFormat.Tiff, false, ImageFormat.Png)]
     public void Choose_WithWildcardOnly_PicksCommonFormatThatPreservesContent(
         ImageFormat source, bool animated, ImageFormat expected) =>
-        Assert.Equal(expected, AcceptNegotiation.Choose("*/*", source, animated));
+        Assert.Equal(expected, Choose("*/*", source, animated));
 
     [Theory]
     [InlineData("*/*", ImageFormat.Jpeg)]
@@ -56,27 +56,44 @@ public sealed class AcceptNegotiationTests
     [InlineData(Chrome, ImageFormat.Webp)]
     public void Choose_WithOpaquePhotograph_PicksJpegUnlessPngIsPreferred(string accept, ImageFormat expected)
     {
-        Assert.Equal(expected, AcceptNegotiation.Choose(accept, ImageFormat.Png, photograph: true));
-        Assert.Equal(expected, AcceptNegotiation.Choose(accept, ImageFormat.Avif, photograph: true));
+        Assert.Equal(expected, Choose(accept, ImageFormat.Png, photograph: true));
+        Assert.Equal(expected, Choose(accept, ImageFormat.Avif, photograph: true));
     }
 
     [Fact]
     public void Choose_WhenAnimated_NeverPicksAvif()
     {
-        Assert.Equal(ImageFormat.Gif, AcceptNegotiation.Choose("image/avif", ImageFormat.Gif, animated: true));
-        Assert.Equal(ImageFormat.Webp, AcceptNegotiation.Choose(Chrome, ImageFormat.Gif, animated: true));
+        Assert.Equal(ImageFormat.Gif, Choose("image/avif", ImageFormat.Gif, animated: true));
+        Assert.Equal(ImageFormat.Webp, Choose(Chrome, ImageFormat.Gif, animated: true));
     }
 
     [Fact]
     public void Choose_WhenHeaderIsTooLong_IgnoresHeader()
     {
-        var accept = "image/webp," + new string('x', AcceptNegotiation.AcceptLengthMax);
+        var accept = "image/webp," + new string('x', AcceptHeader.LengthMax);
 
-        Assert.Equal(ImageFormat.Png, AcceptNegotiation.Choose(accept, ImageFormat.Png));
+        Assert.Equal(ImageFormat.Png, Choose(accept, ImageFormat.Png));
     }
 
     [Fact]
     public void Choose_WhenTheHeaderIsArbitrary_NeverThrows() =>
         Gen.OneOf(Gen.String, Gen.String["image/webpvf*;,q=01. "]).Sample(accept =>
-            Assert.True(Enum.IsDefined(AcceptNegotiation.Choose(accept, ImageFormat.Tiff))), iter: 10_000);
+            Assert.True(Enum.IsDefined(Choose(accept, ImageFormat.Tiff))), iter: 10_000);
+
+    [Theory]
+    [InlineData(128, 16_383, ImageShape.Upright, ImageFormat.Webp)]
+    [InlineData(128, 16_384, ImageShape.Upright, ImageFormat.Jpeg)]
+    [InlineData(16_384, 128, ImageShape.Upright, ImageFormat.Webp)]
+    [InlineData(16_384, 128, 6, ImageFormat.Jpeg)]
+    public void Choose_WhenOrientedResultIsTooTallForWebp_FallsBack(
+        int width, int height, int orientation, ImageFormat expected)
+    {
+        var source = new ImageHeader(ImageFormat.Jpeg, width, height) { Shape = new(width, height, orientation) };
+
+        Assert.Equal(expected, FormatNegotiation.Choose(AcceptHeader.Parse(Chrome), new() { Width = 128 }, source));
+    }
+
+    private static ImageFormat Choose(
+        string? accept, ImageFormat source, bool animated = false, bool photograph = false) => FormatNegotiation.Choose(
+        AcceptHeader.Parse(accept), Transform.None, new(source, 9, 9, animated ? 2 : 1) { IsPhotograph = photograph });
 }
