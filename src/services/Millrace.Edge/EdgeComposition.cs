@@ -69,6 +69,8 @@ public static class EdgeComposition
         services.AddSingleton<ConvertErrorHandler>();
         services.AddSingleton<OutputFormatCheck>();
         services.AddSingleton<ConversionStage>();
+        services.AddSingleton<RequestHead>();
+        services.AddSingleton<ConvertResponder>();
         services.AddSingleton<ConvertEndpoint>();
         services.AddImageUrls();
         AddServing(services);

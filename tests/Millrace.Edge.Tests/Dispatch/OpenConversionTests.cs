@@ -12,6 +12,7 @@ namespace Millrace.Edge.Tests.Dispatch;
 
 public sealed class OpenConversionTests
 {
+    private static readonly DispatchOptions Defaults = new();
     private static readonly Guid Ann = new(1, 1, 0, new byte[8]);
     private static readonly Guid Bob = new(1, 2, 0, new byte[8]);
 
@@ -20,9 +21,9 @@ public sealed class OpenConversionTests
     {
         var time = new ManualTimeProvider();
         var all = CreateDispatcher(time, new MemoryQueue());
-        var gate = new FirstSightGate(Options.Create(all.Options));
+        var gate = new FirstSightGate(Options.Create(Defaults));
         var permit = await gate.EnterAsync(new string('a', 64), Guid.Empty, TestContext.Current.CancellationToken);
-        var conversion = new OpenConversion(Order(), permit!, all);
+        var conversion = all.Open(Order(), permit!);
         var running = conversion.RunAsync(0, TestContext.Current.CancellationToken);
 
         time.Now = TimeSpan.FromSeconds(11).Ticks;
@@ -64,7 +65,7 @@ public sealed class OpenConversionTests
         var later = await RunAsync(all, 2);
         if (isClaimed) Assert.Equal(ClaimStatus.Granted, later.Fetch(Ann, isHedge: false).Status);
 
-        time.Now += all.Options.HedgeMin.Ticks;
+        time.Now += Defaults.HedgeMin.Ticks;
         ring();
 
         var tickets = queue.Tickets.Skip(2).Select(ticket => (ticket.Id, ticket.Hedge));
@@ -82,15 +83,15 @@ public sealed class OpenConversionTests
         var all = CreateDispatcher(time, queue);
         await RunAsync(all, 1);
         var ring = time.Fire;
-        time.Now = all.Options.HedgeMin.Ticks;
+        time.Now = Defaults.HedgeMin.Ticks;
         ring();
-        Assert.Equal(all.Options.HedgeMin, time.DueTimes[^1]);
+        Assert.Equal(Defaults.HedgeMin, time.DueTimes[^1]);
         var later = await RunAsync(all, 2);
         later.Fetch(Ann, isHedge: false);
 
-        time.Now += all.Options.HedgeMin.Ticks;
+        time.Now += Defaults.HedgeMin.Ticks;
         ring();
-        time.Now += all.Options.HedgeMin.Ticks;
+        time.Now += Defaults.HedgeMin.Ticks;
         ring();
 
         Assert.Single(queue.Tickets, ticket => ticket.Hedge);
@@ -111,7 +112,7 @@ public sealed class OpenConversionTests
         time.Now = 1;
         (await RunAsync(all, 21)).Fetch(Ann, isHedge: false);
 
-        time.Now += all.Options.HedgeMin.Ticks;
+        time.Now += Defaults.HedgeMin.Ticks;
         rings.ForEach(ring => ring());
 
         // The hedge budget is capped at ten, and these tickets add nothing beyond the cap.
@@ -126,12 +127,12 @@ public sealed class OpenConversionTests
         var (time, queue) = (new ManualTimeProvider(), new CellQueue());
         var all = CreateDispatcher(time, queue);
         for (var number = 2; number <= 101; number++) await CompleteConversionAsync(all, number, Ann, Order().Header);
-        var permit = new FirstSightPermit(new FirstSightGate(Options.Create(all.Options)), Order().ContentHash, sight);
-        var conversion = new OpenConversion(Order(), permit, all);
+        var permit = new FirstSightPermit(new FirstSightGate(Options.Create(Defaults)), Order().ContentHash, sight);
+        var conversion = all.Open(Order(), permit);
         _ = conversion.RunAsync(0, TestContext.Current.CancellationToken);
         conversion.Fetch(Ann, isHedge: false);
 
-        time.Now = all.Options.HedgeMin.Ticks;
+        time.Now = Defaults.HedgeMin.Ticks;
         time.Fire();
 
         Assert.Equal(hedges, queue.Tickets.Count(ticket => ticket.Hedge));
@@ -186,9 +187,9 @@ public sealed class OpenConversionTests
     {
         var order = Order(number);
         if (header is not null) order = order with { Header = header };
-        var gate = new FirstSightGate(Options.Create(all.Options));
+        var gate = new FirstSightGate(Options.Create(Defaults));
         var permit = await gate.EnterAsync(order.ContentHash, order.Id, TestContext.Current.CancellationToken);
-        var conversion = new OpenConversion(order, permit!, all);
+        var conversion = all.Open(order, permit!);
         _ = conversion.RunAsync(0, TestContext.Current.CancellationToken);
         return conversion;
     }

@@ -100,13 +100,13 @@ internal sealed class EdgeHost(Region region, int number)
         var hedges = WarmUp(new HedgingPolicy(options));
         var poison = new PoisonCheck(ledger, fleet, options, process.Time, new SimLog<PoisonCheck>(process));
         var tickets = new TicketWriter(queue, new EdgeAddress { Source = process.Name }, process.Time);
-        var dispatcher = new Dispatcher(
-            queue, tickets, hedges, fleet, poison, sight, metrics, new TicketTrace(new SimLogs(process)), options,
-            process.Time, new SimLog<Dispatcher>(process))
+        var services = new DispatchServices(
+            queue, tickets, hedges, fleet, poison, metrics, new TicketTrace(new SimLogs(process)), options,
+            process.Time)
         {
             FaultHook = DispatchFaults.CreateHook(region.Bug),
         };
-        return (dispatcher, sight);
+        return (new Dispatcher(services, sight, new SimLog<Dispatcher>(process)), sight);
     }
 
     // A new edge has too few latency samples to hedge, so add samples of fast conversions.

@@ -25,7 +25,7 @@ internal sealed partial class ConversionStage(
     /// Converts the image, or inspects it if <see cref="ConversionContext.Info"/> is set. Returns the result or an
     /// error.
     /// </summary>
-    /// <param name="call">The request state, with a resolved transform. This method sets its timing.</param>
+    /// <param name="call">The request, with a resolved transform.</param>
     /// <param name="upload">
     /// The image data. The buffers are abandoned instead of pooled if a worker could still read them after this method
     /// returns.
@@ -42,13 +42,13 @@ internal sealed partial class ConversionStage(
         var outcome = await ConvertAsync(call, upload, aborted, cancellationToken);
 
         // The duration of a hung or retried conversion does not predict how long other requests will wait.
-        if (call.Timing.Attempts == 1) admitted.Converted = call.Timing.Converted;
+        if (outcome.Timing.Attempts == 1) admitted.Converted = outcome.Timing.Converted;
         if (admitted.Pin() is { } shed)
         {
             outcome.Image?.Dispose();
-            return new(null, shed);
+            return new(null, shed, outcome.Timing);
         }
-        return outcome.Image is { } image ? new(image, null) : new(null, ToProblem(call, outcome));
+        return new(outcome.Image, outcome.Image is null ? ToProblem(call, outcome) : null, outcome.Timing);
     }
 
     private async Task<ConversionOutcome> ConvertAsync(
@@ -71,14 +71,13 @@ internal sealed partial class ConversionStage(
         {
             // An unfinished conversion may still be reading the buffers, so they must not return to the pool.
             if (outcome is null) upload.Abandon();
-            call.Timing = outcome?.Timing ?? default;
-            progress.End(outcome?.Image is not null, call.Timing.Attempts > 0);
+            progress.End(outcome?.Image is not null, outcome?.Timing.Attempts > 0);
         }
     }
 
     private ConversionOrder CreateOrder(ConversionContext call, Upload upload) => new()
     {
-        Id = Guid.Parse(call.Job),
+        Id = Guid.Parse(call.RequestId),
         Tenant = call.Tenant,
         Request = call.Info is { } info
             ? ConversionRequest.CreateInspection(upload.Source, info.ToRequest())
@@ -94,7 +93,7 @@ internal sealed partial class ConversionStage(
     {
         var failure = outcome.Failure!.Value;
         var kind = ProblemKinds.FromFailure(failure);
-        if (failure.Kind() == FailureKind.Death) LogKernelDied(kind.Code, call.Job);
+        if (failure.Kind() == FailureKind.Death) LogKernelDied(kind.Code, call.RequestId);
         var problem = Problem.Create(kind, outcome.Reason);
         return kind.Status == StatusCodes.Status503ServiceUnavailable
             ? problem with
@@ -105,12 +104,13 @@ internal sealed partial class ConversionStage(
             : problem;
     }
 
-    [LoggerMessage(3012, LogLevel.Warning, "A decoder process crashed or was killed during job {Job}: {Code}.")]
+    [LoggerMessage(3012, LogLevel.Warning, "A decoder process crashed or was killed during request {Job}: {Code}.")]
     private partial void LogKernelDied(string code, string job);
 }
 
 /// <summary>The result of the conversion stage: either an image, which the caller must dispose, or an error.</summary>
-internal readonly record struct ConversionStageResult(ConvertedImage? Image, Problem? Problem);
+internal readonly record struct ConversionStageResult(
+    ConvertedImage? Image, Problem? Problem, ConversionTiming Timing = default);
 
 /// <summary>Rejects an output format that some workers cannot encode, before the image is dispatched.</summary>
 /// <param name="workers">The worker builds. If null, the check is left to the workers.</param>

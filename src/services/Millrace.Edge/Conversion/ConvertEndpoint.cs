@@ -3,11 +3,8 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Callers;
-using Millrace.Edge.Http.Telemetry;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Conversions;
-using Millrace.Imaging.Formats;
-using Millrace.Urls;
 
 namespace Millrace.Edge.Conversion;
 
@@ -17,9 +14,8 @@ namespace Millrace.Edge.Conversion;
 /// <see cref="Problem"/>; resources acquired by earlier stages are always released.
 /// </summary>
 internal sealed class ConvertEndpoint(
-    ConvertErrorHandler errors, BodyReader body, ConversionStage conversion, AdmissionGate gate,
-    EdgeMetrics metrics, ImageLimits limits, RequestMetering usage, ImageUrlRules rules,
-    IOptions<ConvertOptions> options, TimeProvider time)
+    ConvertErrorHandler errors, RequestHead head, BodyReader body, ConversionStage conversion, AdmissionGate gate,
+    ConvertResponder responder, IOptions<ConvertOptions> options, TimeProvider time)
 {
     /// <summary>The path of the convert endpoint.</summary>
     public const string Path = "/v1/images:convert";
@@ -38,115 +34,59 @@ internal sealed class ConvertEndpoint(
     private readonly ConvertOptions _options = options.Value;
 
     /// <summary>Handles a conversion request.</summary>
-    public Task HandleAsync(HttpContext context) => errors.HandleAsync(
-        context, CreateContext(context),
-        async (asked, call) => CurlHint.Append(
-            asked.Request, await ProcessAsync(asked, call, RequestHead.Read(asked.Request, call, call.Limits))));
+    public Task HandleAsync(HttpContext context) => HandleAsync(context, isInfo: false);
 
     /// <summary>Handles an image metadata request.</summary>
-    public Task HandleInfoAsync(HttpContext context) => errors.HandleAsync(
-        context, CreateContext(context),
-        async (asked, call) => CurlHint.Append(
-            asked.Request, await ProcessAsync(asked, call, RequestHead.ReadInfo(asked.Request, call, call.Limits))));
+    public Task HandleInfoAsync(HttpContext context) => HandleAsync(context, isInfo: true);
 
-    private ConversionContext CreateContext(HttpContext context)
-    {
-        var known = AuthenticatedCaller.From(context);
-        return new ConversionContext(time)
-        {
-            Job = context.TraceIdentifier,
-            TraceParent = context.Request.Headers.TraceParent.ToString(),
-            Tenant = known.Caller.Tenant,
-            Authenticated = known.Took,
-            Limits = PlanErrors.GetEffectiveLimits(limits, known.Caller.Limits),
-            Presets = CallerPresets.Get(known.Caller, rules),
-        };
-    }
+    private Task HandleAsync(HttpContext context, bool isInfo) => errors.HandleAsync(
+        context, new RequestUsage(head.CreateContext(context), time),
+        async (http, usage) => CurlHint.Append(http.Request, await ReceiveAsync(http, usage, isInfo)));
 
-    private async Task<Problem?> ProcessAsync(HttpContext context, ConversionContext call, Problem? opening)
+    private async Task<Problem?> ReceiveAsync(HttpContext context, RequestUsage usage, bool isInfo)
     {
-        opening ??= PlanErrors.CheckBudget(AuthenticatedCaller.From(context).Caller, time);
-        if (opening is not null) return opening;
-        using var admitted = Admit(context, call, out var refusal);
-        if (admitted is null) return refusal;
-        call.MarkAdmitted();
-        using var deadline = new RequestDeadline(_options.BodyTimeout, time, context.RequestAborted, admitted.Shed);
-        var reading = await body.ReadAsync(context, call.Media, admitted, deadline.Token);
+        var (request, caller) = (context.Request, AuthenticatedCaller.From(context).Caller);
+        (usage.Call, var problem) = isInfo
+            ? head.ReadInfo(request, usage.Call)
+            : head.Read(request, usage.Call, request.QueryString.Value ?? "");
+        if ((problem ?? PlanErrors.CheckBudget(caller, time)) is { } rejection) return rejection;
+
+        var bytes = request.ContentLength ?? HashedBuffer.InitialBytes;
+        using var permit = gate.Enter(caller, usage.Call.RequestedLane, bytes, _options.RequestTimeout, out problem);
+        if (permit is null) return problem;
+        var admitted = usage.Elapsed;
+
+        using var deadline = new RequestDeadline(_options.BodyTimeout, time, context.RequestAborted, permit.Shed);
+        var reading = await body.ReadAsync(context, MediaKinds.From(request), permit, deadline.Token);
         if (reading.Upload is not { } upload) return reading.Problem;
         using (upload)
         {
-            call.MarkRead();
-            call.BytesIn = upload.Source.Length + upload.Watermark.Length;
             deadline.Restart(_options.RequestTimeout);
-            return await ProcessAsync(context, call, upload, admitted, deadline.Token);
+            var response = new ConvertResponse(
+                context, usage, admitted, usage.Elapsed - admitted, usage.Call.Transform.Format.IsAuto);
+            return await ConvertAsync(response, upload, permit, deadline.Token);
         }
     }
 
-    private async Task<Problem?> ProcessAsync(
-        HttpContext context, ConversionContext call, Upload upload, AdmissionPermit admitted,
-        CancellationToken cancellationToken)
+    private async Task<Problem?> ConvertAsync(
+        ConvertResponse response, Upload upload, AdmissionPermit permit, CancellationToken cancellationToken)
     {
-        var accept = context.Request.Headers.Accept.ToString();
-        if (SourceResolution.Resolve(accept, call, upload, call.Limits) is { } problem) return problem;
-        if (admitted.SwitchLane(LaneSelector.SelectLane(call.Header!, call.Workload)) is { } barred) return barred;
-        call.Tag = call.Info is { } info
+        var (context, usage) = (response.Context, response.Usage);
+        var (call, problem) = SourceResolution.Resolve(usage.Call, upload, context.Request.Headers.Accept.ToString());
+        usage.Call = call;
+        problem ??= permit.SwitchLane(LaneSelector.SelectLane(call.Header!, call.Workload));
+        if (problem is not null) return problem;
+
+        var tag = call.Info is { } info
             ? ResultETag.Compute(upload.SourceHash, info, _options.Build)
             : ResultETag.Compute(upload.SourceHash, call.Transform, _options.Build);
-        if (ResultETag.FindEquivalent(context.Request.Headers.IfNoneMatch, call.Tag) is { } held)
-            return RespondNotModified(context, call, held);
-        call.Hashes = InfoResponse.ComputeHashes(upload.Source, call.Info);
-        var end = await conversion.RunAsync(call, upload, admitted, context.RequestAborted, cancellationToken);
-        if (end.Image is not { } image) return end.Problem;
-        using (image)
-        {
-            return usage.RecordConversion(call, image.Format, image.Bytes.Length)
-                ?? await SendAsync(context, call, image);
-        }
-    }
+        if (ResultETag.FindEquivalent(context.Request.Headers.IfNoneMatch, tag) is { } cached)
+            return responder.SendNotModified(response with { Tag = cached });
 
-    private AdmissionPermit? Admit(HttpContext context, ConversionContext call, out Problem? refusal)
-    {
-        var bytes = context.Request.ContentLength ?? HashedBuffer.InitialBytes;
-        return gate.Enter(
-            AuthenticatedCaller.From(context).Caller, call.RequestedLane, bytes, _options.RequestTimeout, out refusal);
-    }
-
-    private Problem? RespondNotModified(HttpContext context, ConversionContext call, string tag)
-    {
-        call.Tag = tag;
-        if (usage.RecordWithoutImage(call, StatusCodes.Status304NotModified) is { } unrecorded) return unrecorded;
-        context.Response.StatusCode = StatusCodes.Status304NotModified;
-        SetHeaders(context.Response, call);
-        metrics.Unchanged();
-        return null;
-    }
-
-    private async Task<Problem?> SendAsync(HttpContext context, ConversionContext call, ConvertedImage image)
-    {
-        var response = context.Response;
-        // The caller uploaded the image, so the location data discloses nothing new.
-        var bytes = call.Info is { } info
-            ? InfoResponse.Write(info, call.Header!, call.BytesIn, call.Hashes, image, includeLocation: true)
-            : image.Bytes;
-        response.ContentType = call.Info is null ? image.Format.MediaType() : InfoResponse.MediaType;
-        response.ContentLength = bytes.Length;
-        if (call.Info is null) call.Tag = ResultETag.WithContent(call.Tag!, bytes.Span);
-        if (image.IsDamaged) response.Headers[DamagedHeader] = "true";
-        if (image.Warnings.ToText() is { } warnings) response.Headers[WarningHeader] = warnings;
-        SetHeaders(response, call);
-        await response.Body.WriteAsync(bytes, context.RequestAborted);
-        metrics.Converted(
-            image.Source.Format, image.Format, call.Timing.Queued, call.Timing.Converted, image.Bytes.Length);
-        return null;
-    }
-
-    private static void SetHeaders(HttpResponse response, ConversionContext call)
-    {
-        var headers = response.Headers;
-        headers.ETag = call.Tag;
-        // Clients can cache the result but must revalidate it. Proxies must not re-encode the image.
-        headers.CacheControl = "private, no-cache, no-transform";
-        if (call.Negotiated) headers.Vary = "Accept";
-        headers["Server-Timing"] = call.FormatServerTiming();
+        var hashes = InfoResponse.ComputeHashes(upload.Source, call.Info);
+        var result = await conversion.RunAsync(call, upload, permit, context.RequestAborted, cancellationToken);
+        usage.Timing = result.Timing;
+        using var image = result.Image;
+        return image is null ? result.Problem : await responder.SendAsync(response with { Tag = tag }, image, hashes);
     }
 }

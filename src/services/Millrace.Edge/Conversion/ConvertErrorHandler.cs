@@ -13,17 +13,17 @@ namespace Millrace.Edge.Conversion;
 /// logs and usage.
 /// </summary>
 internal sealed partial class ConvertErrorHandler(
-    EdgeMetrics metrics, ImageLimits limits, RequestMetering usage, ILogger<ConvertErrorHandler> log)
+    EdgeMetrics metrics, ImageLimits limits, RequestMetering metering, ILogger<ConvertErrorHandler> log)
 {
     /// <summary>Runs the handler for an authenticated request and writes any error response.</summary>
     /// <param name="answer">The handler, which writes a successful response or returns an error.</param>
     public async Task HandleAsync(
-        HttpContext context, ConversionContext call, Func<HttpContext, ConversionContext, Task<Problem?>> answer)
+        HttpContext context, RequestUsage usage, Func<HttpContext, RequestUsage, Task<Problem?>> answer)
     {
         try
         {
-            var problem = usage.UnavailableProblem ?? await answer(context, call);
-            if (problem is not null) await RejectAsync(context, call, problem);
+            var problem = metering.UnavailableProblem ?? await answer(context, usage);
+            if (problem is not null) await RejectAsync(context, usage, problem);
         }
         catch (Exception e) when (context.RequestAborted.IsCancellationRequested
             && e is OperationCanceledException or IOException)
@@ -31,13 +31,13 @@ internal sealed partial class ConvertErrorHandler(
             metrics.ClientDisconnected();
             LogHungUp(context.TraceIdentifier);
         }
-        catch (Exception) when (CountFailure(call))
+        catch (Exception) when (CountFailure(usage))
         {
             throw;
         }
         finally
         {
-            RequestLogData.From(context).Record(call.BytesIn, call.Timing);
+            RequestLogData.From(context).Record(usage.Call.BytesIn, usage.Timing);
         }
     }
 
@@ -45,14 +45,14 @@ internal sealed partial class ConvertErrorHandler(
     /// An exception filter that records an unhandled exception. Always returns false, so that the global exception
     /// handler logs the exception and writes the response.
     /// </summary>
-    private bool CountFailure(ConversionContext call)
+    private bool CountFailure(RequestUsage usage)
     {
-        usage.RecordWithoutImage(call, ProblemKinds.InternalError.Status);
+        metering.RecordWithoutImage(usage, ProblemKinds.InternalError.Status);
         metrics.Rejected(ProblemKinds.InternalError.Status, ProblemKinds.InternalError.Code);
         return false;
     }
 
-    private Task RejectAsync(HttpContext context, ConversionContext call, Problem problem)
+    private Task RejectAsync(HttpContext context, RequestUsage usage, Problem problem)
     {
         problem = PlanErrors.WithPlanLimit(problem, limits, AuthenticatedCaller.From(context).Caller.Limits);
         if (problem.IsClientDisconnected)
@@ -63,16 +63,16 @@ internal sealed partial class ConvertErrorHandler(
         else
         {
             if (problem.Kind != ProblemKinds.UsageUnrecorded)
-                problem = usage.RecordWithoutImage(call, problem.Kind.Status) ?? problem;
+                problem = metering.RecordWithoutImage(usage, problem.Kind.Status) ?? problem;
             metrics.Rejected(problem.Kind.Status, problem.Kind.Code);
             LogRefused(problem.Kind.Code, context.TraceIdentifier);
         }
         return ProblemWriter.WriteAsync(context, problem);
     }
 
-    [LoggerMessage(3010, LogLevel.Debug, "Rejected job {Job} with error {Code}.")]
+    [LoggerMessage(3010, LogLevel.Debug, "Rejected request {Job} with error {Code}.")]
     private partial void LogRefused(string code, string job);
 
-    [LoggerMessage(3011, LogLevel.Debug, "The client disconnected during job {Job}.")]
+    [LoggerMessage(3011, LogLevel.Debug, "The client disconnected during request {Job}.")]
     private partial void LogHungUp(string job);
 }

@@ -1,51 +1,58 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Millrace.Edge.Admission;
+using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
+using Millrace.Urls;
 using Millrace.Urls.Imgproxy;
 
 namespace Millrace.Edge.Conversion;
 
 /// <summary>Validates the request headers and query string before the body is read.</summary>
-internal static class RequestHead
+internal sealed class RequestHead(ImageLimits limits, ImageUrlRules rules)
 {
     /// <summary>Kestrel moves Content-Length to this header if the request also has Transfer-Encoding.</summary>
     private const string DisplacedLengthHeader = "X-Content-Length";
 
-    /// <summary>
-    /// Sets the media kind and transform of <paramref name="call"/>. Returns an error if the request is invalid.
-    /// </summary>
-    public static Problem? Read(HttpRequest request, ConversionContext call, ImageLimits limits) =>
-        Read(request, call, limits, request.QueryString.Value ?? "");
-
-    /// <summary>
-    /// Validates the request, parsing the transform from <paramref name="query"/> instead of the full query string.
-    /// </summary>
-    public static Problem? Read(HttpRequest request, ConversionContext call, ImageLimits limits, string query)
+    /// <summary>Creates the context of an authenticated request, without a transform.</summary>
+    public ConversionContext CreateContext(HttpContext context)
     {
-        call.Media = MediaKinds.From(request);
-        return CheckMedia(request, call.Media)
-            ?? CheckLength(request, call.Media, limits)
-            ?? ReadTransform(query, call);
+        var caller = AuthenticatedCaller.From(context).Caller;
+        return new(
+            context.TraceIdentifier, context.Request.Headers.TraceParent.ToString(), caller.Tenant,
+            PlanErrors.GetEffectiveLimits(limits, caller.Limits));
+    }
+
+    /// <summary>Returns the presets that an authenticated request can name.</summary>
+    public IReadOnlyDictionary<string, string> GetPresets(HttpContext context) =>
+        CallerPresets.Get(AuthenticatedCaller.From(context).Caller, rules);
+
+    /// <summary>Validates the request, and adds the transform in <paramref name="query"/> to the context.</summary>
+    public (ConversionContext Call, Problem? Problem) Read(HttpRequest request, ConversionContext call, string query)
+    {
+        var media = MediaKinds.From(request);
+        if ((CheckMedia(request, media) ?? CheckLength(request, media, call.Limits)) is { } problem)
+            return (call, problem);
+        var parsing = PresetParser.Parse(query, GetPresets(request.HttpContext));
+        return parsing.Transform is { } transform
+            ? (call with { Transform = transform }, CheckWatermark(transform, media))
+            : (call, WithConnectionClose(ToProblem(parsing.Refusal!)));
     }
 
     /// <summary>Validates an info request, whose query string selects the metadata to return.</summary>
-    public static Problem? ReadInfo(HttpRequest request, ConversionContext call, ImageLimits limits)
+    public (ConversionContext Call, Problem? Problem) ReadInfo(HttpRequest request, ConversionContext call)
     {
-        if (Read(request, call, limits, query: "") is { } problem) return problem;
+        if (Read(request, call, query: "").Problem is { } problem) return (call, problem);
         var reading = InfoUrlReader.ReadQuery(request.QueryString.Value ?? "");
-        if (reading.Refusal is { } refusal)
+        if (reading.Refusal is not { } error) return (call with { Info = reading.Url }, null);
+        return (call, WithConnectionClose(new(ProblemKinds.BadParameter, error.ToString())
         {
-            return WithConnectionClose(new(ProblemKinds.BadParameter, refusal.ToString())
-            {
-                Parameter = refusal.Option,
-                Allowed = refusal.Allowed,
-            });
-        }
-        call.Info = reading.Url!;
-        return null;
+            Parameter = error.Option,
+            Allowed = error.Allowed,
+        }));
     }
 
     private static Problem? CheckMedia(HttpRequest request, MediaKind media) => media == MediaKind.Unsupported
@@ -68,17 +75,12 @@ internal static class RequestHead
     private static bool CanHaveBody(HttpRequest request) =>
         request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody ?? true;
 
-    private static Problem? ReadTransform(string query, ConversionContext call)
-    {
-        var parsing = PresetParser.Parse(query, call.Presets);
-        if (parsing.Transform is null) return WithConnectionClose(ToProblem(parsing.Refusal!));
-        call.Transform = parsing.Transform;
-        // A raw body cannot contain a watermark image, so the request can be rejected without reading the body.
-        return parsing.Transform.Watermark is { IsText: false } && call.Media == MediaKind.Raw
+    // A raw body cannot contain a watermark image, so the request can be rejected without reading the body.
+    private static Problem? CheckWatermark(Transform transform, MediaKind media) =>
+        transform.Watermark is { IsText: false } && media == MediaKind.Raw
             ? WithConnectionClose(Problem.Create(ProblemKinds.WatermarkMismatch,
                 "An image watermark requires a multipart/form-data request."))
             : null;
-    }
 
     /// <summary>Creates the error response for an invalid transform.</summary>
     public static Problem ToProblem(TransformError refusal) => new(ProblemKinds.BadParameter, refusal.ToString())

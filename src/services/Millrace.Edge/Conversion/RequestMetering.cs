@@ -23,25 +23,25 @@ internal sealed class RequestMetering(IUsageRecorder recorder, TimeProvider time
 
     /// <summary>Records a billable conversion. Call this method before sending the first byte of the image.</summary>
     /// <returns>Null on success, or the error to send instead of the image.</returns>
-    public Problem? RecordConversion(ConversionContext call, ImageFormat result, long bytesOut)
+    public Problem? RecordConversion(RequestUsage usage, ImageFormat result, long bytesOut)
     {
-        var record = CreateRecord(call, StatusCodes.Status200OK) with
+        var record = CreateRecord(usage, StatusCodes.Status200OK) with
         {
             Result = result,
             BytesOut = bytesOut,
             Results = 1,
             IsBillable = true,
         };
-        return Record(call, record);
+        return Record(usage, record);
     }
 
     /// <summary>
     /// Records a response that needed no conversion of its own: a cached or shared result, or an unprocessed source.
     /// </summary>
     /// <returns>Null on success, or the error to send instead of the image.</returns>
-    public Problem? RecordCacheHit(ConversionContext call, int status, ImageFormat? result, long bytesOut)
+    public Problem? RecordCacheHit(RequestUsage usage, int status, ImageFormat? result, long bytesOut)
     {
-        var record = CreateRecord(call, status) with
+        var record = CreateRecord(usage, status) with
         {
             Lane = Lane.Interactive,
             Class = UsageClass.Hit,
@@ -50,29 +50,30 @@ internal sealed class RequestMetering(IUsageRecorder recorder, TimeProvider time
             BytesOut = bytesOut,
             Pixels = 0,
         };
-        return Record(call, record);
+        return Record(usage, record);
     }
 
     /// <summary>Records a response that has no converted image, such as an error or a 304 response.</summary>
     /// <returns>
     /// Null on success, or the error to send instead of that response. No usage is recorded for this error.
     /// </returns>
-    public Problem? RecordWithoutImage(ConversionContext call, int status) =>
-        call.IsRecorded ? null : Record(call, CreateRecord(call, status));
+    public Problem? RecordWithoutImage(RequestUsage usage, int status) =>
+        usage.IsRecorded ? null : Record(usage, CreateRecord(usage, status));
 
-    private Problem? Record(ConversionContext call, UsageRecord record)
+    private Problem? Record(RequestUsage usage, UsageRecord record)
     {
-        call.IsRecorded = recorder.Record(record);
-        return call.IsRecorded ? null : Unrecorded;
+        usage.IsRecorded = recorder.Record(record);
+        return usage.IsRecorded ? null : Unrecorded;
     }
 
-    private UsageRecord CreateRecord(ConversionContext call, int status)
+    private UsageRecord CreateRecord(RequestUsage usage, int status)
     {
+        var call = usage.Call;
         var header = call.Transform.Format.IsAuto ? null : call.Header;
         var frames = header is null ? 1 : UsageClasses.CountFrames(header, call.Workload);
         return new UsageRecord
         {
-            Id = Guid.Parse(call.Job),
+            Id = Guid.Parse(call.RequestId),
             Tenant = call.Tenant,
             At = DateTimeOffset.FromUnixTimeMilliseconds(time.GetUtcNow().ToUnixTimeMilliseconds()),
             Lane = header is null ? call.RequestedLane : LaneSelector.SelectLane(header, call.Workload),
@@ -83,7 +84,7 @@ internal sealed class RequestMetering(IUsageRecorder recorder, TimeProvider time
             Pixels = call.Header?.GetPixelCount(frames) ?? 0,
             Results = 0,
             Status = status,
-            Duration = TimeSpan.FromMilliseconds(Math.Floor(call.Elapsed.TotalMilliseconds)),
+            Duration = TimeSpan.FromMilliseconds(Math.Floor(usage.Elapsed.TotalMilliseconds)),
             IsBillable = false,
         };
     }

@@ -72,7 +72,7 @@ internal sealed partial class CacheRefresher(
     private async Task RefreshAsync(ImageRequest request, UInt128 key)
     {
         var identity = new RequestIdentity(Guid.CreateVersion7(time.GetUtcNow()).ToString(), "");
-        var usage = request.CreateContext(identity, time);
+        var usage = new RequestUsage(request.CreateContext(identity), time);
         var work = new ImageWork(request, key, identity, default) { IsRefresh = true };
         using var result = await pipeline.RunAsync(work, cache.Begin(key, request.GetLabels()), _stopping.Token);
         if (result is not ImageResult.Ready
@@ -83,8 +83,7 @@ internal sealed partial class CacheRefresher(
         {
             return;
         }
-        (usage.Header, usage.BytesIn, usage.Transform) =
-            (source, converted.SourceBytes, request.ResolveTransform(source));
+        usage.Call = request.WithSource(usage.Call, source, converted.SourceBytes);
         metering.RecordConversion(usage, ready.Body.Format!.Value, bytesOut: 0);
     }
 

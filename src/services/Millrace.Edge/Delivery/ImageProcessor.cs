@@ -34,20 +34,18 @@ internal sealed class ImageProcessor(
     }
 
     /// <summary>Waits for admission and converts the image. The caller must dispose the image.</summary>
-    public async Task<(ConvertedImage? Image, Problem? Problem, ConversionTiming Timing)> ConvertAsync(
+    public async Task<ConversionStageResult> ConvertAsync(
         ImageWork work, Upload upload, ImageHeader header, CancellationToken abandoned)
     {
         var request = work.Request;
-        if (PlanErrors.CheckBudget(request.Owner.Caller, time) is { } exceeded) return (null, exceeded, default);
-        var call = request.CreateContext(work.Identity, time);
-        (call.Header, call.Transform) = (header, request.ResolveTransform(header));
+        if (PlanErrors.CheckBudget(request.Owner.Caller, time) is { } exceeded) return new(null, exceeded);
+        var call = request.WithSource(request.CreateContext(work.Identity), header, upload.Source.Length);
         upload.AttachWatermark(request.Watermark?.Bytes, request.Watermark?.Hash);
         using var turn = await admission.EnterAsync(
             request.Owner.Caller, LaneSelector.SelectLane(header, call.Workload), upload.Source.Length, abandoned);
-        if (turn.Permit is not { } permit) return (null, turn.Problem, default);
+        if (turn.Permit is not { } permit) return new(null, turn.Problem);
         using var deadline = new RequestDeadline(options.Value.RequestTimeout, time, abandoned, permit.Shed);
-        var (image, problem) = await conversion.RunAsync(call, upload, permit, abandoned, deadline.Token);
-        return (image, problem, call.Timing);
+        return await conversion.RunAsync(call, upload, permit, abandoned, deadline.Token);
     }
 
     private static ImageHeader? ReadHeader(ReadOnlySpan<byte> source) =>

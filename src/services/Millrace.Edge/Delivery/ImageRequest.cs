@@ -67,14 +67,15 @@ internal sealed record ImageRequest(OwnerPolicy Owner, ImageUrl Url, string Acce
         Info is not null || Url.IsRaw ? Url.Transform : Url.ResolveTransform(Accept, source);
 
     /// <summary>Creates the context that the conversion stage and metering need.</summary>
-    public ConversionContext CreateContext(RequestIdentity identity, TimeProvider time) => new(time)
+    public ConversionContext CreateContext(RequestIdentity identity) =>
+        new(identity.Id, identity.TraceParent, Owner.Caller.Tenant, Limits) { Transform = Url.Transform, Info = Info };
+
+    /// <summary>Adds a probed source, and the final transform for it, to a context.</summary>
+    public ConversionContext WithSource(ConversionContext call, ImageHeader? source, long sourceBytes) => call with
     {
-        Job = identity.Id,
-        TraceParent = identity.TraceParent,
-        Tenant = Owner.Caller.Tenant,
-        Limits = Limits,
-        Transform = Url.Transform,
-        Info = Info,
+        Header = source,
+        BytesIn = sourceBytes,
+        Transform = source is null ? call.Transform : ResolveTransform(source),
     };
 
     // A URL that requests SVG can have a raster fallback image, which then keeps its own format.

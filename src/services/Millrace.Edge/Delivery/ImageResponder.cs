@@ -17,7 +17,7 @@ internal sealed class ImageResponder(
     /// <param name="usage">The request's usage and log record, which this method completes.</param>
     /// <param name="shared">The result. It is disposed early if the client reads slowly.</param>
     public Task<Problem?> RespondAsync(
-        HttpContext context, ConversionContext usage, ImageRequest request, Preconditions conditions,
+        HttpContext context, RequestUsage usage, ImageRequest request, Preconditions conditions,
         SharedResult shared)
     {
         var response = new Response(context, usage, request, shared);
@@ -92,7 +92,7 @@ internal sealed class ImageResponder(
             metrics.Converted(source!.Format, format.Value, charge.Timing.Queued, charge.Timing.Converted, bytesOut);
             return null;
         }
-        (usage.Header, usage.BytesIn) = (source, ready.Representation.SourceBytes);
+        usage.Call = usage.Call with { Header = source, BytesIn = ready.Representation.SourceBytes };
         if (metering.RecordCacheHit(usage, status, format, bytesOut) is { } problem) return problem;
         if (ready is { Status: CacheStatus.Bypass, Charge: null }) metrics.PassedThrough(bytesOut);
         else metrics.CacheHit(bytesOut);
@@ -109,12 +109,9 @@ internal sealed class ImageResponder(
     }
 
     private readonly record struct Response(
-        HttpContext Context, ConversionContext Usage, ImageRequest Request, SharedResult Shared)
+        HttpContext Context, RequestUsage Usage, ImageRequest Request, SharedResult Shared)
     {
-        public void DescribeUsage(ImageHeader? source, long sourceBytes)
-        {
-            (Usage.Header, Usage.BytesIn) = (source, sourceBytes);
-            if (source is not null) Usage.Transform = Request.ResolveTransform(source);
-        }
+        public void DescribeUsage(ImageHeader? source, long sourceBytes) =>
+            Usage.Call = Request.WithSource(Usage.Call, source, sourceBytes);
     }
 }

@@ -46,7 +46,7 @@ internal sealed class ImageUrlHandler(
 
         var identity = new RequestIdentity(context.TraceIdentifier, context.Request.Headers.TraceParent.ToString());
         return errors.HandleAsync(
-            context, parsed.Request.CreateContext(identity, time),
+            context, new RequestUsage(parsed.Request.CreateContext(identity), time),
             async (http, usage) => WithDialectStatus(await ServeOrFallBackAsync(http, usage, parsed), parsed.Request));
     }
 
@@ -64,7 +64,7 @@ internal sealed class ImageUrlHandler(
     }
 
     private async Task<Problem?> ServeOrFallBackAsync(
-        HttpContext context, ConversionContext usage, ParsedRequest parsed)
+        HttpContext context, RequestUsage usage, ParsedRequest parsed)
     {
         if (parsed.Request.Owner.LeavesBaseUrl(parsed.Request.Url))
             return ImageUrlProblems.AdaptForImageUrl(SourceProblems.NotAllowed());
@@ -77,7 +77,7 @@ internal sealed class ImageUrlHandler(
         return await ServeAsync(context, usage, new(fallback, CacheKey.Compute(fallback))) is null ? null : problem;
     }
 
-    private async Task<Problem?> ServeAsync(HttpContext context, ConversionContext usage, ParsedRequest parsed)
+    private async Task<Problem?> ServeAsync(HttpContext context, RequestUsage usage, ParsedRequest parsed)
     {
         // Sources are authorized before the lookup, because the policy may have changed since a result was cached.
         if (!sources.IsSourceAllowed(parsed.Request.Source)) return SourceProblems.NotAllowed();
@@ -91,7 +91,8 @@ internal sealed class ImageUrlHandler(
         using var shared = pipeline.FindInMemory(request, key) is { } hit
             ? SharedResult.Own(hit)
             : await flights.RunAsync(
-                new(request, key, new(usage.Job, usage.TraceParent), conditions), context.RequestAborted);
+                new(request, key, new(usage.Call.RequestId, usage.Call.TraceParent), conditions),
+                context.RequestAborted);
 
         if (shared.Result is ImageResult.Ready { Status: CacheStatus.Stale }) refresher.Start(request, key);
         return await responder.RespondAsync(context, usage, request, conditions, shared);

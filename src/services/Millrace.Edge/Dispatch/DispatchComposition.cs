@@ -37,6 +37,7 @@ public static class DispatchComposition
         services.AddSingleton<TicketTrace>();
         services.AddSingleton<FirstSightGate>();
         services.AddSingleton<PoisonCheck>();
+        services.AddSingleton<DispatchServices>();
         services.AddSingleton<Dispatcher>();
         services.AddSingleton<IReadinessCheck, PoisonLedgerReadiness>();
         services.AddSingleton<IConverter>(provider => provider.GetRequiredService<Dispatcher>());

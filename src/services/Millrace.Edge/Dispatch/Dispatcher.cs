@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 using Millrace.Core.Poison;
-using Millrace.Core.Tickets;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch.State;
 using Millrace.Imaging.Conversions;
@@ -20,35 +18,19 @@ internal sealed partial class Dispatcher : IConverter
     private readonly ConcurrentDictionary<Guid, OpenConversion> _all = new();
     private readonly FirstSightGate _gate;
     private readonly ILogger _log;
-    private long _workerLostAt = long.MinValue;
+    private readonly DispatchServices _services;
 
-    public Dispatcher(
-        IJobQueue queue, TicketWriter tickets, IHedgingPolicy hedging, Fleet fleet, PoisonCheck poison,
-        FirstSightGate gate, DispatchMetrics metrics, TicketTrace trace, IOptions<DispatchOptions> options,
-        TimeProvider time, ILogger<Dispatcher> log)
+    public Dispatcher(DispatchServices services, FirstSightGate gate, ILogger<Dispatcher> log)
     {
-        (Queue, Tickets, Hedging, Fleet, Poison, _gate) = (queue, tickets, hedging, fleet, poison, gate);
-        (Metrics, Trace, Options, Time, _log) = (metrics, trace, options.Value, time, log);
-        metrics.Observe(() => Count);
+        (_services, _gate, _log) = (services, gate, log);
+        Metrics.Observe(() => Count);
     }
 
-    public IJobQueue Queue { get; }
+    public Fleet Fleet => _services.Fleet;
 
-    public TicketWriter Tickets { get; }
+    private PoisonCheck Poison => _services.Poison;
 
-    public IHedgingPolicy Hedging { get; }
-
-    public Fleet Fleet { get; }
-
-    public PoisonCheck Poison { get; }
-
-    public DispatchMetrics Metrics { get; }
-
-    public TicketTrace Trace { get; }
-
-    public DispatchOptions Options { get; }
-
-    public TimeProvider Time { get; }
+    private DispatchMetrics Metrics => _services.Metrics;
 
     /// <summary>The number of open conversions.</summary>
     public int Count => _all.Count;
@@ -56,20 +38,14 @@ internal sealed partial class Dispatcher : IConverter
     /// <summary>The number of open conversions that a worker has claimed.</summary>
     public int Claimed => _all.Values.Count(conversion => conversion.IsClaimed);
 
-    /// <summary>
-    /// A hook that the simulation uses to inject bugs. It receives the previous state and the computed step, and
-    /// returns the step to apply. The default returns the step unchanged.
-    /// </summary>
-    internal Func<DispatchState, DispatchStep, DispatchStep> FaultHook { get; init; } = static (_, step) => step;
-
     public async Task<ConversionOutcome> ConvertAsync(ConversionOrder order, CancellationToken cancellationToken)
     {
         if (RejectIfBlocked(order, Poison.GetVerdict(order)) is { } blocked) return blocked;
-        var arrivedAt = Time.GetTimestamp();
+        var arrivedAt = _services.Time.GetTimestamp();
         var entering = _gate.EnterAsync(order.ContentHash, order.Id, cancellationToken);
         if (!entering.IsCompleted) Metrics.WaitedAtGate();
-        if (await entering is not { } permit) return Reject(ConversionFailure.QueueFull);
-        var waited = Time.GetElapsedTime(arrivedAt);
+        if (await entering is not { } permit) return DispatchFailures.Create(ConversionFailure.QueueFull);
+        var waited = _services.Time.GetElapsedTime(arrivedAt);
         var verdict = Poison.GetVerdict(order);
         if (RejectIfBlocked(order, verdict) is { } rejection)
         {
@@ -83,25 +59,15 @@ internal sealed partial class Dispatcher : IConverter
         return outcome with { Timing = outcome.Timing with { Queued = outcome.Timing.Queued + waited } };
     }
 
-    /// <summary>Returns the client-facing message for a failure that the edge itself detects.</summary>
-    public static string GetFailureMessage(ConversionFailure failure) => failure switch
-    {
-        ConversionFailure.Quarantined => "The image is quarantined because it has repeatedly crashed the decoder.",
-        ConversionFailure.QueueFull => "The conversion queue is full.",
-        ConversionFailure.QueueDeadline => "The conversion did not finish before the deadline.",
-        ConversionFailure.QueueUnavailable => "The queue did not accept the conversion before the deadline.",
-        ConversionFailure.WorkerLost => "Every worker that attempted the conversion failed or disconnected.",
-        _ => "",
-    };
-
+    /// <summary>Creates a conversion, and routes workers' calls to it until it ends.</summary>
     /// <exception cref="ArgumentException">A conversion with the same ID is already open.</exception>
-    public void Add(OpenConversion conversion)
+    public OpenConversion Open(ConversionOrder order, FirstSightPermit permit)
     {
-        if (!_all.TryAdd(conversion.Order.Id, conversion))
-            throw new ArgumentException("A conversion with the same ID is already in progress.");
+        var conversion = new OpenConversion(order, permit, _services, () => _all.TryRemove(order.Id, out _));
+        return _all.TryAdd(order.Id, conversion)
+            ? conversion
+            : throw new ArgumentException("A conversion with the same ID is already in progress.");
     }
-
-    public void Remove(Guid id) => _all.TryRemove(id, out _);
 
     /// <summary>Handles a worker's request for a ticket's source image.</summary>
     /// <param name="worker">The instance ID of a worker that has an open session.</param>
@@ -157,22 +123,17 @@ internal sealed partial class Dispatcher : IConverter
             foreach (var conversion in _all.Values) conversion.Abandoned(worker.Instance);
             return Task.CompletedTask;
         }
-        Fleet.RecordFailure(worker.Instance);
-        Volatile.Write(ref _workerLostAt, Time.GetTimestamp());
+        Fleet.RecordLoss(worker.Instance);
         Metrics.LostWorker();
         return Task.WhenAll(_all.Values.Select(conversion => conversion.WorkerLostAsync(worker)));
     }
-
-    /// <summary>Returns whether a worker was lost within the given period.</summary>
-    public bool LostWorkerWithin(TimeSpan span) =>
-        Volatile.Read(ref _workerLostAt) is not long.MinValue and var at && Time.GetElapsedTime(at) <= span;
 
     private async Task<ConversionOutcome> SendAsync(
         ConversionOrder order, FirstSightPermit permit, TimeSpan waited, PoisonVerdict verdict,
         CancellationToken cancellationToken)
     {
         // The conversion disposes itself, because it can outlive this call while a worker still holds a claim.
-        var conversion = new OpenConversion(order with { Remaining = order.Remaining - waited }, permit, this);
+        var conversion = Open(order with { Remaining = order.Remaining - waited }, permit);
         var outcome = await conversion.RunAsync(verdict == PoisonVerdict.Clear ? 0 : 1, cancellationToken);
         if (outcome.Failure == ConversionFailure.QueueUnavailable) LogUnavailable(order.Id, DescribeUnhealthyCells());
 
@@ -197,14 +158,11 @@ internal sealed partial class Dispatcher : IConverter
     private ConversionOutcome Quarantined()
     {
         Metrics.RejectedQuarantined();
-        return Reject(ConversionFailure.Quarantined);
+        return DispatchFailures.Create(ConversionFailure.Quarantined);
     }
 
-    private static ConversionOutcome Reject(ConversionFailure failure) =>
-        ConversionOutcome.From(failure, GetFailureMessage(failure));
-
-    private string DescribeUnhealthyCells() => string.Join("; ", Queue.Health.Where(cell => !cell.IsHealthy)
-        .Select(cell => $"cell {cell.Cell}: {cell.Reason}"));
+    private string DescribeUnhealthyCells() => string.Join(
+        "; ", _services.Queue.Health.Where(cell => !cell.IsHealthy).Select(cell => $"cell {cell.Cell}: {cell.Reason}"));
 
     private OpenConversion? Find(Guid id) => _all.GetValueOrDefault(id);
 

@@ -18,6 +18,7 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
     private volatile IReadOnlyList<string> _builds = [];
     private int _kernels;
     private TimeSpan _firstJoinAt;
+    private TimeSpan? _lostAt;
 
     /// <summary>Raised after a worker has opened a session.</summary>
     public event EventHandler<WorkerIdentity>? Joined;
@@ -112,6 +113,19 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
     public void RecordConversion(Guid instance, ImageFormat result, TimeSpan converted, long pixels)
     {
         lock (_lock) _pace.RecordConversion(instance, result, converted, pixels);
+    }
+
+    /// <summary>Records that a worker's session ended unexpectedly.</summary>
+    public void RecordLoss(Guid instance)
+    {
+        RecordFailure(instance);
+        lock (_lock) _lostAt = Now();
+    }
+
+    /// <summary>Returns whether a worker was lost within the given period.</summary>
+    public bool LostWorkerWithin(TimeSpan span)
+    {
+        lock (_lock) return Now() - _lostAt <= span;
     }
 
     /// <summary>Records that a worker was lost or returned an invalid outcome.</summary>

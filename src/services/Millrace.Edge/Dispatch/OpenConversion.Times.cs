@@ -39,7 +39,7 @@ internal sealed partial class OpenConversion
     private static TimeSpan GetResponseReserve(TimeSpan remaining) =>
         remaining / 10 < ResponseReserveMax ? remaining / 10 : ResponseReserveMax;
 
-    private TimeSpan Now() => _dispatcher.Time.GetElapsedTime(_startedAt);
+    private TimeSpan Now() => _services.Time.GetElapsedTime(_startedAt);
 
     private TimeSpan Remaining()
     {
@@ -59,8 +59,8 @@ internal sealed partial class OpenConversion
         lock (_lock)
         {
             if (!_state.IsStored || !_state.IsUnclaimed) return;
-            _unclaimedDue = Now() + _dispatcher.Options.QueueTimeout;
-            if (_state.MayRepeat && _dispatcher.Hedging.MayRepeat) _repeatDue = Now() + _dispatcher.Options.HedgeMin;
+            _unclaimedDue = Now() + _services.Options.QueueTimeout;
+            if (_state.MayRepeat && _services.Hedging.MayRepeat) _repeatDue = Now() + _services.Options.HedgeMin;
         }
         ArmTimer();
     }
@@ -69,12 +69,12 @@ internal sealed partial class OpenConversion
     private void ScheduleHedge()
     {
         // A new image may be slow because it spins or hangs, in which case a hedge would cost another kernel.
-        if (_permit.IsFirst || _dispatcher.Hedging.GetDelay(Lane) is not { } after) return;
+        if (_permit.IsFirst || _services.Hedging.GetDelay(Lane) is not { } after) return;
         lock (_lock)
         {
             if (!_state.MayHedge || _hedgeDue != TimeSpan.MaxValue) return;
             // A conversion that waited a long time in the queue still gets the minimum delay with its first worker.
-            _hedgeDue = Later(after, Now() + _dispatcher.Options.HedgeMin);
+            _hedgeDue = Later(after, Now() + _services.Options.HedgeMin);
         }
         ArmTimer();
     }
@@ -110,7 +110,7 @@ internal sealed partial class OpenConversion
     {
         if (now >= _deadline) return Transition(state => state.DeadlinePassed());
         // Cell health is read on every timer callback, so that an outage is detected even without other traffic.
-        var isHealthy = _dispatcher.Tickets.IsHealthy(_cell);
+        var isHealthy = _services.Tickets.IsHealthy(_cell);
         if (now >= _unclaimedDue && !TryExtendWait(now, isHealthy)) return Transition(state => state.Unclaimed());
         if (now >= _repeatDue && RepeatDue(now) is { Enqueue: not null } repeat) return repeat;
         return now < _hedgeDue ? default : HedgeDue();
@@ -131,29 +131,29 @@ internal sealed partial class OpenConversion
 
     private TimeSpan? GetWaitExtension()
     {
-        var timeout = _dispatcher.Options.QueueTimeout;
+        var timeout = _services.Options.QueueTimeout;
         // A hung worker keeps receiving and holding tickets until the broker detects the failure. The broker needs up
         // to three heartbeat intervals for that, much longer than this edge does.
-        if (_dispatcher.LostWorkerWithin(timeout * 2)) return timeout;
+        if (_services.Fleet.LostWorkerWithin(timeout * 2)) return timeout;
         // A hung broker node also delays healthy queue cells for two heartbeat intervals if their consumers are
         // connected to that node.
-        return _dispatcher.Tickets.SawOutageSince(_startedAt) ? timeout / 2 : null;
+        return _services.Tickets.SawOutageSince(_startedAt) ? timeout / 2 : null;
     }
 
     private DispatchStep HedgeDue()
     {
         lock (_lock) _hedgeDue = TimeSpan.MaxValue;
         // An image that crashed a kernel is slow because it is being retried in isolation, so it must not be hedged.
-        var isClear = _dispatcher.Poison.GetVerdict(Order) == PoisonVerdict.Clear;
+        var isClear = _services.Poison.GetVerdict(Order) == PoisonVerdict.Clear;
         return Transition(state =>
-            isClear && state.MayHedge && _dispatcher.Hedging.TryTake() ? state.HedgeDue() : new DispatchStep(state));
+            isClear && state.MayHedge && _services.Hedging.TryTake() ? state.HedgeDue() : new DispatchStep(state));
     }
 
     // An unclaimed ticket is checked repeatedly, because other tickets may overtake it later.
     private DispatchStep RepeatDue(TimeSpan now)
     {
-        lock (_lock) _repeatDue = _state.MayRepeat ? now + _dispatcher.Options.HedgeMin : TimeSpan.MaxValue;
-        return Transition(state => state.MayRepeat && _dispatcher.Hedging.TryRepeat(Lane, _cell, _storedAt)
+        lock (_lock) _repeatDue = _state.MayRepeat ? now + _services.Options.HedgeMin : TimeSpan.MaxValue;
+        return Transition(state => state.MayRepeat && _services.Hedging.TryRepeat(Lane, _cell, _storedAt)
             ? state.Overtaken()
             : new DispatchStep(state));
     }
@@ -161,7 +161,7 @@ internal sealed partial class OpenConversion
     /// <summary>Stops tracking a conversion whose workers have not reported within the time limit.</summary>
     private void Forget()
     {
-        _dispatcher.Remove(Order.Id);
+        _onEnded();
         Dispose();
         _permit.End(_sightEnd);
     }
@@ -169,12 +169,12 @@ internal sealed partial class OpenConversion
     private void RecordTimings(Guid worker, ConversionOutcome outcome)
     {
         if (outcome.Image is not { } image) return;
-        _dispatcher.Hedging.RecordLatency(Lane, Now());
+        _services.Hedging.RecordLatency(Lane, Now());
         var transform = Order.Request.Workload;
         var frames = Math.Min(Order.Header.Frames, transform.GetMaxDecodedFrames(Order.Header.Format));
         if (outcome.Timing.Attempts == 1)
         {
-            _dispatcher.Fleet.RecordConversion(
+            _services.Fleet.RecordConversion(
                 worker, image.Format, outcome.Timing.Converted, Order.Header.GetPixelCount(frames));
         }
     }

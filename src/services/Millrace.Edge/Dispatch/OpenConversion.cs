@@ -12,7 +12,8 @@ namespace Millrace.Edge.Dispatch;
 /// </summary>
 internal sealed partial class OpenConversion : IDisposable
 {
-    private readonly Dispatcher _dispatcher;
+    private readonly DispatchServices _services;
+    private readonly Action _onEnded;
     private readonly FirstSightPermit _permit;
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource<ConversionOutcome> _completion =
@@ -30,14 +31,15 @@ internal sealed partial class OpenConversion : IDisposable
     private bool _closed;
 
     /// <summary>Creates the conversion. Call <see cref="RunAsync"/> to start it.</summary>
-    public OpenConversion(ConversionOrder order, FirstSightPermit permit, Dispatcher edge)
+    /// <param name="onEnded">Called when workers no longer need to reach the conversion.</param>
+    public OpenConversion(ConversionOrder order, FirstSightPermit permit, DispatchServices services, Action onEnded)
     {
-        (Order, _permit, _dispatcher) = (order, permit, edge);
+        (Order, _permit, _services, _onEnded) = (order, permit, services, onEnded);
         _stopped = _stop.Token;
         Lane = LaneSelector.SelectLane(order.Header, order.Request.Workload);
-        _startedAt = edge.Time.GetTimestamp();
+        _startedAt = services.Time.GetTimestamp();
         _deadline = order.Remaining - GetResponseReserve(order.Remaining);
-        _timer = edge.Time.CreateTimer(
+        _timer = services.Time.CreateTimer(
             static open => ((OpenConversion)open!).OnTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -62,7 +64,6 @@ internal sealed partial class OpenConversion : IDisposable
     public async Task<ConversionOutcome> RunAsync(int strikes, CancellationToken cancellationToken)
     {
         _strikesBefore = strikes;
-        _dispatcher.Add(this);
         try
         {
             ArmTimer();
@@ -89,10 +90,10 @@ internal sealed partial class OpenConversion : IDisposable
             if (step.Answer == ClaimStatus.Granted)
             {
                 _readers++;
-                if (!_state.IsHedged) _dispatcher.Hedging.RecordClaim(Lane, _cell, _enqueuedAt);
+                if (!_state.IsHedged) _services.Hedging.RecordClaim(Lane, _cell, _enqueuedAt);
             }
         }
-        _dispatcher.Trace.Fetched(Order.Id, worker, step.Answer);
+        _services.Trace.Fetched(Order.Id, worker, step.Answer);
         if (step.Answer != ClaimStatus.Granted) return new FetchReply(step.Answer);
         ScheduleHedge();
         return new FetchReply(this, worker, step.Number, Remaining());
@@ -104,16 +105,16 @@ internal sealed partial class OpenConversion : IDisposable
         lock (_lock)
         {
             _state = _state.Started(worker);
-            _attempts[worker] = _dispatcher.Poison.DescribeAttempt(Order, worker, _state.Strikes > 0);
+            _attempts[worker] = _services.Poison.DescribeAttempt(Order, worker, _state.Strikes > 0);
         }
-        _dispatcher.Trace.Started(Order.Id, worker);
+        _services.Trace.Started(Order.Id, worker);
     }
 
     /// <summary>Records that the worker has released its claim and returned the ticket to the queue.</summary>
     /// <param name="number">The claim to release, or null to release any claim of the worker.</param>
     public void GaveUp(Guid worker, int? number)
     {
-        _dispatcher.Trace.Ended(nameof(GaveUp), Order.Id, worker);
+        _services.Trace.Ended(nameof(GaveUp), Order.Id, worker);
         lock (_lock) _state = _state.GaveUp(worker, number);
         RestartWait();
         CleanUp();
@@ -130,11 +131,11 @@ internal sealed partial class OpenConversion : IDisposable
             (_state, isTaken) = _state.Delivered(worker);
             (_hasOutcome, _sightEnd) = (true, GetFirstSightResult(outcome));
         }
-        _dispatcher.Trace.Ended(isTaken ? "Delivered" : "DeliveredLate", Order.Id, worker);
+        _services.Trace.Ended(isTaken ? "Delivered" : "DeliveredLate", Order.Id, worker);
         RecordTimings(worker, outcome);
         if (isTaken)
         {
-            if (isHedge) _dispatcher.Metrics.HedgeWon();
+            if (isHedge) _services.Metrics.HedgeWon();
             _completion.TrySetResult(outcome with { Timing = WithQueueTime(outcome.Timing) });
         }
         CleanUp();
@@ -153,13 +154,13 @@ internal sealed partial class OpenConversion : IDisposable
     /// </summary>
     public async Task WorkerLostAsync(WorkerIdentity worker)
     {
-        _dispatcher.Trace.Ended("WorkerLost", Order.Id, worker.Instance);
+        _services.Trace.Ended("WorkerLost", Order.Id, worker.Instance);
         var step = Transition(state => state.WorkerLost(worker.Instance));
         if (step.IsStrike)
         {
             StrikeAttempt attempt;
             lock (_lock) (_sightEnd, attempt) = (FirstSightOutcome.Death, _attempts[worker.Instance]);
-            var verdict = await _dispatcher.Poison.StrikeAsync(Order, worker, attempt);
+            var verdict = await _services.Poison.StrikeAsync(Order, worker, attempt);
             step = Transition(state => state.StrikeCounted(verdict));
         }
         ApplyEffects(step, "worker_lost");
@@ -182,7 +183,7 @@ internal sealed partial class OpenConversion : IDisposable
     {
         lock (_lock)
         {
-            var step = _dispatcher.FaultHook(_state, happen(_state));
+            var step = _services.FaultHook(_state, happen(_state));
             _state = step.State;
             return step;
         }
@@ -208,8 +209,8 @@ internal sealed partial class OpenConversion : IDisposable
     {
         if (step.End is { } failure) Fail(failure);
         if (step.Enqueue is not { } copy) return;
-        if (!copy.IsHedge) _dispatcher.Hedging.RecordSent();
-        _dispatcher.Metrics.Enqueued(Lane, copy, cause);
+        if (!copy.IsHedge) _services.Hedging.RecordSent();
+        _services.Metrics.Enqueued(Lane, copy, cause);
         var enqueue = EnqueueAsync(copy);
         lock (_lock) _enqueues.Add(enqueue);
     }
@@ -218,12 +219,12 @@ internal sealed partial class OpenConversion : IDisposable
     {
         try
         {
-            var ticket = _dispatcher.Tickets.Write(Order, Lane, copy, Remaining());
-            lock (_lock) (_cell, _enqueuedAt) = (ticket.Cell, _dispatcher.Time.GetTimestamp());
-            _dispatcher.Trace.Enqueueing(ticket);
-            var outcome = await _dispatcher.Queue.EnqueueAsync(ticket, _stopped);
-            if (outcome == EnqueueOutcome.Stored) _dispatcher.Trace.Stored(ticket);
-            lock (_lock) _storedAt = _dispatcher.Time.GetTimestamp();
+            var ticket = _services.Tickets.Write(Order, Lane, copy, Remaining());
+            lock (_lock) (_cell, _enqueuedAt) = (ticket.Cell, _services.Time.GetTimestamp());
+            _services.Trace.Enqueueing(ticket);
+            var outcome = await _services.Queue.EnqueueAsync(ticket, _stopped);
+            if (outcome == EnqueueOutcome.Stored) _services.Trace.Stored(ticket);
+            lock (_lock) _storedAt = _services.Time.GetTimestamp();
             ApplyEffects(Transition(state => GetStepAfterEnqueue(state, copy, outcome)), "");
             RestartWait();
         }
@@ -245,12 +246,12 @@ internal sealed partial class OpenConversion : IDisposable
     private void Fail(ConversionFailure failure)
     {
         if (failure is ConversionFailure.QueueDeadline or ConversionFailure.QueueUnavailable)
-            _dispatcher.Metrics.Expired();
-        if (failure is ConversionFailure.Quarantined) _dispatcher.Metrics.RejectedQuarantined();
+            _services.Metrics.Expired();
+        if (failure is ConversionFailure.Quarantined) _services.Metrics.RejectedQuarantined();
 
         // No worker has reported its timing, so the time since the claim counts as conversion time.
         var timing = WithQueueTime(new(default, IsClaimed ? Now() - _claimedAt : TimeSpan.Zero, Attempts: 0));
-        _completion.TrySetResult(ConversionOutcome.From(failure, Dispatcher.GetFailureMessage(failure), timing));
+        _completion.TrySetResult(DispatchFailures.Create(failure, timing));
     }
 
     private async Task CloseAsync()
@@ -264,7 +265,7 @@ internal sealed partial class OpenConversion : IDisposable
         await Task.WhenAll(enqueues);
         if (isRead) Order.KeepSource?.Invoke();
         lock (_lock) _closed = true;
-        _timer.Change(_dispatcher.Options.AftermathMax, Timeout.InfiniteTimeSpan);
+        _timer.Change(_services.Options.AftermathMax, Timeout.InfiniteTimeSpan);
         CleanUp();
     }
 
@@ -284,7 +285,7 @@ internal sealed partial class OpenConversion : IDisposable
         }
         if (isOver)
         {
-            _dispatcher.Remove(Order.Id);
+            _onEnded();
             Dispose();
         }
         _permit.End(end);

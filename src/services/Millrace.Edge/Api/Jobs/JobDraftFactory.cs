@@ -17,55 +17,47 @@ namespace Millrace.Edge.Api.Jobs;
 /// Validates a received image by the same rules as an interactive request and creates a job draft for it.
 /// </summary>
 internal sealed class JobDraftFactory(
-    PoisonCheck poison, OutputFormatCheck written, IRegionDirectory regions, TimeProvider time)
+    RequestHead head, PoisonCheck poison, OutputFormatCheck written, TruncationCheck truncation,
+    IRegionDirectory regions, TimeProvider time)
 {
-    /// <summary>Creates a job draft.</summary>
-    /// <param name="call">The tenant, limits and media type of the request.</param>
-    /// <param name="upload">The received image. The caller keeps ownership of it.</param>
+    /// <summary>Returns a job draft, or an error if the request is rejected.</summary>
     /// <param name="requested">The job request, whose retention period must be set.</param>
-    /// <param name="draft">The draft, or null if the request is rejected.</param>
-    /// <returns>An error if the request is rejected; otherwise, null.</returns>
-    public Problem? Create(
-        HttpContext context, ConversionContext call, Upload upload, JobRequest requested, out JobDraft? draft)
+    /// <param name="upload">The received image. The caller keeps ownership of it.</param>
+    public async Task<(JobDraft? Draft, Problem? Problem)> CreateAsync(
+        HttpContext context, JobRequest requested, Upload upload)
     {
-        draft = null;
+        var (call, accept) = (head.CreateContext(context), context.Request.Headers.Accept.ToString());
         var transforms = new List<JobTransform>();
         var source = default(DraftImage);
         foreach (var (name, transform) in requested.Transforms)
         {
-            var problem = Resolve(context.Request, call, upload, transform, out var resolved);
-            if (problem is not null) return WithTransformName(problem, name, requested);
+            var (resolved, problem) = SourceResolution.Resolve(call with { Transform = transform }, upload, accept);
+            problem ??= written.Check(resolved);
+            if (problem is not null) return (null, WithTransformName(problem, name, requested));
             source = new DraftImage(upload.Source, Hex(upload.SourceHash), resolved.Header!);
             if (IsQuarantined(call.Tenant, source, resolved.Transform, upload))
-                return Problem.Create(ProblemKinds.Quarantined);
+                return (null, Problem.Create(ProblemKinds.Quarantined));
             transforms.Add(new(name, resolved.Transform.ToString()));
         }
-        draft = new JobDraft
+        var trace = EdgeActivities.GetTraceParent(context.Request);
+        if (!requested.Transforms.Any(each => each.Transform.KeepsDamaged)
+            && await truncation.CheckAsync(call.Tenant, upload, source!.Header, trace) is { } truncated)
+        {
+            return (null, truncated);
+        }
+        var draft = new JobDraft
         {
             Id = JobRegions.AddTag(Guid.CreateVersion7(time.GetUtcNow()), regions.LocalName),
             Tenant = call.Tenant,
             Source = source!,
+            SourceUrl = JobSourceReader.IsUrl(requested.Source) ? requested.Source : null,
             Watermark = GetWatermark(upload),
             Transforms = transforms,
             Webhook = requested.Webhook,
             Keep = requested.Keep!.Value,
-            Trace = EdgeActivities.GetTraceParent(context.Request),
+            Trace = trace,
         };
-        return null;
-    }
-
-    private Problem? Resolve(
-        HttpRequest request, ConversionContext call, Upload upload, Transform transform, out ConversionContext resolved)
-    {
-        resolved = new ConversionContext(time)
-        {
-            Media = call.Media,
-            Tenant = call.Tenant,
-            Limits = call.Limits,
-            Transform = transform,
-        };
-        return SourceResolution.Resolve(request.Headers.Accept.ToString(), resolved, upload, call.Limits)
-            ?? written.Check(resolved);
+        return (draft, null);
     }
 
     private bool IsQuarantined(string tenant, DraftImage source, Transform transform, Upload upload)

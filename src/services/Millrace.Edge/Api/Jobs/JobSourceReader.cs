@@ -5,6 +5,7 @@ using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 using Millrace.Edge.Admission;
+using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
 
@@ -25,8 +26,34 @@ internal sealed class JobSourceReader(
         && (source.StartsWith("http:", StringComparison.OrdinalIgnoreCase)
             || source.StartsWith("https:", StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>Resolves a source reference. Returns an error if the reference is invalid or not allowed.</summary>
-    public Problem? Resolve(in Caller caller, string source, out JobSourceReference named)
+    /// <summary>Reads the source image and the watermark that a request names into memory.</summary>
+    /// <param name="deadline">The request's deadline, which is restarted with the timeout for the source.</param>
+    /// <exception cref="IOException">An object store operation failed.</exception>
+    /// <exception cref="TimeoutException">The object store did not respond in time.</exception>
+    public async Task<UploadReadResult> ReadAsync(
+        Caller caller, JobRequest request, AdmissionPermit admitted, RequestDeadline deadline,
+        CancellationToken aborted)
+    {
+        if (Resolve(caller, request.Source!, out var named) is { } invalid) return new(null, invalid);
+        deadline.Restart(named.Url is null ? options.Value.AcceptTimeout : fetching.Timeout);
+        try
+        {
+            var reading = await ReadImageAsync(named, admitted, deadline.Token);
+            if (reading.Upload is not { } image || request.WatermarkSource is not { } watermark) return reading;
+            var problem = await AttachWatermarkAsync(caller, watermark, image, admitted, deadline.Token);
+            if (problem is null) return reading;
+            image.Dispose();
+            return new(null, problem);
+        }
+        catch (OperationCanceledException) when (!aborted.IsCancellationRequested)
+        {
+            if (admitted.Pin() is { } shed) return new(null, shed);
+            if (named.Url is not null) return new(null, Problem.Create(ProblemKinds.SourceTimedOut));
+            throw new TimeoutException("Timed out reading the source image from the object store.");
+        }
+    }
+
+    private Problem? Resolve(in Caller caller, string source, out JobSourceReference named)
     {
         named = default;
         var tenant = caller.Tenant;
@@ -67,14 +94,7 @@ internal sealed class JobSourceReader(
         return fetching.Check(tenant, source);
     }
 
-    /// <summary>
-    /// Returns the fetch timeout for a URL, or null for a stored object, to which the job acceptance timeout applies.
-    /// </summary>
-    public TimeSpan? GetTimeout(JobSourceReference named) => named.Url is null ? null : fetching.Timeout;
-
-    /// <summary>Reads the source image into memory and computes its hash.</summary>
-    /// <exception cref="IOException">An object store operation failed.</exception>
-    public async Task<UploadReadResult> ReadAsync(
+    private async Task<UploadReadResult> ReadImageAsync(
         JobSourceReference named, AdmissionPermit admitted, CancellationToken cancellationToken)
     {
         if (named.Url is { } url) return await fetching.ReadAsync(named.Tenant, url, admitted, cancellationToken);
@@ -84,9 +104,7 @@ internal sealed class JobSourceReader(
             : await ImageStreamReader.ReadAsync(found.Content, found.Head.Length, admitted, cancellationToken);
     }
 
-    /// <summary>Adds a stored watermark to a source image. Returns an error if the watermark cannot be read.</summary>
-    /// <exception cref="IOException">An object store operation failed.</exception>
-    public async Task<Problem?> AttachWatermarkAsync(
+    private async Task<Problem?> AttachWatermarkAsync(
         Caller caller, string source, Upload image, AdmissionPermit admitted, CancellationToken cancellationToken)
     {
         var problem = Resolve(caller, source, out var named);

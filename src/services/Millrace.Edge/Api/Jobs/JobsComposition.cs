@@ -39,6 +39,7 @@ public static class JobsComposition
         services.AddSingleton<TruncationCheck>();
         services.AddSingleton<JobSourceFetcher>();
         services.AddSingleton<JobSourceReader>();
+        services.AddSingleton<JobRequestReader>();
         services.AddSingleton<OpenJobLimiter>();
         services.AddSingleton<JobAcceptance>();
         services.AddSingleton<SubmitEndpoint>();

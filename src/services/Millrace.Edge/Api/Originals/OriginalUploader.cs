@@ -60,9 +60,8 @@ internal sealed class OriginalUploader(
         if (verdict.Failure is { } failure)
             return (null, Problem.Create(ProblemKinds.FromFailure(failure), verdict.Reason));
         if (rules.Check(verdict.Header!) is { } forbidden) return (null, forbidden);
-        var image = new DraftImage(upload.Source, Convert.ToHexStringLower(upload.SourceHash), verdict.Header!);
-        var trace = EdgeActivities.GetTraceParent(context.Request);
-        return (verdict.Header, await truncation.CheckOriginalAsync(JobErrorHandler.GetTenant(context), image, trace));
+        var (tenant, trace) = (JobErrorHandler.GetTenant(context), EdgeActivities.GetTraceParent(context.Request));
+        return (verdict.Header, await truncation.CheckOriginalAsync(tenant, upload, verdict.Header!, trace));
     }
 
     private static string? HashIdempotencyKey(HttpRequest request) =>

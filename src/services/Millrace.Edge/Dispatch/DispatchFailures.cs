@@ -1,0 +1,20 @@
+using Millrace.Imaging.Conversions;
+
+namespace Millrace.Edge.Dispatch;
+
+/// <summary>Creates the outcomes for failures that the edge itself detects.</summary>
+internal static class DispatchFailures
+{
+    public static ConversionOutcome Create(ConversionFailure failure, ConversionTiming timing = default) =>
+        ConversionOutcome.From(failure, GetMessage(failure), timing);
+
+    private static string GetMessage(ConversionFailure failure) => failure switch
+    {
+        ConversionFailure.Quarantined => "The image is quarantined because it has repeatedly crashed the decoder.",
+        ConversionFailure.QueueFull => "The conversion queue is full.",
+        ConversionFailure.QueueDeadline => "The conversion did not finish before the deadline.",
+        ConversionFailure.QueueUnavailable => "The queue did not accept the conversion before the deadline.",
+        ConversionFailure.WorkerLost => "Every worker that attempted the conversion failed or disconnected.",
+        _ => "",
+    };
+}
