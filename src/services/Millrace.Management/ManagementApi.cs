@@ -4,11 +4,11 @@ using Millrace.Management.Discovery;
 using Millrace.Management.ImageUrls;
 using Millrace.Management.Keys;
 using Millrace.Management.Operators;
+using Millrace.Management.Operators.Api;
 using Millrace.Management.Plans;
 using Millrace.Management.Purges;
 using Millrace.Management.Reports;
 using Millrace.Management.Routes;
-using Millrace.Management.Team;
 using Millrace.Management.Tenants;
 
 namespace Millrace.Management;

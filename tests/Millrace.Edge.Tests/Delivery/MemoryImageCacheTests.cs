@@ -1,4 +1,5 @@
 using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Delivery.Purges.State;
 using Millrace.Edge.Victim;
 
 namespace Millrace.Edge.Tests.Delivery;

@@ -3,6 +3,7 @@ using Millrace.Core.Objects;
 using Millrace.Core.Purges;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Purges;
+using Millrace.Edge.Delivery.Purges.State;
 using Millrace.Edge.Tests.Http.Callers;
 
 namespace Millrace.Edge.Tests.Delivery;

@@ -4,7 +4,6 @@ using Millrace.Core.Identity;
 using Millrace.Core.Tickets;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Admission;
-using Millrace.Edge.Delivery;
 using Millrace.Edge.Dispatch;
 
 namespace Millrace.Edge.Tests.Dispatch;

@@ -1,4 +1,5 @@
 using CsCheck;
+using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Imaging.Tests.Transforms;

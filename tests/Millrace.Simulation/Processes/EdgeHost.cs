@@ -5,6 +5,7 @@ using Millrace.Core.Retries;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Jobs.Cleanup;
 using Millrace.Edge.Dispatch;
 using Millrace.Identity.Following;
 using Millrace.Imaging.Formats;

@@ -9,11 +9,11 @@ internal static class LogCategories
     /// <summary>Maps the current full name of each moved or renamed class to its original log category.</summary>
     public static IReadOnlyDictionary<string, string> Released { get; } = new Dictionary<string, string>
     {
+        ["Millrace.Edge.Api.Jobs.Cleanup.JobExpiry"] = "Millrace.Edge.Jobs.JobExpiry",
+        ["Millrace.Edge.Api.Jobs.Cleanup.JobSweep"] = "Millrace.Edge.Jobs.JobSweep",
         ["Millrace.Edge.Api.Jobs.JobAcceptance"] = "Millrace.Edge.Jobs.JobAcceptance",
         ["Millrace.Edge.Api.Jobs.JobEndpoint"] = "Millrace.Edge.Jobs.JobEndpoint",
         ["Millrace.Edge.Api.Jobs.JobErrorHandler"] = "Millrace.Edge.Jobs.JobErrorHandler",
-        ["Millrace.Edge.Api.Jobs.JobExpiry"] = "Millrace.Edge.Jobs.JobExpiry",
-        ["Millrace.Edge.Api.Jobs.JobSweep"] = "Millrace.Edge.Jobs.JobSweep",
         ["Millrace.Edge.Api.Usage.UsageEndpoint"] = "Millrace.Edge.Usage.UsageEndpoint",
         ["Millrace.Edge.Api.Webhooks.DeliveryEndpoint"] = "Millrace.Edge.Webhooks.DeliveryEndpoint",
         ["Millrace.Edge.Conversion.ConversionStage"] = "Millrace.Edge.Convert.ConversionStage",
@@ -21,6 +21,8 @@ internal static class LogCategories
         ["Millrace.Edge.Delivery.Cache.ImageCache"] = "Millrace.Edge.Pictures.Cache.PictureCache",
         ["Millrace.Edge.Delivery.Cache.SharedImageCache"] = "Millrace.Edge.Pictures.Cache.SharedPictures",
         ["Millrace.Edge.Delivery.CacheRefresher"] = "Millrace.Edge.Pictures.PictureRefreshing",
+        ["Millrace.Edge.Delivery.Purges.OriginalPurger"] = "Millrace.Edge.Api.Originals.OriginalPurger",
+        ["Millrace.Edge.Delivery.Purges.PurgeEndpoint"] = "Millrace.Edge.Internal.PurgeEndpoint",
         ["Millrace.Edge.Delivery.Sources.ImageSources"] = "Millrace.Edge.Pictures.Sources.PictureSources",
         ["Millrace.Edge.Http.Health.ReadinessProbe"] = "Millrace.Edge.Health.ReadinessProbe",
         ["Millrace.Edge.Http.Telemetry.MetricsServer"] = "Millrace.Edge.Telemetry.MetricsServer",

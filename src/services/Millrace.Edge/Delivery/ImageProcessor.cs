@@ -42,7 +42,8 @@ internal sealed class ImageProcessor(
         var call = request.WithSource(request.CreateContext(work.Identity), header, upload.Source.Length);
         upload.AttachWatermark(request.Watermark?.Bytes, request.Watermark?.Hash);
         using var turn = await admission.EnterAsync(
-            request.Owner.Caller, LaneSelector.SelectLane(header, call.Workload), upload.Source.Length, abandoned);
+            request.Owner.Caller, LaneSelector.SelectLane(header, call.Workload), upload.Source.Length,
+            options.Value.RequestTimeout, abandoned);
         if (turn.Permit is not { } permit) return new(null, turn.Problem);
         using var deadline = new RequestDeadline(options.Value.RequestTimeout, time, abandoned, permit.Shed);
         return await conversion.RunAsync(call, upload, permit, abandoned, deadline.Token);

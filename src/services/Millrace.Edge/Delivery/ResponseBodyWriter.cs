@@ -1,8 +1,8 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Edge.Admission;
 using Millrace.Edge.Delivery.Cache;
-using Millrace.Edge.Delivery.Sources;
 
 namespace Millrace.Edge.Delivery;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Delivery.Purges.State;
 
 namespace Millrace.Edge.Delivery;
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
+using Millrace.Edge.Delivery.Purges;
 
 namespace Millrace.Edge.Internal;
 

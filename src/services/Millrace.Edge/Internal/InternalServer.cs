@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Api.Usage;
+using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Dispatch;
 using Millrace.Edge.Http.Serving;
 using Millrace.Edge.Status;

@@ -7,6 +7,7 @@ using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Dispatch;
+using Millrace.Edge.Http.Callers;
 
 namespace Millrace.Edge.Internal;
 
@@ -17,12 +18,8 @@ internal sealed partial class OperatorEndpoints(
     IPoisonLedger ledger, IJobQueue queue, Fleet fleet, Dispatcher open, FirstSightGate gate,
     IOptions<DispatchOptions> options, TimeProvider time, ILogger<OperatorEndpoints> log, DeadJobs? dead = null)
 {
-    /// <summary>The request header that names the operator who performs an action.</summary>
-    public const string Operator = "Millrace-Operator";
-
     private const int LimitDefault = 100;
     private const int LimitMax = 1000;
-    private const int OperatorLengthMax = 64;
     private const string InvalidLimitMessage = "The limit parameter must be an integer from 0 to 1000.";
 
     private readonly Guid _instance = Guid.CreateVersion7(time.GetUtcNow());
@@ -46,15 +43,15 @@ internal sealed partial class OperatorEndpoints(
     public async Task ReleaseAsync(HttpContext context)
     {
         var text = Uri.UnescapeDataString(context.Request.RouteValues["fingerprint"] as string ?? "");
-        var name = context.Request.Headers[Operator].ToString();
+        var name = OperatorHeader.Read(context.Request);
         if (text.Length is 0 or > Fingerprint.LengthMax || !text.All(c => c == '/' || char.IsAsciiHexDigitLower(c)))
         {
             await RejectAsync(context, "The image fingerprint is not valid.");
             return;
         }
-        if (name.Length is 0 or > OperatorLengthMax)
+        if (name is null)
         {
-            await RejectAsync(context, $"The {Operator} header must contain the operator's name (1 to 64 characters).");
+            await RejectAsync(context, OperatorHeader.InvalidMessage);
             return;
         }
         var isKnown = await ledger.ReleaseAsync(

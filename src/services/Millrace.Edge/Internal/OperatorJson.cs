@@ -25,15 +25,9 @@ internal sealed record CellStatusResponse(
 /// <summary>The status of one lane in a cell.</summary>
 internal sealed record LaneStatusResponse(string Lane, long Depth, double OldestSeconds);
 
-/// <summary>The number of images purged from the cache.</summary>
-/// <param name="UnknownTenant">Whether nothing was purged and the tenant does not exist. Omitted if false.</param>
-internal sealed record PurgeResponse(
-    int Purged, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool UnknownTenant);
-
 /// <summary>The source-generated JSON context for operator responses.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true)]
 [JsonSerializable(typeof(IReadOnlyList<PoisonEntryResponse>))]
 [JsonSerializable(typeof(IReadOnlyList<DeadJob>))]
 [JsonSerializable(typeof(EdgeStatusResponse))]
-[JsonSerializable(typeof(PurgeResponse))]
 internal sealed partial class OperatorJson : JsonSerializerContext;

@@ -16,7 +16,7 @@ namespace Millrace.Worker.Jobs;
 /// stored. Thread-safe.
 /// </summary>
 internal sealed partial class JobHandler(
-    JobRepository objects, JobImageStore bytes, JobConversion conversion, KernelSlots places,
+    JobRepository objects, JobImageStore bytes, JobConversion conversion, KernelSlots slots,
     JobFollowUps followUps, LocalWorker self, IUsageRecorder usage, IOptions<JobOptions> options, TimeProvider time,
     Func<Guid> newId, ILogger<JobHandler> logger) : IDurableJobHandler
 {
@@ -32,7 +32,7 @@ internal sealed partial class JobHandler(
 
     // The limiter reserves one slot for fast work, which jobs cannot use. One slot is added so that HeldMax jobs can
     // run.
-    private readonly LaneLimiter _held = new(options.Value.GetHeldMax(places.KernelCount) + 1);
+    private readonly LaneLimiter _held = new(options.Value.GetHeldMax(slots.KernelCount) + 1);
 
     /// <summary>Processes a lease and returns how it should end.</summary>
     /// <param name="lease">A lease from the bulk lane.</param>
@@ -66,14 +66,14 @@ internal sealed partial class JobHandler(
     private async Task<LeaseResult> ProcessWithoutKernelSlotAsync(
         ILease lease, LanePermit place, CancellationToken hold, CancellationToken wait)
     {
-        places.ExcludeLease();
+        slots.ExcludeLease();
         try
         {
             return await ProcessJobAsync(lease, place, hold, wait);
         }
         finally
         {
-            places.EndExclusion();
+            slots.EndExclusion();
         }
     }
 
@@ -151,7 +151,7 @@ internal sealed partial class JobHandler(
         }
         catch (Exception exception) when (IsExpected(exception))
         {
-            LogNotExcused(job.Record.Id, job.Claim.Starts, exception);
+            LogAttemptNotReverted(job.Record.Id, job.Claim.Starts, exception);
         }
     }
 
@@ -262,7 +262,7 @@ internal sealed partial class JobHandler(
     [LoggerMessage(2055, LogLevel.Warning,
         "Attempt {Start} of job {Job} failed because of a server-side error, but still counts toward the job's "
         + "attempt limit because the count could not be updated")]
-    private partial void LogNotExcused(Guid job, int start, Exception exception);
+    private partial void LogAttemptNotReverted(Guid job, int start, Exception exception);
 
     [LoggerMessage(2053, LogLevel.Error, "Job {Job} failed permanently after {Starts} attempts: {Failure}")]
     private partial void LogGivenUp(Guid job, int starts, ConversionFailure failure);

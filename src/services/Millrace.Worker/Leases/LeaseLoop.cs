@@ -15,7 +15,7 @@ namespace Millrace.Worker.Leases;
 /// the rest.
 /// </summary>
 internal sealed partial class LeaseLoop(
-    IJobQueue queue, LeaseHandler handler, KernelSlots places, LeaseHealth health, KernelPool pool, Jitter jitter,
+    IJobQueue queue, LeaseHandler handler, KernelSlots slots, LeaseHealth health, KernelPool pool, Jitter jitter,
     TimeProvider time, ILogger<LeaseLoop> logger) : IHostedService, IDisposable
 {
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100);
@@ -78,7 +78,7 @@ internal sealed partial class LeaseLoop(
         try
         {
             health.MarkStreamHealthy();
-            await foreach (var lease in queue.LeaseAsync(Lanes.Images, places.Credit, stopping))
+            await foreach (var lease in queue.LeaseAsync(Lanes.Images, slots.Credit, stopping))
             {
                 leased = true;
                 health.MarkStreamHealthy();

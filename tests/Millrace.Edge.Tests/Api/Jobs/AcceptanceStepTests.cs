@@ -1,7 +1,7 @@
 using System.Net;
 using Millrace.Core.Jobs;
 using Millrace.Core.Tickets;
-using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Jobs.Cleanup;
 
 namespace Millrace.Edge.Tests.Api.Jobs;
 

@@ -13,6 +13,7 @@ using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
 using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Jobs.Cleanup;
 using Millrace.Edge.Api.Originals;
 using Millrace.Edge.Api.Usage;
 using Millrace.Edge.Api.Webhooks;

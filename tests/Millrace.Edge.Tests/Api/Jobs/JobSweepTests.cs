@@ -1,6 +1,6 @@
 using Millrace.Core.Jobs;
 using Millrace.Core.Tickets;
-using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Jobs.Cleanup;
 using Millrace.Edge.Internal;
 using Millrace.Imaging.Conversions;
 

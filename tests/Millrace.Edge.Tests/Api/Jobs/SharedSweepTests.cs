@@ -5,6 +5,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Jobs.Cleanup;
 
 namespace Millrace.Edge.Tests.Api.Jobs;
 

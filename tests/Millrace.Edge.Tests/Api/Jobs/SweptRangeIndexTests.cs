@@ -1,4 +1,4 @@
-using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Jobs.Cleanup;
 
 namespace Millrace.Edge.Tests.Api.Jobs;
 

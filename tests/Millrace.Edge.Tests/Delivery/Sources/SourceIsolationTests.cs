@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Millrace.Edge.Admission;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Edge.Tests.Api.Jobs;

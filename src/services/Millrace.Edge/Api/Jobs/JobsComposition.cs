@@ -8,6 +8,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
+using Millrace.Edge.Api.Jobs.Cleanup;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;

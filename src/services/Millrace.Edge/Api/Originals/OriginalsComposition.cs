@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
 using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Serving;
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using Millrace.Edge.Delivery.Purges.State;
 
 namespace Millrace.Edge.Delivery.Cache;
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Millrace.Edge.Delivery.Purges.State;
 
 namespace Millrace.Edge.Delivery.Cache;
 

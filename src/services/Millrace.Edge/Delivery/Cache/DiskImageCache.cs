@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Millrace.Edge.Delivery.Purges.State;
 
 namespace Millrace.Edge.Delivery.Cache;
 

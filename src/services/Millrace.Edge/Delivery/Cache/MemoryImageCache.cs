@@ -1,3 +1,4 @@
+using Millrace.Edge.Delivery.Purges.State;
 using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Delivery.Cache;

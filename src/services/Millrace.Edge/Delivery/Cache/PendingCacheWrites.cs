@@ -1,3 +1,5 @@
+using Millrace.Edge.Delivery.Purges.State;
+
 namespace Millrace.Edge.Delivery.Cache;
 
 /// <summary>The entries that are waiting to be written to disk, which requests can already use. Thread-safe.</summary>

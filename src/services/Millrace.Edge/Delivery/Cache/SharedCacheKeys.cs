@@ -1,5 +1,6 @@
 using System.Globalization;
 using Millrace.Core.Objects;
+using Millrace.Edge.Delivery.Purges.State;
 
 namespace Millrace.Edge.Delivery.Cache;
 

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Objects;
 using Millrace.Core.Purges;
 using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Delivery.Purges.State;
 
 namespace Millrace.Edge.Delivery.Purges;
 

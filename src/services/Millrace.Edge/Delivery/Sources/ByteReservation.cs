@@ -1,3 +1,4 @@
+using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Formats;

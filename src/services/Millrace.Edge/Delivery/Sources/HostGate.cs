@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Options;
+using Millrace.Edge.Admission;
 
 namespace Millrace.Edge.Delivery.Sources;
 

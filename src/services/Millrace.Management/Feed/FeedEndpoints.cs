@@ -8,7 +8,7 @@ using Millrace.Management.Callers;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 
-namespace Millrace.Management.Edges;
+namespace Millrace.Management.Feed;
 
 /// <summary>
 /// Serves the identity feed to edges and webhook senders over HTTP. See <see cref="IdentityProtocol"/>.

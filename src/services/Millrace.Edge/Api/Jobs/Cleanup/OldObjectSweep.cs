@@ -1,7 +1,7 @@
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 
-namespace Millrace.Edge.Api.Jobs;
+namespace Millrace.Edge.Api.Jobs.Cleanup;
 
 /// <summary>Deletes expired uploads, idempotency entries and dead job entries in this edge's share.</summary>
 internal sealed class OldObjectSweep(IObjectStore store, JobsOptions options, TimeProvider time)

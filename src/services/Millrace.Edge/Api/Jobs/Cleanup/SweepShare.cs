@@ -1,4 +1,4 @@
-namespace Millrace.Edge.Api.Jobs;
+namespace Millrace.Edge.Api.Jobs.Cleanup;
 
 /// <summary>
 /// The part of the cleanup that one edge performs. Objects are assigned by rendezvous hashing, so an edge that joins

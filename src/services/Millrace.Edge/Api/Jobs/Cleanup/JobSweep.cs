@@ -6,7 +6,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Objects;
 using Millrace.Core.Retries;
 
-namespace Millrace.Edge.Api.Jobs;
+namespace Millrace.Edge.Api.Jobs.Cleanup;
 
 /// <summary>
 /// A background service that deletes expired objects and fails jobs that no worker has finished. The edges of a region

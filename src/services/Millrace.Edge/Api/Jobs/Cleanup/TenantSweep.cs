@@ -1,7 +1,7 @@
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 
-namespace Millrace.Edge.Api.Jobs;
+namespace Millrace.Edge.Api.Jobs.Cleanup;
 
 /// <summary>One pass over the due jobs of one tenant, from the newest to the oldest. Not thread-safe.</summary>
 /// <param name="prefix">The key prefix of the tenant's jobs.</param>

@@ -3,9 +3,10 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Purges;
 using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Delivery.Purges.State;
 using Millrace.Identity.Following;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Purges;
 
 /// <summary>
 /// Erases the cached images of deleted tenants. It compares the cache with the list of tenants, so it also finds

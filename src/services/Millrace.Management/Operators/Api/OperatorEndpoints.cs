@@ -6,7 +6,7 @@ using Millrace.Management.Operators;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 
-namespace Millrace.Management.Team;
+namespace Millrace.Management.Operators.Api;
 
 /// <summary>
 /// The operator token endpoints under <c>/admin/v1/operators</c>. Operators who use OIDC are not managed here.

@@ -8,7 +8,7 @@ using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 using Millrace.Management.Store;
 
-namespace Millrace.Management.Edges;
+namespace Millrace.Management.Regions.Api;
 
 /// <summary>
 /// The region endpoints under <c>/admin/v1/regions</c>. Changes require the owner role, because a feed credential

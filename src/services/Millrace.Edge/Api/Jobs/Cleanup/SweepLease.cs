@@ -1,7 +1,7 @@
 using System.Globalization;
 using Millrace.Core.Objects;
 
-namespace Millrace.Edge.Api.Jobs;
+namespace Millrace.Edge.Api.Jobs.Cleanup;
 
 /// <summary>
 /// Announces in the object store that this edge takes part in the cleanup, and finds the other edges that do. Only the

@@ -5,7 +5,7 @@ using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
 using Millrace.Imaging.Conversions;
 
-namespace Millrace.Edge.Api.Jobs;
+namespace Millrace.Edge.Api.Jobs.Cleanup;
 
 /// <summary>Performs the cleanup action that <see cref="JobSweepPolicy"/> selects for a job. Thread-safe.</summary>
 internal sealed partial class JobExpiry(

@@ -1,12 +1,13 @@
+using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
-using Millrace.Edge.Delivery;
 using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Http.Callers;
 using Millrace.Identity.Following;
 
-namespace Millrace.Edge.Internal;
+namespace Millrace.Edge.Delivery.Purges;
 
 /// <summary>
 /// Handles <c>DELETE /internal/v1/pictures?tenant=…</c>, which purges a tenant's images from this edge's cache,
@@ -19,8 +20,6 @@ internal sealed partial class PurgeEndpoint(
     /// <summary>The accepted query parameters.</summary>
     public static readonly string[] Names = ["tenant", "source", "tag"];
 
-    private const int OperatorLengthMax = 64;
-
     /// <summary>
     /// Returns 200 with the number of purged images, or 503 if the disk cache is temporarily unable to delete them.
     /// </summary>
@@ -28,23 +27,22 @@ internal sealed partial class PurgeEndpoint(
     {
         var query = context.Request.Query;
         var (tenant, source, tag) = (Text("tenant"), Text("source"), Text("tag"));
-        var name = context.Request.Headers[OperatorEndpoints.Operator].ToString();
+        var name = OperatorHeader.Read(context.Request);
         if (tenant is null)
         {
             await RejectAsync(context, StatusCodes.Status400BadRequest, "The tenant parameter is required.");
             return;
         }
-        if (name.Length is 0 or > OperatorLengthMax)
+        if (name is null)
         {
-            await RejectAsync(context, StatusCodes.Status400BadRequest,
-                $"The {OperatorEndpoints.Operator} header must contain the operator's name (1 to 64 characters).");
+            await RejectAsync(context, StatusCodes.Status400BadRequest, OperatorHeader.InvalidMessage);
             return;
         }
         var purged = cache is null ? 0 : await cache.PurgeAsync(tenant, source, tag);
         LogPurged(tenant, source?.Split('?')[0], tag, name, purged);
         await (purged is { } count
             ? context.Response.WriteAsJsonAsync(
-                new PurgeResponse(count, count == 0 && IsUnknown(tenant)), OperatorJson.Default.PurgeResponse,
+                new PurgeResponse(count, count == 0 && IsUnknown(tenant)), PurgeJson.Default.PurgeResponse,
                 cancellationToken: context.RequestAborted)
             : RejectAsync(context, StatusCodes.Status503ServiceUnavailable,
                 "The disk cache cannot delete images at the moment. Retry shortly."));
@@ -67,3 +65,12 @@ internal sealed partial class PurgeEndpoint(
         "{Operator} purged {Purged} cached images of tenant {Tenant} (source {Source}, tag {Tag}).")]
     private partial void LogPurged(string tenant, string? source, string? tag, string @operator, int? purged);
 }
+
+/// <summary>The number of images purged from the cache.</summary>
+/// <param name="UnknownTenant">Whether nothing was purged and the tenant does not exist. Omitted if false.</param>
+internal sealed record PurgeResponse(
+    int Purged, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool UnknownTenant);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true)]
+[JsonSerializable(typeof(PurgeResponse))]
+internal sealed partial class PurgeJson : JsonSerializerContext;

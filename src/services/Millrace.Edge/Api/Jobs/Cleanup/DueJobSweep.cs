@@ -1,7 +1,7 @@
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 
-namespace Millrace.Edge.Api.Jobs;
+namespace Millrace.Edge.Api.Jobs.Cleanup;
 
 /// <summary>
 /// Cleans up the due jobs in this edge's share. Several tenants are processed together, so that many small tenants use

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 using Millrace.Management.Regions;
 using Millrace.Management.Routes;
 
-namespace Millrace.Management.Edges;
+namespace Millrace.Management.Regions.Api;
 
 /// <summary>The request body for replacing a region's editable properties.</summary>
 internal record RegionPut

@@ -5,7 +5,7 @@ using Millrace.Core.Identity;
 using Millrace.Core.Originals;
 using Millrace.Edge.Delivery.Cache;
 
-namespace Millrace.Edge.Api.Originals;
+namespace Millrace.Edge.Delivery.Purges;
 
 /// <summary>
 /// Deletes the cached images of replaced and deleted originals, in all regions. Their cache keys contain the outdated

@@ -1,27 +1,23 @@
-using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Tickets;
-using Millrace.Edge.Admission;
 using Millrace.Edge.Admission.State;
-using Millrace.Edge.Conversion;
-using Millrace.Edge.Delivery.Sources;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Admission;
 
 /// <summary>
 /// Admits the conversions of image URLs. A page requests many images at once and a browser does not retry them, so a
 /// conversion waits for capacity instead of being rejected. Thread-safe.
 /// </summary>
-internal sealed class AdmissionQueue(AdmissionGate gate, IOptions<ConvertOptions> convert, TimeProvider time)
+internal sealed class AdmissionQueue(AdmissionGate gate, TimeProvider time)
 {
     private readonly FairLimiter _slots = new(1);
 
-    /// <summary>Waits for admission for at most the request timeout. The caller must dispose the result.</summary>
-    public async Task<AdmissionTurn> EnterAsync(Caller caller, Lane lane, long bytes, CancellationToken abandoned)
+    /// <summary>Waits for admission for at most the given time. The caller must dispose the result.</summary>
+    public async Task<AdmissionTurn> EnterAsync(
+        Caller caller, Lane lane, long bytes, TimeSpan limit, CancellationToken abandoned)
     {
         // Half of the edge's slots stay available for uploads.
         _slots.Resize(Math.Max(1, gate.Limits.RequestsMax / 2));
-        var limit = convert.Value.RequestTimeout;
         using var timeout = new CancellationTokenSource(limit, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, abandoned);
         FairPermit? slot = null;

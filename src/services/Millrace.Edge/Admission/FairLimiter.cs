@@ -1,4 +1,4 @@
-namespace Millrace.Edge.Delivery.Sources;
+namespace Millrace.Edge.Admission;
 
 /// <summary>
 /// Shares a capacity between owners, usually tenants. An owner can hold at most half of what the other owners leave, so

@@ -1,6 +1,6 @@
 using Millrace.Core.Purges;
 
-namespace Millrace.Edge.Delivery.Cache;
+namespace Millrace.Edge.Delivery.Purges.State;
 
 /// <summary>
 /// The purges that this edge has read from the feed. An entry in the shared cache records the position that its writer

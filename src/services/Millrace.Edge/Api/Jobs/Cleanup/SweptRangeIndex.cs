@@ -1,4 +1,4 @@
-namespace Millrace.Edge.Api.Jobs;
+namespace Millrace.Edge.Api.Jobs.Cleanup;
 
 /// <summary>
 /// An in-memory index of one tenant's jobs. It divides the creation times into ranges, and stores for each range the

@@ -1,0 +1,16 @@
+using Millrace.Core.Identity;
+
+namespace Millrace.Management.Store;
+
+/// <summary>A feed reader and the time of its last heartbeat.</summary>
+internal sealed class ReaderRow
+{
+    public required string Id { get; set; }
+
+    public required IdentityRole Role { get; set; }
+
+    /// <summary>The region that the reader named, or null if the reader is release 0.2 or earlier.</summary>
+    public string? Region { get; set; }
+
+    public required DateTimeOffset SeenAt { get; set; }
+}

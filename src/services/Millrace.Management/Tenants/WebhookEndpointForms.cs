@@ -1,0 +1,44 @@
+using System.ComponentModel;
+using Millrace.Core.Identity;
+
+namespace Millrace.Management.Tenants;
+
+/// <summary>The request body for creating or updating a webhook endpoint.</summary>
+internal sealed record EndpointBody
+{
+    [Description("URL that receives the webhooks. Must use HTTPS unless the service is configured to allow HTTP.")]
+    public required string Url { get; init; }
+
+    [Description("Event types to deliver, for example job.failed. An empty list means all job events.")]
+    public IReadOnlyList<string> Types { get; set; } = [];
+}
+
+/// <summary>A webhook endpoint in a response.</summary>
+internal sealed record EndpointForm
+{
+    [Description("Endpoint name.")]
+    public required string Name { get; init; }
+
+    [Description("URL that receives the webhooks.")]
+    public required string Url { get; init; }
+
+    [Description("Event types to deliver. An empty list means all job events.")]
+    public required IReadOnlyList<string> Types { get; init; }
+
+    [Description("Number of active signing secrets: one, or two after a rotation.")]
+    public required int Secrets { get; init; }
+
+    [Description("The new signing secret. Returned only when the endpoint is created or its secret is rotated.")]
+    public string? Secret { get; init; }
+
+    public static EndpointForm From(TenantEndpoint endpoint) => From(endpoint, null);
+
+    public static EndpointForm From(TenantEndpoint endpoint, string? secret) => new()
+    {
+        Name = endpoint.Name,
+        Url = endpoint.Url,
+        Types = endpoint.Types,
+        Secrets = endpoint.Secrets.Count,
+        Secret = secret,
+    };
+}
