@@ -28,7 +28,7 @@ public sealed class CacheEntryTests : IDisposable
 
         Assert.Equal("width=20&format=png&metadata=copyright", await kept.TextAsync());
         Assert.Equal(tag, kept.Headers.ETag!.ToString());
-        Assert.Equal(MemoryOriginals.ModifiedAt, kept.Content.Headers.LastModified);
+        Assert.Equal(MemorySourceStore.ModifiedAt, kept.Content.Headers.LastModified);
         Assert.Equal(HttpStatusCode.NotModified, unchanged.StatusCode);
         Assert.All(many, answer => Assert.Equal(HttpStatusCode.OK, answer.StatusCode));
         Assert.Equal((made, opened), (_conversions, server.Originals.Opened));

@@ -117,7 +117,7 @@ public sealed class CacheHeaderBehaviorTests
         await using var edge = await StartAsync(
             new ImageUrlRules { Presets = presets, Defaults = defaults },
             ("Pictures:Watermark:Data", System.Convert.ToBase64String(FakeImages.Png(11))));
-        var since = ("If-Modified-Since", MemoryOriginals.ModifiedAt.ToString("R"));
+        var since = ("If-Modified-Since", MemorySourceStore.ModifiedAt.ToString("R"));
 
         var cold = await edge.GetAsync(Url(options, Photo), since);
         var warm = await edge.GetAsync(Url(options, Photo), since);

@@ -25,7 +25,7 @@ public sealed class ImageUrlEndpointTests
             "width=20&height=10&fit=cover&centering=imgproxy&format=png&metadata=copyright", await answer.TextAsync());
         Assert.Equal("public, max-age=31536000", answer.Headers.CacheControl!.ToString());
         Assert.Matches("^\"[0-9a-f]{32}\"$", answer.Headers.ETag!.ToString());
-        Assert.Equal(MemoryOriginals.ModifiedAt, answer.Content.Headers.LastModified);
+        Assert.Equal(MemorySourceStore.ModifiedAt, answer.Content.Headers.LastModified);
         Assert.Equal("inline; filename=\"photo.png\"", Header(answer, "Content-Disposition"));
         Assert.Equal(
             "default-src 'none'; style-src 'unsafe-inline'; img-src data:; sandbox",
@@ -62,9 +62,9 @@ public sealed class ImageUrlEndpointTests
 
         using var byTag = await server.GetAsync(Photo, ("If-None-Match", first.Headers.ETag!.ToString()));
         using var byTime = await server.GetAsync(
-            Photo, ("If-Modified-Since", MemoryOriginals.ModifiedAt.ToString("R")));
+            Photo, ("If-Modified-Since", MemorySourceStore.ModifiedAt.ToString("R")));
         using var older = await server.GetAsync(
-            Photo, ("If-Modified-Since", MemoryOriginals.ModifiedAt.AddDays(-1).ToString("R")));
+            Photo, ("If-Modified-Since", MemorySourceStore.ModifiedAt.AddDays(-1).ToString("R")));
         server.Originals["/photo.png"] = FakeImages.Png(41);
         using var changed = await server.GetAsync(Photo, ("If-None-Match", first.Headers.ETag!.ToString()));
 

@@ -81,7 +81,7 @@ public sealed class ImageUrlOwnerTests
     [InlineData("s3://bucket/photo.png", 404)]
     public async Task Get_ForTenant_AllowsOnlyAssignedDirectories(string source, int status)
     {
-        var originals = new MemoryOriginals();
+        var originals = new MemorySourceStore();
         foreach (var name in new[] { "/anna/photo.png", "/anna-too/photo.png", "/anna/../anna-too/photo.png" })
             originals[name] = FakeImages.Png();
         var feed = new MemoryFeed();
@@ -90,7 +90,7 @@ public sealed class ImageUrlOwnerTests
             Extras = new TenantExtras { Originals = ["local:///anna/"], Pictures = new ImageUrlSettings(true, null) },
         });
         await using var server = await KeyServer.StartAsync(
-            feed, services => services.AddSingleton<IOriginalStore>(originals));
+            feed, services => services.AddSingleton<ISourceStore>(originals));
 
         using var answer = await GetAsync(server, "/t/anna/unsafe/w:3/plain/" + source);
 

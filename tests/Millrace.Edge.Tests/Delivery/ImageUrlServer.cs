@@ -9,11 +9,11 @@ namespace Millrace.Edge.Tests.Delivery;
 /// <summary>An edge without authentication that serves image URLs from in-memory source images.</summary>
 internal sealed class ImageUrlServer : IAsyncDisposable
 {
-    private ImageUrlServer(EdgeServer edge, MemoryOriginals originals) => (Edge, Originals) = (edge, originals);
+    private ImageUrlServer(EdgeServer edge, MemorySourceStore originals) => (Edge, Originals) = (edge, originals);
 
     public EdgeServer Edge { get; }
 
-    public MemoryOriginals Originals { get; }
+    public MemorySourceStore Originals { get; }
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -27,11 +27,11 @@ internal sealed class ImageUrlServer : IAsyncDisposable
     public static async Task<ImageUrlServer> StartAsync(
         ConvertImage convert, Action<IServiceCollection> services, params (string Key, string Value)[] settings)
     {
-        var originals = new MemoryOriginals();
+        var originals = new MemorySourceStore();
         var edge = await EdgeServer.StartAsync(
             added =>
             {
-                added.AddSingleton<IOriginalStore>(originals);
+                added.AddSingleton<ISourceStore>(originals);
                 services(added);
             },
             convert, null, null, [.. Origin.Loopback, .. settings]);

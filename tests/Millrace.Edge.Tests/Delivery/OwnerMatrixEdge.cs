@@ -49,7 +49,7 @@ internal sealed class OwnerMatrixEdge : IAsyncDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-owners-").FullName;
     private readonly Dictionary<string, ScriptedOrigin> _origins = [];
-    private readonly MemoryOriginals _originals = new();
+    private readonly MemorySourceStore _originals = new();
     private IAsyncDisposable _server = null!;
     private Func<string, (string, string)[], Task<HttpResponseMessage>> _get = null!;
 
@@ -144,7 +144,7 @@ internal sealed class OwnerMatrixEdge : IAsyncDisposable
         (_server, _get) = (keys, keys.Server.GetAsync);
     }
 
-    private void AddServices(IServiceCollection services) => services.AddSingleton<IOriginalStore>(_originals)
+    private void AddServices(IServiceCollection services) => services.AddSingleton<ISourceStore>(_originals)
         .AddSingleton<IConverter>(new FakeConverter(VersionEcho.ConvertAsync));
 
     private (string, string)[] CreateSettings(UrlOwner owner) =>

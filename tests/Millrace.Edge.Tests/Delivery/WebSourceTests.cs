@@ -16,7 +16,7 @@ public sealed class WebSourceTests
         await using var origin = await Origin.StartAsync(async context =>
         {
             context.Response.Headers.ETag = "\"one\"";
-            context.Response.Headers.LastModified = MemoryOriginals.ModifiedAt.ToString("R");
+            context.Response.Headers.LastModified = MemorySourceStore.ModifiedAt.ToString("R");
             context.Response.Headers.CacheControl = "public, max-age=60";
             if (context.Request.Headers.IfNoneMatch == "\"one\"")
             {
@@ -33,7 +33,7 @@ public sealed class WebSourceTests
         using var other = await GetAsync(server, origin, "w:6", ("If-None-Match", first.Headers.ETag!.ToString()));
 
         Assert.Equal("public, max-age=60", first.Headers.CacheControl!.ToString());
-        Assert.Equal(MemoryOriginals.ModifiedAt, first.Content.Headers.LastModified);
+        Assert.Equal(MemorySourceStore.ModifiedAt, first.Content.Headers.LastModified);
         Assert.Equal(HttpStatusCode.NotModified, second.StatusCode);
         Assert.Equal("width=6&format=png&metadata=copyright", await other.TextAsync());
         Assert.Equal(2, sent);

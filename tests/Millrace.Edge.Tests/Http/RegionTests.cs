@@ -199,12 +199,12 @@ public sealed class RegionTests
     private static async Task<JobServer> StartAsync(
         string region, MemoryFeed? feed = null, params (string, string)[] settings)
     {
-        var originals = new MemoryOriginals { ["/anna/photo.png"] = FakeImages.Png() };
+        var originals = new MemorySourceStore { ["/anna/photo.png"] = FakeImages.Png() };
         var parts = new JobServerParts
         {
             Feed = feed ?? CreateFeed(),
             Services = services => services.AddSingleton<IRegionDirectory>(new TwoRegions(region))
-                .AddSingleton<IOriginalStore>(originals),
+                .AddSingleton<ISourceStore>(originals),
         };
         var server = await JobServer.StartAsync(
             parts, [("Pictures:AllowOrigins:0", "https://app.example.com"), .. settings]);

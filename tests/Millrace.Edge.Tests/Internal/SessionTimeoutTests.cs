@@ -58,7 +58,7 @@ public sealed class SessionTimeoutTests
         worker.Socket.Abort();
 
         await KeyServer.UntilAsync(() => HasLogged(edge, Disconnected), "the end of the session");
-        Assert.False(edge.App.Services.GetRequiredService<Dispatcher>().LostWorkerWithin(TimeSpan.MaxValue));
+        Assert.False(edge.App.Services.GetRequiredService<Dispatcher>().Fleet.LostWorkerWithin(TimeSpan.MaxValue));
     }
 
     private static bool HasLogged(DispatchServer edge, string id) =>

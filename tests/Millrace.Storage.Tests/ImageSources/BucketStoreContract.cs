@@ -7,7 +7,7 @@ using Millrace.Storage.ImageSources.Buckets;
 namespace Millrace.Storage.Tests.ImageSources;
 
 /// <summary>The additional behavior of stores that read from a cloud service.</summary>
-public abstract class BucketStoreContract : OriginalStoreContract
+public abstract class BucketStoreContract : SourceStoreContract
 {
     /// <summary>The error code with which the service denies access to valid credentials.</summary>
     protected abstract string AccessDeniedCode { get; }
@@ -134,9 +134,9 @@ public abstract class BucketStoreContract : OriginalStoreContract
     protected abstract Task<Uri> GetEndpointAsync();
 
     /// <summary>Creates a store with explicit credentials, which are wrong unless it is authorized.</summary>
-    protected abstract BucketOriginalStore Connect(Uri endpoint, string bucket, bool isAuthorized = true);
+    protected abstract BucketSourceStore Connect(Uri endpoint, string bucket, bool isAuthorized = true);
 
-    protected override async Task<IOriginalStore> CreateStoreAsync() => Connect(await GetEndpointAsync(), Bucket);
+    protected override async Task<ISourceStore> CreateStoreAsync() => Connect(await GetEndpointAsync(), Bucket);
 
     protected async Task<ObjectStoreFault> GetFaultAsync(Uri endpoint) =>
         (await Assert.ThrowsAsync<ObjectStoreException>(() => OpenAsync(endpoint, Bucket, $"{Bucket}/a.jpg"))).Fault;

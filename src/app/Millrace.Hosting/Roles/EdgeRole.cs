@@ -35,7 +35,7 @@ internal static class EdgeRole
         builder.Services.AddEdgeDispatch();
         if (!open) builder.Services.AddEdgeStatusReports();
         DurableJobs.AddToEdge(builder);
-        Originals.Add(builder);
+        SourceStores.Add(builder);
         builder.Services.AddEdgeInternal();
         builder.Services.AddMillraceTelemetry(builder.Configuration, "edge");
         return builder;

@@ -50,7 +50,7 @@ internal static partial class ImgproxyServer
         Settings.AddLimits(builder.Services);
         builder.Services.AddKernelPool();
         ObjectStores.Add(builder);
-        Originals.Add(builder);
+        SourceStores.Add(builder);
         builder.Services.AddSqliteQueue();
         UsageRecording.Add(builder, "imgproxy", name: null);
         builder.Services.AddWorkerLeases();

@@ -73,7 +73,7 @@ internal static class Server
         ResponseCountStore.Add(builder, ServiceDefinition.Edge, ServiceDefinition.Worker, ServiceDefinition.Webhooks);
         builder.Services.AddKernelPool();
         ObjectStores.Add(builder);
-        Originals.Add(builder);
+        SourceStores.Add(builder);
         Ledgers.AddToEdge(builder);
         builder.Services.AddSqliteQueue();
         UsageRecording.Add(builder, "serve", name: null);
@@ -122,7 +122,7 @@ internal static class Server
             ["Edge:Internal:SecretFile"] = folder.SecretPath,
         };
         if (arguments.MetricsUrls is { } metrics) settings[Settings.MetricsSetting] = metrics;
-        if (arguments.Images is { } images) settings[Originals.FolderSetting] = images.FullName;
+        if (arguments.Images is { } images) settings[SourceStores.FolderSetting] = images.FullName;
         if (arguments.Dialect is { } dialect) settings[UrlRules.DialectSetting] = dialect;
         if (arguments.Sandbox != SandboxRequirement.Required)
             settings["Worker:Pool:Sandbox"] = arguments.Sandbox.ToString();

@@ -139,7 +139,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         builder.Configuration.AddInMemoryCollection(FromCommandLine());
         foreach (var open in ReadableSecrets.Find(builder.Configuration.AsEnumerable())) ReadableSecrets.Warn(open);
         ObjectStores.Add(builder);
-        Originals.AddBuckets(builder);
+        SourceStores.AddBuckets(builder);
         SharedOriginals.Add(builder.Services, builder.Configuration);
         Ledgers.Add(builder);
         if (arguments.Brokers is not null)
@@ -180,7 +180,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
     {
         if (services.GetService<IObjectStore>() is { } store)
             yield return ("store", new StoreDiagnostics(store, TimeProvider.System).RunAsync);
-        foreach (var source in services.GetServices<IOriginalStore>().OfType<BucketOriginalStore>())
+        foreach (var source in services.GetServices<ISourceStore>().OfType<BucketSourceStore>())
             yield return ("sources", token => SourceDiagnostics.RunAsync(source, token));
         if (services.GetService<IUsageLedger>() is { } ledger)
             yield return ("ledger", token => CheckLedgerAsync(ledger, token));

@@ -13,12 +13,12 @@ internal static class SourceDiagnostics
     /// this check cannot verify read permission.
     /// </summary>
     public static async Task<IReadOnlyList<Finding>> RunAsync(
-        BucketOriginalStore store, CancellationToken cancellationToken) =>
+        BucketSourceStore store, CancellationToken cancellationToken) =>
         await Task.WhenAll(store.Buckets.Where(bucket => bucket != BucketObject.AnyBucket)
             .Select(bucket => CheckAsync(store, bucket, cancellationToken)));
 
     private static async Task<Finding> CheckAsync(
-        BucketOriginalStore store, string bucket, CancellationToken cancellationToken)
+        BucketSourceStore store, string bucket, CancellationToken cancellationToken)
     {
         try
         {

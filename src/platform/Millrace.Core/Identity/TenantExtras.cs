@@ -15,7 +15,7 @@ public sealed record TenantExtras
 
     /// <summary>
     /// The directories in the operator's storage from which the tenant may load source images, in the format of
-    /// <see cref="OriginalDirectories"/>. At most 20. Null if there are none.
+    /// <see cref="SourceDirectories"/>. At most 20. Null if there are none.
     /// </summary>
     public IReadOnlyList<string>? Originals { get; init; }
 

@@ -86,7 +86,7 @@ internal sealed class TenantExtrasDto
 
     private static List<T>? NullIfEmpty<T>(List<T> items) => items.Count == 0 ? null : items;
 
-    private static string? ParseDirectory(string text) => OriginalDirectories.IsValid(text) ? text : null;
+    private static string? ParseDirectory(string text) => SourceDirectories.IsValid(text) ? text : null;
 
     private Dictionary<string, string>? ReadPresets()
     {

@@ -32,7 +32,7 @@ internal static class ImageUrlComposition
         services.AddSingleton<IValidateOptions<WatermarkOptions>, WatermarkOptionsValidator>();
         services.TryAddSingleton(ImageUrlRules.Default);
         services.AddImageSources();
-        services.AddSingleton<IOriginalStore>(provider => new FallbackImageStore(
+        services.AddSingleton<ISourceStore>(provider => new FallbackImageStore(
             provider.GetRequiredService<IOptions<ImageServingOptions>>().Value.ReadFallbackImage()));
         AddCache(services);
         services.AddSingleton(CreateDialects);

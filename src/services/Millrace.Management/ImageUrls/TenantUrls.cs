@@ -81,7 +81,7 @@ internal sealed class TenantUrls(TenantView tenant, TenantExtras extras, EdgeUrl
 
     private static bool AllowsSource(TenantExtras extras, string source) =>
         OriginalPath.FromSource(source) is not null
-        || OriginalDirectories.Find(extras.Originals, source) is not null
+        || SourceDirectories.Find(extras.Originals, source) is not null
         || (Uri.TryCreate(WebUrl.Escape(source), UriKind.Absolute, out var url)
             && extras.Sources.Any(allowed => allowed.Matches(url)));
 }

@@ -203,7 +203,7 @@ public sealed class ExtrasRepository
     {
         if (extras.Pictures?.Fallback is not { } fallback) return null;
         if (OriginalPath.FromSource(fallback) is not null) return null;
-        if (OriginalDirectories.Find(extras.Originals, fallback) is not null) return null;
+        if (SourceDirectories.Find(extras.Originals, fallback) is not null) return null;
         var verdict = OutboundUrl.Check(fallback, SyntaxOnlyRules);
         if (verdict.Refusal is { } refusal) return $"The fallback image URL is invalid. {refusal.GetMessage()}";
         return extras.Sources.Any(source => source.Matches(verdict.Url!))
@@ -214,9 +214,9 @@ public sealed class ExtrasRepository
     private static string? CheckOriginals(IReadOnlyList<string> originals)
     {
         if (originals.Count > OriginalsMax) return $"At most {OriginalsMax} source image directories are allowed.";
-        return originals.All(OriginalDirectories.IsValid)
+        return originals.All(SourceDirectories.IsValid)
             ? null
-            : $"Each source image directory must have the form {OriginalDirectories.FormatDescription}.";
+            : $"Each source image directory must have the form {SourceDirectories.FormatDescription}.";
     }
 
     private static bool IsHost(string host) =>

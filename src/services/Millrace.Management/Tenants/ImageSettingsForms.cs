@@ -43,7 +43,7 @@ internal sealed record HostsForm
 internal sealed record OriginalsForm
 {
     [Description("Source image directories (at most 20). Each must have the form "
-        + OriginalDirectories.FormatDescription + ".")]
+        + SourceDirectories.FormatDescription + ".")]
     public required IReadOnlyList<string> Originals { get; init; }
 }
 

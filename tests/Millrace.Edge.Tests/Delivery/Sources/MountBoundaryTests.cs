@@ -101,7 +101,7 @@ public sealed class MountBoundaryTests
         feed.Put(
             Accounts.Plan, Accounts.Tenant("listed") with { Extras = CreateExtras([baseUrl]) },
             Accounts.Tenant("unlisted") with { Extras = CreateExtras([]) });
-        var store = new MemoryOriginals
+        var store = new MemorySourceStore
         {
             ["/public/a.png"] = FakeImages.Png(),
             ["/private/secret.png"] = FakeImages.Png(),
@@ -112,7 +112,7 @@ public sealed class MountBoundaryTests
             ("Sizes:0", "64"),
         }.Select(each => ($"Pictures:Dialects:{index}:{each.Key}", each.Value)));
         return KeyServer.StartAsync(
-            feed, services => services.AddSingleton<IOriginalStore>(store), [.. Origin.Loopback, .. settings]);
+            feed, services => services.AddSingleton<ISourceStore>(store), [.. Origin.Loopback, .. settings]);
 
         TenantExtras CreateExtras(string[] sources) => new()
         {

@@ -38,9 +38,9 @@ public sealed class TenantSourcesTests
     [InlineData("local:///photo.png", KeyServer.Own, 400)]
     public async Task Post_StoredSource_UsesTenantsDirectories(string source, int key, int status)
     {
-        var (feed, store) = (KeyServer.CreateFeed(), new MemoryOriginals { ["/a/photo.png"] = FakeImages.Png() });
+        var (feed, store) = (KeyServer.CreateFeed(), new MemorySourceStore { ["/a/photo.png"] = FakeImages.Png() });
         feed.Put(Accounts.Tenant(KeyServer.Tenant) with { Extras = new() { Originals = ["local:///a/"] } });
-        await using var server = await KeyServer.StartAsync(feed, added => added.AddSingleton<IOriginalStore>(store));
+        await using var server = await KeyServer.StartAsync(feed, added => added.AddSingleton<ISourceStore>(store));
 
         using var response = await server.SendAsync(
             HttpMethod.Post, JobServer.Path, key, Json($$"""{"source": "{{source}}", "transform": "width=10"}"""));

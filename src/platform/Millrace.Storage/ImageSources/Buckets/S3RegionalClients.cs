@@ -13,7 +13,7 @@ namespace Millrace.Storage.ImageSources.Buckets;
 /// Sends each request to the region of its bucket, which is learned from the first redirect. The SDK does not follow
 /// these redirects. Thread-safe.
 /// </summary>
-internal sealed partial class S3RegionalClients(BucketOriginalsOptions options, AWSCredentials? credentials)
+internal sealed partial class S3RegionalClients(BucketSourceOptions options, AWSCredentials? credentials)
     : IDisposable
 {
     private const int RegionsMax = 64;

@@ -7,7 +7,7 @@ namespace Millrace.Edge.Delivery.Sources;
 /// Provides a fallback image from the settings as a source, so that it is converted and cached like any other image.
 /// </summary>
 /// <param name="image">The encoded image, or an empty array if none is configured.</param>
-internal sealed class FallbackImageStore(byte[] image) : IOriginalStore
+internal sealed class FallbackImageStore(byte[] image) : ISourceStore
 {
     /// <summary>The source URL of the image.</summary>
     public const string Source = "fallback://server/" + Name;
@@ -18,11 +18,11 @@ internal sealed class FallbackImageStore(byte[] image) : IOriginalStore
 
     public string Scheme { get; } = Source[..^Name.Length];
 
-    public Task<Original?> OpenAsync(
+    public Task<SourceFile?> OpenAsync(
         string path, string within, string? knownVersion, CancellationToken cancellationToken) => Task.FromResult(
         image.Length == 0 || path != Name
             ? null
-            : new Original(new MemoryStream(image, writable: false), image.Length, _version, modifiedAt: null));
+            : new SourceFile(new MemoryStream(image, writable: false), image.Length, _version, modifiedAt: null));
 
     public bool IsUnchanged(string path, string version) => version == _version;
 }

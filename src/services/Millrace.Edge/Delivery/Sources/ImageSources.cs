@@ -17,12 +17,12 @@ namespace Millrace.Edge.Delivery.Sources;
 /// uses neither a kernel nor an admission slot. Thread-safe.
 /// </summary>
 internal sealed partial class ImageSources(
-    WebSources web, IEnumerable<IOriginalStore> stores, IOptions<SourceOptions> options, TimeProvider time,
+    WebSources web, IEnumerable<ISourceStore> stores, IOptions<SourceOptions> options, TimeProvider time,
     ILogger<ImageSources> log)
 {
     private static readonly FileExtensionContentTypeProvider Types = new();
 
-    private readonly IOriginalStore[] _stores = [.. stores];
+    private readonly ISourceStore[] _stores = [.. stores];
     private readonly SourceAllowList _allowed =
         new(options.Value.Allowed, [FallbackImageStore.Source, .. options.Value.AlsoAllowed]);
 
@@ -88,14 +88,14 @@ internal sealed partial class ImageSources(
         OriginalPath.IsSource(request.Source) && request.Policy.Restriction?.Allows(request.Source) != false;
 
     // Also returns the directory to which the read is confined, which is empty for the whole store.
-    private (IOriginalStore Store, string Folder)? FindStore(SourceRequest request)
+    private (ISourceStore Store, string Folder)? FindStore(SourceRequest request)
     {
         if (request.Original is { } original) return (original, "");
         var store = Array.Find(_stores, each => request.Source.StartsWith(each.Scheme, StringComparison.Ordinal));
         if (store is null || IsDenied(request.Source)) return null;
         if (request.Policy.Restriction?.Allows(request.Source) == false) return null;
         if (request.Policy.IsServer) return _allowed.Allows(request.Source) ? (store, "") : null;
-        return OriginalDirectories.Find(request.Policy.Directories, request.Source) is { } folder
+        return SourceDirectories.Find(request.Policy.Directories, request.Source) is { } folder
             ? (store, folder[store.Scheme.Length..])
             : null;
     }
@@ -105,7 +105,7 @@ internal sealed partial class ImageSources(
         _denied.Length > 0 && _denied.Any(bucket => source.StartsWith(bucket, StringComparison.OrdinalIgnoreCase));
 
     private async Task<SourceFetchResult> ReadAsync(
-        IOriginalStore store, string path, string folder, SourceVersion known, IByteGrant held,
+        ISourceStore store, string path, string folder, SourceVersion known, IByteGrant held,
         CancellationToken cancellationToken)
     {
         try
@@ -127,7 +127,7 @@ internal sealed partial class ImageSources(
     }
 
     private static async Task<UploadReadResult> ReadBodyAsync(
-        Original found, IByteGrant held, CancellationToken cancellationToken)
+        SourceFile found, IByteGrant held, CancellationToken cancellationToken)
     {
         await using var decoder = ContentDecoder.Create(found.Content, found.ContentEncoding?.Split(',') ?? []);
         return await ImageStreamReader.ReadAsync(

@@ -44,14 +44,14 @@ internal sealed partial class OriginalResolver(
 }
 
 /// <summary>One version of a tenant's original, presented as a store that contains only this file.</summary>
-internal sealed record ResolvedOriginal(OriginalLibrary Library, string Tenant, StoredOriginal Stored) : IOriginalStore
+internal sealed record ResolvedOriginal(OriginalLibrary Library, string Tenant, StoredOriginal Stored) : ISourceStore
 {
     public string Scheme => OriginalPath.SourcePrefix;
 
-    public async Task<Original?> OpenAsync(
+    public async Task<SourceFile?> OpenAsync(
         string path, string within, string? knownVersion, CancellationToken cancellationToken)
     {
-        if (knownVersion == Stored.Sha256) return Original.NotModified(knownVersion);
+        if (knownVersion == Stored.Sha256) return SourceFile.NotModified(knownVersion);
         var file = await Library.OpenAsync(Tenant, Stored, null, cancellationToken);
         return new(file.Content, file.Head.Length, Stored.Sha256, Stored.ModifiedAt);
     }

@@ -11,8 +11,8 @@ using Millrace.Storage.ImageSources.Buckets;
 namespace Millrace.Storage.ImageSources.AzureBlobs;
 
 /// <summary>Reads source images from Azure Blob Storage, addressed as <c>abs://container/key</c>.</summary>
-public sealed class AzureOriginalStore(AzureOriginalsOptions options)
-    : BucketOriginalStore(options.Containers, hasRevisions: false)
+public sealed class AzureSourceStore(AzureSourceOptions options)
+    : BucketSourceStore(options.Containers, hasRevisions: false)
 {
     // The first code means that valid credentials lack permission. The others mean that the URL cannot name a blob.
     private static readonly HashSet<string?> NotFoundCodes =
@@ -23,10 +23,10 @@ public sealed class AzureOriginalStore(AzureOriginalsOptions options)
     public override string Scheme => "abs://";
 
     protected override string CredentialsAdvice =>
-        $"Check {AzureOriginalsOptions.Section}:ConnectionString, or the Endpoint and the Azure identity of this "
+        $"Check {AzureSourceOptions.Section}:ConnectionString, or the Endpoint and the Azure identity of this "
         + "process. Also check the storage account's firewall rules.";
 
-    protected override async Task<Original?> GetAsync(
+    protected override async Task<SourceFile?> GetAsync(
         BucketObject target, string? knownVersion, CancellationToken cancellationToken)
     {
         var blob = _client.Value.GetBlobContainerClient(target.Bucket).GetBlobClient(target.Key);
@@ -38,9 +38,9 @@ public sealed class AzureOriginalStore(AzureOriginalsOptions options)
         {
             var response = await blob.DownloadStreamingAsync(download, cancellationToken);
             var raw = response.GetRawResponse();
-            if (raw.Status != (int)HttpStatusCode.NotModified) return ToOriginal(response.Value);
+            if (raw.Status != (int)HttpStatusCode.NotModified) return ToSourceFile(response.Value);
             raw.Dispose();
-            return Original.NotModified(knownVersion!);
+            return SourceFile.NotModified(knownVersion!);
         }
         catch (RequestFailedException exception) when (
             exception.Status == (int)HttpStatusCode.NotFound || NotFoundCodes.Contains(exception.ErrorCode))
@@ -56,7 +56,7 @@ public sealed class AzureOriginalStore(AzureOriginalsOptions options)
             ? $"{response.Status} {response.ErrorCode}"
             : base.Describe(exception);
 
-    private static Original ToOriginal(BlobDownloadStreamingResult blob) => new(
+    private static SourceFile ToSourceFile(BlobDownloadStreamingResult blob) => new(
         new DownloadStream(blob.Content, blob.Details.ContentLength, blob), blob.Details.ContentLength,
         blob.Details.ETag.ToString("H"), blob.Details.LastModified)
     {
@@ -64,7 +64,7 @@ public sealed class AzureOriginalStore(AzureOriginalsOptions options)
         ContentEncoding = blob.Details.ContentEncoding,
     };
 
-    private static BlobServiceClient CreateClient(AzureOriginalsOptions options)
+    private static BlobServiceClient CreateClient(AzureSourceOptions options)
     {
         var settings = new BlobClientOptions
         {

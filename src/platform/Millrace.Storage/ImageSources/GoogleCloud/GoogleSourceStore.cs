@@ -13,8 +13,8 @@ namespace Millrace.Storage.ImageSources.GoogleCloud;
 /// <c>gs://bucket/key?GENERATION</c>. An image's version is its generation.
 /// </summary>
 /// <param name="credential">The credential, or null to use the configured or the default credentials.</param>
-public sealed class GoogleOriginalStore(GoogleOriginalsOptions options, GoogleCredential? credential = null)
-    : BucketOriginalStore(options.Buckets, hasRevisions: true), IDisposable
+public sealed class GoogleSourceStore(GoogleSourceOptions options, GoogleCredential? credential = null)
+    : BucketSourceStore(options.Buckets, hasRevisions: true), IDisposable
 {
     private const int ErrorBytesMax = 64 << 10;
 
@@ -23,14 +23,14 @@ public sealed class GoogleOriginalStore(GoogleOriginalsOptions options, GoogleCr
     public override string Scheme => "gs://";
 
     protected override string CredentialsAdvice =>
-        $"Check {GoogleOriginalsOptions.Section}:Key, the key file that GOOGLE_APPLICATION_CREDENTIALS names, or the "
+        $"Check {GoogleSourceOptions.Section}:Key, the key file that GOOGLE_APPLICATION_CREDENTIALS names, or the "
         + "service account of this machine or pod.";
 
     public void Dispose() => _client?.Dispose();
 
     // StorageClient.DownloadObjectAsync only copies a whole object to a stream. The caller needs the length before the
     // content to reserve memory, so the request is sent with the SDK's authenticated HttpClient instead.
-    protected override async Task<Original?> GetAsync(
+    protected override async Task<SourceFile?> GetAsync(
         BucketObject target, string? knownVersion, CancellationToken cancellationToken)
     {
         if (target.Revision is not null && ParseGeneration(target.Revision) is null) return null;
@@ -38,12 +38,12 @@ public sealed class GoogleOriginalStore(GoogleOriginalsOptions options, GoogleCr
         using var request = CreateRequest(service, target, knownVersion);
         var response = await service.HttpClient.SendAsync(
             request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-        if (response.StatusCode == HttpStatusCode.OK) return await ToOriginalAsync(response, cancellationToken);
+        if (response.StatusCode == HttpStatusCode.OK) return await ToSourceFileAsync(response, cancellationToken);
         using (response)
         {
             var status = response.StatusCode;
             if (status == HttpStatusCode.NotModified && knownVersion is not null)
-                return Original.NotModified(knownVersion);
+                return SourceFile.NotModified(knownVersion);
             await response.Content.LoadIntoBufferAsync(ErrorBytesMax, cancellationToken);
             var text = (await response.Content.ReadAsStringAsync(cancellationToken)).ReplaceLineEndings(" ");
             return IsAboutObject(status, text)
@@ -77,7 +77,7 @@ public sealed class GoogleOriginalStore(GoogleOriginalsOptions options, GoogleCr
     private static long? ParseGeneration(string? text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var generation) ? generation : null;
 
-    private static async Task<Original> ToOriginalAsync(
+    private static async Task<SourceFile> ToSourceFileAsync(
         HttpResponseMessage response, CancellationToken cancellationToken)
     {
         var headers = response.Content.Headers;

@@ -5,15 +5,15 @@ using Millrace.Storage.ImageSources.Local;
 
 namespace Millrace.Storage.Tests.ImageSources;
 
-public sealed class LocalOriginalStoreTests : IDisposable
+public sealed class LocalSourceStoreTests : IDisposable
 {
     private const string Secret = "not for the world";
 
     private readonly string _outside = Directory.CreateTempSubdirectory("millrace-originals-").FullName;
     private readonly string _folder;
-    private readonly LocalOriginalStore _originals;
+    private readonly LocalSourceStore _originals;
 
-    public LocalOriginalStoreTests()
+    public LocalSourceStoreTests()
     {
         _folder = Path.Combine(_outside, "photos");
         Directory.CreateDirectory(Path.Combine(_folder, "deep"));
@@ -21,7 +21,7 @@ public sealed class LocalOriginalStoreTests : IDisposable
         Write("photos/deep/two.jpg", "two");
         Write("secret.txt", Secret);
         Write("photos-of-others/three.jpg", Secret);
-        _originals = new LocalOriginalStore(_folder);
+        _originals = new LocalSourceStore(_folder);
     }
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -139,7 +139,7 @@ public sealed class LocalOriginalStoreTests : IDisposable
         var link = Path.Combine(_outside, "link");
         Directory.CreateSymbolicLink(link, _folder);
 
-        await using var found = await new LocalOriginalStore(link).OpenAsync("/a b.jpg", "", null, Cancel);
+        await using var found = await new LocalSourceStore(link).OpenAsync("/a b.jpg", "", null, Cancel);
 
         Assert.Equal("one", await TextAsync(found!));
     }
@@ -147,14 +147,14 @@ public sealed class LocalOriginalStoreTests : IDisposable
     [Fact]
     public void Constructor_WhenDirectoryIsMissing_ExplainsFix()
     {
-        var refusal = Assert.Throws<DirectoryNotFoundException>(() => new LocalOriginalStore(_folder + "-none"));
+        var refusal = Assert.Throws<DirectoryNotFoundException>(() => new LocalSourceStore(_folder + "-none"));
 
         Assert.Contains("is not accessible. Create it", refusal.Message, StringComparison.Ordinal);
     }
 
     public void Dispose() => Directory.Delete(_outside, recursive: true);
 
-    private static async Task<string> TextAsync(Original original)
+    private static async Task<string> TextAsync(SourceFile original)
     {
         using var reader = new StreamReader(original.Content, Encoding.UTF8, leaveOpen: true);
         return await reader.ReadToEndAsync(Cancel);

@@ -2,15 +2,15 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Storage.Tests.ImageSources;
 
-/// <summary>The behavior that every <see cref="IOriginalStore"/> must have.</summary>
-public abstract class OriginalStoreContract : IAsyncLifetime
+/// <summary>The behavior that every <see cref="ISourceStore"/> must have.</summary>
+public abstract class SourceStoreContract : IAsyncLifetime
 {
     /// <summary>The bucket, container or directory that contains the test images.</summary>
     protected const string Bucket = "millrace";
 
     protected static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    protected IOriginalStore Store { get; private set; } = null!;
+    protected ISourceStore Store { get; private set; } = null!;
 
     public async ValueTask InitializeAsync() => Store = await CreateStoreAsync();
 
@@ -86,14 +86,14 @@ public abstract class OriginalStoreContract : IAsyncLifetime
     public Task Open_WhenCanceled_ThrowsCancellation() => Assert.ThrowsAnyAsync<OperationCanceledException>(
         () => Store.OpenAsync($"{Bucket}/a.jpg", "", null, new CancellationToken(canceled: true)));
 
-    protected static async Task<string> ReadAsync(Original? found)
+    protected static async Task<string> ReadAsync(SourceFile? found)
     {
         Assert.NotNull(found);
         using var reader = new StreamReader(found.Content);
         return await reader.ReadToEndAsync(Cancel);
     }
 
-    protected abstract Task<IOriginalStore> CreateStoreAsync();
+    protected abstract Task<ISourceStore> CreateStoreAsync();
 
     /// <summary>Creates or replaces an image in <see cref="Bucket"/>.</summary>
     protected abstract Task PutAsync(string key, string content);

@@ -13,8 +13,8 @@ namespace Millrace.Storage.ImageSources.Buckets;
 /// <param name="credentials">
 /// The credentials, or null to use the SDK's default chain (environment, web identity, files, instance role).
 /// </param>
-public sealed class S3OriginalStore(BucketOriginalsOptions options, AWSCredentials? credentials = null)
-    : BucketOriginalStore(options.Buckets, hasRevisions: true), IDisposable
+public sealed class S3SourceStore(BucketSourceOptions options, AWSCredentials? credentials = null)
+    : BucketSourceStore(options.Buckets, hasRevisions: true), IDisposable
 {
     // S3 returns AccessDenied for a missing key unless the credentials may list the bucket. The SDK reports Forbidden
     // if a 403 response has no body. The other codes mean that the URL cannot name an object.
@@ -31,11 +31,11 @@ public sealed class S3OriginalStore(BucketOriginalsOptions options, AWSCredentia
     protected override string CredentialsAdvice =>
         "Check the AWS credentials (AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_ROLE_ARN and "
         + "AWS_WEB_IDENTITY_TOKEN_FILE, or the instance role), the system clock, and the Region and Endpoint in "
-        + $"{BucketOriginalsOptions.Section}.";
+        + $"{BucketSourceOptions.Section}.";
 
     public void Dispose() => _clients.Dispose();
 
-    protected override async Task<Original?> GetAsync(
+    protected override async Task<SourceFile?> GetAsync(
         BucketObject target, string? knownVersion, CancellationToken cancellationToken)
     {
         var request = new GetObjectRequest
@@ -47,14 +47,14 @@ public sealed class S3OriginalStore(BucketOriginalsOptions options, AWSCredentia
         };
         try
         {
-            return ToOriginal(await _clients.GetObjectAsync(request, cancellationToken));
+            return ToSourceFile(await _clients.GetObjectAsync(request, cancellationToken));
         }
         catch (AmazonS3Exception exception) when (
             exception.StatusCode == HttpStatusCode.NotModified && knownVersion is not null)
         {
             // In S3, a change of an object's headers does not change its ETag.
             var response = (exception.InnerException as HttpErrorResponseException)?.Response;
-            return Original.NotModified(knownVersion, response?.GetHeaderValue("Cache-Control"));
+            return SourceFile.NotModified(knownVersion, response?.GetHeaderValue("Cache-Control"));
         }
         catch (AmazonS3Exception exception) when (
             exception.StatusCode == HttpStatusCode.NotFound || NotFoundCodes.Contains(exception.ErrorCode))
@@ -71,7 +71,7 @@ public sealed class S3OriginalStore(BucketOriginalsOptions options, AWSCredentia
             ? $"{(int)response.StatusCode} {response.ErrorCode}"
             : base.Describe(exception);
 
-    private static Original ToOriginal(GetObjectResponse response)
+    private static SourceFile ToSourceFile(GetObjectResponse response)
     {
         long? length = response.ContentLength >= 0 ? response.ContentLength : null;
         DateTimeOffset? modified = response.LastModified is { } at ? new(at.ToUniversalTime()) : null;

@@ -2,7 +2,7 @@ using Millrace.Core.Identity;
 
 namespace Millrace.Core.Tests.Identity;
 
-public sealed class OriginalDirectoriesTests
+public sealed class SourceDirectoriesTests
 {
     [Theory]
     [InlineData("local:///anna/", true)]
@@ -25,7 +25,7 @@ public sealed class OriginalDirectoriesTests
     [InlineData("", false)]
     [InlineData(null, false)]
     public void IsValid_AcceptsOnlyDirectoriesInSupportedStores(string? text, bool isOne) =>
-        Assert.Equal(isOne, OriginalDirectories.IsValid(text));
+        Assert.Equal(isOne, SourceDirectories.IsValid(text));
 
     [Theory]
     [InlineData("local:///anna/photo.jpg", "local:///anna/")]
@@ -38,5 +38,5 @@ public sealed class OriginalDirectoriesTests
     [InlineData("local:///anna//photo.jpg", null)]
     [InlineData("s3://bucket/bert/photo.jpg", null)]
     public void Find_WithSource_ReturnsContainingDirectory(string source, string? folder) =>
-        Assert.Equal(folder, OriginalDirectories.Find(["local:///anna/", "s3://bucket/anna/"], source));
+        Assert.Equal(folder, SourceDirectories.Find(["local:///anna/", "s3://bucket/anna/"], source));
 }

@@ -9,7 +9,7 @@ using Millrace.Storage.Tests.S3;
 
 namespace Millrace.Storage.Tests.ImageSources;
 
-public sealed class S3OriginalStoreTests(SharedSwift swift) : BucketStoreContract
+public sealed class S3SourceStoreTests(SharedSwift swift) : BucketStoreContract
 {
     protected override string AccessDeniedCode => "AccessDenied";
 
@@ -29,7 +29,7 @@ public sealed class S3OriginalStoreTests(SharedSwift swift) : BucketStoreContrac
     [Fact]
     public async Task Open_WhenCredentialsCannotBeLoaded_ThrowsRefusedAndNamesTheVariables()
     {
-        using var store = new S3OriginalStore(
+        using var store = new S3SourceStore(
             new() { Endpoint = await GetEndpointAsync(), Buckets = [Bucket] }, new MissingCredentials());
 
         var failure = await Assert.ThrowsAsync<ObjectStoreException>(
@@ -62,7 +62,7 @@ public sealed class S3OriginalStoreTests(SharedSwift swift) : BucketStoreContrac
             context.Response.Headers["x-amz-bucket-region"] = header;
             return StubService.FailAsync(context, status, code, message);
         });
-        using var store = new S3OriginalStore(
+        using var store = new S3SourceStore(
             new() { Endpoint = service.Endpoint, Buckets = [Bucket], Region = "us-east-1" }, SharedSwift.Credentials);
 
         await using var first = await store.OpenAsync($"{Bucket}/a.jpg", "", null, Cancel);
@@ -96,7 +96,7 @@ public sealed class S3OriginalStoreTests(SharedSwift swift) : BucketStoreContrac
         await using var service = await StubService.StartAsync(context => context.Response.WriteAsync("image"));
         using var first = new Variable("AWS_REGION", region);
         using var second = new Variable("AWS_DEFAULT_REGION", defaultRegion);
-        using var store = new S3OriginalStore(
+        using var store = new S3SourceStore(
             new() { Endpoint = service.Endpoint, Buckets = [Bucket], Region = setting }, SharedSwift.Credentials);
 
         await using var found = await store.OpenAsync($"{Bucket}/a.jpg", "", null, Cancel);
@@ -106,8 +106,8 @@ public sealed class S3OriginalStoreTests(SharedSwift swift) : BucketStoreContrac
 
     protected override async Task<Uri> GetEndpointAsync() => (await swift.ClusterAsync()).Endpoint;
 
-    protected override BucketOriginalStore Connect(Uri endpoint, string bucket, bool isAuthorized = true) =>
-        new S3OriginalStore(
+    protected override BucketSourceStore Connect(Uri endpoint, string bucket, bool isAuthorized = true) =>
+        new S3SourceStore(
             new() { Endpoint = endpoint, Buckets = [bucket], Region = "us-east-1" },
             isAuthorized ? SharedSwift.Credentials : new BasicAWSCredentials(SwiftCluster.AccessKey, "wrong"));
 

@@ -7,8 +7,8 @@ using Millrace.Storage.ImageSources.Buckets;
 namespace Millrace.Storage.Tests.ImageSources;
 
 [Trait("Length", "slow")]
-public sealed class AzureOriginalStoreTests(AzureOriginalStoreTests.Emulator azurite)
-    : BucketStoreContract, IClassFixture<AzureOriginalStoreTests.Emulator>
+public sealed class AzureSourceStoreTests(AzureSourceStoreTests.Emulator azurite)
+    : BucketStoreContract, IClassFixture<AzureSourceStoreTests.Emulator>
 {
     protected override string AccessDeniedCode => "AuthorizationPermissionMismatch";
 
@@ -20,7 +20,7 @@ public sealed class AzureOriginalStoreTests(AzureOriginalStoreTests.Emulator azu
     [InlineData("ftp://account.example", null, false)]
     public void Options_RequireEitherEndpointOrConnectionString(string? endpoint, string? connection, bool isValid)
     {
-        var options = new AzureOriginalsOptions
+        var options = new AzureSourceOptions
         {
             Endpoint = endpoint is null ? null : new(endpoint),
             ConnectionString = connection,
@@ -31,8 +31,8 @@ public sealed class AzureOriginalStoreTests(AzureOriginalStoreTests.Emulator azu
 
     protected override Task<Uri> GetEndpointAsync() => Task.FromResult(azurite.Server.Endpoint);
 
-    protected override BucketOriginalStore Connect(Uri endpoint, string bucket, bool isAuthorized = true) =>
-        new AzureOriginalStore(new()
+    protected override BucketSourceStore Connect(Uri endpoint, string bucket, bool isAuthorized = true) =>
+        new AzureSourceStore(new()
         {
             Containers = [bucket],
             ConnectionString = AzuriteServer.CreateConnectionString(

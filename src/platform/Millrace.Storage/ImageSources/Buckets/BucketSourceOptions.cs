@@ -6,7 +6,7 @@ namespace Millrace.Storage.ImageSources.Buckets;
 /// Settings for loading source images from S3. Configuration section: <c>Pictures:Sources:S3</c>. Credentials come from
 /// the AWS SDK's default chain.
 /// </summary>
-public sealed record BucketOriginalsOptions
+public sealed record BucketSourceOptions
 {
     public const string Section = "Pictures:Sources:S3";
 

@@ -6,7 +6,7 @@ namespace Millrace.Storage.ImageSources.AzureBlobs;
 /// <summary>
 /// Settings for loading source images from Azure Blob Storage. Configuration section: <c>Pictures:Sources:Azure</c>.
 /// </summary>
-public sealed record AzureOriginalsOptions : IValidatableObject
+public sealed record AzureSourceOptions : IValidatableObject
 {
     public const string Section = "Pictures:Sources:Azure";
 

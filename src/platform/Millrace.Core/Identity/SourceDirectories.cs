@@ -4,7 +4,7 @@ namespace Millrace.Core.Identity;
 /// Validates and matches the directories in the operator's storage from which a tenant may load source images, for
 /// example <c>local:///acme/</c> or <c>s3://acme-pictures/</c>.
 /// </summary>
-public static class OriginalDirectories
+public static class SourceDirectories
 {
     /// <summary>A description of the accepted format, for use in messages.</summary>
     public const string FormatDescription =

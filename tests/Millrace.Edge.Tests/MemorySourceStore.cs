@@ -4,14 +4,14 @@ using Millrace.Core.Objects;
 namespace Millrace.Edge.Tests;
 
 /// <summary>An in-memory store of source images for <c>local://</c> URLs.</summary>
-internal sealed class MemoryOriginals : IOriginalStore
+internal sealed class MemorySourceStore : ISourceStore
 {
     public static readonly DateTimeOffset ModifiedAt = new(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);
 
     private readonly ConcurrentDictionary<string, byte[]> _pictures = new();
     private int _opened;
 
-    public MemoryOriginals() => this["/photo.png"] = FakeImages.Png();
+    public MemorySourceStore() => this["/photo.png"] = FakeImages.Png();
 
     public string Scheme => "local://";
 
@@ -32,7 +32,7 @@ internal sealed class MemoryOriginals : IOriginalStore
         set => _pictures[path] = value;
     }
 
-    public async Task<Original?> OpenAsync(
+    public async Task<SourceFile?> OpenAsync(
         string path, string within, string? knownVersion, CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _opened);
@@ -41,8 +41,8 @@ internal sealed class MemoryOriginals : IOriginalStore
         if (!_pictures.TryGetValue(path, out var bytes)) return null;
         var version = System.Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(bytes));
         return version == knownVersion
-            ? Original.NotModified(version)
-            : new Original(new MemoryStream(bytes), bytes.Length, version, ModifiedAt)
+            ? SourceFile.NotModified(version)
+            : new SourceFile(new MemoryStream(bytes), bytes.Length, version, ModifiedAt)
             {
                 CacheControl = Headers.CacheControl,
                 ContentEncoding = Headers.Encoding,

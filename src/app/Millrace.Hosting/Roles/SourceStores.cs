@@ -3,7 +3,7 @@ using Millrace.Storage.ImageSources;
 namespace Millrace.Hosting.Roles;
 
 /// <summary>Registers the operator's source image stores for a role that serves images by URL.</summary>
-internal static class Originals
+internal static class SourceStores
 {
     /// <summary>The setting for the directory that <c>local://</c> URLs refer to.</summary>
     public const string FolderSetting = "Pictures:Sources:Folder";

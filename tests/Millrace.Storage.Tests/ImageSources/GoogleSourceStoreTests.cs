@@ -13,7 +13,7 @@ namespace Millrace.Storage.Tests.ImageSources;
 /// Runs the contract against a mock of the JSON API's <c>objects.get</c> method, because Debian has no emulator for
 /// Google Cloud Storage.
 /// </summary>
-public sealed class GoogleOriginalStoreTests : BucketStoreContract
+public sealed class GoogleSourceStoreTests : BucketStoreContract
 {
     private const string Token = "test-token";
 
@@ -56,8 +56,8 @@ public sealed class GoogleOriginalStoreTests : BucketStoreContract
     protected override async Task<Uri> GetEndpointAsync() =>
         (_service ??= await StubService.StartAsync(RespondAsync)).Endpoint;
 
-    protected override BucketOriginalStore Connect(Uri endpoint, string bucket, bool isAuthorized = true) =>
-        new GoogleOriginalStore(
+    protected override BucketSourceStore Connect(Uri endpoint, string bucket, bool isAuthorized = true) =>
+        new GoogleSourceStore(
             new() { Endpoint = endpoint, Buckets = [bucket] },
             GoogleCredential.FromAccessToken(isAuthorized ? Token : "wrong"));
 

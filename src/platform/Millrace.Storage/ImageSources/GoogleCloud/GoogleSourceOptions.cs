@@ -6,7 +6,7 @@ namespace Millrace.Storage.ImageSources.GoogleCloud;
 /// <summary>
 /// Settings for loading source images from Google Cloud Storage. Configuration section: <c>Pictures:Sources:Google</c>.
 /// </summary>
-public sealed record GoogleOriginalsOptions : IValidatableObject
+public sealed record GoogleSourceOptions : IValidatableObject
 {
     public const string Section = "Pictures:Sources:Google";
 

@@ -3,7 +3,7 @@ namespace Millrace.Core.Objects;
 /// <summary>
 /// Provides read-only access to source images in the operator's own directory or buckets. Thread-safe.
 /// </summary>
-public interface IOriginalStore
+public interface ISourceStore
 {
     /// <summary>The URL prefix that this store handles, for example <c>local://</c>.</summary>
     string Scheme { get; }
@@ -22,12 +22,12 @@ public interface IOriginalStore
     /// </param>
     /// <param name="knownVersion">
     /// The version that the caller already has, or null. If the image still has that version, nothing is downloaded:
-    /// the result has the same <see cref="Original.Version"/>, and the caller must not use its content or length.
+    /// the result has the same <see cref="SourceFile.Version"/>, and the caller must not use its content or length.
     /// </param>
     /// <exception cref="IOException">
     /// The store is unavailable or rejected the credentials. The message tells the operator what to check.
     /// </exception>
-    Task<Original?> OpenAsync(string path, string within, string? knownVersion, CancellationToken cancellationToken);
+    Task<SourceFile?> OpenAsync(string path, string within, string? knownVersion, CancellationToken cancellationToken);
 
     /// <summary>
     /// Checks whether an image is unchanged without opening it, at about a tenth of the cost. Returns false if the
@@ -39,7 +39,7 @@ public interface IOriginalStore
 }
 
 /// <summary>A source image from the operator's storage that is open for reading.</summary>
-public sealed class Original(Stream content, long? length, string? version, DateTimeOffset? modifiedAt)
+public sealed class SourceFile(Stream content, long? length, string? version, DateTimeOffset? modifiedAt)
     : IAsyncDisposable
 {
     /// <summary>The image data. Reads throw <see cref="IOException"/> if the transfer is interrupted.</summary>
@@ -66,7 +66,7 @@ public sealed class Original(Stream content, long? length, string? version, Date
     public string? ContentEncoding { get; init; }
 
     /// <summary>Creates the result for an image that still has the version that the caller knows.</summary>
-    public static Original NotModified(string version, string? cacheControl = null) =>
+    public static SourceFile NotModified(string version, string? cacheControl = null) =>
         new(Stream.Null, null, version, null) { CacheControl = cacheControl };
 
     public ValueTask DisposeAsync() => Content.DisposeAsync();

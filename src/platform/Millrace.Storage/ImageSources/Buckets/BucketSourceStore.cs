@@ -8,7 +8,7 @@ namespace Millrace.Storage.ImageSources.Buckets;
 /// failure of the service's SDK to <see cref="ObjectStoreException"/>. Requests are not retried.
 /// </summary>
 /// <param name="hasRevisions">Whether a <c>?REVISION</c> suffix selects a revision of an object.</param>
-public abstract class BucketOriginalStore(IReadOnlyList<string> buckets, bool hasRevisions) : IOriginalStore
+public abstract class BucketSourceStore(IReadOnlyList<string> buckets, bool hasRevisions) : ISourceStore
 {
     public abstract string Scheme { get; }
 
@@ -18,7 +18,7 @@ public abstract class BucketOriginalStore(IReadOnlyList<string> buckets, bool ha
     /// <summary>A sentence that tells the operator where the credentials come from.</summary>
     protected abstract string CredentialsAdvice { get; }
 
-    public async Task<Original?> OpenAsync(
+    public async Task<SourceFile?> OpenAsync(
         string path, string within, string? knownVersion, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -39,7 +39,7 @@ public abstract class BucketOriginalStore(IReadOnlyList<string> buckets, bool ha
     }
 
     /// <summary>Sends one conditional request. Returns null if the object is missing or access is denied.</summary>
-    protected abstract Task<Original?> GetAsync(
+    protected abstract Task<SourceFile?> GetAsync(
         BucketObject target, string? knownVersion, CancellationToken cancellationToken);
 
     /// <summary>Returns the HTTP status that an SDK exception reports, or 0 if there was no response.</summary>

@@ -8,14 +8,14 @@ namespace Millrace.Storage.ImageSources.Local;
 /// Reads source images from a local directory, addressed as <c>local:///photo.jpg</c>. Symbolic links are followed only
 /// within the directory. Files outside it are treated as not found.
 /// </summary>
-public sealed class LocalOriginalStore : IOriginalStore
+public sealed class LocalSourceStore : ISourceStore
 {
     private readonly string _directory;
 
     /// <summary>Creates a store for a directory.</summary>
     /// <param name="folder">An existing directory, or a symbolic link to one.</param>
     /// <exception cref="DirectoryNotFoundException">The directory does not exist.</exception>
-    public LocalOriginalStore(string folder)
+    public LocalSourceStore(string folder)
     {
         _directory = Path.GetFullPath(folder).TrimEnd('/') + "/";
         ResolveRoot();
@@ -25,15 +25,15 @@ public sealed class LocalOriginalStore : IOriginalStore
 
     public string Scheme => "local://";
 
-    public Task<Original?> OpenAsync(
+    public Task<SourceFile?> OpenAsync(
         string path, string within, string? knownVersion, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         var root = ResolveRoot();
         if (path.Length == 0 || path.Contains('\0') || ResolveDirectory(root, within) is not { } folder)
-            return Task.FromResult<Original?>(null);
+            return Task.FromResult<SourceFile?>(null);
         var file = ConfinedFile.OpenRead(folder, GetFullPath(root, path));
-        return Task.FromResult(file is null ? null : CreateOriginal(file, knownVersion));
+        return Task.FromResult(file is null ? null : CreateSourceFile(file, knownVersion));
     }
 
     /// <inheritdoc/>
@@ -70,15 +70,15 @@ public sealed class LocalOriginalStore : IOriginalStore
             $"The source image directory '{_directory[..^1]}' does not exist or is not accessible. Create it or "
             + "specify a different directory.");
 
-    private static Original CreateOriginal(SafeFileHandle file, string? knownVersion)
+    private static SourceFile CreateSourceFile(SafeFileHandle file, string? knownVersion)
     {
         var modified = new DateTimeOffset(File.GetLastWriteTimeUtc(file));
         var length = RandomAccess.GetLength(file);
         var version = FormatVersion(modified.UtcDateTime, length);
         if (version != knownVersion)
-            return new Original(new FileStream(file, FileAccess.Read, bufferSize: 0), length, version, modified);
+            return new SourceFile(new FileStream(file, FileAccess.Read, bufferSize: 0), length, version, modified);
         file.Dispose();
-        return Original.NotModified(version);
+        return SourceFile.NotModified(version);
     }
 
     private static string FormatVersion(DateTime modified, long length) =>

@@ -10,31 +10,31 @@ using Millrace.Storage.ImageSources.Local;
 namespace Millrace.Storage.ImageSources;
 
 /// <summary>Registers the stores for source images in the operator's own storage.</summary>
-public static class OriginalServices
+public static class SourceStoreServices
 {
     /// <summary>
     /// Adds a store for <c>local:///photo.jpg</c> source URLs. If the directory does not exist, resolving the service
     /// throws an <see cref="IOException"/>.
     /// </summary>
     public static IServiceCollection AddLocalOriginalStore(this IServiceCollection services, string folder) =>
-        services.AddSingleton<IOriginalStore>(_ => new LocalOriginalStore(folder));
+        services.AddSingleton<ISourceStore>(_ => new LocalSourceStore(folder));
 
     /// <summary>
     /// Adds a store for <c>s3://bucket/key</c> source URLs, configured from the <c>Pictures:Sources:S3</c> section.
     /// </summary>
     public static IServiceCollection AddS3OriginalStore(this IServiceCollection services) =>
-        services.AddStore<BucketOriginalsOptions>(options => new S3OriginalStore(options));
+        services.AddStore<BucketSourceOptions>(options => new S3SourceStore(options));
 
     /// <summary>Adds a store for <c>abs://container/key</c> source URLs (<c>Pictures:Sources:Azure</c>).</summary>
     public static IServiceCollection AddAzureOriginalStore(this IServiceCollection services) =>
-        services.AddStore<AzureOriginalsOptions>(options => new AzureOriginalStore(options));
+        services.AddStore<AzureSourceOptions>(options => new AzureSourceStore(options));
 
     /// <summary>Adds a store for <c>gs://bucket/key</c> source URLs (<c>Pictures:Sources:Google</c>).</summary>
     public static IServiceCollection AddGoogleOriginalStore(this IServiceCollection services) =>
-        services.AddStore<GoogleOriginalsOptions>(options => new GoogleOriginalStore(options));
+        services.AddStore<GoogleSourceOptions>(options => new GoogleSourceStore(options));
 
     private static IServiceCollection AddStore<TOptions>(
-        this IServiceCollection services, Func<TOptions, IOriginalStore> create)
+        this IServiceCollection services, Func<TOptions, ISourceStore> create)
         where TOptions : class => services.AddSettings<TOptions>()
         .AddSingleton(provider => create(provider.GetRequiredService<IOptions<TOptions>>().Value));
 }

@@ -3,7 +3,7 @@ using Millrace.Storage.ImageSources.Local;
 
 namespace Millrace.Storage.Tests.ImageSources;
 
-public sealed class LocalOriginalContractTests : OriginalStoreContract
+public sealed class LocalSourceContractTests : SourceStoreContract
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-originals-").FullName;
 
@@ -13,8 +13,8 @@ public sealed class LocalOriginalContractTests : OriginalStoreContract
         return base.DisposeAsync();
     }
 
-    protected override Task<IOriginalStore> CreateStoreAsync() =>
-        Task.FromResult<IOriginalStore>(new LocalOriginalStore(_folder));
+    protected override Task<ISourceStore> CreateStoreAsync() =>
+        Task.FromResult<ISourceStore>(new LocalSourceStore(_folder));
 
     protected override Task PutAsync(string key, string content)
     {
