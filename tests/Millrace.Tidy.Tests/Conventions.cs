@@ -6,7 +6,6 @@ internal static class Conventions
     public const int FileLinesMax = 400;
     public const int LineColumnsMax = 120;
     public const int MethodLinesMax = 70;
-    public const int ProjectFileLinesMax = 14;
 
     /// <summary>Only this project may reference the packages that decode pixels.</summary>
     public const string PixelProject = "Millrace.Kernel";

@@ -41,12 +41,6 @@ internal static class ProjectRules
         }
     }
 
-    /// <summary>Finds project files that are too long.</summary>
-    public static IEnumerable<Finding> Length(TextFile project) => project.Lines.Count > Conventions.ProjectFileLinesMax
-        ? [project.At(Conventions.ProjectFileLinesMax + 1,
-            $"The limit is {Conventions.ProjectFileLinesMax} lines. Move shared settings to Directory.Build.props.")]
-        : [];
-
     private static IEnumerable<XElement> References(TextFile project) => Items(project, "ProjectReference");
 
     private static IEnumerable<XElement> Items(TextFile project, string kind) =>

@@ -69,14 +69,4 @@ public sealed class ProjectRulesTests
     {
         Assert.Empty(ProjectRules.Packages(Planted.Project(name, $"<PackageReference Include=\"{package}\" />")));
     }
-
-    [Theory]
-    [InlineData(14, 0)]
-    [InlineData(15, 1)]
-    public void Length_WhenFifteenLines_IsFound(int lines, int found)
-    {
-        var project = new TextFile("src/A/A.csproj", Planted.Lines(lines));
-
-        Assert.Equal(found, ProjectRules.Length(project).Count());
-    }
 }

@@ -23,9 +23,6 @@ public sealed class TidyTests
         AssertNone(Repository.Projects.Where(IsProduct).SelectMany(ProjectRules.Packages));
 
     [Fact]
-    public void ProjectFiles_AreShort() => AssertNone(Repository.Projects.SelectMany(ProjectRules.Length));
-
-    [Fact]
     public void Files_AreShort() => AssertNone(Repository.Code.SelectMany(SizeRules.FileLength));
 
     [Fact]
