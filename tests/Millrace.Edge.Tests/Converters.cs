@@ -2,7 +2,6 @@ using System.Threading.Channels;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Info;
-using Millrace.Imaging.Transforms;
 
 namespace Millrace.Edge.Tests;
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Help;
 using System.Runtime.CompilerServices;
 using Millrace.Admin;
 using Millrace.Backups;
@@ -7,6 +8,8 @@ using Millrace.Config;
 using Millrace.Convert;
 using Millrace.Doctor;
 using Millrace.Health;
+using Millrace.Help;
+using Millrace.Hosting;
 using Millrace.Imgproxy;
 using Millrace.Init;
 using Millrace.Jobs;
@@ -31,46 +34,46 @@ internal static class MillraceCommand
     public static ParseResult Parse(IReadOnlyList<string> arguments) =>
         Create().Parse(arguments is [ConvertCommand.Name, ..] ? ConvertFlags.AddValues(arguments) : arguments);
 
-    public static RootCommand Create() =>
-        new("Millrace resizes and converts images, as a service or on the command line.")
-        {
-            ServeCommand.Create(),
-            ImgproxyCommand.Create(),
-            EdgeCommand.Create(),
-            WorkerCommand.Create(),
-            WebhooksCommand.Create(),
-            ManageCommand.Create(),
-            TenantsCommand.Create(),
-            KeysCommand.Create(),
-            SigningPairsCommand.Create(),
+    public static RootCommand Create()
+    {
+        var root = new RootCommand("Millrace resizes and converts images, as a service or on the command line.");
+        foreach (var command in CreateGroups().SelectMany(group => group.Commands)) root.Add(command);
+        root.Add(PlanCommand.CreateAlias());
+        return root;
+    }
+
+    /// <summary>Lists the commands if none was given. Returns the exit code, or null for any other arguments.</summary>
+    public static int? TryWriteOverview(ParseResult parsed)
+    {
+        var isRequested = parsed.Action is HelpAction;
+        if (parsed.CommandResult.Command is not RootCommand root || (!isRequested && parsed.Tokens.Count > 0))
+            return null;
+        var output = isRequested ? Console.Out : Console.Error;
+        CommandGroup.WriteHelp(root, CreateGroups(), output);
+        CommandExamples.Write(root, output);
+        return isRequested ? 0 : ExitCode.Unusable;
+    }
+
+    private static IReadOnlyList<CommandGroup> CreateGroups() =>
+    [
+        new("Convert and store images",
+            ConvertCommand.Create(), UrlCommand.Create(), JobsCommand.Create(), OriginalsCommand.Create()),
+        new("Run a server",
+            ServeCommand.Create(), ImgproxyCommand.Create(), EdgeCommand.Create(), WorkerCommand.Create(),
+            WebhooksCommand.Create(), ManageCommand.Create()),
+        new("Manage tenants",
+            TenantsCommand.Create(), KeysCommand.Create(), SigningPairsCommand.Create(),
             ListSetting.Sources.CreateCommand("sources", "Manages the origins from which tenants may fetch images."),
-            BudgetCommand.Create(),
-            PresetsCommand.Create(),
+            BudgetCommand.Create(), PresetsCommand.Create(),
             ListSetting.Hosts.CreateCommand("hosts", "Manages the host names that serve tenants' images."),
-            DialectsCommand.Create(),
-            OriginalsCommand.Create(),
-            EndpointsCommand.Create(),
-            PlansCommand.Create(),
-            RegionsCommand.Create(),
-            OperatorCommands.CreateOperators(),
-            OperatorCommands.CreateAudit(),
-            OperatorCommands.CreateQuarantine(),
-            PoisonCommand.Create(),
-            PicturesCommand.Create(),
-            ConvertCommand.Create(),
-            UrlCommand.Create(),
-            JobsCommand.Create(),
-            UsageCommand.Create(),
-            InvoicesCommand.Create(),
-            BillCommand.Create(),
-            ArchiveCommand.Create(),
-            BackupCommands.CreateBackup(),
-            BackupCommands.CreateRestore(),
-            DoctorCommand.Create(),
-            HealthCommand.Create(),
-            TopCommand.Create(),
-            ConfigCommand.Create(),
-            InitCommand.Create(),
-            PlanCommand.Create(),
-        };
+            DialectsCommand.Create(), EndpointsCommand.Create(), PicturesCommand.Create(), PlansCommand.Create()),
+        new("Bill usage",
+            UsageCommand.Create(), InvoicesCommand.Create(), BillCommand.Create(), ArchiveCommand.Create()),
+        new("Monitor and repair",
+            DoctorCommand.Create(), HealthCommand.Create(), TopCommand.Create(), OperatorCommands.CreateQuarantine(),
+            PoisonCommand.Create(), BackupCommands.CreateBackup(), BackupCommands.CreateRestore()),
+        new("Set up an installation",
+            ConfigCommand.Create(), InitCommand.Create(), PlanCommand.Create(), RegionsCommand.Create(),
+            OperatorCommands.CreateOperators(), OperatorCommands.CreateAudit()),
+    ];
 }

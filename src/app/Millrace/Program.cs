@@ -9,6 +9,7 @@ using Millrace.Hosting.Configuration;
 
 var parsed = MillraceCommand.Parse(args);
 if (UsageErrors.Find(parsed) is { Count: > 0 } errors) return UsageErrors.Print(parsed, errors);
+if (MillraceCommand.TryWriteOverview(parsed) is { } helpExitCode) return helpExitCode;
 EnvironmentProxy.Install();
 if (parsed.CommandResult.Children.Any(given => given is OptionResult { Option.Name: "--urls", Implicit: false }))
     Settings.PreferListenUrls();

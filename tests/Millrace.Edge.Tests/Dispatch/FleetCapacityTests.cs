@@ -60,7 +60,8 @@ public sealed class FleetCapacityTests
         _time.Advance(Settled);
 
         var turns = Enumerable.Range(0, 400)
-            .Select(_ => queue.EnterAsync(Caller(), Lane.Interactive, 1, TestContext.Current.CancellationToken))
+            .Select(_ => queue.EnterAsync(
+                Caller(), Lane.Interactive, 1, TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken))
             .ToList();
 
         Assert.Equal(275, turns.Count(turn => turn.IsCompleted));

@@ -145,7 +145,7 @@ public sealed class PlanTests
     public async Task Plan_WithAnInvalidNumber_PrintsOneErrorLine(string arguments, string expected)
     {
         var (code, output, errors) = await MillraceProcess.RunAsync(
-            ["plan", .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+            ["capacity", .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
 
         Assert.Equal((2, $"millrace: {expected}\n"), (code, errors));
         Assert.Empty(output);
@@ -170,7 +170,7 @@ public sealed class PlanTests
     private static async Task<JsonNode> PlanAsync(string arguments, params string[] more)
     {
         var (code, output, errors) = await MillraceProcess.RunAsync(
-            ["plan", .. arguments.Split(' '), "--json", .. more]);
+            ["capacity", .. arguments.Split(' '), "--json", .. more]);
         Assert.True(code == 0, errors);
         return JsonNode.Parse(output)!;
     }

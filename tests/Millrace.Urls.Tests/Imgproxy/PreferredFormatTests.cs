@@ -1,5 +1,4 @@
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Transforms;
 using Millrace.Urls.Imgproxy;
 
 namespace Millrace.Urls.Tests.Imgproxy;

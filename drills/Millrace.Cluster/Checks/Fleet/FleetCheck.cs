@@ -3,7 +3,7 @@ using Millrace.Region.Running;
 namespace Millrace.Cluster.Checks.Fleet;
 
 /// <summary>
-/// Checks that three edges with the shipped settings can use 1,000 kernels, and that <c>millrace plan</c> predicts
+/// Checks that three edges with the shipped settings can use 1,000 kernels, and that <c>millrace capacity</c> predicts
 /// their limits. The kernels sleep instead of converting, so that the fleet fits on one machine.
 /// </summary>
 internal static class FleetCheck

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Millrace.Cluster.Checks.Fleet;
 
-/// <summary>Predicts the fleet's limit with <c>millrace plan</c>.</summary>
+/// <summary>Predicts the fleet's limit with <c>millrace capacity</c>.</summary>
 /// <param name="program">The path of the millrace executable.</param>
 /// <param name="calibration">
 /// A load test of one edge, which provides the CPU time per request.
@@ -41,7 +41,8 @@ internal sealed class FleetPlan(string program, IReadOnlyList<FleetSample> calib
         }
         var arguments = options.Select(
             option => string.Create(CultureInfo.InvariantCulture, $"--{option.Key}={option.Value}"));
-        var parts = JsonNode.Parse(await Tool.RunAsync(program, ["plan", "--json", .. arguments]))!["parts"]!.AsArray();
+        var json = await Tool.RunAsync(program, ["capacity", "--json", .. arguments]);
+        var parts = JsonNode.Parse(json)!["parts"]!.AsArray();
 
         // The plan gives each server its own cores, whereas all servers of the check share one machine.
         var coresNeeded = parts.Sum(part => (double?)part!["needs"]!["cores"] ?? 0);

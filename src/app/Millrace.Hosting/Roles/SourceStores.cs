@@ -12,16 +12,16 @@ internal static class SourceStores
     public static void Add(WebApplicationBuilder builder)
     {
         if (builder.Configuration[FolderSetting] is { Length: > 0 } folder)
-            builder.Services.AddLocalOriginalStore(folder);
+            builder.Services.AddLocalSourceStore(folder);
         AddBuckets(builder);
     }
 
     /// <summary>Registers each cloud store that has a bucket list. The SDKs of the others are never loaded.</summary>
     public static void AddBuckets(WebApplicationBuilder builder)
     {
-        if (HasEntries("Pictures:Sources:S3:Buckets")) builder.Services.AddS3OriginalStore();
-        if (HasEntries("Pictures:Sources:Azure:Containers")) builder.Services.AddAzureOriginalStore();
-        if (HasEntries("Pictures:Sources:Google:Buckets")) builder.Services.AddGoogleOriginalStore();
+        if (HasEntries("Pictures:Sources:S3:Buckets")) builder.Services.AddS3SourceStore();
+        if (HasEntries("Pictures:Sources:Azure:Containers")) builder.Services.AddAzureSourceStore();
+        if (HasEntries("Pictures:Sources:Google:Buckets")) builder.Services.AddGoogleSourceStore();
 
         bool HasEntries(string setting) => builder.Configuration.GetSection(setting).GetChildren().Any();
     }

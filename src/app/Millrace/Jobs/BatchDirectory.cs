@@ -1,7 +1,6 @@
 using Millrace.Convert;
 using Millrace.Hosting;
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Transforms;
 
 namespace Millrace.Jobs;
 

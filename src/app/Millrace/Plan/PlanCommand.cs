@@ -5,7 +5,7 @@ using Millrace.Hosting.Roles;
 namespace Millrace.Plan;
 
 /// <summary>
-/// The <c>millrace plan</c> command, which estimates a region's server counts and its first bottleneck.
+/// The <c>millrace capacity</c> command, which estimates a region's server counts and its first bottleneck.
 /// </summary>
 internal static class PlanCommand
 {
@@ -25,9 +25,17 @@ internal static class PlanCommand
 
     private static readonly Option<bool> Json = new("--json") { Description = "Print JSON instead of a table." };
 
-    public static Command Create()
+    public static Command Create() => Create("capacity", isHidden: false);
+
+    /// <summary>Creates the command under its released name, which was easily confused with <c>plans</c>.</summary>
+    public static Command CreateAlias() => Create("plan", isHidden: true);
+
+    private static Command Create(string name, bool isHidden)
     {
-        var command = new Command("plan", "Estimates the servers needed for a request rate, and the first bottleneck.");
+        var command = new Command(name, "Estimates the servers needed for a request rate, and the first bottleneck.")
+        {
+            Hidden = isHidden,
+        };
         foreach (var option in PlanOption.All) command.Add(option.Option);
         command.Add(Conversion);
         command.Add(Measure);

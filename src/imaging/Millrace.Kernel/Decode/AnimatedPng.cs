@@ -1,5 +1,4 @@
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Transforms;
 using NetVips;
 using Sdcb.SimdCodecs.Png;
 using PixelFormat = Sdcb.SimdCodecs.Abstractions.PixelFormat;

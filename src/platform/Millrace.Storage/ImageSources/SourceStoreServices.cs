@@ -16,21 +16,21 @@ public static class SourceStoreServices
     /// Adds a store for <c>local:///photo.jpg</c> source URLs. If the directory does not exist, resolving the service
     /// throws an <see cref="IOException"/>.
     /// </summary>
-    public static IServiceCollection AddLocalOriginalStore(this IServiceCollection services, string folder) =>
+    public static IServiceCollection AddLocalSourceStore(this IServiceCollection services, string folder) =>
         services.AddSingleton<ISourceStore>(_ => new LocalSourceStore(folder));
 
     /// <summary>
     /// Adds a store for <c>s3://bucket/key</c> source URLs, configured from the <c>Pictures:Sources:S3</c> section.
     /// </summary>
-    public static IServiceCollection AddS3OriginalStore(this IServiceCollection services) =>
+    public static IServiceCollection AddS3SourceStore(this IServiceCollection services) =>
         services.AddStore<BucketSourceOptions>(options => new S3SourceStore(options));
 
     /// <summary>Adds a store for <c>abs://container/key</c> source URLs (<c>Pictures:Sources:Azure</c>).</summary>
-    public static IServiceCollection AddAzureOriginalStore(this IServiceCollection services) =>
+    public static IServiceCollection AddAzureSourceStore(this IServiceCollection services) =>
         services.AddStore<AzureSourceOptions>(options => new AzureSourceStore(options));
 
     /// <summary>Adds a store for <c>gs://bucket/key</c> source URLs (<c>Pictures:Sources:Google</c>).</summary>
-    public static IServiceCollection AddGoogleOriginalStore(this IServiceCollection services) =>
+    public static IServiceCollection AddGoogleSourceStore(this IServiceCollection services) =>
         services.AddStore<GoogleSourceOptions>(options => new GoogleSourceStore(options));
 
     private static IServiceCollection AddStore<TOptions>(

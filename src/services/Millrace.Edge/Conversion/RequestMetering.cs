@@ -3,7 +3,6 @@ using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
 using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Transforms;
 
 namespace Millrace.Edge.Conversion;
 

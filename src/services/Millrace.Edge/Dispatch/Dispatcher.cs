@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Millrace.Core.Poison;
 using Millrace.Core.WorkerProtocol;
-using Millrace.Edge.Dispatch.State;
 using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Dispatch;
@@ -166,11 +165,11 @@ internal sealed partial class Dispatcher : IConverter
 
     private OpenConversion? Find(Guid id) => _all.GetValueOrDefault(id);
 
-    [LoggerMessage(3035, LogLevel.Warning, "Timed out adding job {Job} to the queue. Unhealthy queue cells: {Cells}.")]
+    [LoggerMessage(3035, LogLevel.Warning, "Timed out adding request {Job} to the queue. Unhealthy queue cells: {Cells}.")]
     private partial void LogUnavailable(Guid job, string cells);
 
     [LoggerMessage(
         3032, LogLevel.Warning,
-        "Worker {Worker} returned an invalid result for job {Job}; retrying on another worker.")]
+        "Worker {Worker} returned an invalid result for request {Job}; retrying on another worker.")]
     private partial void LogInvalidOutcome(Guid job, string worker);
 }

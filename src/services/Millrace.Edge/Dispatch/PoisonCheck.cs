@@ -170,10 +170,10 @@ internal sealed partial class PoisonCheck
     }
 
     [LoggerMessage(3030, LogLevel.Warning,
-        "Lost contact with worker {Worker} while it was converting the image for job {Job}.")]
+        "Lost contact with worker {Worker} while it was converting the image for request {Job}.")]
     private partial void LogStrike(Guid job, string worker);
 
     [LoggerMessage(3031, LogLevel.Error,
-        "Could not record that the image of job {Job} may have crashed a worker: {Reason}")]
+        "Could not record that the image of request {Job} may have crashed a worker: {Reason}")]
     private partial void LogStrikeLost(Guid job, string reason);
 }

@@ -1,5 +1,3 @@
-using Millrace.Core.Identity;
-
 namespace Millrace.Management.Store;
 
 /// <summary>An audit log entry. Database triggers make the table append-only.</summary>

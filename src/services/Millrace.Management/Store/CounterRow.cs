@@ -1,5 +1,3 @@
-using Millrace.Core.Identity;
-
 namespace Millrace.Management.Store;
 
 /// <summary>The single row that every change locks first, which serializes changes in revision order.</summary>

@@ -1,5 +1,3 @@
-using Millrace.Core.Identity;
-
 namespace Millrace.Management.Store;
 
 /// <summary>An entity that is published in the identity feed and therefore has a revision.</summary>

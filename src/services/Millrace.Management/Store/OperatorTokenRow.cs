@@ -1,5 +1,3 @@
-using Millrace.Core.Identity;
-
 namespace Millrace.Management.Store;
 
 /// <summary>The hash and metadata of an operator token. The token itself is not stored.</summary>

@@ -5,7 +5,6 @@ using Millrace.Core.Tickets;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Transforms;
 using Millrace.Worker.Edges;
 using Millrace.Worker.Poison;
 using Millrace.Worker.Scheduling;

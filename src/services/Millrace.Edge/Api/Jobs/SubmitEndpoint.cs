@@ -4,7 +4,6 @@ using Millrace.Core.Jobs;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Callers;
-using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
 
 namespace Millrace.Edge.Api.Jobs;

@@ -20,7 +20,7 @@ internal static class SourceVersionReader
     };
 
     /// <summary>Reads the version of an object that was opened at <paramref name="now"/>.</summary>
-    public static SourceVersion Read(Original found, DateTimeOffset now) => new()
+    public static SourceVersion Read(SourceFile found, DateTimeOffset now) => new()
     {
         Tag = found.Version,
         ModifiedAt = found.ModifiedAt,

@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
 using Millrace.Management.Callers;
-using Millrace.Management.Operators;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 
@@ -20,16 +19,16 @@ internal sealed class OperatorEndpoints(OperatorTokens tokens)
 
     public void Map(RouteTable routes)
     {
-        var map = new OperationMap(routes, Prefix, TeamJson.Default);
+        var map = new OperationMap(routes, Prefix, OperatorJson.Default);
         map.Get("", Viewer, new("listOperators", "List operator tokens")
         {
-            ResponseType = TeamJson.Default.PageOperatorForm,
+            ResponseType = OperatorJson.Default.PageOperatorForm,
             IsList = true,
             LimitDefault = ApiRequest.LimitMax,
         }, ListAsync);
         map.Post<OperatorBody>("", Owner, new("createOperator", "Create an operator token")
         {
-            ResponseType = TeamJson.Default.NewOperatorForm,
+            ResponseType = OperatorJson.Default.NewOperatorForm,
             Status = StatusCodes.Status201Created,
             Problems = [ProblemKinds.InvalidState, ProblemKinds.LimitReached],
         }, CreateAsync);
@@ -47,7 +46,7 @@ internal sealed class OperatorEndpoints(OperatorTokens tokens)
         var all = await tokens.ListAsync(call.RequestAborted);
         return ApiResponse.Json(
             Pages.Create(page, [.. all.Select(OperatorForm.From)], form => form.Name),
-            TeamJson.Default.PageOperatorForm);
+            OperatorJson.Default.PageOperatorForm);
     }
 
     private async Task<ApiResponse> CreateAsync(ApiRequest call, OperatorBody body)
@@ -57,7 +56,7 @@ internal sealed class OperatorEndpoints(OperatorTokens tokens)
         var outcome = await tokens.CreateAsync(call.Caller.Actor, body.Name, role, call.RequestAborted);
         return outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.Json(
             new NewOperatorForm { Name = body.Name, Role = body.Role, Token = outcome.Value! },
-            TeamJson.Default.NewOperatorForm, status: StatusCodes.Status201Created,
+            OperatorJson.Default.NewOperatorForm, status: StatusCodes.Status201Created,
             location: $"{Prefix}/{body.Name}");
     }
 
@@ -114,4 +113,4 @@ internal sealed record NewOperatorForm
 [JsonSerializable(typeof(OperatorBody))]
 [JsonSerializable(typeof(NewOperatorForm))]
 [JsonSerializable(typeof(Page<OperatorForm>))]
-internal sealed partial class TeamJson : JsonSerializerContext;
+internal sealed partial class OperatorJson : JsonSerializerContext;

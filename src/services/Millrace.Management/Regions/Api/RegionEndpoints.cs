@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Http;
 using Millrace.Management.Callers;
 using Millrace.Management.Feed;
 using Millrace.Management.Operators;
-using Millrace.Management.Regions;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 using Millrace.Management.Store;
