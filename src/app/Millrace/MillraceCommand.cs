@@ -49,6 +49,7 @@ internal static class MillraceCommand
         if (parsed.CommandResult.Command is not RootCommand root || (!isRequested && parsed.Tokens.Count > 0))
             return null;
         var output = isRequested ? Console.Out : Console.Error;
+        foreach (var error in parsed.Errors) output.WriteLine(error.Message + "\n");
         CommandGroup.WriteHelp(root, CreateGroups(), output);
         CommandExamples.Write(root, output);
         return isRequested ? 0 : ExitCode.Unusable;

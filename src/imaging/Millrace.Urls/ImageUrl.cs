@@ -149,7 +149,8 @@ public sealed record ImageUrl
     public ImageFormat ChooseFormat(string? accept, ImageHeader source)
     {
         if (IsSkipped(source.Format)) return source.Format;
-        if ((FormatNegotiation.FindFirst(GetAccepted(accept), Transform, source) ?? Format) is { } format) return format;
+        if ((FormatNegotiation.FindFirst(GetAccepted(accept), Transform, source) ?? Format) is { } format)
+            return format;
         if (SourceFormats?.ConvertedToJpeg.Contains(source.Format) == true) return ImageFormat.Jpeg;
         if (PreferredFormats is not null) return FormatPreference.Choose(PreferredFormats, Transform, source);
         return Negotiable.Count == 0

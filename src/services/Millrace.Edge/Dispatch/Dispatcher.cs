@@ -165,7 +165,8 @@ internal sealed partial class Dispatcher : IConverter
 
     private OpenConversion? Find(Guid id) => _all.GetValueOrDefault(id);
 
-    [LoggerMessage(3035, LogLevel.Warning, "Timed out adding request {Job} to the queue. Unhealthy queue cells: {Cells}.")]
+    [LoggerMessage(
+        3035, LogLevel.Warning, "Timed out adding request {Job} to the queue. Unhealthy queue cells: {Cells}.")]
     private partial void LogUnavailable(Guid job, string cells);
 
     [LoggerMessage(

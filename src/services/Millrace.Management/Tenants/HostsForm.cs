@@ -1,0 +1,11 @@
+using System.ComponentModel;
+
+namespace Millrace.Management.Tenants;
+
+/// <summary>The host names that serve a tenant's images.</summary>
+internal sealed record HostsForm
+{
+    [Description("Lowercase domain names that serve the tenant's images. At most 20. "
+        + "A name can belong to only one tenant.")]
+    public required IReadOnlyList<string> Hosts { get; init; }
+}

@@ -1,0 +1,14 @@
+using System.ComponentModel;
+
+namespace Millrace.Management.Tenants;
+
+/// <summary>A tenant's settings for serving images by URL.</summary>
+internal sealed record PicturesForm
+{
+    [Description("Whether unsigned URLs are accepted. If true, anyone can request any image from the tenant's "
+        + "sources.")]
+    public required bool Unsigned { get; init; }
+
+    [Description("URL of the image to serve when the requested image is unavailable. Omit for no fallback.")]
+    public string? Fallback { get; init; }
+}
