@@ -31,14 +31,19 @@ namespace Millrace;
 internal static class MillraceCommand
 {
     /// <summary>Parses a command line.</summary>
-    public static ParseResult Parse(IReadOnlyList<string> arguments) =>
-        Create().Parse(arguments is [ConvertCommand.Name, ..] ? ConvertFlags.AddValues(arguments) : arguments);
+    public static ParseResult Parse(IReadOnlyList<string> arguments) => Create().Parse(arguments switch
+    {
+        [ConvertCommand.Name, ..] => ConvertFlags.AddValues(arguments),
+
+        // The released name is not listed, because it is easily confused with "plans".
+        ["plan", ..] => [PlanCommand.Name, .. arguments.Skip(1)],
+        _ => arguments,
+    });
 
     public static RootCommand Create()
     {
         var root = new RootCommand("Millrace resizes and converts images, as a service or on the command line.");
         foreach (var command in CreateGroups().SelectMany(group => group.Commands)) root.Add(command);
-        root.Add(PlanCommand.CreateAlias());
         return root;
     }
 

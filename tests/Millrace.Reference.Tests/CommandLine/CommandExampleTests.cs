@@ -23,5 +23,5 @@ public sealed class CommandExampleTests
     });
 
     private static IEnumerable<Command> Flatten(Command command) =>
-        command.Subcommands.Where(each => !each.Hidden).SelectMany(Flatten).Prepend(command);
+        command.Subcommands.SelectMany(Flatten).Prepend(command);
 }

@@ -24,7 +24,7 @@ internal static class CliPage
         [
             Introduction,
             ListSubcommands(root, "millrace"),
-            .. root.Subcommands.Where(each => !each.Hidden).SelectMany(command => Describe(command, "millrace", [])),
+            .. root.Subcommands.SelectMany(command => Describe(command, "millrace", [])),
         ]);
     }
 
@@ -56,7 +56,7 @@ internal static class CliPage
 
     private static string ListSubcommands(Command command, string name) => Table(
         ["Command", "Description"],
-        command.Subcommands.Where(each => !each.Hidden).Select(each => new[]
+        command.Subcommands.Select(each => new[]
         {
             $"[`{each.Name}`](#{name.Replace(' ', '-')}-{each.Name})", Escape(each.Description ?? ""),
         }));

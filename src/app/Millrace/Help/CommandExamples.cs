@@ -26,7 +26,6 @@ internal static class CommandExamples
     /// <summary>Writes the last section of a command's help text.</summary>
     public static void Write(Command command, TextWriter output)
     {
-        if (command.Hidden) return;
         output.WriteLine("Examples:");
         foreach (var example in Find(command)) output.WriteLine("  " + example);
     }

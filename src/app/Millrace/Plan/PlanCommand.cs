@@ -9,6 +9,8 @@ namespace Millrace.Plan;
 /// </summary>
 internal static class PlanCommand
 {
+    public const string Name = "capacity";
+
     private static readonly Option<FileInfo?> Measure = new("--measure")
     {
         Description = "Measure --kernel-ms and --result-kb on this machine by running the --conversion. "
@@ -25,17 +27,9 @@ internal static class PlanCommand
 
     private static readonly Option<bool> Json = new("--json") { Description = "Print JSON instead of a table." };
 
-    public static Command Create() => Create("capacity", isHidden: false);
-
-    /// <summary>Creates the command under its released name, which was easily confused with <c>plans</c>.</summary>
-    public static Command CreateAlias() => Create("plan", isHidden: true);
-
-    private static Command Create(string name, bool isHidden)
+    public static Command Create()
     {
-        var command = new Command(name, "Estimates the servers needed for a request rate, and the first bottleneck.")
-        {
-            Hidden = isHidden,
-        };
+        var command = new Command(Name, "Estimates the servers needed for a request rate, and the first bottleneck.");
         foreach (var option in PlanOption.All) command.Add(option.Option);
         command.Add(Conversion);
         command.Add(Measure);
