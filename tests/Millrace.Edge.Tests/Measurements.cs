@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
+using Millrace.Testing;
 
 namespace Millrace.Edge.Tests;
 
@@ -48,15 +49,8 @@ internal sealed class Measurements : IDisposable
     }
 
     /// <summary>Waits until a gauge has the given value.</summary>
-    public async Task UntilGaugeAsync(string instrument, int value)
-    {
-        using var patience = new CancellationTokenSource(EdgeServer.WaitTimeout);
-        while (!GaugeEquals(instrument, $"={value};"))
-        {
-            Assert.False(patience.IsCancellationRequested, $"The gauge {instrument} never had the value {value}.");
-            await Task.Yield();
-        }
-    }
+    public Task UntilGaugeAsync(string instrument, int value) =>
+        Wait.UntilAsync(() => GaugeEquals(instrument, $"={value};"), $"the gauge {instrument} has the value {value}");
 
     public void Dispose() => _listener.Dispose();
 

@@ -6,7 +6,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
-using Millrace.Contracts;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
@@ -16,6 +15,7 @@ using Millrace.Imaging.Formats;
 using Millrace.Outbound;
 using Millrace.Queue.Sqlite;
 using Millrace.Storage.Files;
+using Millrace.Testing;
 using Millrace.Webhooks.Sending;
 
 namespace Millrace.Webhooks.Tests;
@@ -137,7 +137,7 @@ internal sealed class Sender : IAsyncDisposable
         JobRecord record, Func<WebhookDelivery, bool> holds, bool moves = false)
     {
         var start = TimeProvider.System.GetTimestamp();
-        while (TimeProvider.System.GetElapsedTime(start) < Deadline.Limit)
+        while (TimeProvider.System.GetElapsedTime(start) < Wait.DefaultTimeout)
         {
             var delivery = await DeliveryAsync(record);
             if (delivery is not null && holds(delivery)) return delivery;
@@ -161,7 +161,7 @@ internal sealed class Sender : IAsyncDisposable
         while ((await DueAsync()).Count != count)
         {
             Assert.True(
-                TimeProvider.System.GetElapsedTime(start) < Deadline.Limit,
+                TimeProvider.System.GetElapsedTime(start) < Wait.DefaultTimeout,
                 $"Timed out waiting for {count} scheduled attempts.");
             await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, CancellationToken.None);
         }

@@ -2,11 +2,11 @@ using System.Net;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
-using Millrace.Contracts;
 using Millrace.Core.Availability;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Webhooks;
+using Millrace.Testing;
 using Millrace.Webhooks.Endpoints;
 using Millrace.Webhooks.Sending;
 
@@ -118,7 +118,7 @@ public sealed class SenderTests : IDisposable
 
         var first = await sender.EnqueueJobAsync();
         await sender.UntilAsync(first, each => each.State == DeliveryState.Failed);
-        await Deadline.Until(() => sender.Log.Any(line => line.Contains("was disabled", StringComparison.Ordinal)),
+        await Wait.UntilAsync(() => sender.Log.Any(line => line.Contains("was disabled", StringComparison.Ordinal)),
             "the endpoint is disabled");
         var second = await sender.EnqueueJobAsync();
         var skipped = await sender.UntilAsync(second, each => each.State == DeliveryState.Failed);
@@ -281,7 +281,7 @@ public sealed class SenderTests : IDisposable
 
         await sender.UntilDueAsync(1);
         var tally = sender.Get<ResponseCounters>().GetCounter(ServiceDefinition.Webhooks);
-        await Deadline.Until(() => tally.Read()[^1].Counts.Eligible == 2, "both messages are counted");
+        await Wait.UntilAsync(() => tally.Read()[^1].Counts.Eligible == 2, "both messages are counted");
 
         // A receiver failure counts as good, because the sender stored the next attempt.
         Assert.Equal(new ResponseCounts(1, 1, 0, 0), tally.Read()[^1].Counts);

@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
-using Millrace.Contracts;
+using Millrace.Testing;
 
 namespace Millrace.Webhooks.Tests;
 

@@ -1,4 +1,5 @@
 using Millrace.Core.Objects;
+using Millrace.Testing;
 
 namespace Millrace.Contracts.Objects;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Millrace.Testing;
 
 namespace Millrace.Contracts.Objects;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Millrace.Core.Objects;
+using Millrace.Testing;
 
 namespace Millrace.Contracts.Objects;
 
@@ -45,5 +46,6 @@ public static class TextObjects
 
     /// <summary>Deletes an object.</summary>
     public static Task DeleteAsync(this IObjectStore store, string key) =>
-        store.DeleteAsync(ObjectKey.Parse(key), CancellationToken.None).WaitAsync(Deadline.Limit, TimeProvider.System);
+        store.DeleteAsync(ObjectKey.Parse(key), CancellationToken.None)
+            .WaitAsync(Wait.DefaultTimeout, TimeProvider.System);
 }

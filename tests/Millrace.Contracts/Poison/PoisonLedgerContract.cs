@@ -1,4 +1,5 @@
 using Millrace.Core.Poison;
+using Millrace.Testing;
 
 namespace Millrace.Contracts.Poison;
 
@@ -135,7 +136,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
         var list = ledger.List();
 
         ledger = await ReopenAsync(ledger);
-        await Deadline.Until(() => ledger.LagReason is null, "the ledger has caught up");
+        await Wait.UntilAsync(() => ledger.LagReason is null, "the ledger has caught up");
 
         Assert.Equal(list, ledger.List());
         Assert.Equal(PoisonVerdict.Quarantined, GetVerdict(ledger, Image(2)));
@@ -182,7 +183,7 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
         await StrikeAsync(ledger, Image(2));
 
         ledger = await ReopenAsync(ledger);
-        await Deadline.Until(() => ledger.LagReason is null, "the ledger has caught up");
+        await Wait.UntilAsync(() => ledger.LagReason is null, "the ledger has caught up");
 
         Assert.Equal(PoisonVerdict.Clear, GetVerdict(ledger, Image(1)));
         Assert.Equal(PoisonVerdict.Clear, await AddStrikeAsync(ledger, loss));

@@ -1,4 +1,5 @@
 using Millrace.Core.Poison;
+using Millrace.Testing;
 
 namespace Millrace.Contracts.Poison;
 
@@ -15,10 +16,10 @@ public abstract class SharedPoisonLedgerContract : PoisonLedgerContract
         var other = await JoinAsync(one);
 
         await StrikeAsync(one, Image(1));
-        await Deadline.Until(() => GetVerdict(other, Image(1)) == PoisonVerdict.Suspect, "the strike is replicated");
+        await Wait.UntilAsync(() => GetVerdict(other, Image(1)) == PoisonVerdict.Suspect, "the strike is replicated");
 
         Assert.Equal(PoisonVerdict.Quarantined, await StrikeAsync(other, Image(1)));
-        await Deadline.Until(() => GetVerdict(one, Image(1)) == PoisonVerdict.Quarantined, "the strike is replicated");
+        await Wait.UntilAsync(() => GetVerdict(one, Image(1)) == PoisonVerdict.Quarantined, "the strike is replicated");
         Assert.Equal(one.List(), other.List());
     }
 
@@ -29,7 +30,7 @@ public abstract class SharedPoisonLedgerContract : PoisonLedgerContract
         await StrikeAsync(one, Image(1));
 
         var other = await JoinAsync(one);
-        await Deadline.Until(() => other.LagReason is null, "the ledger has caught up");
+        await Wait.UntilAsync(() => other.LagReason is null, "the ledger has caught up");
 
         Assert.Equal(PoisonVerdict.Suspect, GetVerdict(other, Image(1)));
     }
@@ -40,11 +41,11 @@ public abstract class SharedPoisonLedgerContract : PoisonLedgerContract
         var one = await CreateAsync();
         var other = await JoinAsync(one);
         await StrikeAsync(one, Image(1));
-        await Deadline.Until(() => GetVerdict(other, Image(1)) == PoisonVerdict.Suspect, "the strike is replicated");
+        await Wait.UntilAsync(() => GetVerdict(other, Image(1)) == PoisonVerdict.Suspect, "the strike is replicated");
 
         Assert.True(await ReleaseAsync(other, Image(1)));
 
-        await Deadline.Until(() => GetVerdict(one, Image(1)) == PoisonVerdict.Clear, "the release is replicated");
+        await Wait.UntilAsync(() => GetVerdict(one, Image(1)) == PoisonVerdict.Clear, "the release is replicated");
     }
 
     [Fact]
@@ -54,10 +55,10 @@ public abstract class SharedPoisonLedgerContract : PoisonLedgerContract
         var other = await JoinAsync(one);
         var loss = NextLoss(Image(1));
         await AddStrikeAsync(one, loss);
-        await Deadline.Until(() => GetVerdict(other, Image(1)) == PoisonVerdict.Suspect, "the strike is replicated");
+        await Wait.UntilAsync(() => GetVerdict(other, Image(1)) == PoisonVerdict.Suspect, "the strike is replicated");
 
         await AcquitAsync(other, Assert.Single(other.GetHistory(Image(1)).GetLiftable(loss.Request!.Value)));
 
-        await Deadline.Until(() => GetVerdict(one, Image(1)) == PoisonVerdict.Clear, "the acquittal is replicated");
+        await Wait.UntilAsync(() => GetVerdict(one, Image(1)) == PoisonVerdict.Clear, "the acquittal is replicated");
     }
 }

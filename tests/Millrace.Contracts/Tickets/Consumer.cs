@@ -1,4 +1,5 @@
 using Millrace.Core.Tickets;
+using Millrace.Testing;
 
 namespace Millrace.Contracts.Tickets;
 
@@ -22,7 +23,7 @@ public sealed class Consumer : IAsyncDisposable
     /// <summary>The maximum number of leases that the consumer may hold. Tests can change the value.</summary>
     public LeaseCredit Credit { get; }
 
-    /// <summary>Returns the next lease, waiting at most <see cref="Deadline.Limit"/>.</summary>
+    /// <summary>Returns the next lease, waiting at most <see cref="Wait.DefaultTimeout"/>.</summary>
     public async Task<ILease> NextAsync()
     {
         RequestNext();

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Millrace.Core.Tickets;
+using Millrace.Testing;
 
 namespace Millrace.Contracts.Tickets;
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Millrace.Core.Tickets;
+using Millrace.Testing;
 
 namespace Millrace.Contracts.Tickets;
 
@@ -284,7 +285,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
             await given.CancelAsync();
 
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(
-                Deadline.Limit, TimeProvider.System, CancellationToken.None));
+                Wait.DefaultTimeout, TimeProvider.System, CancellationToken.None));
         }
         await using var consumer = new Consumer(queue, credit: 5);
         await EnqueueAsync(queue, [NumberedTicket.Create(2, Lane.Bulk)]);
@@ -324,13 +325,13 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         await EnqueueAsync(queue, Enumerable.Range(1, 3).Select(number => NumberedTicket.Create(number, Lane.Bulk)));
         await EnqueueAsync(queue, [NumberedTicket.Create(4, Lane.Webhook)]);
 
-        await Deadline.Until(
+        await Wait.UntilAsync(
             () => Depth(queue, Lane.Bulk) == 3 && Depth(queue, Lane.Webhook) == 1, "the lane depths are reported");
         await using var consumer = new Consumer(queue, credit: 1);
         await consumer.NextAsync();
 
-        await Deadline.Until(() => Depth(queue, Lane.Bulk) == 2, "the depth decreases");
-        await Deadline.Until(
+        await Wait.UntilAsync(() => Depth(queue, Lane.Bulk) == 2, "the depth decreases");
+        await Wait.UntilAsync(
             () => GetLaneHealth(queue, Lane.Bulk).OldestAge > TimeSpan.Zero, "the oldest age is reported");
         var cell = Assert.Single(queue.Health);
         Assert.Equal((0, true, ""), (cell.Cell, cell.IsHealthy, cell.Reason));
@@ -377,7 +378,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         await EnqueueAsync(queue, Enumerable.Range(firstNumber, count).Select(number => NumberedTicket.Create(number)));
         await using var other = new Consumer(queue, credit: count + 1);
         var getting = other.HoldAllAsync(got.Add);
-        await Deadline.Until(() => held.Count + got.Count >= count, "all tickets are leased");
+        await Wait.UntilAsync(() => held.Count + got.Count >= count, "all tickets are leased");
 
         Assert.InRange(held.Count, 1, bound);
         Assert.Equal(count, held.Concat(got).Select(lease => lease.Ticket.Number()).Distinct().Count());

@@ -1,5 +1,6 @@
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
+using Millrace.Testing;
 
 namespace Millrace.Contracts.Usage;
 
@@ -218,10 +219,11 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
 /// <summary>Wraps both interfaces of a ledger and adds a timeout to each call.</summary>
 public sealed record OpenLedger(IUsageLedger Ledger, IUsageRows Rows)
 {
-    public Task PutAsync(UsageBatch batch) => Ledger.PutAsync(batch, CancellationToken.None).WaitAsync(Deadline.Limit);
+    public Task PutAsync(UsageBatch batch) =>
+        Ledger.PutAsync(batch, CancellationToken.None).WaitAsync(Wait.DefaultTimeout);
 
     public Task PutAsync(UsageEpoch epoch) =>
-        Ledger.PutEpochAsync(epoch, CancellationToken.None).WaitAsync(Deadline.Limit);
+        Ledger.PutEpochAsync(epoch, CancellationToken.None).WaitAsync(Wait.DefaultTimeout);
 
     public Task<List<UsageSum>> ReadAsync(string tenant, DateTimeOffset from, DateTimeOffset until) =>
         Ledger.ReadAsync(tenant, from, until, CancellationToken.None).ToListAsync().AsTask().Within();

@@ -1,6 +1,8 @@
 using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Imaging.Formats;
+using Millrace.Testing;
 using Millrace.Urls;
+
 using static Millrace.Edge.Tests.Delivery.CachingEdge;
 
 namespace Millrace.Edge.Tests.Delivery;
@@ -84,7 +86,7 @@ public sealed class CacheKeyBehaviorTests
         int CountWarnings() => log.All.Count(line => line.Text.StartsWith("3112 ", StringComparison.Ordinal));
 
         foreach (var url in urls) await edge.GetAsync(url);
-        await KeyServer.UntilAsync(() => CountWarnings() > 0, "event 3112 is logged");
+        await Wait.UntilAsync(() => CountWarnings() > 0, "event 3112 is logged");
         foreach (var url in urls) Assert.Equal(1, (await edge.GetAsync(url)).Version);
         // Stopping the edge ends the background writes, so the log is complete.
         await edge.RestartAsync();

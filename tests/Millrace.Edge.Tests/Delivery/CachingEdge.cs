@@ -5,6 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 using Millrace.Core.Usage;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Tests.Http.Callers;
+using Millrace.Testing;
 using Millrace.Urls;
 
 namespace Millrace.Edge.Tests.Delivery;
@@ -75,14 +76,14 @@ internal sealed class CachingEdge : IAsyncDisposable
     public async Task<UsageRecord> GetUsageAsync(ImageReply reply)
     {
         var (job, usage) = (Guid.Parse(reply.Header("Millrace-Job")), Server.Edge.Usage);
-        await KeyServer.UntilAsync(() => usage.Records.Any(record => record.Id == job), "usage is recorded");
+        await Wait.UntilAsync(() => usage.Records.Any(record => record.Id == job), "usage is recorded");
         return Assert.Single(usage.Records, record => record.Id == job);
     }
 
     public Task UntilOriginRequestsAsync(int count) =>
-        KeyServer.UntilAsync(() => Origin.Requests.Count >= count, $"the origin has received {count} requests");
+        Wait.UntilAsync(() => Origin.Requests.Count >= count, $"the origin has received {count} requests");
 
-    public Task UntilCacheFilesAsync(int count) => KeyServer.UntilAsync(
+    public Task UntilCacheFilesAsync(int count) => Wait.UntilAsync(
         () => Directory.GetFiles(_folder, "*", SearchOption.AllDirectories).Length >= count,
         $"the cache directory has {count} files");
 

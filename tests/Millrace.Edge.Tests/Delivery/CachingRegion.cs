@@ -57,7 +57,7 @@ internal sealed class CachingRegion(ScriptedOrigin origin) : IAsyncDisposable
                 .AddSingleton(new IdentityReader(edge, IdentityRole.Edge)),
             [.. shipped, ("Pictures:Cache:FreeBytesMin", "0"), ("Pictures:Cache:ReadTimeout", "00:00:10")]);
         Assert.True(await Get<ImageCache>(edge).FlushAsync());
-        await KeyServer.UntilAsync(
+        await Wait.UntilAsync(
             () => Store.Bytes(SharedPurgeEraser.PositionKey) is not null, "the region has a purge position");
     }
 
@@ -80,7 +80,7 @@ internal sealed class CachingRegion(ScriptedOrigin origin) : IAsyncDisposable
         var entries = SharedEntries;
         origin.Put(name, OriginFile.Image(1));
         Assert.Equal(1, await GetVersionAsync(edge, name, options));
-        await KeyServer.UntilAsync(() => SharedEntries > entries, "the image is in the shared cache");
+        await Wait.UntilAsync(() => SharedEntries > entries, "the image is in the shared cache");
         origin.Put(name, OriginFile.Image(2));
     }
 
@@ -88,7 +88,7 @@ internal sealed class CachingRegion(ScriptedOrigin origin) : IAsyncDisposable
     public long Purge(string name) => Feed.Add(PurgeScope.Create(CachingEdge.Tenant, origin.Url(name), null));
 
     public Task UntilAppliedAsync(string edge, long position) =>
-        KeyServer.UntilAsync(() => Get<PurgeFollower>(edge).Applied >= position, $"{edge} has applied the purge");
+        Wait.UntilAsync(() => Get<PurgeFollower>(edge).Applied >= position, $"{edge} has applied the purge");
 
     public async ValueTask DisposeAsync()
     {

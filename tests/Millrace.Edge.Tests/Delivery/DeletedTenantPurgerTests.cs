@@ -42,7 +42,7 @@ public sealed class DeletedTenantPurgerTests : IDisposable
 
         TenantEntry[] deleted = isStillListed ? [Accounts.Tenant("anna", TenantState.Deleted)] : [];
         await using var after = await StartAsync([Accounts.Tenant("bob", TenantState.Suspended), .. deleted]);
-        await KeyServer.UntilAsync(() => after.Cache.TimeSinceSync is not null, "the identity table is current");
+        await Wait.UntilAsync(() => after.Cache.TimeSinceSync is not null, "the identity table is current");
         await after.Server.App.Services.GetRequiredService<DeletedTenantPurger>().PurgeAsync();
 
         Assert.Equal([PurgeHashes.HashTenant("bob")], GetCachedTenants());

@@ -7,6 +7,7 @@ using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Imaging.Conversions;
 using Millrace.Testing;
 using Millrace.Urls;
+
 using static Millrace.Edge.Tests.Delivery.CachingEdge;
 
 namespace Millrace.Edge.Tests.Delivery;
@@ -69,7 +70,7 @@ public sealed class DeliveryFairnessTests
             .Select(number => "/t/anna" + Url("w:20", origin.Put($"{number}.png", OriginFile.Image(number))))
             .Select(url => ImageReply.ReadAsync(server.Server.GetAsync(url))).ToArray();
         for (var call = 0; call < inFlight; call++) await converter.WaitForCallAsync();
-        await KeyServer.UntilAsync(() => origin.Requests.Count >= page.Length, "all sources are requested");
+        await Wait.UntilAsync(() => origin.Requests.Count >= page.Length, "all sources are requested");
         var concurrent = Volatile.Read(ref started);
         converter.Release();
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using Millrace.Edge.Tests.Http.Callers;
+using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Delivery;
 
@@ -29,7 +30,7 @@ internal sealed class FetchAwareClock() : FakeTimeProvider(CachingEdge.Start)
     }
 
     /// <summary>Runs an action while no fetch is in flight and no fetch can start.</summary>
-    public Task RunBetweenFetchesAsync(Action action) => KeyServer.UntilAsync(
+    public Task RunBetweenFetchesAsync(Action action) => Wait.UntilAsync(
         () =>
         {
             lock (_lock)

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Millrace.Edge.Victim;
+using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Delivery;
 
@@ -25,7 +26,7 @@ public sealed class ImageCacheTests : IDisposable
 
         using var after = Open();
 
-        for (var number = 0; number < 10; number++) await UntilAsync(() => after.HasAsync(number));
+        for (var number = 0; number < 10; number++) await Wait.UntilAsync(() => after.HasAsync(number));
         Assert.Equal(11, Files.Length);
     }
 
@@ -43,7 +44,7 @@ public sealed class ImageCacheTests : IDisposable
 
         Assert.False(await pictures.HasAsync(0));
 
-        await UntilAsync(() => Task.FromResult(Files.Length == 0));
+        await Wait.UntilAsync(() => Task.FromResult(Files.Length == 0));
         await pictures.StoreAsync(0);
     }
 
@@ -73,7 +74,7 @@ public sealed class ImageCacheTests : IDisposable
 
         using (new NumberedImageCache(NumberedImageCache.CreateOptions(_folder) with { FreeBytesMin = 1L << 50 }))
         {
-            await UntilAsync(() => Task.FromResult(Files.Length == 0));
+            await Wait.UntilAsync(() => Task.FromResult(Files.Length == 0));
         }
     }
 
@@ -193,16 +194,6 @@ public sealed class ImageCacheTests : IDisposable
         {
             pictures.Offer(0);
             await pictures.Cache.FlushAsync();
-        }
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        var start = TimeProvider.System.GetTimestamp();
-        while (!await condition())
-        {
-            Assert.True(TimeProvider.System.GetElapsedTime(start) < EdgeServer.WaitTimeout, "The wait timed out.");
-            await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, Cancel);
         }
     }
 

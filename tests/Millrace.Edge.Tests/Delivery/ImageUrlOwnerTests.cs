@@ -164,7 +164,7 @@ public sealed class ImageUrlOwnerTests
         {
             var before = server.Cache.Table!.AppliedRevision;
             server.Feed.Put(Accounts.Tenant("anna") with { Extras = changed });
-            return KeyServer.UntilAsync(() => server.Cache.Table!.AppliedRevision > before, "the change is applied");
+            return Wait.UntilAsync(() => server.Cache.Table!.AppliedRevision > before, "the change is applied");
         }
     }
 

@@ -5,6 +5,7 @@ using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Delivery.Purges.State;
 using Millrace.Edge.Tests.Http.Callers;
+using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Delivery;
 
@@ -113,7 +114,7 @@ public sealed class PurgeFeedTests
         await region.StopEdgeAsync("two");
 
         await region.StartEdgeAsync("two");
-        await KeyServer.UntilAsync(() => region.Get<ImageCache>("two").History.MissingUpTo == 0, "it has the history");
+        await Wait.UntilAsync(() => region.Get<ImageCache>("two").History.MissingUpTo == 0, "it has the history");
 
         Assert.Equal(1, await region.GetVersionAsync("two", "a.png"));
     }

@@ -27,7 +27,7 @@ public sealed class SharedImageCacheTests : IDisposable
         await using var two = await EdgeAsync("two");
 
         one.Pictures.Offer(1);
-        await UntilAsync(() => _store.Keys.Count == 1);
+        await Wait.UntilAsync(() => _store.Keys.Count == 1);
 
         Assert.True(await two.Pictures.HasAsync(1));
         await two.Pictures.Cache.FlushAsync();
@@ -43,7 +43,7 @@ public sealed class SharedImageCacheTests : IDisposable
         await using var one = await EdgeAsync("one");
         await using var two = await EdgeAsync("two");
         for (var number = 1; number <= 4; number++) one.Pictures.Offer(number, null, number < 3 ? ["low"] : []);
-        await UntilAsync(() => _store.Keys.Count == 6);
+        await Wait.UntilAsync(() => _store.Keys.Count == 6);
         Assert.True(await two.Pictures.HasAsync(1, "low"));
         await two.Pictures.Cache.FlushAsync();
 
@@ -55,7 +55,7 @@ public sealed class SharedImageCacheTests : IDisposable
         Assert.True(await two.Pictures.HasAsync(3));
         // Matching entries are ignored briefly, because an edge that has not been purged yet may have written them.
         one.Pictures.Offer(1, null, "low");
-        await UntilAsync(() => _store.Keys.Count == 4);
+        await Wait.UntilAsync(() => _store.Keys.Count == 4);
         Assert.False(await two.Pictures.HasAsync(1, "low"));
         _time.Advance(TimeSpan.FromSeconds(11));
         Assert.True(await two.Pictures.HasAsync(1, "low"));
@@ -70,9 +70,9 @@ public sealed class SharedImageCacheTests : IDisposable
     {
         await using var one = await EdgeAsync("one");
         one.Pictures.Offer(1, null, "tag");
-        await UntilAsync(() => _store.Keys.Count == 2);
+        await Wait.UntilAsync(() => _store.Keys.Count == 2);
 
-        await UntilAsync(() =>
+        await Wait.UntilAsync(() =>
         {
             _time.Advance(TimeSpan.FromHours(1));
             return _store.Keys.Count == 0;
@@ -87,7 +87,7 @@ public sealed class SharedImageCacheTests : IDisposable
         await using var one = await EdgeAsync("one");
         await using var two = await EdgeAsync("two");
         one.Pictures.Offer(1);
-        await UntilAsync(() => _store.Keys.Count == 1);
+        await Wait.UntilAsync(() => _store.Keys.Count == 1);
         _store.Failure = new StoreFailure(Step: 0, Happens: false, Lasts: true);
 
         for (var i = 0; i < 3; i++) Assert.False(await two.Pictures.HasAsync(1));
@@ -109,7 +109,7 @@ public sealed class SharedImageCacheTests : IDisposable
         one.Shared.Store(one.Pictures.Begin(1) with { Labels = new(1, 2, null!) }, entry);
         one.Pictures.Offer(2);
 
-        await UntilAsync(() => _store.Keys.Count == 1);
+        await Wait.UntilAsync(() => _store.Keys.Count == 1);
         Assert.True(await one.Pictures.HasAsync(2));
     }
 
@@ -118,7 +118,7 @@ public sealed class SharedImageCacheTests : IDisposable
     {
         await using var one = await EdgeAsync("one");
         one.Pictures.Offer(1, null, [.. Enumerable.Range(0, 30).Select(tag => $"tag{tag}")]);
-        await UntilAsync(() => _store.Keys.Count == 2);
+        await Wait.UntilAsync(() => _store.Keys.Count == 2);
 
         await one.Pictures.Cache.PurgeAsync(NumberedImageCache.Tenant, null, "tag29");
 
@@ -131,7 +131,7 @@ public sealed class SharedImageCacheTests : IDisposable
         await using var one = await EdgeAsync("one");
         await using var two = await EdgeAsync("two");
         one.Pictures.Offer(1);
-        await UntilAsync(() => _store.Keys.Count == 1);
+        await Wait.UntilAsync(() => _store.Keys.Count == 1);
 
         await two.Pictures.Cache.InvalidateAsync(NumberedImageCache.GetLabels(1));
 
@@ -144,7 +144,7 @@ public sealed class SharedImageCacheTests : IDisposable
         await using var one = await EdgeAsync("one");
         await using var two = await EdgeAsync("two");
         one.Pictures.Offer(1);
-        await UntilAsync(() => _store.Keys.Count == 1);
+        await Wait.UntilAsync(() => _store.Keys.Count == 1);
         _store.Failure = new StoreFailure(Step: 0, Happens: false, Lasts: true);
         await two.Pictures.Cache.InvalidateAsync(NumberedImageCache.GetLabels(1));
         _store.Heal();
@@ -164,18 +164,8 @@ public sealed class SharedImageCacheTests : IDisposable
         one.Shared.Store(lease, entry);
         one.Pictures.Offer(2);
 
-        await UntilAsync(() => _store.Keys.Any(key => key.ToString().EndsWith("02", StringComparison.Ordinal)));
+        await Wait.UntilAsync(() => _store.Keys.Any(key => key.ToString().EndsWith("02", StringComparison.Ordinal)));
         Assert.Single(_store.Keys);
-    }
-
-    private static async Task UntilAsync(Func<bool> holds)
-    {
-        using var patience = new CancellationTokenSource(EdgeServer.WaitTimeout);
-        while (!holds())
-        {
-            Assert.False(patience.IsCancellationRequested, "The wait timed out.");
-            await Task.Yield();
-        }
     }
 
     private async Task<Edge> EdgeAsync(string name)

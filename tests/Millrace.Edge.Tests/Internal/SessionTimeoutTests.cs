@@ -3,6 +3,7 @@ using Microsoft.Extensions.Time.Testing;
 using Millrace.Edge.Dispatch;
 using Millrace.Edge.Tests.Dispatch;
 using Millrace.Edge.Tests.Http.Callers;
+using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Internal;
 
@@ -22,7 +23,7 @@ public sealed class SessionTimeoutTests
         await worker.ConnectAsync();
         if (disconnects) worker.Socket.Abort();
 
-        await KeyServer.UntilAsync(() => HasLogged(edge, id) || HasLogged(edge, InvalidHandshake), "the log entry");
+        await Wait.UntilAsync(() => HasLogged(edge, id) || HasLogged(edge, InvalidHandshake), "the log entry");
         Assert.False(HasLogged(edge, InvalidHandshake));
     }
 
@@ -40,7 +41,7 @@ public sealed class SessionTimeoutTests
         for (var number = 2; number <= 3; number++)
         {
             using var silent = await FakeWorker.JoinAsync(edge, number);
-            await KeyServer.UntilAsync(() => fleet.Find(silent.Identity.Instance) is null, "the ping timeout");
+            await Wait.UntilAsync(() => fleet.Find(silent.Identity.Instance) is null, "the ping timeout");
         }
 
         Assert.NotNull(fleet.Find(idle.Identity.Instance));
@@ -57,7 +58,7 @@ public sealed class SessionTimeoutTests
         time.Advance(TimeSpan.FromSeconds(5));
         worker.Socket.Abort();
 
-        await KeyServer.UntilAsync(() => HasLogged(edge, Disconnected), "the end of the session");
+        await Wait.UntilAsync(() => HasLogged(edge, Disconnected), "the end of the session");
         Assert.False(edge.App.Services.GetRequiredService<Dispatcher>().Fleet.LostWorkerWithin(TimeSpan.MaxValue));
     }
 

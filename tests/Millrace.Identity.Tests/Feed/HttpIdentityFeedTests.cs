@@ -58,7 +58,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
         Assert.False(waiting.IsCompleted);
         server.Feed.Put(Accounts.Key(7, "t"));
 
-        Assert.Single((await waiting.WaitAsync(Wait.Limit, Cancel)).Entries);
+        Assert.Single((await waiting.WaitAsync(Wait.DefaultTimeout, Cancel)).Entries);
     }
 
     [Fact]

@@ -269,7 +269,7 @@ public sealed class IdentityFollowerTests : IDisposable
 
         await using var follower = await Follower.StartAsync(_feed, back, Folder);
 
-        Assert.InRange(follower.Cache.Age!.Value, TimeSpan.Zero, Wait.Limit);
+        Assert.InRange(follower.Cache.Age!.Value, TimeSpan.Zero, Wait.DefaultTimeout);
     }
 
     [Fact]
@@ -299,8 +299,8 @@ public sealed class IdentityFollowerTests : IDisposable
         await follower.UntilAsync(1, KeyStatus.Live);
 
         time.Shift(TimeSpan.FromDays(3));
-        Assert.InRange(follower.Cache.Age!.Value, TimeSpan.Zero, Wait.Limit);
+        Assert.InRange(follower.Cache.Age!.Value, TimeSpan.Zero, Wait.DefaultTimeout);
         time.Shift(-TimeSpan.FromDays(6));
-        Assert.InRange(follower.Cache.Age!.Value, TimeSpan.Zero, Wait.Limit);
+        Assert.InRange(follower.Cache.Age!.Value, TimeSpan.Zero, Wait.DefaultTimeout);
     }
 }

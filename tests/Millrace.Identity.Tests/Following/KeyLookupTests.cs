@@ -58,7 +58,7 @@ public sealed class KeyLookupTests
         await using var follower = await FollowerAsync(("Identity:AskTimeout", "00:00:00.020"));
         _feed.FindGate = new TaskCompletionSource().Task;
 
-        await follower.Lookup.LookUpAsync(Accounts.Hash(2), Cancel).WaitAsync(Wait.Limit, Cancel);
+        await follower.Lookup.LookUpAsync(Accounts.Hash(2), Cancel).WaitAsync(Wait.DefaultTimeout, Cancel);
 
         Assert.Equal(1, _feed.Finds);
     }

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
-using Millrace.Contracts;
 using Millrace.Contracts.Usage;
 using Millrace.Core.Usage;
 using Millrace.Ledger.Dynamo;
+using Millrace.Testing;
 
 namespace Millrace.Ledger.Tests.Dynamo;
 
@@ -103,7 +103,7 @@ public sealed class DailyTotalsTests(SharedDynalite dynalite) : IAsyncLifetime
         using var updater = new DailyTotalsUpdater(_ledger, time, NullLogger<DailyTotalsUpdater>.Instance);
 
         await updater.StartAsync(Cancel);
-        await WaitForTotalsAsync().WaitAsync(Deadline.Limit, Cancel);
+        await WaitForTotalsAsync().WaitAsync(Wait.DefaultTimeout, Cancel);
         await updater.StopAsync(Cancel);
 
         Assert.Equal((24, 0), await ReadMonthAsync());

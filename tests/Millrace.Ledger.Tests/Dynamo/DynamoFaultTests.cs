@@ -1,7 +1,7 @@
-using Millrace.Contracts;
 using Millrace.Contracts.Usage;
 using Millrace.Core.Usage;
 using Millrace.Ledger.Dynamo;
+using Millrace.Testing;
 
 namespace Millrace.Ledger.Tests.Dynamo;
 
@@ -62,7 +62,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
             gone = new CancellationTokenSource();
             try
             {
-                await ledger.PutAsync(batch, gone.Token).WaitAsync(Deadline.Limit, CancellationToken.None);
+                await ledger.PutAsync(batch, gone.Token).WaitAsync(Wait.DefaultTimeout, CancellationToken.None);
                 isDone = true;
             }
             catch (OperationCanceledException)
@@ -202,7 +202,7 @@ public sealed class DynamoFaultTests(SharedDynalite dynalite)
         Batches.Create("edge", 1, [Batches.Sum("a", DateTimeOffset.UnixEpoch, 1)]);
 
     private static Task PutAsync(DynamoLedger ledger, UsageBatch batch) =>
-        ledger.PutAsync(batch, CancellationToken.None).WaitAsync(Deadline.Limit);
+        ledger.PutAsync(batch, CancellationToken.None).WaitAsync(Wait.DefaultTimeout);
 
     private async Task<DynamoProxy> OpenAsync(Func<ProxiedCall, Task> rule) =>
         await DynamoProxy.OpenAsync((await dynalite.ServerAsync()).Endpoint, rule);

@@ -4,10 +4,10 @@ using Amazon.DynamoDBv2.Model;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
-using Millrace.Contracts;
 using Millrace.Contracts.Usage;
 using Millrace.Core.Usage;
 using Millrace.Ledger.Dynamo;
+using Millrace.Testing;
 
 namespace Millrace.Ledger.Tests.Dynamo;
 
@@ -136,7 +136,7 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
         Assert.Contains("ServiceUnavailable", health.Unready, StringComparison.Ordinal);
         Volatile.Write(ref isDown, false);
 
-        await Deadline.Until(() => health.Unready is null, "the ledger is ready");
+        await Wait.UntilAsync(() => health.Unready is null, "the ledger is ready");
         await start.StopAsync(CancellationToken.None);
     }
 

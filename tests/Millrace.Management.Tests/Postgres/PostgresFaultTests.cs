@@ -1,11 +1,11 @@
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
-using Millrace.Contracts;
 using Millrace.Core.Identity;
 using Millrace.Engines.Postgres;
 using Millrace.Management.Store;
 using Millrace.Management.Tenants;
+using Millrace.Testing;
 
 namespace Millrace.Management.Tests.Postgres;
 
@@ -96,7 +96,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
         {
             var head = await RetryAsync(() => one.Feed.GetDigestAsync(Edge, Token).AsTask());
             // Wait until changes succeed again, because killing a server that is still recovering tests less.
-            await Deadline.UntilAsync(
+            await Wait.UntilAsync(
                 async () => (await one.Feed.GetDigestAsync(Edge, Token)).Revision > head.Revision + 5,
                 "changes resume");
             await _server.KillAsync();
@@ -205,7 +205,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
                 return await ask();
             }
             catch (Exception exception) when (exception is ManagementStoreException or IdentityFeedException
-                && TimeProvider.System.GetElapsedTime(start) < Deadline.Limit)
+                && TimeProvider.System.GetElapsedTime(start) < Wait.DefaultTimeout)
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, Token);
             }

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
-using Millrace.Contracts;
 using Millrace.Core.Poison;
 using Millrace.Queue.Rabbit;
 using Millrace.Queue.Rabbit.Links;
 using Millrace.Queue.Rabbit.Poison;
+using Millrace.Testing;
 
 namespace Millrace.Queue.Tests.Rabbit;
 
@@ -38,9 +38,9 @@ public sealed class PoisonStreamRepairTests(SharedRabbit shared) : IAsyncLifetim
         foreach (var node in _store.Cluster.Nodes) node.TearStreams();
         await Task.WhenAll(_store.Cluster.Nodes.Select(node => node.StartAsync(Token)));
 
-        await Deadline.Until(() => _log.Events.Contains(Replaced), "the stream is replaced");
+        await Wait.UntilAsync(() => _log.Events.Contains(Replaced), "the stream is replaced");
         members.Add(_store.Ledger(_log));
-        await Deadline.Until(
+        await Wait.UntilAsync(
             () => members.TrueForAll(member => member.LagReason is null && member.List().SequenceEqual(expected)),
             "all members and a new member know the strikes and the release");
         Assert.Single(_log.Events, Replaced);
@@ -69,7 +69,7 @@ public sealed class PoisonStreamRepairTests(SharedRabbit shared) : IAsyncLifetim
 
         Assert.False(isDeleted);
         var newcomer = _store.Ledger();
-        await Deadline.Until(() => newcomer.List().Count == 1, "a new member reads the strike");
+        await Wait.UntilAsync(() => newcomer.List().Count == 1, "a new member reads the strike");
     }
 
     // Stores a strike and stops its writer, so that nothing could restore a deleted stream.
@@ -78,7 +78,7 @@ public sealed class PoisonStreamRepairTests(SharedRabbit shared) : IAsyncLifetim
         await using (var ledger = _store.Ledger()) await ledger.AddStrikeAsync(PoisonStrike.Create(1), Token).Within();
         var options = _store.Options with { Nodes = [_store.Options.Nodes[0]] };
         var broker = _store.Broker(options);
-        await Deadline.Until(() => broker.HealthyCluster.Count > 0, "the node is connected");
+        await Wait.UntilAsync(() => broker.HealthyCluster.Count > 0, "the node is connected");
         return (new PoisonStreamRepair(broker, options, TimeProvider.System, _log), broker.HealthyCluster);
     }
 

@@ -1,8 +1,8 @@
 using System.Text;
-using Millrace.Contracts;
 using Millrace.Contracts.Tickets;
 using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit;
+using Millrace.Testing;
 using RabbitMQ.Client;
 
 namespace Millrace.Queue.Tests.Rabbit;
@@ -81,7 +81,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
         var broker = _store.Broker();
         var queue = _store.Queue(broker);
 
-        await Deadline.Until(
+        await Wait.UntilAsync(
             () => broker.UnavailableReason?.Contains(Name("bulk"), StringComparison.Ordinal) == true,
             "the reason names the queue");
         Assert.Contains($"rabbitmqctl delete_queue {Name("bulk")}", broker.UnavailableReason, StringComparison.Ordinal);
@@ -95,11 +95,11 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
     public async Task Broker_WhenQueueHasDifferentMaxLength_NamesQueue()
     {
         var before = _store.Broker();
-        await Deadline.Until(() => before.UnavailableReason is null, "the queues are declared");
+        await Wait.UntilAsync(() => before.UnavailableReason is null, "the queues are declared");
 
         var other = _store.Broker(_store.Options with { HeavyMax = _store.Options.HeavyMax + 1 });
 
-        await Deadline.Until(
+        await Wait.UntilAsync(
             () => other.UnavailableReason?.Contains(Name("heavy"), StringComparison.Ordinal) == true,
             "the reason names the queue");
         Assert.Contains("x-max-length", other.UnavailableReason, StringComparison.Ordinal);
@@ -113,7 +113,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
 
         var broker = _store.Broker(_store.Options with { PasswordFile = file });
 
-        await Deadline.Until(
+        await Wait.UntilAsync(
             () => broker.UnavailableReason?.Contains(
                 "rejected the user name or password", StringComparison.Ordinal) == true,
             $"the login failure is reported (initial reason: {broker.UnavailableReason})");
@@ -131,7 +131,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
         var queue = _store.Queue(broker);
         await using var consumer = new Consumer(queue, credit: 1);
         var enqueuing = queue.EnqueueAsync(NumberedTicket.Create(1), CancellationToken.None);
-        await Deadline.Until(
+        await Wait.UntilAsync(
             () => nodes.All(
                 node => broker.UnavailableReason?.Contains($"{node.Port}", StringComparison.Ordinal) == true),
             "the reason names every node");
@@ -165,7 +165,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
             await SetMemoryAsync("0.4");
         }
 
-        await Deadline.Until(() => broker.UnavailableReason is null, "the broker accepts tickets again");
+        await Wait.UntilAsync(() => broker.UnavailableReason is null, "the broker accepts tickets again");
         await EnqueueAsync(queue, 1000);
     }
 

@@ -1,5 +1,5 @@
-using Millrace.Contracts;
 using Millrace.Core.Poison;
+using Millrace.Testing;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 
@@ -24,7 +24,7 @@ public sealed class RabbitDeletedQueueTests(SharedRabbit shared)
 
         var other = store.Ledger();
         await other.AddStrikeAsync(PoisonStrike.Create(2), Token).Within();
-        await Deadline.Until(() => (ledger.List().Count, other.List().Count) == (2, 2), "both know both strikes");
+        await Wait.UntilAsync(() => (ledger.List().Count, other.List().Count) == (2, 2), "both know both strikes");
     }
 
     [Fact]
@@ -32,11 +32,11 @@ public sealed class RabbitDeletedQueueTests(SharedRabbit shared)
     {
         await using var store = new RabbitStore(await shared.ClusterAsync());
         var queue = store.Queue();
-        await Deadline.Until(() => queue.Health[0].IsHealthy, "the queues are declared");
+        await Wait.UntilAsync(() => queue.Health[0].IsHealthy, "the queues are declared");
 
         await DeleteAndAwaitAsync(store, "0.heavy");
 
-        await Deadline.Until(() => queue.Health[0].IsHealthy, "the cell is healthy");
+        await Wait.UntilAsync(() => queue.Health[0].IsHealthy, "the cell is healthy");
     }
 
     private static async Task DeleteAndAwaitAsync(RabbitStore store, string suffix)
@@ -48,7 +48,8 @@ public sealed class RabbitDeletedQueueTests(SharedRabbit shared)
         var start = TimeProvider.System.GetTimestamp();
         while (!await ExistsAsync(connection, name))
         {
-            Assert.True(TimeProvider.System.GetElapsedTime(start) < Deadline.Limit, $"{name} was not declared again.");
+            Assert.True(
+                TimeProvider.System.GetElapsedTime(start) < Wait.DefaultTimeout, $"{name} was not declared again.");
             await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, Token);
         }
     }

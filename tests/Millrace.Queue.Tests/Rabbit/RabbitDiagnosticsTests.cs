@@ -1,7 +1,8 @@
 using System.Text.RegularExpressions;
-using Millrace.Contracts;
 using Millrace.Engines;
 using Millrace.Queue.Rabbit;
+using Millrace.Testing;
+
 using ToOptions = Microsoft.Extensions.Options.Options;
 
 namespace Millrace.Queue.Tests.Rabbit;
@@ -45,15 +46,15 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
             nodes[2].Pause();
             foreach (var other in nodes.Take(2))
             {
-                await Deadline.UntilAsync(
+                await Wait.UntilAsync(
                     async () => !await IsConnectedAsync(other, nodes[2]), "the peer drops the node");
             }
             nodes[2].Resume();
-            await Deadline.UntilAsync(() => IsConnectedAsync(nodes[0], nodes[2]), "the node reconnects");
+            await Wait.UntilAsync(() => IsConnectedAsync(nodes[0], nodes[2]), "the node reconnects");
 
             // The two peers may briefly disagree about the node, so poll until both are healthy.
             IReadOnlyList<NodeCheckResult> findings = [];
-            await Deadline.UntilAsync(
+            await Wait.UntilAsync(
                 async () =>
                 {
                     findings = await new RabbitDiagnostics(ToOptions.Create(_store.Options)).CheckNodesAsync(Token);

@@ -1,8 +1,8 @@
-using Millrace.Contracts;
 using Millrace.Contracts.Tickets;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Engines;
+using Millrace.Testing;
 
 namespace Millrace.Queue.Tests.Rabbit;
 
@@ -85,7 +85,7 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
         var killed = _store.Cluster.Nodes.Take(2).ToList();
 
         foreach (var node in killed) await node.KillAsync();
-        await Deadline.Until(() => !flow.IsHealthy, "the cell is reported unhealthy");
+        await Wait.UntilAsync(() => !flow.IsHealthy, "the cell is reported unhealthy");
         await Task.WhenAll(killed.Select(node => node.StartAsync(TestContext.Current.CancellationToken)));
         await flow.WaitForTicketsAsync(200);
 
@@ -107,7 +107,7 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
         await ledger.AddStrikeAsync(strike, CancellationToken.None).Within();
 
         await Task.WhenAll(_store.Cluster.Nodes.Select(node => node.KillAsync()));
-        await Deadline.Until(() => ledger.LagReason is not null, "the ledger reports lag");
+        await Wait.UntilAsync(() => ledger.LagReason is not null, "the ledger reports lag");
         using var impatient = new CancellationTokenSource();
         var abandoned = ledger.AddStrikeAsync(strike with { Id = PoisonStrike.Create(2).Id }, impatient.Token);
         await impatient.CancelAsync();
@@ -123,9 +123,9 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
             Assert.Equal(number, lease.Ticket.Number());
             Assert.True(await lease.CompleteAsync());
         }
-        await Deadline.Until(() => ledger.LagReason is null, "the ledger has caught up");
+        await Wait.UntilAsync(() => ledger.LagReason is null, "the ledger has caught up");
         var after = _store.Ledger();
-        await Deadline.Until(() => after.List() is [{ Strikes: 2 }], "a new member sees both strikes");
+        await Wait.UntilAsync(() => after.List() is [{ Strikes: 2 }], "a new member sees both strikes");
         Assert.Equal(ledger.List(), after.List());
         Assert.Equal(strike.Fingerprint, Assert.Single(after.List()).Fingerprint);
     }
@@ -143,7 +143,7 @@ public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
         var verdict = await one.AddStrikeAsync(again, CancellationToken.None).Within();
 
         Assert.Equal(PoisonVerdict.Quarantined, verdict);
-        await Deadline.Until(
+        await Wait.UntilAsync(
             () => other.List() is [{ IsQuarantined: true }] && other.LagReason is null, "both strikes are replicated");
         await leader.StartAsync(TestContext.Current.CancellationToken);
     }

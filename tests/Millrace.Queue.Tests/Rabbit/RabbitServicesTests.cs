@@ -2,12 +2,12 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
-using Millrace.Contracts;
 using Millrace.Contracts.Tickets;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit;
 using Millrace.Queue.Rabbit.Links;
+using Millrace.Testing;
 
 namespace Millrace.Queue.Tests.Rabbit;
 

@@ -1,5 +1,5 @@
-using Millrace.Contracts;
 using Millrace.Core.Poison;
+using Millrace.Testing;
 
 namespace Millrace.Queue.Tests.Rabbit;
 
@@ -27,7 +27,7 @@ public sealed class RabbitStaleLeaderTests(SharedRabbit shared)
 
         await ledger.AddStrikeAsync(PoisonStrike.Create(2), CancellationToken.None).Within();
         var newcomer = store.Ledger();
-        await Deadline.Until(() => newcomer.LagReason is null, "the new member has caught up");
+        await Wait.UntilAsync(() => newcomer.LagReason is null, "the new member has caught up");
         Assert.Equal(2, newcomer.List().Count);
     }
 
@@ -37,7 +37,7 @@ public sealed class RabbitStaleLeaderTests(SharedRabbit shared)
     {
         await using var store = new RabbitStore(await shared.ClusterAsync());
         var reader = store.Ledger();
-        await Deadline.Until(() => reader.LagReason is null, "the reader has caught up");
+        await Wait.UntilAsync(() => reader.LagReason is null, "the reader has caught up");
         await store.Cluster.Nodes[0].ControlAsync("eval", $$"""
             Name = rabbit_misc:r(<<"/">>, queue, <<"{{store.Options.QueuePrefix}}.poison">>),
             [ok] = [sys:suspend(Channel) || Node <- [node() | nodes()],
@@ -48,6 +48,6 @@ public sealed class RabbitStaleLeaderTests(SharedRabbit shared)
         await store.Ledger().AddStrikeAsync(PoisonStrike.Create(1), CancellationToken.None).Within();
 
         Assert.Empty(reader.List());
-        await Deadline.Until(() => reader.List().Count == 1, "the reader has the strike");
+        await Wait.UntilAsync(() => reader.List().Count == 1, "the reader has the strike");
     }
 }

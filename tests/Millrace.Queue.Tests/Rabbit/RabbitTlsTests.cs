@@ -1,7 +1,7 @@
-using Millrace.Contracts;
 using Millrace.Contracts.Tickets;
 using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit;
+using Millrace.Testing;
 
 namespace Millrace.Queue.Tests.Rabbit;
 
@@ -38,7 +38,7 @@ public sealed class RabbitTlsTests(SharedRabbit shared) : IAsyncLifetime
     {
         var broker = _store.Broker(Options() with { ServerName = "another.test" });
 
-        await Deadline.Until(
+        await Wait.UntilAsync(
             () => broker.UnavailableReason?.Contains("TLS handshake failed", StringComparison.Ordinal) == true,
             "the TLS failure is reported");
     }
@@ -48,7 +48,7 @@ public sealed class RabbitTlsTests(SharedRabbit shared) : IAsyncLifetime
     {
         var broker = _store.Broker(Options() with { CaFile = null });
 
-        await Deadline.Until(
+        await Wait.UntilAsync(
             () => broker.UnavailableReason?.Contains("TLS handshake failed", StringComparison.Ordinal) == true,
             "the TLS failure is reported");
     }

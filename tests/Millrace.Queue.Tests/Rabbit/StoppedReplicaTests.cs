@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using Millrace.Contracts;
 using Millrace.Contracts.Tickets;
 using Millrace.Core.Tickets;
 using Millrace.Engines;
 using Millrace.Queue.Rabbit;
+using Millrace.Testing;
 
 namespace Millrace.Queue.Tests.Rabbit;
 
@@ -35,7 +35,7 @@ public sealed class StoppedReplicaTests(SharedRabbit shared) : IAsyncLifetime
         const int tickets = 60;
         for (var number = 1; number <= tickets; number++) await EnqueueAsync(queue, number);
 
-        await Deadline.Until(() => _seen.Count == tickets, $"all {tickets} tickets arrive ({_seen.Count} so far)");
+        await Wait.UntilAsync(() => _seen.Count == tickets, $"all {tickets} tickets arrive ({_seen.Count} so far)");
     });
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class StoppedReplicaTests(SharedRabbit shared) : IAsyncLifetime
         for (var number = 1; number <= 6; number++)
         {
             await EnqueueAsync(queue, number);
-            await Deadline.Until(() => _seen.ContainsKey(number), $"ticket {number} arrives");
+            await Wait.UntilAsync(() => _seen.ContainsKey(number), $"ticket {number} arrives");
         }
     });
 
@@ -53,7 +53,7 @@ public sealed class StoppedReplicaTests(SharedRabbit shared) : IAsyncLifetime
         var queue = _store.Queue();
         var name = $"{_store.Options.QueuePrefix}.0.interactive";
         string? leader = null;
-        await Deadline.UntilAsync(
+        await Wait.UntilAsync(
             async () => (await _store.Cluster.Nodes[0].GetLeadersAsync()).TryGetValue(name, out leader),
             "the queue exists");
         var node = _store.Cluster.Nodes.First(node => node.Name != leader);

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using Millrace.Contracts;
 using Millrace.Contracts.Tickets;
 using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit;
+using Millrace.Testing;
 
 namespace Millrace.Queue.Tests.Rabbit;
 
@@ -47,7 +47,7 @@ internal sealed class TicketFlow : IAsyncDisposable
     public async Task WaitForTicketsAsync(int count)
     {
         var (stored, come) = (Volatile.Read(ref _stored), _seen.Count);
-        await Deadline.Until(
+        await Wait.UntilAsync(
             () => Volatile.Read(ref _stored) >= stored + count && _seen.Count >= come + count,
             $"{count} more tickets are delivered ({_stored} stored and {_seen.Count} delivered so far)");
     }
@@ -56,8 +56,8 @@ internal sealed class TicketFlow : IAsyncDisposable
     public async Task AssertAllDeliveredInOrderAsync()
     {
         await _stop.CancelAsync();
-        await _enqueuing.WaitAsync(Deadline.Limit, TimeProvider.System);
-        await Deadline.Until(() => _seen.Count >= _stored, $"all {_stored} tickets arrive ({_seen.Count} so far)");
+        await _enqueuing.WaitAsync(Wait.DefaultTimeout, TimeProvider.System);
+        await Wait.UntilAsync(() => _seen.Count >= _stored, $"all {_stored} tickets arrive ({_seen.Count} so far)");
         Assert.Equal(_firsts.Order(), _firsts);
         TestContext.Current.TestOutputHelper?.WriteLine(
             $"{_stored} stored, {_seen.Values.Sum() - _seen.Count} redelivered, "

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using Millrace.Contracts;
 using Millrace.Contracts.Tickets;
 using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit;
+using Millrace.Testing;
 
 namespace Millrace.Queue.Tests.Rabbit;
 
@@ -55,7 +55,7 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
         {
             worker.Credit.Tickets = 100 - burst;
             await EnqueueAsync(first: burst * 100, count: 100 - burst, cell: burst % 2);
-            await Deadline.Until(() => held.Count == worker.Credit.Tickets, "every slot is in use");
+            await Wait.UntilAsync(() => held.Count == worker.Credit.Tickets, "every slot is in use");
             while (held.TryDequeue(out var lease)) Assert.True(await lease.CompleteAsync());
         }
 
@@ -73,7 +73,7 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
         for (var wave = 0; wave < 3; wave++)
         {
             await EnqueueAsync(first: wave * 1_000, count: 1_000, cell: 0);
-            await Deadline.Until(() => fleet.Sum(held => held.Count) == 1_000, "every slot is in use");
+            await Wait.UntilAsync(() => fleet.Sum(held => held.Count) == 1_000, "every slot is in use");
             foreach (var held in fleet)
             {
                 while (held.TryDequeue(out var lease)) leased.Add(lease);
@@ -94,16 +94,16 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
     {
         var (_, busy) = await StartWorkerAsync(credit: 8);
         await EnqueueAsync(first: 0, count: 8, cell: 0);
-        await Deadline.Until(() => busy.Count == 8, "the first worker is busy");
+        await Wait.UntilAsync(() => busy.Count == 8, "the first worker is busy");
         var (_, idle) = await StartWorkerAsync(credit: 40);
 
         await EnqueueAsync(first: 100, count: 30, cell: 1, lane);
 
-        await Deadline.Until(() => idle.Count == 30, "the idle worker has all new tickets");
+        await Wait.UntilAsync(() => idle.Count == 30, "the idle worker has all new tickets");
         Assert.Equal(Enumerable.Range(100, 30), idle.Select(lease => lease.Ticket.Number()).Order());
         Assert.All(idle, lease => Assert.Equal(1, lease.Deliveries));
         Assert.Equal(12, _counts[Subscriptions]);
-        await Deadline.Until(() => _counts.GetValueOrDefault(Returned) > 0, "the returns are counted");
+        await Wait.UntilAsync(() => _counts.GetValueOrDefault(Returned) > 0, "the returns are counted");
         // Each returned ticket, except a job, narrows the busy worker's window.
         if (!lane.IsDurable()) Assert.InRange(_counts[Returned], 1, 8);
     }
@@ -113,15 +113,15 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
     {
         var (worker, busy) = await StartWorkerAsync(credit: 2);
         await EnqueueAsync(first: 0, count: 2, cell: 0);
-        await Deadline.Until(() => busy.Count == 2, "the first worker is busy");
+        await Wait.UntilAsync(() => busy.Count == 2, "the first worker is busy");
         worker.Credit.Tickets = 1;
         await busy.First().ReleaseAsync(TimeSpan.Zero);
         await EnqueueAsync(first: 2, count: 1, cell: 0);
-        await Deadline.Until(() => GetDepth(cell: 0) == 1, "the released ticket is in the worker's buffer");
+        await Wait.UntilAsync(() => GetDepth(cell: 0) == 1, "the released ticket is in the worker's buffer");
 
         var (_, idle) = await StartWorkerAsync(credit: 4);
 
-        await Deadline.Until(() => idle.Count == 2, "the idle worker has both tickets");
+        await Wait.UntilAsync(() => idle.Count == 2, "the idle worker has both tickets");
         Assert.Equal([2, 1], idle.OrderBy(lease => lease.Ticket.Number()).Select(lease => lease.Deliveries));
     }
 
@@ -134,17 +134,17 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
 
         for (var completed = 0; completed < 30; completed++)
         {
-            await Deadline.Until(() => held.Count == 2, "both slots are in use");
+            await Wait.UntilAsync(() => held.Count == 2, "both slots are in use");
             Assert.True(held.TryDequeue(out var lease) && await lease.CompleteAsync());
         }
 
         // 30 tickets are complete, two are leased, and one is buffered.
-        await Deadline.Until(() => held.Count == 2 && GetDepth(cell: 0) == 27, "the other tickets are in the broker");
+        await Wait.UntilAsync(() => held.Count == 2 && GetDepth(cell: 0) == 27, "the other tickets are in the broker");
         await worker.StopAsync();
         await _workers[0].Running;
         foreach (var lease in held) Assert.True(await lease.CompleteAsync());
-        await Deadline.Until(() => GetDepth(cell: 0) == 28, "only the buffered ticket is requeued");
-        await Deadline.UntilAsync(async () => await CountMessagesAsync(cell: 0) == "28", "the rest is acknowledged");
+        await Wait.UntilAsync(() => GetDepth(cell: 0) == 28, "only the buffered ticket is requeued");
+        await Wait.UntilAsync(async () => await CountMessagesAsync(cell: 0) == "28", "the rest is acknowledged");
     }
 
     [Fact]
@@ -154,12 +154,12 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
         var (_, first) = await StartWorkerAsync(credit: 1, peak: 20);
         var (_, second) = await StartWorkerAsync(credit: 1, peak: 20);
         await EnqueueAsync(first: 0, count: 2, cell: 0);
-        await Deadline.Until(() => first.Count + second.Count == 2, "both workers are full");
+        await Wait.UntilAsync(() => first.Count + second.Count == 2, "both workers are full");
         var before = _counts.GetValueOrDefault(Returned);
 
         await EnqueueAsync(first: 2, count: 1, cell: 1, Lane.Bulk);
 
-        await Deadline.Until(() => _counts.GetValueOrDefault(Returned) >= before + 3, "the job has moved three times");
+        await Wait.UntilAsync(() => _counts.GetValueOrDefault(Returned) >= before + 3, "the job has moved three times");
         // The original and the copy both exist during a move.
         Assert.Contains(await CountMessagesAsync(cell: 1, Lane.Bulk), (string[])["1", "2"]);
     }
@@ -170,10 +170,10 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
         _store.Options = _store.Options with { SilenceMax = TimeSpan.FromMilliseconds(500) };
         var (_, held) = await StartWorkerAsync(credit: 1, peak: 20);
         await EnqueueAsync(first: 0, count: 2, cell: 0);
-        await Deadline.Until(() => held.Count == 1, "the worker is full");
+        await Wait.UntilAsync(() => held.Count == 1, "the worker is full");
         var before = _counts[Subscriptions];
 
-        await Deadline.Until(() => _counts[Subscriptions] >= before + 15, "the idle queues have resubscribed");
+        await Wait.UntilAsync(() => _counts[Subscriptions] >= before + 15, "the idle queues have resubscribed");
 
         Assert.Equal(1, await GetNextDeliveriesAsync(held));
     }
@@ -186,14 +186,14 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
 
         await EnqueueAsync(first: 0, count: 2, cell: 0);
 
-        await Deadline.Until(() => _counts.GetValueOrDefault(Returned) > 0, "the buffered ticket is requeued");
+        await Wait.UntilAsync(() => _counts.GetValueOrDefault(Returned) > 0, "the buffered ticket is requeued");
         Assert.True(await GetNextDeliveriesAsync(held) > 1);
     }
 
     private static async Task<int> GetNextDeliveriesAsync(ConcurrentQueue<ILease> held)
     {
         Assert.True(held.TryDequeue(out var lease) && await lease.CompleteAsync());
-        await Deadline.Until(() => held.Count == 1, "the next ticket is leased");
+        await Wait.UntilAsync(() => held.Count == 1, "the next ticket is leased");
         return held.First().Deliveries;
     }
 
@@ -211,7 +211,7 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
         consumer.Credit.Tickets = peak;
         consumer.Credit.Tickets = credit;
         _workers.Add((consumer, consumer.HoldAllAsync(held.Enqueue)));
-        await Deadline.Until(
+        await Wait.UntilAsync(
             () => _counts.GetValueOrDefault(Subscriptions) >= _workers.Count * 6, "the worker has subscribed");
         return (consumer, held);
     }

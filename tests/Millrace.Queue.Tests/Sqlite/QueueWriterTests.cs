@@ -1,8 +1,8 @@
 using System.Globalization;
 using Microsoft.Data.Sqlite;
-using Millrace.Contracts;
 using Millrace.Queue.Sqlite;
 using Millrace.Sqlite;
+using Millrace.Testing;
 
 namespace Millrace.Queue.Tests.Sqlite;
 
@@ -64,7 +64,7 @@ public sealed class QueueWriterTests : IDisposable
         () =>
         {
             begun.TrySetResult(true);
-            Assert.True(hold.Wait(Deadline.Limit));
+            Assert.True(hold.Wait(Wait.DefaultTimeout));
             return ReadSynchronousLevel();
         })
     {

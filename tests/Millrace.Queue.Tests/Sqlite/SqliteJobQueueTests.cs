@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Time.Testing;
-using Millrace.Contracts;
 using Millrace.Contracts.Tickets;
 using Millrace.Core.Tickets;
 using Millrace.Queue.Sqlite;
+using Millrace.Testing;
 
 namespace Millrace.Queue.Tests.Sqlite;
 
@@ -172,7 +172,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
             """);
         await using var consumer = new Consumer(queue, credit: 1);
         consumer.RequestNext();
-        await Deadline.Until(() => !queue.Health[0].IsHealthy, "the lease has failed");
+        await Wait.UntilAsync(() => !queue.Health[0].IsHealthy, "the lease has failed");
 
         QueueDirectory.Execute(_folder.QueueFile, "DROP TRIGGER broken");
         var lease = await consumer.NextAsync();

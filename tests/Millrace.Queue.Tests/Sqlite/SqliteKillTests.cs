@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
-using Millrace.Contracts;
 using Millrace.Contracts.Tickets;
 using Millrace.Core.Tickets;
+using Millrace.Testing;
 
 namespace Millrace.Queue.Tests.Sqlite;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
-using Millrace.Contracts;
 using Millrace.Core.Objects;
 using Millrace.Storage.Files;
+using Millrace.Testing;
 
 namespace Millrace.Storage.Tests.Files;
 
@@ -17,7 +17,7 @@ public sealed class DiskThreadsTests
         using var hang = new ManualResetEventSlim();
         using var began = new ManualResetEventSlim();
         var stuck = disk.RunAsync(() => HangIn(began, hang), CancellationToken.None);
-        Assert.True(began.Wait(Deadline.Limit, TestContext.Current.CancellationToken));
+        Assert.True(began.Wait(Wait.DefaultTimeout, TestContext.Current.CancellationToken));
 
         _time.Advance(_options.Timeout);
 
@@ -34,7 +34,7 @@ public sealed class DiskThreadsTests
         using var hang = new ManualResetEventSlim();
         using var began = new ManualResetEventSlim();
         var stuck = disk.RunAsync(() => HangIn(began, hang), CancellationToken.None);
-        Assert.True(began.Wait(Deadline.Limit, TestContext.Current.CancellationToken));
+        Assert.True(began.Wait(Wait.DefaultTimeout, TestContext.Current.CancellationToken));
         var waits = disk.RunAsync(() => 5, CancellationToken.None);
 
         var failure = await Assert.ThrowsAsync<ObjectStoreException>(
@@ -60,6 +60,6 @@ public sealed class DiskThreadsTests
     private static bool HangIn(ManualResetEventSlim began, ManualResetEventSlim hang)
     {
         began.Set();
-        return hang.Wait(Deadline.Limit);
+        return hang.Wait(Wait.DefaultTimeout);
     }
 }

@@ -6,6 +6,7 @@ using Millrace.Contracts.Objects;
 using Millrace.Core.Objects;
 using Millrace.Sqlite;
 using Millrace.Storage.Files;
+using Millrace.Testing;
 
 namespace Millrace.Storage.Tests.Files;
 
@@ -266,12 +267,12 @@ public sealed class FileObjectStoreTests
         // Sweep once during the upload, and again when the file is complete but the row insert is blocked.
         var put = store.PutAsync(ObjectKey.Parse("a"), pipe.Reader.AsStream(), 2 * half.Length, PutMode.Create, Token);
         await pipe.Writer.WriteAsync(half, Token);
-        await UntilAsync(() => GetContentLength(folder) > 0);
+        await Wait.UntilAsync(() => GetContentLength(folder) > 0);
         var early = await sweeper.SweepAsync(Token);
         held.Connection.Execute("BEGIN IMMEDIATE");
         await pipe.Writer.WriteAsync(half, Token);
         await pipe.Writer.CompleteAsync();
-        await UntilAsync(() => GetContentLength(folder) == 2 * half.Length);
+        await Wait.UntilAsync(() => GetContentLength(folder) == 2 * half.Length);
         var late = await sweeper.SweepAsync(Token);
         held.Connection.Execute("ROLLBACK");
 
@@ -303,11 +304,4 @@ public sealed class FileObjectStoreTests
 
     private static long GetContentLength(StoreDirectory folder) =>
         folder.Contents.Sum(path => new FileInfo(path).Length);
-
-    private static async Task UntilAsync(Func<bool> holds)
-    {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(Token);
-        patience.CancelAfter(TimeSpan.FromSeconds(20));
-        while (!holds()) await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, patience.Token);
-    }
 }

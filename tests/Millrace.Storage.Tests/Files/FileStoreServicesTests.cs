@@ -3,10 +3,10 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Millrace.Contracts;
 using Millrace.Contracts.Objects;
 using Millrace.Core.Objects;
 using Millrace.Storage.Files;
+using Millrace.Testing;
 
 namespace Millrace.Storage.Tests.Files;
 
@@ -22,7 +22,7 @@ public sealed class FileStoreServicesTests
 
         await host.StartAsync(TestContext.Current.CancellationToken);
 
-        await Deadline.Until(() => !File.Exists(orphan), "the orphan is swept");
+        await Wait.UntilAsync(() => !File.Exists(orphan), "the orphan is swept");
         var store = host.Services.GetRequiredService<IObjectStore>();
         Assert.Equal(PutOutcome.Stored, await store.PutAsync("a", "text"));
         Assert.Equal(PutOutcome.Exists, await store.PutAsync("a", "text"));

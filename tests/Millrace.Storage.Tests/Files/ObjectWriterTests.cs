@@ -1,7 +1,7 @@
 using Microsoft.Data.Sqlite;
-using Millrace.Contracts;
 using Millrace.Core.Objects;
 using Millrace.Storage.Files;
+using Millrace.Testing;
 
 namespace Millrace.Storage.Tests.Files;
 
@@ -33,9 +33,9 @@ public sealed class ObjectWriterTests : IDisposable
         var ahead = ExecuteAsync(() =>
         {
             began.Set();
-            return goOn.Wait(Deadline.Limit);
+            return goOn.Wait(Wait.DefaultTimeout);
         });
-        Assert.True(began.Wait(Deadline.Limit, TestContext.Current.CancellationToken));
+        Assert.True(began.Wait(Wait.DefaultTimeout, TestContext.Current.CancellationToken));
         var failing = ExecuteAsync(() => throw new SqliteException("Injected test failure.", code));
         var beside = ExecuteAsync(() => true);
         goOn.Set();

@@ -1,8 +1,8 @@
 using Microsoft.AspNetCore.Http;
-using Millrace.Contracts;
 using Millrace.Contracts.Objects;
 using Millrace.Core.Objects;
 using Millrace.Storage.S3;
+using Millrace.Testing;
 
 namespace Millrace.Storage.Tests.S3;
 

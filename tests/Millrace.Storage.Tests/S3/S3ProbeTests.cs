@@ -6,11 +6,11 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Millrace.Contracts;
 using Millrace.Contracts.Objects;
 using Millrace.Core.Objects;
 using Millrace.Engines.Swift;
 using Millrace.Storage.S3;
+using Millrace.Testing;
 
 namespace Millrace.Storage.Tests.S3;
 
@@ -264,7 +264,7 @@ public sealed class S3ProbeTests(SharedSwift swift)
         var health = host.Services.GetRequiredService<StorageHealth>();
         Assert.Contains("503", health.NotReadyReason, StringComparison.Ordinal);
         Volatile.Write(ref isDown, false);
-        await Deadline.Until(() => health.NotReadyReason is null, "the store is ready");
+        await Wait.UntilAsync(() => health.NotReadyReason is null, "the store is ready");
         var store = host.Services.GetRequiredService<IObjectStore>();
         Assert.Equal(PutOutcome.Stored, await store.PutAsync("a", "text"));
         await host.StopAsync(TestContext.Current.CancellationToken);

@@ -11,6 +11,7 @@ using Millrace.Engines.Dynalite;
 using Millrace.Engines.Swift;
 using Millrace.Ledger;
 using Millrace.Ledger.Dynamo;
+using Millrace.Testing;
 
 namespace Millrace.Tests.Bills;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Millrace.Testing;
 
 namespace Millrace.Tests.Config;
 

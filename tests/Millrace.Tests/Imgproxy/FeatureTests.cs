@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using ImageMagick;
+using Millrace.Testing;
 using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Imgproxy;

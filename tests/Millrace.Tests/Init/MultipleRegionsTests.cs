@@ -1,6 +1,7 @@
 using System.Net;
 using System.Runtime.Versioning;
 using System.Text.RegularExpressions;
+using Millrace.Testing;
 
 namespace Millrace.Tests.Init;
 

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using Millrace.Testing;
 using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Packaging;

@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Millrace.Engines;
+using Millrace.Testing;
 
 namespace Millrace.Tests.Proxies;
 

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Millrace.Testing;
 
 namespace Millrace.Tests.Proxies;
 

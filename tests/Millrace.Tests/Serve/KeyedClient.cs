@@ -1,3 +1,5 @@
+using Millrace.Testing;
+
 namespace Millrace.Tests.Serve;
 
 /// <summary>Creates clients for a server that requires API keys.</summary>

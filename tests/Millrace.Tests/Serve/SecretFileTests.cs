@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Millrace.Testing;
 
 namespace Millrace.Tests.Serve;
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
+using Millrace.Testing;
 
 namespace Millrace.Tests.Serve;
 

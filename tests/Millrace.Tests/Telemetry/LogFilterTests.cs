@@ -1,3 +1,4 @@
+using Millrace.Testing;
 using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Telemetry;

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
+using Millrace.Testing;
 using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Telemetry;

@@ -1,6 +1,7 @@
 using System.Net;
 using Millrace.Testing;
 using Millrace.Tests;
+
 using static Microsoft.Playwright.Assertions;
 
 namespace Millrace.WebConsole.Tests.Operators;

@@ -4,6 +4,7 @@ using Millrace.Core.WorkerProtocol;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
+using Millrace.Testing;
 using Millrace.Worker.Leases;
 
 namespace Millrace.Worker.Tests.Edges;
@@ -12,7 +13,6 @@ namespace Millrace.Worker.Tests.Edges;
 public sealed class HttpEdgeLinkTests
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -227,7 +227,7 @@ public sealed class HttpEdgeLinkTests
             () => worker.Link.FetchAsync(LinkedWorker.Ticket(second.Address), Cancel));
         first.Drop();
 
-        await UntilAsync(async () =>
+        await Wait.UntilAsync(async () =>
         {
             try
             {
@@ -300,10 +300,10 @@ public sealed class HttpEdgeLinkTests
         var ticket = LinkedWorker.Ticket(edge.Address);
         (await worker.Link.FetchAsync(ticket, Cancel)).Dispose();
         await edge.SendMessageAsync(SessionMessages.FormatPace(3));
-        await UntilAsync(() => Task.FromResult(worker.Paces.Median > 2));
+        await Wait.UntilAsync(() => Task.FromResult(worker.Paces.Median > 2));
 
         edge.Drop();
-        await UntilAsync(() => Task.FromResult(worker.Paces.Median < 2));
+        await Wait.UntilAsync(() => Task.FromResult(worker.Paces.Median < 2));
         // The edge's clock is removed before its speed report, so no further wait is needed.
         Assert.Null(worker.Clocks.GetRemainingTime(ticket));
         (await worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel)).Dispose();
@@ -385,11 +385,5 @@ public sealed class HttpEdgeLinkTests
     {
         context.Response.StatusCode = status;
         return Task.CompletedTask;
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var impatient = new CancellationTokenSource(WaitTimeout);
-        while (!await condition()) await Task.Delay(PollInterval, TimeProvider.System, impatient.Token);
     }
 }

@@ -14,7 +14,6 @@ namespace Millrace.Worker.Tests.Leases;
 public sealed class LeaseLoopTests
 {
     private const string Slow = "width=800&format=avif&effort=4";
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
     private static readonly byte[] Good = TestFiles.Photo("p16-fossa.jpg");
 
     // A short drain timeout, for tests whose conversions never finish.
@@ -273,7 +272,7 @@ public sealed class LeaseLoopTests
         var tickets = Enumerable.Range(0, 10).Select(_ => worker.Ticket(BadImage.Faulty("hang"))).ToList();
         foreach (var ticket in tickets) worker.Queue.Put(ticket);
 
-        await UntilAsync(() => worker.Edge.Fetches.Count >= worker.Pool.Concurrency + 1);
+        await Wait.UntilAsync(() => worker.Edge.Fetches.Count >= worker.Pool.Concurrency + 1);
         await Task.WhenAll(worker.Edge.WaitForStartAsync(tickets[0]), worker.Edge.WaitForStartAsync(tickets[1]));
 
         Assert.Equal(worker.Pool.Concurrency + 1, worker.Edge.Fetches.Count);
@@ -329,7 +328,7 @@ public sealed class LeaseLoopTests
         await using var worker = await RunningWorker.StartAsync(
             prepare: worker => worker.Queue.Break(streams: int.MaxValue));
 
-        await UntilAsync(() => worker.Health.NotReadyReason == "Reading from the queue failed.");
+        await Wait.UntilAsync(() => worker.Health.NotReadyReason == "Reading from the queue failed.");
     }
 
     [Fact]
@@ -351,7 +350,7 @@ public sealed class LeaseLoopTests
 
         worker.Paces.Update("http://edge", 1.4);
         await worker.ConvertAsync(worker.Ticket(Good));
-        await UntilAsync(() => worker.Queue.Credit.Tickets == 6);
+        await Wait.UntilAsync(() => worker.Queue.Credit.Tickets == 6);
 
         Assert.InRange(slow, 2, 3);
     }
@@ -364,11 +363,5 @@ public sealed class LeaseLoopTests
     public void IsSlow_HasHysteresis(bool before, double pace, bool isSlow)
     {
         Assert.Equal(isSlow, KernelSlots.IsSlow(before, pace));
-    }
-
-    private static async Task UntilAsync(Func<bool> condition)
-    {
-        using var impatient = new CancellationTokenSource(Doubles.WaitTimeout);
-        while (!condition()) await Task.Delay(PollInterval, TimeProvider.System, impatient.Token);
     }
 }

@@ -108,12 +108,7 @@ internal sealed class RunningWorker : IAsyncDisposable
     }
 
     /// <summary>Waits until every terminated regular kernel has been replaced.</summary>
-    public async Task WaitForFullPoolAsync()
-    {
-        using var impatient = new CancellationTokenSource(Doubles.WaitTimeout);
-        while (Pool.ProcessIds.Count <= Pool.Concurrency)
-            await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, impatient.Token);
-    }
+    public Task WaitForFullPoolAsync() => Wait.UntilAsync(() => Pool.ProcessIds.Count > Pool.Concurrency);
 
     public void BeginShutdown() => _host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
 

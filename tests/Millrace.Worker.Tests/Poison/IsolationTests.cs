@@ -24,11 +24,11 @@ public sealed class IsolationTests
         await using var kernel = await ((IKernelProvider)worker.Pool).TakeQuarantineKernelAsync(Token);
         using var isolated = Process.GetProcessById(worker.Pool.ProcessIds.Except(regular).Single());
         if (killsIdle) Kill(regular.Take(1));
-        await WaitUntilAsync(() => !killsIdle || !worker.Pool.ProcessIds.Contains(regular.First()));
+        await Wait.UntilAsync(() => !killsIdle || !worker.Pool.ProcessIds.Contains(regular.First()));
         var spinning = isolated.TotalProcessorTime + TimeSpan.FromMilliseconds(300);
         var converting = kernel!.ConvertAsync(
             new ConversionRequest(BadImage.Faulty("spin"), TransformParser.Parse("width=100&format=jpeg").Transform!));
-        await WaitUntilAsync(() => isolated.TotalProcessorTime >= spinning);
+        await Wait.UntilAsync(() => isolated.TotalProcessorTime >= spinning);
 
         isolated.Kill();
 
@@ -100,11 +100,5 @@ public sealed class IsolationTests
             using var process = Process.GetProcessById(id);
             process.Kill();
         }
-    }
-
-    private static async Task WaitUntilAsync(Func<bool> condition)
-    {
-        using var timeout = new CancellationTokenSource(Doubles.WaitTimeout, TimeProvider.System);
-        while (!condition()) await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, timeout.Token);
     }
 }

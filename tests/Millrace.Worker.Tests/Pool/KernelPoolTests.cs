@@ -11,7 +11,6 @@ public sealed partial class KernelPoolTests
 {
     private const int SignalKill = 9;
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
     private static readonly byte[] Good = TestFiles.Photo("p16-fossa.jpg");
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -41,7 +40,8 @@ public sealed partial class KernelPoolTests
             await Task.WhenAny([done, .. work.Where(task => !task.IsCompleted)]);
             var killed = running.Pool.ProcessIds.First();
             Assert.Equal(0, kill(killed, SignalKill));
-            await UntilAsync(() => running.Pool.ProcessIds is var now && now.Count == kernels && !now.Contains(killed));
+            await Wait.UntilAsync(
+                () => running.Pool.ProcessIds is var now && now.Count == kernels && !now.Contains(killed));
         }
 
         Assert.All(await done, outcome => Assert.Null(outcome.Failure));
@@ -53,7 +53,7 @@ public sealed partial class KernelPoolTests
         await using var running = await RunningPool.StartAsync(Faulty);
         var killed = running.Pool.ProcessIds.ToHashSet();
         foreach (var process in killed) Assert.Equal(0, kill(process, SignalKill));
-        await UntilAsync(() => !running.Pool.ProcessIds.Any(killed.Contains));
+        await Wait.UntilAsync(() => !running.Pool.ProcessIds.Any(killed.Contains));
 
         var outcomes = await Task.WhenAll(running.ConvertAsync(Good), running.ConvertAsync(Good))
             .WaitAsync(WaitTimeout, Cancel);
@@ -222,12 +222,6 @@ public sealed partial class KernelPoolTests
             () => RunningPool.StartAsync(Faulty with { KernelPath = "/nowhere/kernel" }));
 
         Assert.Contains("./dev build", exception.Message, StringComparison.Ordinal);
-    }
-
-    private static async Task UntilAsync(Func<bool> condition)
-    {
-        using var impatient = new CancellationTokenSource(WaitTimeout);
-        while (!condition()) await Task.Delay(PollInterval, TimeProvider.System, impatient.Token);
     }
 
     // Checks that the process is a zombie and that all of its threads have exited. The last thread closes the socket.

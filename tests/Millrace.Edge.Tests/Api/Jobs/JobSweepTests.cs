@@ -3,6 +3,7 @@ using Millrace.Core.Tickets;
 using Millrace.Edge.Api.Jobs.Cleanup;
 using Millrace.Edge.Internal;
 using Millrace.Imaging.Conversions;
+using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Api.Jobs;
 
@@ -201,13 +202,7 @@ public sealed class JobSweepTests
         return await server.Queue.TakeAsync();
     }
 
-    private static async Task UntilEmptyAsync(JobServer server)
-    {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
-        patience.CancelAfter(EdgeServer.WaitTimeout);
-        while (server.Keys.Count > 0)
-            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, patience.Token);
-    }
+    private static Task UntilEmptyAsync(JobServer server) => Wait.UntilAsync(() => server.Keys.Count == 0);
 
     private static async Task SweepAfterAsync(JobServer server, TimeSpan time)
     {

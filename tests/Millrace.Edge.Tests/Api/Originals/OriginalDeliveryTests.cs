@@ -31,7 +31,7 @@ public sealed class OriginalDeliveryTests : IDisposable
         await server.PutAsync("a.png", 2);
 
         Assert.Equal(2, (await server.ViewAsync("a.png")).Version);
-        await KeyServer.UntilAsync(() => !management.Purges.IsEmpty, "the purge is requested");
+        await Wait.UntilAsync(() => !management.Purges.IsEmpty, "the purge is requested");
         var (tenant, source, tag) = Assert.Single(management.Purges);
         Assert.Equal(1, await server.Get<ImageCache>().PurgeAsync(tenant, source, tag));
         Assert.Equal("Millrace; hit", (await server.ViewAsync("a.png")).Header("Cache-Status"));

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Millrace.Edge.Tests.Http.Callers;
+using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Delivery.Sources;
 
@@ -43,7 +44,7 @@ internal sealed class FileServer : IAsyncDisposable
     public static async Task<FileServer> StartAsync(string program, params string[] images)
     {
         var server = new FileServer(program, images);
-        await KeyServer.UntilAsync(server.IsListening, program + " is listening");
+        await Wait.UntilAsync(server.IsListening, program + " is listening");
         return server;
     }
 

@@ -60,7 +60,7 @@ internal sealed class KeyServer : IAsyncDisposable
         var server = await JobServer.StartAsync(new JobServerParts { Feed = feed, Services = services }, [
             ("Identity:Pause", "00:00:00"), ("Identity:BackoffMax", "00:00:00.100"), .. settings]);
         var keys = new KeyServer(server, feed);
-        if (!feed.IsDown) await UntilAsync(() => keys.Cache.Table is not null, "the identity table is loaded");
+        if (!feed.IsDown) await Wait.UntilAsync(() => keys.Cache.Table is not null, "the identity table is loaded");
         return keys;
     }
 
@@ -94,18 +94,13 @@ internal sealed class KeyServer : IAsyncDisposable
         SendAsync(HttpMethod.Post, EdgeServer.ConvertPath + "?width=20", key, FakeImages.Body());
 
     /// <summary>Repeats a conversion request until the response has the given status.</summary>
-    public async Task UntilAsync(int key, HttpStatusCode status)
-    {
-        var last = default(HttpStatusCode);
-        await UntilAsync(async () =>
+    public Task UntilAsync(int key, HttpStatusCode status) => Wait.UntilAsync(
+        async () =>
         {
             using var response = await ConvertAsync(key);
-            return (last = response.StatusCode) == status;
-        }, () => $"key {key} gets status {status} (last status: {last})");
-    }
-
-    public static Task UntilAsync(Func<bool> holds, string what) =>
-        UntilAsync(() => Task.FromResult(holds()), () => what);
+            return response.StatusCode == status;
+        },
+        $"key {key} gets status {status}");
 
     public ValueTask DisposeAsync() => Server.DisposeAsync();
 
@@ -129,18 +124,6 @@ internal sealed class KeyServer : IAsyncDisposable
             Accounts.Key(OfDeleted, "tenant-d"), Accounts.Key(ConvertOnly, Tenant, KeyScopes.Convert),
             Accounts.Key(JobsOnly, Tenant, KeyScopes.Jobs));
         return feed;
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> holds, Func<string> what)
-    {
-        var start = TimeProvider.System.GetTimestamp();
-        while (!await holds())
-        {
-            Assert.True(
-                TimeProvider.System.GetElapsedTime(start) < EdgeServer.WaitTimeout,
-                $"Timed out waiting until {what()}.");
-            await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, Cancel);
-        }
     }
 
     private async Task<string> StoreDeliveryAsync()

@@ -34,7 +34,7 @@ public sealed class ManagedWebhookTests
         await using var server = await KeyServer.StartAsync();
 
         server.Feed.Put(Accounts.Tenant(KeyServer.Tenant) with { Extras = KeyServer.CreateWebhookExtras("there") });
-        await KeyServer.UntilAsync(
+        await Wait.UntilAsync(
             () => server.Cache.GetExtras(KeyServer.Tenant)?.Endpoints.Single().Name == "there", "the change arrives");
         using var before = await SubmitAsync(server, KeyServer.Own, "here");
         using var after = await SubmitAsync(server, KeyServer.Own, "there");
