@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -14,6 +15,7 @@ using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Account;
 using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Api.OpenApi;
+using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Api.Originals;
 using Millrace.Edge.Api.Usage;
 using Millrace.Edge.Api.Webhooks;
@@ -120,10 +122,10 @@ public static class EdgeComposition
     // An endpoint accepts no query parameters unless it declares them.
     private static void Map(RouteGroupBuilder routes, IServiceProvider services)
     {
-        routes.MapPost(ConvertEndpoint.Path, JobsComposition.CreateConvertHandler(services))
-            .Requires(KeyScopes.Convert).ValidatesOwnQuery();
-        routes.MapPost(ConvertEndpoint.InfoPath, services.GetRequiredService<ConvertEndpoint>().HandleInfoAsync)
-            .Requires(KeyScopes.Convert).ValidatesOwnQuery();
+        var (convert, handler) = JobsComposition.CreateConvertRoute(services);
+        RequestDelegate info = services.GetRequiredService<ConvertEndpoint>().HandleInfoAsync;
+        routes.Map("POST", ConvertEndpoint.Path, convert, handler).Requires(KeyScopes.Convert);
+        routes.Map("POST", ConvertEndpoint.InfoPath, ConvertOperations.Info, info).Requires(KeyScopes.Convert);
         JobsComposition.Map(routes, services);
         WebhooksComposition.Map(routes, services);
         OriginalsComposition.Map(routes, services);
@@ -171,9 +173,8 @@ public static class EdgeComposition
     {
         document.OpenApiVersion = OpenApiSpecVersion.OpenApi3_1;
         document.AddDocumentTransformer<ApiDescription>();
-        document.AddDocumentTransformer<InfoDescription>();
+        document.AddDocumentTransformer<OperationDescription>();
         document.AddDocumentTransformer<ImageUrlDescription>();
-        document.AddDocumentTransformer<OpenAccountDescription>();
         document.AddDocumentTransformer<ServiceDescription>();
     });
 }

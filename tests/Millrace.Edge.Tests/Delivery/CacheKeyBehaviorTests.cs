@@ -1,4 +1,3 @@
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Imaging.Formats;
 using Millrace.Testing;
 using Millrace.Urls;

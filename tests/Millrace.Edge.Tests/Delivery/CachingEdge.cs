@@ -4,7 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Millrace.Core.Usage;
 using Millrace.Edge.Delivery.Cache;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Testing;
 using Millrace.Urls;
 

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Time.Testing;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Delivery;

@@ -2,7 +2,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Millrace.Edge.Dispatch;
 using Millrace.Edge.Tests.Dispatch;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Internal;

@@ -8,8 +8,6 @@ namespace Millrace.Web.OpenApi;
 [SuppressMessage("Naming", "CA1720", Justification = "The methods are named after JSON Schema types.")]
 public static class Schemas
 {
-    private const JsonSchemaType Nothing = JsonSchemaType.Null;
-
     public static OpenApiSchema Text(string? description = null, params IEnumerable<string> choices)
     {
         var allowed = choices.Select(choice => (JsonNode)choice).ToList();
@@ -34,14 +32,6 @@ public static class Schemas
     public static OpenApiSchema Binary(string? description = null) =>
         new() { Type = JsonSchemaType.String, Format = "binary", Description = description };
 
-    /// <summary>Creates the schema for a pagination cursor.</summary>
-    public static OpenApiSchema NextCursor() =>
-        new()
-        {
-            Type = JsonSchemaType.String | Nothing,
-            Description = "The cursor for the next page, or null on the last page."
-        };
-
     public static OpenApiSchema List(IOpenApiSchema items, string? description = null) =>
         new() { Type = JsonSchemaType.Array, Items = items, Description = description };
 
@@ -58,18 +48,15 @@ public static class Schemas
         return schema;
     }
 
-    public static OpenApiParameter Query(string name, string description, IOpenApiSchema? schema = null) =>
-        Parameter(ParameterLocation.Query, name, description, schema);
+    public static OpenApiParameter Query(
+        string name, string description, IOpenApiSchema? schema = null, bool isRequired = false) =>
+        Parameter(ParameterLocation.Query, name, description, schema, isRequired);
 
-    public static OpenApiParameter Header(string name, string description, bool isRequired = false)
-    {
-        var header = Parameter(ParameterLocation.Header, name, description, null);
-        header.Required = isRequired;
-        return header;
-    }
+    public static OpenApiParameter Header(string name, string description, bool isRequired = false) =>
+        Parameter(ParameterLocation.Header, name, description, null, isRequired);
 
     public static OpenApiParameter InPath(string name, string description) =>
-        Parameter(ParameterLocation.Path, name, description, null);
+        Parameter(ParameterLocation.Path, name, description, null, isRequired: true);
 
     /// <summary>Creates a JSON response.</summary>
     public static OpenApiResponse Json(string description, IOpenApiSchema schema) =>
@@ -78,15 +65,22 @@ public static class Schemas
     public static Dictionary<string, OpenApiMediaType> JsonContent(IOpenApiSchema schema) =>
         new() { ["application/json"] = new OpenApiMediaType { Schema = schema } };
 
+    /// <summary>Describes a file that can have any of the given media types.</summary>
+    public static Dictionary<string, OpenApiMediaType> FileContent(params IEnumerable<string> mediaTypes) =>
+        mediaTypes.ToDictionary(type => type, _ => new OpenApiMediaType { Schema = Binary() });
+
+    public static OpenApiRequestBody JsonRequest(IOpenApiSchema schema) =>
+        new() { Required = true, Content = JsonContent(schema) };
+
     public static OpenApiHeader ResponseHeader(string description) =>
         new() { Description = description, Schema = Text() };
 
     private static OpenApiParameter Parameter(
-        ParameterLocation place, string name, string description, IOpenApiSchema? schema) => new()
+        ParameterLocation place, string name, string description, IOpenApiSchema? schema, bool isRequired) => new()
         {
             Name = name,
             In = place,
-            Required = place == ParameterLocation.Path,
+            Required = isRequired,
             Description = description,
             Schema = schema ?? Text(),
         };

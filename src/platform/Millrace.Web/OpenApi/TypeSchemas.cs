@@ -10,19 +10,22 @@ namespace Millrace.Web.OpenApi;
 /// <summary>Generates schemas from request and response types. A schema has the name of its .NET type.</summary>
 public static class TypeSchemas
 {
-    private static readonly JsonSchemaExporterOptions Export = new()
-    {
-        TreatNullObliviousAsNonNullable = true,
-        TransformSchemaNode = Describe,
-    };
-
     /// <summary>Adds or replaces the schema of a type, and returns a reference to it.</summary>
-    public static OpenApiSchemaReference AddSchema(this OpenApiDocument document, JsonTypeInfo type)
+    public static OpenApiSchemaReference AddSchema(this OpenApiDocument document, JsonTypeInfo type) =>
+        document.AddSchema(GetSchemaName(type.Type), document.CreateSchema(type, (_, schema) => schema));
+
+    /// <summary>Creates the schema of a type without adding it to the document.</summary>
+    /// <param name="refine">Adjusts the schema of the type and of each of its parts.</param>
+    public static OpenApiSchema CreateSchema(
+        this OpenApiDocument document, JsonTypeInfo type, Func<JsonSchemaExporterContext, JsonNode, JsonNode> refine)
     {
-        var json = type.GetJsonSchemaAsNode(Export).ToJsonString();
-        var schema = OpenApiModelFactory.Parse<OpenApiSchema>(
-            json, OpenApiSpecVersion.OpenApi3_1, document, out _, OpenApiConstants.Json);
-        return document.AddSchema(GetSchemaName(type.Type), schema!);
+        var json = type.GetJsonSchemaAsNode(new()
+        {
+            TreatNullObliviousAsNonNullable = true,
+            TransformSchemaNode = (context, schema) => Describe(context, refine(context, schema)),
+        });
+        return OpenApiModelFactory.Parse<OpenApiSchema>(
+            json.ToJsonString(), OpenApiSpecVersion.OpenApi3_1, document, out _, OpenApiConstants.Json)!;
     }
 
     private static string GetSchemaName(Type type) => type.IsGenericType

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
+using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
@@ -17,38 +18,6 @@ internal sealed record KeyBody
 
     [Description("Expiration time. Omit or set to null for a key that never expires.")]
     public DateTimeOffset? ExpiresAt { get; init; }
-}
-
-/// <summary>The metadata of an API key in a response.</summary>
-internal record KeyForm
-{
-    [Description("Key ID, used in URLs. This is not the secret key.")]
-    public required string Id { get; init; }
-
-    [Description("Display name.")]
-    public required string Name { get; init; }
-
-    [Description($"The key's scopes: one or more of {KeyScopeNames.Text}.")]
-    public required IReadOnlyList<string> Scopes { get; init; }
-
-    [Description("Creation time.")]
-    public required DateTimeOffset CreatedAt { get; init; }
-
-    [Description("Expiration time. Omitted if the key never expires.")]
-    public DateTimeOffset? ExpiresAt { get; init; }
-
-    [Description("Revocation time. Omitted if the key has not been revoked.")]
-    public DateTimeOffset? RevokedAt { get; init; }
-
-    public static KeyForm From(KeyView key) => new()
-    {
-        Id = key.Id,
-        Name = key.Name,
-        Scopes = key.Scopes.GetNames(),
-        CreatedAt = key.CreatedAt,
-        ExpiresAt = key.ExpiresAt,
-        RevokedAt = key.RevokedAt,
-    };
 }
 
 /// <summary>The response for a new API key. This is the only response that contains the secret key.</summary>

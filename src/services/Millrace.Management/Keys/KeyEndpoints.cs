@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
+using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
@@ -54,7 +55,7 @@ internal sealed class KeyEndpoints(KeyRepository keys, TimeProvider time)
         if (call.ReadPage(out var page) is { } problem) return problem;
         var all = await keys.ListAsync(call.Tenant, call.RequestAborted);
         return ApiResponse.Json(
-            Pages.Create(page, [.. all.Select(KeyForm.From)], key => key.Id), KeyJson.Default.PageKeyForm);
+            Pages.Create(page, [.. all.Select(ToForm)], key => key.Id), KeyJson.Default.PageKeyForm);
     }
 
     private async Task<ApiResponse> CreateAsync(ApiRequest call, KeyBody body, TenantRoute at)
@@ -124,4 +125,14 @@ internal sealed class KeyEndpoints(KeyRepository keys, TimeProvider time)
             : ApiResponse.Json(
                 NewKeyForm.From(outcome.Value!), KeyJson.Default.NewKeyForm, status: StatusCodes.Status201Created,
                 location: at.GetPath(call.Tenant, "/keys/" + outcome.Value!.Key.Id));
+
+    private static KeyForm ToForm(KeyView key) => new()
+    {
+        Id = key.Id,
+        Name = key.Name,
+        Scopes = key.Scopes.GetNames(),
+        CreatedAt = key.CreatedAt,
+        ExpiresAt = key.ExpiresAt,
+        RevokedAt = key.RevokedAt,
+    };
 }

@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -91,7 +90,7 @@ internal sealed partial class ManagementOpenApiBuilder
             Tags = new HashSet<OpenApiTagReference> { new(isTenant ? "account" : path.Split('/')[3], _document) },
             Security = [new() { [scheme] = [] }],
             Parameters = [.. BuildParameters(path, operation)],
-            RequestBody = mapped.Body is null ? null : BuildRequestBody(mapped.Body),
+            RequestBody = mapped.Body is null ? null : Schemas.JsonRequest(_document.AddSchema(mapped.Body)),
             Responses = BuildResponses(path, mapped, access),
         });
     }
@@ -117,9 +116,6 @@ internal sealed partial class ManagementOpenApiBuilder
         if (operation.RequiresIfMatch)
             yield return Schemas.Header("If-Match", "The resource's ETag, or * for any version.", isRequired: true);
     }
-
-    private OpenApiRequestBody BuildRequestBody(JsonTypeInfo type) =>
-        new() { Required = true, Content = Schemas.JsonContent(_document.AddSchema(type)) };
 
     private OpenApiResponses BuildResponses(string path, MappedOperation mapped, AccessPolicy access)
     {

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization.Metadata;
+using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Imaging.Dialects;
 using Millrace.Management.Responses;

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
+using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Management.Plans;

@@ -1,3 +1,4 @@
+using Millrace.Core.Api;
 using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Account;
@@ -5,13 +6,13 @@ namespace Millrace.WebConsole.Account;
 /// <summary>Lists the host names of a tenant. Only operators can change them.</summary>
 public sealed partial class HostsView
 {
-    private Remote<HostList> _hosts = null!;
+    private Remote<HostsForm> _hosts = null!;
     private string _host = "";
 
     private bool CanAssign => CanEdit && !IsOwn;
 
-    private Task<HostList> LoadAsync(CancellationToken token) =>
-        Session.Management.GetAsync<HostList>($"{TenantPath}/{(IsOwn ? "whoami" : "hosts")}", token);
+    private Task<HostsForm> LoadAsync(CancellationToken token) =>
+        Session.Management.GetAsync<HostsForm>($"{TenantPath}/{(IsOwn ? "whoami" : "hosts")}", token);
 
     private async Task AddAsync()
     {
@@ -28,9 +29,7 @@ public sealed partial class HostsView
     private Task<bool> SaveAsync(Func<IEnumerable<string>, IEnumerable<string>> change, string success) =>
         RunAsync(async () =>
         {
-            await UpdateAsync<HostList>("hosts", list => new([.. change(list.Hosts)]));
+            await UpdateAsync<HostsForm>("hosts", list => new() { Hosts = [.. change(list.Hosts)] });
             await _hosts.ReloadAsync();
         }, success);
-
-    private sealed record HostList(IReadOnlyList<string> Hosts);
 }

@@ -1,3 +1,4 @@
+using Millrace.Core.Api;
 using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Account;
@@ -14,21 +15,21 @@ public sealed partial class KeysView
     ];
 
     private readonly HashSet<string> _scopes = ["convert", "jobs"];
-    private Remote<IReadOnlyList<ApiKey>> _keys = null!;
+    private Remote<IReadOnlyList<KeyForm>> _keys = null!;
     private string _name = "";
     private int _days;
 
-    private async Task<IReadOnlyList<ApiKey>> LoadAsync(CancellationToken token) =>
+    private async Task<IReadOnlyList<KeyForm>> LoadAsync(CancellationToken token) =>
     [
-        .. (await Session.Management.ListAsync<ApiKey>($"{TenantPath}/keys", token))
+        .. (await Session.Management.ListAsync<KeyForm>($"{TenantPath}/keys", token))
             .OrderByDescending(IsActive).ThenByDescending(key => key.CreatedAt),
     ];
 
-    private bool IsActive(ApiKey key) => key.RevokedAt is null && !(key.ExpiresAt <= Time.GetUtcNow());
+    private bool IsActive(KeyForm key) => key.RevokedAt is null && !(key.ExpiresAt <= Time.GetUtcNow());
 
-    private bool IsInUse(ApiKey key) => IsOwn && key.Id == Session.Tenant?.KeyId;
+    private bool IsInUse(KeyForm key) => IsOwn && key.Id == Session.Tenant?.KeyId;
 
-    private string Describe(ApiKey key) =>
+    private string Describe(KeyForm key) =>
         key.RevokedAt is not null ? "revoked" : !IsActive(key) ? "expired" : IsInUse(key) ? "signed in" : "active";
 
     // A tenant can grant only the scopes of its own key.
@@ -49,7 +50,7 @@ public sealed partial class KeysView
         ExpiresAt = _days == 0 ? (DateTimeOffset?)null : Time.GetUtcNow().AddDays(_days),
     });
 
-    private async Task RotateAsync(ApiKey key)
+    private async Task RotateAsync(KeyForm key)
     {
         var text = $"A new key replaces {key.Name}. The old key stops working in 24 hours.";
         if (await ConfirmAsync("Rotate this key?", text, "Rotate"))
@@ -64,7 +65,7 @@ public sealed partial class KeysView
         await _keys.ReloadAsync();
     });
 
-    private async Task RevokeAsync(ApiKey key)
+    private async Task RevokeAsync(KeyForm key)
     {
         var text = $"Requests with {key.Name} will fail within seconds. This cannot be undone."
             + (IsInUse(key) ? " You are signed in with this key, so you will be signed out." : "");
@@ -73,10 +74,6 @@ public sealed partial class KeysView
         if (await RunAsync(() => Session.Management.DeleteAsync(path, Closing), "The key was revoked."))
             await _keys.ReloadAsync();
     }
-
-    private sealed record ApiKey(
-        string Id, string Name, IReadOnlyList<string> Scopes, DateTimeOffset CreatedAt, DateTimeOffset? ExpiresAt,
-        DateTimeOffset? RevokedAt);
 
     private sealed record NewKey(string Key);
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Millrace.Core.Api;
 using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Account;
@@ -9,10 +10,10 @@ public sealed partial class UrlSettingsView
     private const string Risk =
         "Anyone can request any of your originals and sources in any size, and the conversions are billed to you.";
 
-    private Remote<UrlSettings> _settings = null!;
+    private Remote<PicturesForm> _settings = null!;
 
-    private Task<UrlSettings> LoadAsync(CancellationToken token) =>
-        Session.Management.GetAsync<UrlSettings>($"{TenantPath}/pictures", token);
+    private Task<PicturesForm> LoadAsync(CancellationToken token) =>
+        Session.Management.GetAsync<PicturesForm>($"{TenantPath}/pictures", token);
 
     private async Task SetAsync(bool allowsUnsigned)
     {
@@ -27,6 +28,4 @@ public sealed partial class UrlSettingsView
         }), "The setting was saved.");
         if (isSaved) await _settings.ReloadAsync();
     }
-
-    private sealed record UrlSettings(bool Unsigned);
 }

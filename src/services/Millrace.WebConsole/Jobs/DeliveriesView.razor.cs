@@ -1,3 +1,4 @@
+using Millrace.Core.Api;
 using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Jobs;
@@ -8,25 +9,17 @@ public sealed partial class DeliveriesView
     private const string DeliveriesPath = "v1/webhooks/deliveries";
     private readonly CursorPages _pages = new();
 
-    private static string? Describe(Delivery delivery) =>
+    private static string? Describe(DeliveryDto delivery) =>
         delivery.NextAt is { } next ? $"Next attempt: {Format.Time(next)}" : delivery.Reason;
 
-    private static string Describe(Attempt attempt) =>
+    private static string Describe(DeliveryAttempt attempt) =>
         (attempt.Status is { } status ? $"HTTP {Format.Count(status)}" : attempt.Reason)
         + $" in {Format.Duration(TimeSpan.FromMilliseconds(attempt.DurationMs))}";
 
-    private Task<DeliveryList> LoadAsync(CancellationToken token) =>
-        Session.Edge.GetAsync<DeliveryList>($"{DeliveriesPath}?limit=20{_pages.Query}", token);
+    private Task<DeliveryPage> LoadAsync(CancellationToken token) =>
+        Session.Edge.GetAsync<DeliveryPage>($"{DeliveriesPath}?limit=20{_pages.Query}", token);
 
-    private async Task ReplayAsync(Delivery delivery) => await RunAsync(
+    private async Task ReplayAsync(DeliveryDto delivery) => await RunAsync(
         () => Session.Edge.PostAsync($"{DeliveriesPath}/{delivery.Id}:replay", null, Closing),
         "The message will be sent again.");
-
-    private sealed record DeliveryList(IReadOnlyList<Delivery> Deliveries, string? Next);
-
-    private sealed record Delivery(
-        Guid Id, string Type, string Endpoint, string State, string? Reason, DateTimeOffset? NextAt,
-        IReadOnlyList<Attempt> Tries);
-
-    private sealed record Attempt(DateTimeOffset At, double DurationMs, int? Status, string? Reason);
 }

@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using Millrace.Core.Api;
 using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Jobs;
@@ -9,17 +10,17 @@ public sealed partial class EndpointsView
     private static readonly string[] EventTypes =
         ["job.succeeded", "job.partial", "job.failed", "job.cancelled", "budget.warning", "budget.exceeded"];
 
-    private Remote<IReadOnlyList<WebhookEndpoint>> _endpoints = null!;
+    private Remote<IReadOnlyList<EndpointForm>> _endpoints = null!;
     private string _name = "";
     private string _url = "";
     private IReadOnlyCollection<string> _types = [];
 
     private string GetPath(string name) => $"{TenantPath}/endpoints/{Uri.EscapeDataString(name)}";
 
-    private Task<IReadOnlyList<WebhookEndpoint>> LoadAsync(CancellationToken token) =>
-        Session.Management.ListAsync<WebhookEndpoint>($"{TenantPath}/endpoints", token);
+    private Task<IReadOnlyList<EndpointForm>> LoadAsync(CancellationToken token) =>
+        Session.Management.ListAsync<EndpointForm>($"{TenantPath}/endpoints", token);
 
-    private async Task SaveAsync(IReadOnlyList<WebhookEndpoint> endpoints)
+    private async Task SaveAsync(IReadOnlyList<EndpointForm> endpoints)
     {
         var (name, url) = (_name.Trim(), _url.Trim());
         var warning = $"Notifications for {name} will be sent to {url}. The secret stays the same.";
@@ -30,31 +31,29 @@ public sealed partial class EndpointsView
             using var body = JsonContent.Create(new { Url = url, Types = _types });
             var response = await Session.Management.SendAsync(HttpMethod.Put, GetPath(name), body, Closing);
             (_name, _url, _types) = ("", "", []);
-            await ShowAsync(response.Read<WebhookEndpoint>());
+            await ShowAsync(response.Read<EndpointForm>());
         });
     }
 
-    private async Task RotateAsync(WebhookEndpoint endpoint)
+    private async Task RotateAsync(EndpointForm endpoint)
     {
         const string Text = "Messages will be signed with a new secret and the current one. Older secrets are removed.";
         if (!await ConfirmAsync("Rotate this secret?", Text, "Rotate")) return;
         await RunAsync(async () => await ShowAsync(
-            await Session.Management.PostAsync<WebhookEndpoint>(GetPath(endpoint.Name) + ":rotate", null, Closing)));
+            await Session.Management.PostAsync<EndpointForm>(GetPath(endpoint.Name) + ":rotate", null, Closing)));
     }
 
-    private async Task ShowAsync(WebhookEndpoint saved)
+    private async Task ShowAsync(EndpointForm saved)
     {
         if (saved.Secret is { } secret) await ShowSecretAsync("Your new webhook secret", ("Signing secret", secret));
         await _endpoints.ReloadAsync();
     }
 
-    private async Task DeleteAsync(WebhookEndpoint endpoint)
+    private async Task DeleteAsync(EndpointForm endpoint)
     {
         var warning = $"{endpoint.Url} will no longer be notified.";
         if (!await ConfirmAsync("Delete this endpoint?", warning, "Delete")) return;
         if (await RunAsync(() => Session.Management.DeleteAsync(GetPath(endpoint.Name), Closing), "Endpoint deleted."))
             await _endpoints.ReloadAsync();
     }
-
-    private sealed record WebhookEndpoint(string Name, string Url, IReadOnlyList<string> Types, string? Secret);
 }

@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Components;
-using Millrace.Client;
+using Millrace.Core.Api;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Widgets;
 
@@ -27,7 +27,7 @@ public sealed partial class OriginalGrid
 
     public Task ReloadAsync() => _grid.ReloadAsync();
 
-    private static string Summarize(OriginalList list) =>
+    private static string Summarize(OriginalPageDto list) =>
         $"{Format.Count(list.StoredCount)} {(list.StoredCount == 1 ? "original" : "originals")}, "
         + Format.Bytes(list.StoredBytes) + (list.StoredBytesMax is { } max ? $" of {Format.Bytes(max)}" : "");
 
@@ -41,11 +41,11 @@ public sealed partial class OriginalGrid
     private async Task<Grid> LoadAsync(CancellationToken token)
     {
         var path = OriginalPaths.GetListPath(_prefix, PageSize) + _pages.Query;
-        var list = await Session.Edge.GetAsync<OriginalList>(path, token);
+        var list = await Session.Edge.GetAsync<OriginalPageDto>(path, token);
         return new(list, await Task.WhenAll(list.Originals.Select(original => GetThumbnailAsync(original, token))));
     }
 
-    private async Task<string> GetThumbnailAsync(Original original, CancellationToken token)
+    private async Task<string> GetThumbnailAsync(OriginalDto original, CancellationToken token)
     {
         var version = original.Sha256[..8];
         try
@@ -60,7 +60,7 @@ public sealed partial class OriginalGrid
         }
     }
 
-    private async Task DeleteAsync(Original original)
+    private async Task DeleteAsync(OriginalDto original)
     {
         var text = $"Every URL of {original.Path} will stop working. This cannot be undone.";
         if (!await ConfirmAsync("Delete this original?", text, "Delete")) return;
@@ -69,5 +69,5 @@ public sealed partial class OriginalGrid
         await ReloadAsync();
     }
 
-    private sealed record Grid(OriginalList List, IReadOnlyList<string> Thumbnails);
+    private sealed record Grid(OriginalPageDto List, IReadOnlyList<string> Thumbnails);
 }

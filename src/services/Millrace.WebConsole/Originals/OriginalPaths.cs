@@ -1,11 +1,7 @@
-using Millrace.Client;
+using Millrace.Core.Api;
 using Millrace.WebConsole.Api;
 
 namespace Millrace.WebConsole.Originals;
-
-/// <summary>One page of a tenant's originals, with the totals of all of them.</summary>
-internal sealed record OriginalList(
-    IReadOnlyList<Original> Originals, string? Next, long StoredBytes, long StoredCount, long? StoredBytesMax);
 
 /// <summary>Builds the API paths of originals, and looks up which paths are in use.</summary>
 internal static class OriginalPaths
@@ -20,5 +16,5 @@ internal static class OriginalPaths
 
     // A path sorts before all longer paths that start with it, so one entry is enough.
     public static async Task<bool> ExistsAsync(ApiConnection edge, string path, CancellationToken token) =>
-        (await edge.GetAsync<OriginalList>(GetListPath(path, 1), token)).Originals.Any(each => each.Path == path);
+        (await edge.GetAsync<OriginalPageDto>(GetListPath(path, 1), token)).Originals.Any(each => each.Path == path);
 }

@@ -1,11 +1,7 @@
+using Millrace.Urls.Inspection;
 using Millrace.WebConsole.Api;
 
 namespace Millrace.WebConsole.Originals;
-
-/// <param name="Url">The absolute URL.</param>
-/// <param name="Path">The path of the URL on an edge, with a leading slash.</param>
-/// <param name="Signed">False if the URL works without a signature.</param>
-internal sealed record SignedUrl(string Url, string Path, bool Signed);
 
 /// <summary>Requests image URLs from the API, which signs them with the tenant's newest signing pair.</summary>
 internal static class UrlSigner

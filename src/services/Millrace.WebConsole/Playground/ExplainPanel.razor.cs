@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Components;
+using Millrace.Urls.Inspection;
 
 namespace Millrace.WebConsole.Playground;
 
@@ -6,7 +7,7 @@ namespace Millrace.WebConsole.Playground;
 public sealed partial class ExplainPanel
 {
     private string _url = "";
-    private Explanation? _explanation;
+    private ExplainedUrl? _explanation;
 
     /// <summary>Called with the URL's source and query string when the user wants to edit them.</summary>
     [Parameter] public EventCallback<(string? Source, string Transform)> OnLoad { get; set; }
@@ -14,11 +15,7 @@ public sealed partial class ExplainPanel
     private async Task ExplainAsync()
     {
         _explanation = null;
-        await RunAsync(async () => _explanation = await Session.Management.PostAsync<Explanation>(
+        await RunAsync(async () => _explanation = await Session.Management.PostAsync<ExplainedUrl>(
             "v1/account/urls:explain", new { Url = _url.Trim() }, Closing));
     }
-
-    private sealed record Explanation(bool Valid, IReadOnlyList<UrlPart> Parts, string? Source, string? Transform);
-
-    private sealed record UrlPart(string Part, string Meaning, bool Rejected);
 }

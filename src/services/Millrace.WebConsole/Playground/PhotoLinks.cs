@@ -2,6 +2,7 @@ using Millrace.Imaging.Transforms;
 using Millrace.Urls.Imgproxy;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Originals;
+using SignedUrl = Millrace.Urls.Inspection.SignedUrl;
 
 namespace Millrace.WebConsole.Playground;
 

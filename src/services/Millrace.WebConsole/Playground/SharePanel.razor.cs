@@ -33,8 +33,8 @@ public sealed partial class SharePanel
     private string GetText(PhotoLinks links) => _tab switch
     {
         "srcset" => links.Element,
-        "C#" => Code.CSharp(links.Source, links.Written.Options, links.Url.Signed),
-        "TypeScript" => Code.TypeScript(links.Source, links.Written.Options, links.Url.Signed),
+        "C#" => Code.CSharp(links.Source, links.Written.Options, links.Url.IsSigned),
+        "TypeScript" => Code.TypeScript(links.Source, links.Written.Options, links.Url.IsSigned),
         _ => links.Url.Url,
     };
 

@@ -4,7 +4,20 @@ namespace Millrace.WebConsole.Usage;
 /// <param name="Total">The sum of all rows, or null if a region could not be read.</param>
 /// <param name="Storage">The stored originals, or null if the API does not report them.</param>
 internal sealed record UsageReport(
-    IReadOnlyList<RegionStatus> Regions, IReadOnlyList<UsageRow> Usage, UsageTotal? Total, StorageUsage? Storage);
+    IReadOnlyList<RegionStatus> Regions, IReadOnlyList<UsageRow> Usage, UsageTotal? Total, StorageUsage? Storage)
+{
+    /// <summary>Converts the edge's daily usage, for a server without a management service.</summary>
+    public static UsageReport From(Core.Api.UsagePage page)
+    {
+        List<UsageRow> rows =
+        [
+            .. page.Usage.Select(row => new UsageRow(
+                DateOnly.FromDateTime(row.At), "local", row.Class, row.Answers, row.Billable,
+                row.Class == "hit" ? row.Answers : 0, row.BytesOut)),
+        ];
+        return new([], rows, UsageTotal.Sum(rows), null);
+    }
+}
 
 internal sealed record RegionStatus(string Name, string Status, string? Detail);
 

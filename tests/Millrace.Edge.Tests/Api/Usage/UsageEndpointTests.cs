@@ -204,12 +204,15 @@ public sealed class UsageEndpointTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Get_WhenLedgerFailsDuringResponse_AbortsConnection()
+    public async Task Get_WhenLedgerFailsAfterFirstRows_ReturnsNoPartialTotals()
     {
         Usage.FailsAfter = 2;
         for (var hour = 0; hour < 4; hour++) Usage.Add("open", Start.AddHours(hour), 3);
 
-        await Assert.ThrowsAnyAsync<HttpRequestException>(() => GetAsync(Day));
+        using var json = await GetAsync(Day);
+
+        Assert.EndsWith(":ledger-unavailable", (await json.JsonAsync()).GetProperty("type").GetString());
+        await Assert.ThrowsAnyAsync<HttpRequestException>(() => GetAsync(Day + "&format=csv"));
     }
 
     [Fact]

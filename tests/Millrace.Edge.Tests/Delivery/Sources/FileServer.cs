@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Delivery.Sources;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Builder;
@@ -5,14 +6,17 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Microsoft.OpenApi;
 using Millrace.Core.Identity;
 using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Urls;
 using Millrace.Urls.Inspection;
+using Millrace.Web.OpenApi;
 
 namespace Millrace.Edge.Api.Account;
 
@@ -38,31 +42,41 @@ internal sealed class OpenAccountEndpoints(
         if (services.GetService<ICallerSource>() is not OpenCallerSource) return;
         var endpoints = ActivatorUtilities.CreateInstance<OpenAccountEndpoints>(services);
         var account = routes.MapGroup("").Requires(KeyScopes.Account);
-        account.MapMethods(WhoAmIPath, [HttpMethods.Get, HttpMethods.Head], WhoAmIAsync);
-        account.MapPost(SignPath, endpoints.SignAsync);
-        account.MapPost(ExplainPath, endpoints.ExplainAsync);
+
+        // The operation IDs are those that the management service uses for the same paths.
+        var identity = new Response(200, "Success.", typeof(OpenIdentity));
+        account.Map("GET HEAD", WhoAmIPath, Describe("getOwnIdentity", "Identify the caller", identity), WhoAmIAsync);
+        account.Map(
+            "POST", SignPath, Describe<SignUrlRequest, SignedUrl>("signOwnUrl", "Sign an image URL"),
+            endpoints.SignAsync);
+        account.Map(
+            "POST", ExplainPath, Describe<ExplainUrlRequest, ExplainedUrl>("explainOwnUrl", "Explain an image URL"),
+            endpoints.ExplainAsync);
     }
 
-    private static Task WhoAmIAsync(HttpContext context) => JobResponse.SendAsync(
-        context, StatusCodes.Status200OK, writer =>
-        {
-            var tenant = AuthenticatedCaller.From(context).Caller.Tenant;
-            writer.WriteStartObject();
-            writer.WriteString("tenant", tenant);
-            writer.WriteString("name", tenant);
-            writer.WriteBoolean("open", true);
-            WriteList(writer, "scopes", KeyScopes.All.GetNames());
-            writer.WriteString("publicUrl", GetPublicUrl(context.Request));
-            WriteList(writer, "regions", []);
-            WriteList(writer, "hosts", []);
-            writer.WriteEndObject();
-        });
+    private static Operation Describe(string name, string summary, Response response) =>
+        new(name, summary, response) { Tag = "account", Problems = [ProblemKinds.BadParameter] };
 
-    private static void WriteList(Utf8JsonWriter writer, string name, IEnumerable<string> items)
+    private static Operation Describe<TRequest, TResponse>(string name, string summary)
     {
-        writer.WriteStartArray(name);
-        foreach (var item in items) writer.WriteStringValue(item);
-        writer.WriteEndArray();
+        var response = new Response(200, "Success.")
+        {
+            Content = document => Schemas.JsonContent(AddSchema<TResponse>(document)),
+        };
+        return Describe(name, summary, response) with
+        {
+            Body = document => Schemas.JsonRequest(AddSchema<TRequest>(document)),
+        };
+    }
+
+    private static OpenApiSchemaReference AddSchema<T>(OpenApiDocument document) =>
+        document.AddSchema(InspectionJson.Default.GetTypeInfo(typeof(T))!);
+
+    private static Task WhoAmIAsync(HttpContext context)
+    {
+        var tenant = AuthenticatedCaller.From(context).Caller.Tenant;
+        return ApiJson.SendAsync(context, new OpenIdentity(
+            tenant, tenant, Open: true, KeyScopes.All.GetNames(), GetPublicUrl(context.Request), [], []));
     }
 
     private static string GetPublicUrl(HttpRequest request) => $"{request.Scheme}://{request.Host}{request.PathBase}";
@@ -133,6 +147,17 @@ internal sealed class OpenAccountEndpoints(
     private static Task RejectAsync(HttpContext context, string reason) =>
         ProblemWriter.WriteAsync(context, new Problem(ProblemKinds.BadParameter, reason));
 
-    private static Task SendAsync<T>(HttpContext context, T value, JsonTypeInfo<T> type) => JobResponse.SendAsync(
-        context, StatusCodes.Status200OK, writer => JsonSerializer.Serialize(writer, value, type));
+    private static Task SendAsync<T>(HttpContext context, T value, JsonTypeInfo<T> type) =>
+        ApiJson.SendAsync(context, value, type: type);
+
+    private sealed record OpenIdentity(
+        [property: Description("The tenant that the Millrace-Tenant header selects.")] string Tenant,
+        [property: Description("Equal to 'tenant'.")] string Name,
+        [property: Description("True, because the server runs without API keys.")] bool Open,
+        [property: Description("All scopes.")] IReadOnlyList<string> Scopes,
+        [property: Description("The base URL of this server.")] string PublicUrl,
+        [property: Description("Always empty.")] IReadOnlyList<RegionUrl> Regions,
+        [property: Description("Always empty.")] IReadOnlyList<string> Hosts);
+
+    private sealed record RegionUrl(string Name, string PublicUrl);
 }

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.OpenApi;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -9,10 +8,10 @@ using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 using Millrace.Edge.Api.Jobs.Cleanup;
+using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;
-using Millrace.Edge.Http.Serving;
 using Millrace.Outbound;
 
 namespace Millrace.Edge.Api.Jobs;
@@ -51,7 +50,6 @@ public static class JobsComposition
         services.AddSingleton<JobExpiry>();
         services.AddSingleton<JobSweep>();
         services.AddHostedService(provider => provider.GetRequiredService<JobSweep>());
-        services.Configure<OpenApiOptions>("v1", document => document.AddDocumentTransformer<JobsDescription>());
         return services;
     }
 
@@ -61,33 +59,37 @@ public static class JobsComposition
         if (services.GetService<SubmitEndpoint>() is not { } submit) return;
         var job = services.GetRequiredService<JobEndpoint>();
         var result = services.GetRequiredService<ResultEndpoint>();
-        string[] reading = [HttpMethods.Get, HttpMethods.Head];
+        var upload = services.GetRequiredService<UploadEndpoint>();
+        const string one = JobResponse.Path + "/{id}";
         // A key without the jobs scope gets no information from these endpoints, not even whether a job exists.
         var jobs = routes.MapGroup("").Requires(KeyScopes.Jobs);
-        jobs.MapPost(JobResponse.Path, submit.HandleAsync).ValidatesOwnQuery();
-        jobs.MapMethods(JobResponse.Path, reading, job.ListAsync).AcceptsQuery("limit", "cursor");
-        jobs.MapMethods(JobResponse.Path + "/{id}", reading, job.GetAsync);
-        jobs.MapMethods(JobResponse.Path + "/{id}/status", reading, job.GetStatusAsync);
-        jobs.MapDelete(JobResponse.Path + "/{id}", job.CancelAsync);
-        jobs.MapMethods(JobResponse.Path + "/{id}/result", reading, result.HandleAsync);
-        jobs.MapMethods(JobResponse.Path + "/{id}/result/{name}", reading, result.HandleAsync);
-        jobs.MapPost(UploadEndpoint.Path, services.GetRequiredService<UploadEndpoint>().HandleAsync);
+        jobs.Map("POST", JobResponse.Path, JobOperations.Submit, submit.HandleAsync);
+        jobs.Map("GET HEAD", JobResponse.Path, JobOperations.ListJobs, job.ListAsync);
+        jobs.Map("GET HEAD", one, JobOperations.Get, job.GetAsync);
+        jobs.Map("GET HEAD", one + "/status", JobOperations.GetStatus, job.GetStatusAsync);
+        jobs.Map("DELETE", one, JobOperations.Cancel, job.CancelAsync);
+        jobs.Map("GET HEAD", one + "/result", JobOperations.GetResult, result.HandleAsync);
+        jobs.Map("GET HEAD", one + "/result/{name}", JobOperations.GetNamedResult, result.HandleAsync);
+        jobs.Map("POST", UploadEndpoint.Path, JobOperations.Upload, upload.HandleAsync);
     }
 
     /// <summary>
-    /// Returns the handler for the conversion endpoint. If durable jobs are enabled, a request with <c>Prefer:
+    /// Returns the conversion operation and its handler. If durable jobs are enabled, a request with <c>Prefer:
     /// respond-async</c> is submitted as a job.
     /// </summary>
-    internal static RequestDelegate CreateConvertHandler(IServiceProvider services)
+    internal static (Operation Operation, RequestDelegate Handler) CreateConvertRoute(IServiceProvider services)
     {
         var convert = services.GetRequiredService<ConvertEndpoint>();
-        if (services.GetService<SubmitEndpoint>() is not { } submit) return convert.HandleAsync;
-        return context =>
+        if (services.GetService<SubmitEndpoint>() is not { } submit)
+            return (ConvertOperations.Convert, convert.HandleAsync);
+        return (JobOperations.Convert, HandleAsync);
+
+        Task HandleAsync(HttpContext context)
         {
             if (!PreferHeader.Read(context.Request).RespondAsync) return convert.HandleAsync(context);
             return CallerGate.Check(context, KeyScopes.Jobs) is { } problem
                 ? ProblemWriter.WriteAsync(context, problem)
                 : submit.HandleAsync(context);
-        };
+        }
     }
 }

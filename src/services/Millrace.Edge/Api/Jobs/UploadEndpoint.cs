@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
@@ -6,6 +7,7 @@ using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
+using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
@@ -98,20 +100,15 @@ internal sealed class UploadEndpoint(
         return null;
     }
 
-    private Task SendAsync(HttpContext context, Guid id, long length, string sha256)
-    {
-        var expires = time.GetUtcNow() + options.Value.UploadKeep;
-        return JobResponse.SendAsync(context, StatusCodes.Status201Created, writer =>
-        {
-            writer.WriteStartObject();
-            writer.WriteString("id", id);
-            writer.WriteString("source", $"upload:{id}");
-            writer.WriteNumber("bytes", length);
-            writer.WriteString("sha256", sha256);
-            writer.WriteString("expiresAt", expires);
-            writer.WriteEndObject();
-        });
-    }
+    private Task SendAsync(HttpContext context, Guid id, long length, string sha256) => ApiJson.SendAsync(
+        context,
+        new UploadedSource($"{id}", $"upload:{id}", length, sha256, time.GetUtcNow() + options.Value.UploadKeep),
+        StatusCodes.Status201Created);
 
     private static Problem RejectAndClose(ProblemKind kind) => Problem.Create(kind) with { ClosesConnection = true };
 }
+
+internal sealed record UploadedSource(
+    string Id,
+    [property: Description("The upload's identifier (upload:ID), for use as a job's source.")] string Source,
+    long Bytes, string Sha256, DateTimeOffset ExpiresAt);

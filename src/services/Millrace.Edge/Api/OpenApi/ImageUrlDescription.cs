@@ -49,7 +49,7 @@ internal sealed class ImageUrlDescription(ImageUrlRules rules) : IOpenApiDocumen
         Parameters = [.. DescribeParameters(isTenant, isInfo ? InfoOptions.All : UrlOptionCatalogue.All)],
         Responses = new OpenApiResponses { ["200"] = isInfo ? DescribeInfo() : DescribeImage() }.WithProblems(
             document,
-            [.. OwnProblems, ProblemKinds.NotFound, .. ApiDescription.GetProblems(403, 422, 429, 502, 503, 504)]),
+            [.. OwnProblems, ProblemKinds.NotFound, .. ProblemKinds.WithStatus(403, 422, 429, 502, 503, 504)]),
     };
 
     private static IEnumerable<OpenApiParameter> DescribeParameters(bool isTenant, IEnumerable<UrlOption> options)

@@ -3,8 +3,10 @@ using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
 using Microsoft.AspNetCore.Http;
+using Millrace.Core.Api;
 using Millrace.Core.Originals;
 using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Http.Callers;
 
 namespace Millrace.Edge.Api.Originals;
@@ -26,24 +28,11 @@ internal sealed class OriginalListEndpoint(JobErrorHandler errors, OriginalLibra
             return OriginalRequest.BadParameter("cursor", "the value of 'next' from a previous response");
         var page = await libraries.Select(caller)
             .ListAsync(caller.Tenant, query["prefix"].ToString(), after, limit, context.RequestAborted);
-        await SendAsync(context, page, caller.Limits?.StoredBytesMax);
+        await ApiJson.SendAsync(context, new OriginalPageDto(
+            [.. page.Originals.Select(OriginalDto.From)], page.HasMore ? ToCursor(page.Originals[^1].Path) : null,
+            page.StoredBytes, page.StoredCount, caller.Limits?.StoredBytesMax));
         return null;
     }
-
-    private static Task SendAsync(HttpContext context, OriginalPage page, long? storedBytesMax) =>
-        JobResponse.SendAsync(context, StatusCodes.Status200OK, writer =>
-        {
-            writer.WriteStartObject();
-            writer.WriteStartArray("originals");
-            foreach (var original in page.Originals) OriginalResponse.Write(writer, original);
-            writer.WriteEndArray();
-            writer.WriteString("next", page.HasMore ? ToCursor(page.Originals[^1].Path) : null);
-            writer.WriteNumber("storedBytes", page.StoredBytes);
-            writer.WriteNumber("storedCount", page.StoredCount);
-            if (storedBytesMax is { } limit) writer.WriteNumber("storedBytesMax", limit);
-            else writer.WriteNull("storedBytesMax");
-            writer.WriteEndObject();
-        });
 
     private static int? ParseLimit(string text) => text.Length == 0 ? LimitDefault
         : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var limit)

@@ -1,8 +1,8 @@
 using System.Globalization;
-using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using Millrace.Core.Api;
 using Millrace.Core.Originals;
-using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Api.Originals;
@@ -15,24 +15,8 @@ internal static class OriginalResponse
     {
         context.Response.Headers.ETag = original.ETag;
         if (isNew) context.Response.Headers.Location = OriginalRequest.GetUrl(context.Request.PathBase, original.Path);
-        return JobResponse.SendAsync(
-            context, isNew ? StatusCodes.Status201Created : StatusCodes.Status200OK, writer => Write(writer, original));
-    }
-
-    public static void Write(Utf8JsonWriter writer, StoredOriginal original)
-    {
-        writer.WriteStartObject();
-        writer.WriteString("path", original.Path);
-        writer.WriteString("source", original.Source);
-        writer.WriteNumber("bytes", original.Bytes);
-        writer.WriteString("sha256", original.Sha256);
-        writer.WriteString("etag", original.ETag);
-        writer.WriteString("format", original.Format);
-        writer.WriteString("contentType", original.ContentType);
-        writer.WriteNumber("width", original.Width);
-        writer.WriteNumber("height", original.Height);
-        writer.WriteString("modifiedAt", original.ModifiedAt);
-        writer.WriteEndObject();
+        return ApiJson.SendAsync(
+            context, OriginalDto.From(original), isNew ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
 
     /// <summary>Returns the error for a write, or null if the write took effect.</summary>

@@ -1,14 +1,13 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.OpenApi;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
 using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Http.Callers;
-using Millrace.Edge.Http.Serving;
 
 namespace Millrace.Edge.Api.Originals;
 
@@ -27,7 +26,6 @@ public static class OriginalsComposition
         services.AddSingleton<OriginalPurger>().AddSingleton<OriginalSweepService>();
         services.AddHostedService(provider => provider.GetRequiredService<OriginalPurger>());
         services.AddHostedService(provider => provider.GetRequiredService<OriginalSweepService>());
-        services.Configure<OpenApiOptions>("v1", document => document.AddDocumentTransformer<OriginalsDescription>());
         return services;
     }
 
@@ -46,20 +44,19 @@ public static class OriginalsComposition
     {
         if (services.GetService<OriginalEndpoint>() is not { } original) return;
         const string one = OriginalRequest.Path + "/{**path}";
-        string[] reading = [HttpMethods.Get, HttpMethods.Head];
-        var list = services.GetRequiredService<OriginalListEndpoint>();
-        routes.MapMethods(OriginalRequest.Path, reading, list.HandleAsync)
-            .Requires(KeyScopes.OriginalsRead).AcceptsQuery("prefix", "limit", "cursor");
-        routes.MapGet(one, original.GetAsync).Requires(KeyScopes.OriginalsRead);
+        var (list, sign, signed) = (
+            services.GetRequiredService<OriginalListEndpoint>(), services.GetRequiredService<SignUploadEndpoint>(),
+            services.GetRequiredService<SignedUploadEndpoint>());
+        routes.Map("GET HEAD", OriginalRequest.Path, OriginalOperations.ListOriginals, list.HandleAsync)
+            .Requires(KeyScopes.OriginalsRead);
+        routes.Map("GET", one, OriginalOperations.Get, original.GetAsync).Requires(KeyScopes.OriginalsRead);
 
         // Conditional writes and deletions need the ETag.
-        routes.MapMethods(one, [HttpMethods.Head], original.GetAsync).Requires(KeyScopes.Originals);
-        routes.MapPut(one, original.PutAsync)
-            .Requires(KeyScopes.OriginalsWrite).AcceptsQuery(UploadRules.RemoveLocationName);
-        routes.MapDelete(one, original.DeleteAsync).Requires(KeyScopes.OriginalsDelete);
-        routes.MapPost(SignUploadEndpoint.Path, services.GetRequiredService<SignUploadEndpoint>().HandleAsync)
+        routes.Map("HEAD", one, OriginalOperations.Head, original.GetAsync).Requires(KeyScopes.Originals);
+        routes.Map("PUT", one, OriginalOperations.Put, original.PutAsync).Requires(KeyScopes.OriginalsWrite);
+        routes.Map("DELETE", one, OriginalOperations.Delete, original.DeleteAsync).Requires(KeyScopes.OriginalsDelete);
+        routes.Map("POST", SignUploadEndpoint.Path, OriginalOperations.Sign, sign.HandleAsync)
             .Requires(KeyScopes.OriginalsWrite);
-        routes.MapPut(SignedUploadEndpoint.Path, services.GetRequiredService<SignedUploadEndpoint>().HandleAsync)
-            .AllowAnonymous().AcceptsQuery(SignedUploadEndpoint.Token);
+        routes.Map("PUT", SignedUploadEndpoint.Path, OriginalOperations.PutSigned, signed.HandleAsync).AllowAnonymous();
     }
 }

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+using System.ComponentModel.DataAnnotations;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Callers;
 using Millrace.Imaging.Formats;
@@ -34,17 +37,9 @@ internal sealed class SignUploadEndpoint(
             new(request.Formats, request.PixelsMax, request.RemoveLocation),
             request.SingleUse ? Guid.CreateVersion7(time.GetUtcNow()) : null);
         var token = await tokens.ProtectAsync(grant, context.RequestAborted);
-        await JobResponse.SendAsync(context, StatusCodes.Status200OK, writer =>
-        {
-            writer.WriteStartObject();
-            writer.WriteString("url", GetUrl(context.Request, token));
-            writer.WriteString("method", HttpMethods.Put);
-            writer.WriteString("path", grant.Path);
-            writer.WriteString("source", OriginalPath.SourcePrefix + grant.Path);
-            writer.WriteNumber("bytesMax", grant.BytesMax);
-            writer.WriteString("expiresAt", grant.ExpiresAt);
-            writer.WriteEndObject();
-        });
+        await ApiJson.SendAsync(context, new SignedUploadDto(
+            GetUrl(context.Request, token), HttpMethods.Put, grant.Path, OriginalPath.SourcePrefix + grant.Path,
+            grant.BytesMax, grant.ExpiresAt));
         return null;
     }
 
@@ -57,3 +52,11 @@ internal sealed class SignUploadEndpoint(
             : $"{request.Scheme}://{request.Host}{request.PathBase}{target}";
     }
 }
+
+internal sealed record SignedUploadDto(
+    [property: Description("The URL to which the file is sent, without an API key.")] string Url,
+    [property: AllowedValues("PUT")] string Method,
+    string Path,
+    [property: Description("The source URL of the original after the upload.")] string Source,
+    long BytesMax,
+    DateTimeOffset ExpiresAt);

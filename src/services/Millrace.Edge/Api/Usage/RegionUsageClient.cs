@@ -1,12 +1,14 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Api;
 using Millrace.Core.Http;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
+using Millrace.Edge.Api.Operations;
+
 using RegionInfo = Millrace.Core.Identity.RegionInfo;
 
 namespace Millrace.Edge.Api.Usage;
@@ -89,7 +91,7 @@ internal sealed partial class RegionUsageClient(
         ? value
         : throw new InvalidDataException($"The response contains the unknown {typeof(T).Name} '{name}'.");
 
-    private static UsageSum ToSum(UsageRowDto row) => new()
+    private static UsageSum ToSum(PeriodUsageDto row) => new()
     {
         Tenant = "",
         Minute = row.At,
@@ -120,14 +122,14 @@ internal sealed partial class RegionUsageClient(
         throw new InvalidDataException($"The response has more than {PagesMax} pages.");
     }
 
-    private async Task<UsagePageDto> GetAsync(
+    private async Task<UsagePage> GetAsync(
         RegionInfo region, UsageQuery query, string authorization, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, CreateUrl(region, query));
         request.Headers.TryAddWithoutValidation("Authorization", authorization);
         using var response = await _http.SendAsync(request, cancellationToken);
         var body = await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync(cancellationToken);
-        var page = JsonSerializer.Deserialize(body, UsagePageJson.Default.UsagePageDto);
+        var page = JsonSerializer.Deserialize<UsagePage>(body, ApiJson.Options);
 
         // If the URL leads to a different region, that region's usage would be counted twice.
         return page?.Region == region.Name ? page : throw new InvalidDataException(
@@ -137,21 +139,3 @@ internal sealed partial class RegionUsageClient(
     [LoggerMessage(3081, LogLevel.Warning, "A usage response omits region {Region}, which could not be read: {Reason}")]
     private partial void LogUnavailable(string region, string reason);
 }
-
-internal sealed record UsagePageDto(
-    string Region, UsageFreshnessDto Freshness, IReadOnlyList<UsageRowDto> Usage, DateTimeOffset? Next);
-
-internal sealed record UsageFreshnessDto(
-    DateTimeOffset? CompleteUntil, int Recorders, IReadOnlyList<RecorderBehindDto> Behind);
-
-internal sealed record RecorderBehindDto(DateTimeOffset CompleteUntil);
-
-internal sealed record UsageRowDto(
-    DateTimeOffset At, string Lane, string Class, long Answers, long Billable, long BytesIn, long BytesOut,
-    long Pixels);
-
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true,
-    RespectRequiredConstructorParameters = true)]
-[JsonSerializable(typeof(UsagePageDto))]
-internal sealed partial class UsagePageJson : JsonSerializerContext;

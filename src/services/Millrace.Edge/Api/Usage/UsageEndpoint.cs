@@ -111,11 +111,9 @@ internal sealed partial class UsageEndpoint(
         HttpContext context, string? tenant, UsageQuery query, CancellationToken cancellationToken)
     {
         var freshness = await board.ReadAsync(cancellationToken);
-        var stream = tenant is null
+        var periods = tenant is null
             ? totals.ReadAsync(query, cancellationToken)
             : UsagePeriods.AggregateAsync(ReadSumsAsync(tenant, query, cancellationToken), query.Granularity);
-        await using var periods = await PrefetchedStream<IReadOnlyList<UsageSum>>.CreateAsync(
-            stream, cancellationToken);
         await (query.IsCsv
             ? UsageResponse.WriteCsvAsync(context, freshness, periods, cancellationToken)
             : UsageResponse.WriteJsonAsync(
@@ -144,8 +142,7 @@ internal sealed partial class UsageEndpoint(
                 context, new Problem(ProblemKinds.LedgerUnavailable, detail) { RetryAfter = FaultRetry });
             return;
         }
-        await using var periods = await PrefetchedStream<IReadOnlyList<UsageSum>>.CreateAsync(
-            usage.GetTotals(query.Granularity), cancellationToken);
+        var periods = usage.GetTotals(query.Granularity);
         await (query.IsCsv
             ? UsageResponse.WriteCsvAsync(context, usage.GetFreshness(), periods, cancellationToken)
             : UsageResponse.WriteJsonAsync(

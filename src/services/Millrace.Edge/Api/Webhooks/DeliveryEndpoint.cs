@@ -1,10 +1,12 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Millrace.Core.Api;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Webhooks;
 using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Api.Webhooks;
@@ -33,7 +35,7 @@ internal sealed partial class DeliveryEndpoint(
     {
         var (delivery, problem) = await FindAsync(inner, GetRouteId(inner));
         if (delivery is null) return problem;
-        await DeliveryResponse.WriteAsync(inner, delivery, StatusCodes.Status200OK);
+        await ApiJson.SendAsync(inner, DeliveryDto.From(delivery));
         return null;
     });
 
@@ -47,7 +49,7 @@ internal sealed partial class DeliveryEndpoint(
             delivery.Tenant, delivery.Id, TruncateToMilliseconds(time.GetUtcNow()), IsReplay: true);
         await objects.PutAsync(due, inner.RequestAborted);
         LogReplay(delivery.Id);
-        await DeliveryResponse.WriteAsync(inner, delivery, StatusCodes.Status202Accepted);
+        await ApiJson.SendAsync(inner, DeliveryDto.From(delivery), StatusCodes.Status202Accepted);
         return null;
     });
 
@@ -65,7 +67,7 @@ internal sealed partial class DeliveryEndpoint(
         if (cursor.Length > 0 && before is null)
             return InvalidParameter("cursor", "the value of 'next' from a previous response");
         var (page, next) = await ReadAsync(tenant, before, limit, context.RequestAborted);
-        await DeliveryResponse.WriteAsync(context, page, next);
+        await ApiJson.SendAsync(context, new DeliveryPage([.. page.Select(DeliveryDto.From)], next));
         return null;
     }
 

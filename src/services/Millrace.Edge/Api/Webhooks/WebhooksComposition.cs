@@ -1,20 +1,24 @@
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Core.Webhooks;
 using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Http.Callers;
-using Millrace.Edge.Http.Serving;
+using Millrace.Edge.Http.Problems;
+using static Millrace.Web.OpenApi.Schemas;
 
 namespace Millrace.Edge.Api.Webhooks;
 
 /// <summary>Adds the webhook delivery log to an edge.</summary>
 public static class WebhooksComposition
 {
+    private const string Status = "The current delivery status.";
+
     /// <summary>
     /// Registers the delivery log endpoints. Requires <see cref="JobsComposition.AddEdgeJobs"/>. The webhook sender is
     /// a separate component that shares data with the edge through the object store.
@@ -23,7 +27,11 @@ public static class WebhooksComposition
     {
         services.TryAddSingleton<WebhookObjects>();
         services.AddSingleton<DeliveryEndpoint>();
-        services.Configure<OpenApiOptions>("v1", document => document.AddDocumentTransformer<WebhooksDescription>());
+        services.Configure<OpenApiOptions>("v1", options => options.AddDocumentTransformer((document, _, _) =>
+        {
+            WebhookPayloadDescription.AddTo(document);
+            return Task.CompletedTask;
+        }));
         return services;
     }
 
@@ -31,10 +39,28 @@ public static class WebhooksComposition
     internal static void Map(IEndpointRouteBuilder routes, IServiceProvider services)
     {
         if (services.GetService<DeliveryEndpoint>() is not { } deliveries) return;
-        string[] reading = [HttpMethods.Get, HttpMethods.Head];
-        routes.MapMethods(DeliveryEndpoint.Path, reading, deliveries.ListAsync)
-            .Requires(KeyScopes.Jobs).AcceptsQuery("limit", "cursor");
-        routes.MapMethods(DeliveryEndpoint.Path + "/{id}", reading, deliveries.GetAsync).Requires(KeyScopes.Jobs);
-        routes.MapPost(DeliveryEndpoint.Path + "/{id}", deliveries.ReplayAsync).Requires(KeyScopes.Jobs);
+        const string one = DeliveryEndpoint.Path + "/{id}";
+        var group = routes.MapGroup("").Requires(KeyScopes.Jobs);
+        group.Map("GET HEAD", DeliveryEndpoint.Path, new(
+            "listDeliveries", "List webhook deliveries, newest jobs first",
+            new Response(200, Status, typeof(DeliveryPage)))
+        {
+            Parameters =
+            [
+                Query("limit", "Maximum number of deliveries to return. Range: 1 to 100. Default: 20.", Integer()),
+                Query("cursor", "The value of 'next' from the previous response."),
+            ],
+            Problems = ProblemKinds.WithStatus(400, 503),
+        }, deliveries.ListAsync);
+        group.Map("GET HEAD", one, ForOne("getDelivery", "Get a delivery and its attempts", 200), deliveries.GetAsync);
+        var replay = ForOne("replayDelivery", "Resend a message with the same webhook-id", 202);
+        group.Map("POST", one, replay with { Path = one + ":replay" }, deliveries.ReplayAsync);
     }
+
+    private static Operation ForOne(string name, string summary, int status) =>
+        new(name, summary, new Response(status, Status, typeof(DeliveryDto)))
+        {
+            Parameters = [InPath("id", "The job ID.")],
+            Problems = ProblemKinds.WithStatus(404, 503),
+        };
 }

@@ -1,9 +1,9 @@
 using System.ComponentModel;
 
-namespace Millrace.Management.Tenants;
+namespace Millrace.Core.Api;
 
 /// <summary>The host names that serve a tenant's images.</summary>
-internal sealed record HostsForm
+public sealed record HostsForm
 {
     [Description("Lowercase domain names that serve the tenant's images. At most 20. "
         + "A name can belong to only one tenant.")]

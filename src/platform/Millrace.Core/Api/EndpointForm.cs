@@ -1,20 +1,10 @@
 using System.ComponentModel;
 using Millrace.Core.Identity;
 
-namespace Millrace.Management.Tenants;
-
-/// <summary>The request body for creating or updating a webhook endpoint.</summary>
-internal sealed record EndpointBody
-{
-    [Description("URL that receives the webhooks. Must use HTTPS unless the service is configured to allow HTTP.")]
-    public required string Url { get; init; }
-
-    [Description("Event types to deliver, for example job.failed. An empty list means all job events.")]
-    public IReadOnlyList<string> Types { get; set; } = [];
-}
+namespace Millrace.Core.Api;
 
 /// <summary>A webhook endpoint in a response.</summary>
-internal sealed record EndpointForm
+public sealed record EndpointForm
 {
     [Description("Endpoint name.")]
     public required string Name { get; init; }

@@ -1,9 +1,9 @@
 using System.ComponentModel;
 
-namespace Millrace.Management.Tenants;
+namespace Millrace.Core.Api;
 
 /// <summary>A tenant's settings for serving images by URL.</summary>
-internal sealed record PicturesForm
+public sealed record PicturesForm
 {
     [Description("Whether unsigned URLs are accepted. If true, anyone can request any image from the tenant's "
         + "sources.")]

@@ -1,0 +1,29 @@
+using System.ComponentModel;
+using Millrace.Core.Originals;
+
+namespace Millrace.Core.Api;
+
+/// <summary>The API representation of an original.</summary>
+public sealed record OriginalDto(
+    string Path,
+    [property: Description("The source URL for image URLs and jobs. It is not percent-encoded.")] string Source,
+    [property: Description("The size of the file.")] long Bytes,
+    [property: Description("The hash of the file, in hexadecimal.")] string Sha256,
+    [property: Description("The value for If-Match, including its quotes.")] string Etag,
+    [property: Description("The image format, such as jpeg.")] string Format,
+    string ContentType,
+    [property: Description("The width in pixels, after the EXIF orientation is applied.")] int Width,
+    [property: Description("The height in pixels, after the EXIF orientation is applied.")] int Height,
+    DateTimeOffset ModifiedAt)
+{
+    public static OriginalDto From(StoredOriginal original) => new(
+        original.Path, original.Source, original.Bytes, original.Sha256, original.ETag, original.Format,
+        original.ContentType, original.Width, original.Height, original.ModifiedAt);
+}
+
+public sealed record OriginalPageDto(
+    IReadOnlyList<OriginalDto> Originals,
+    [property: Description("The cursor for the next page, or null on the last page.")] string? Next,
+    [property: Description("The size of all of the tenant's originals, regardless of the prefix.")] long StoredBytes,
+    [property: Description("The number of all of the tenant's originals.")] long StoredCount,
+    [property: Description("The plan's limit on storedBytes, or null if there is none.")] long? StoredBytesMax);

@@ -1,0 +1,146 @@
+using Microsoft.OpenApi;
+using Millrace.Core.Api;
+using Millrace.Edge.Api.Operations;
+using Millrace.Edge.Http.Problems;
+using Millrace.Web.OpenApi;
+using static Millrace.Web.OpenApi.Schemas;
+
+namespace Millrace.Edge.Api.Originals;
+
+/// <summary>The operations on stored originals.</summary>
+internal static class OriginalOperations
+{
+    private const string Removal = "Whether to remove the location from the file's metadata. Default: false.";
+
+    private static readonly ProblemKind[] CommonProblems =
+    [
+        ProblemKinds.BadParameter, ProblemKinds.TenantSuspended, ProblemKinds.RegionNotAllowed,
+        ProblemKinds.RateLimited, ProblemKinds.StoreUnavailable,
+    ];
+
+    private static readonly ProblemKind[] KeyProblems =
+        [ProblemKinds.KeyMissing, ProblemKinds.KeyUnknown, ProblemKinds.ScopeMissing];
+
+    private static readonly ProblemKind[] LookupProblems =
+        [.. KeyProblems, OriginalProblems.BadPath, OriginalProblems.NotFound, OriginalProblems.PreconditionFailed];
+
+    private static readonly ProblemKind[] UploadProblems =
+    [
+        ProblemKinds.EmptyBody, ProblemKinds.LaneNotAllowed, OriginalProblems.StorageLimitExceeded,
+        OriginalProblems.PreconditionFailed, ProblemKinds.TooManyBytes, ProblemKinds.UnsupportedMediaType,
+        ProblemKinds.UnsupportedFormat, ProblemKinds.Damaged, ProblemKinds.TooManyPixels,
+        OriginalProblems.DigestMismatch, OriginalProblems.FormatNotAllowed, OriginalProblems.ReplacingTooFast,
+    ];
+
+    private static readonly Response[] Stored =
+    [
+        Found(200, "The original was replaced.") with { Type = typeof(OriginalDto) },
+        Found(201, "The original was created.") with { Type = typeof(OriginalDto) },
+    ];
+
+    private static readonly Response NotModified = Found(304, "The original matches If-None-Match.");
+
+    public static Operation Put => new("putOriginal", "Store or replace an original", Stored)
+    {
+        Parameters =
+            [DescribePath(), Query(UploadRules.RemoveLocationName, Removal, Flag(Removal)), .. DescribeUploadHeaders()],
+        Body = document => new() { Required = true, Description = "The image.", Content = DescribeFile(document) },
+        Problems = [.. KeyProblems, OriginalProblems.BadPath, .. UploadProblems, .. CommonProblems],
+    };
+
+    public static Operation PutSigned => new("putSignedUpload", "Upload an original to a signed URL", Stored)
+    {
+        Parameters =
+        [
+            Query(
+                SignedUploadEndpoint.Token, "The token in the URL that signOriginalUpload returned.", isRequired: true),
+            .. DescribeUploadHeaders(),
+        ],
+        Body = Put.Body,
+        Problems =
+        [
+            OriginalProblems.UploadUrlInvalid, OriginalProblems.UploadUrlExpired, OriginalProblems.UploadUrlUsed,
+            .. UploadProblems, .. CommonProblems,
+        ],
+    };
+
+    public static Operation Get => Lookup(
+        "getOriginal", "Download an original",
+        Found(200, "The file as it was uploaded.") with { Content = DescribeFile },
+        Found(206, "The part of the file that the Range header selects.") with { Content = DescribeFile },
+        NotModified) with
+    {
+        Problems = [.. LookupProblems, OriginalProblems.Corrupt, .. CommonProblems],
+    };
+
+    public static Operation Head => Lookup(
+        "headOriginal", "Get the size, type and ETag of an original", Found(200, "The original exists."), NotModified);
+
+    public static Operation Delete => Lookup(
+        "deleteOriginal", "Delete an original and its cached images", new Response(204, "The original was deleted."));
+
+    public static Operation ListOriginals => new(
+        "listOriginals", "List originals in the order of their paths",
+        new Response(200, "A page of originals.", typeof(OriginalPageDto)))
+    {
+        Parameters =
+        [
+            Query("prefix", "The text with which the paths must start. It does not have to end in a slash."),
+            Query("limit", $"Maximum number of originals to return. Range: 1 to {OriginalListEndpoint.LimitMax}. "
+                + $"Default: {OriginalListEndpoint.LimitDefault}.", Integer()),
+            Query("cursor", "The value of 'next' from the previous response."),
+        ],
+        Problems = [.. KeyProblems, .. CommonProblems],
+    };
+
+    public static Operation Sign => new(
+        "signOriginalUpload", "Create a URL to which a browser can upload an original",
+        new Response(200, "The signed URL.", typeof(SignedUploadDto)))
+    {
+        Body = document => JsonRequest(document.AddSchema("SignUploadRequest", DescribeSignRequest())),
+        Problems = [.. KeyProblems, OriginalProblems.BadPath, .. CommonProblems],
+    };
+
+    private static Operation Lookup(string name, string summary, params Response[] responses) =>
+        new(name, summary, responses)
+        {
+            Parameters = [DescribePath(), .. DescribeConditions()],
+            Problems = [.. LookupProblems, .. CommonProblems],
+        };
+
+    private static Response Found(int status, string description) =>
+        new(status, description) { Headers = [("ETag", "The file's entity tag.")] };
+
+    private static Dictionary<string, OpenApiMediaType> DescribeFile(OpenApiDocument _) =>
+        FileContent("application/octet-stream", "image/*");
+
+    private static OpenApiSchema DescribeSignRequest() => Object(
+        ("path", Text("The only path that the URL can write.")),
+        ("expiresInSeconds", Integer($"Lifetime of the URL. Range: 1 to {SignUploadRequest.SecondsMax}. "
+            + $"Default: {SignUploadRequest.SecondsDefault}.")),
+        ("bytesMax", Integer("Maximum size of the file. Default and upper bound: the image size limit.")),
+        ("pixelsMax", Integer("Maximum number of pixels in all frames together. Default: the image limits.")),
+        ("formats", List(Text("An allowed format, such as jpeg. By default, all formats are allowed."))),
+        ("singleUse", Flag("Whether the URL accepts only one upload. Default: false.")),
+        (UploadRules.RemoveLocationName, Flag(Removal)),
+        ("overwrite", Flag("Whether the upload may replace an existing original. Default: true.")))
+        .WithRequired("path");
+
+    private static OpenApiParameter DescribePath() => InPath(
+        "path", "The path, such as photos/a.jpg. At most 1024 bytes of UTF-8. A slash may be encoded as %2F.");
+
+    private static OpenApiParameter[] DescribeConditions() =>
+    [
+        Header("If-Match", "ETags of which the current original must have one, or * if it must exist."),
+        Header("If-None-Match", "ETags that the current original must not have, or * if it must not exist."),
+        Header("If-Unmodified-Since", "The latest allowed modification time. If-Match takes precedence."),
+    ];
+
+    private static OpenApiParameter[] DescribeUploadHeaders() =>
+    [
+        .. DescribeConditions(),
+        Header("Content-Digest", "The sha-256 or sha-512 digest of the request body (RFC 9530)."),
+        Header("Content-MD5", "The MD5 digest of the request body, in Base64."),
+        Header("Idempotency-Key", "A unique value. A retry with the same value and file does not fail its conditions."),
+    ];
+}
