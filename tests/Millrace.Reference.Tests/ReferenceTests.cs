@@ -18,7 +18,8 @@ public sealed class ReferenceTests : IAsyncLifetime
         ["url-options.md"] = UrlOptionsPage.Generate,
         ["transform-parameters.md"] = TransformParametersPage.Generate,
         ["imgproxy-variables.md"] = ImgproxyVariablesPage.Generate,
-        ["settings.md"] = SettingsPage.Generate,
+        ["settings.md"] = SettingsPage.GenerateCommon,
+        ["advanced-settings.md"] = SettingsPage.GenerateAdvanced,
         ["errors.md"] = ErrorsPage.Generate,
         ["metrics.md"] = MetricsPage.Generate,
         ["cli.md"] = CliPage.Generate,
@@ -56,16 +57,24 @@ public sealed class ReferenceTests : IAsyncLifetime
     }
 
     [Fact]
-    public void SettingsPage_ListsEverySettingThatTheProgramAccepts()
+    public void SettingsPages_ListEverySettingThatTheProgramAccepts()
     {
-        var page = SettingsPage.Generate().Replace(":0", ":#", StringComparison.Ordinal);
+        var page = (SettingsPage.GenerateCommon() + SettingsPage.GenerateAdvanced())
+            .Replace(":0", ":#", StringComparison.Ordinal);
 
-        // The other stores have the same settings as the main store, so the page lists them only once.
+        // The other stores have the same settings as the main store, so the pages list them only once.
         var keys = KnownSettings.All.Select(setting => setting.Key
             .Replace("Archive:Store:", "Storage:", StringComparison.Ordinal)
             .Replace("Storage:Originals:S3:", "Storage:S3:", StringComparison.Ordinal));
 
         Assert.All(keys, key => Assert.Contains($"| `{key}`", page, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void CommonSettings_NameOnlyKnownSettingsAndEachOnce()
+    {
+        Assert.Empty(CommonSettings.Keys.Except(SettingsPage.Keys));
+        Assert.Distinct(CommonSettings.Keys);
     }
 
     [Theory]

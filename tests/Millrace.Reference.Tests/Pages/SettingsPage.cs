@@ -4,13 +4,17 @@ using static Millrace.Reference.Tests.Pages.Markdown;
 
 namespace Millrace.Reference.Tests.Pages;
 
+/// <summary>Generates the pages of the <see cref="CommonSettings">common</see> and the advanced settings.</summary>
 internal static class SettingsPage
 {
     private const string Introduction = """
         # Settings
 
-        The setting `Worker:Pool:QueueMax` is `Worker__Pool__QueueMax` in the environment, and
-        `{"Worker": {"Pool": {"QueueMax": 64}}}` in `millrace.json` or the file given with `--settings`. Write sizes in
+        This page lists the settings that operators commonly change. [Advanced settings](advanced-settings.md) lists
+        all others.
+
+        The setting `Worker:Pool:Kernels` is `Worker__Pool__Kernels` in the environment, and
+        `{"Worker": {"Pool": {"Kernels": 4}}}` in `millrace.json` or the file given with `--settings`. Write sizes in
         bytes and durations as `hh:mm:ss` or `d.hh:mm:ss`. In the tables, `:0` stands for the index of a list item.
 
         An unknown setting or an invalid value prevents startup. `millrace config check` validates the settings, and
@@ -18,18 +22,23 @@ internal static class SettingsPage
         [Running a single server](../operate/single-server.md#settings) for the order of precedence.
         """;
 
-    // These settings belong to no options record, because they determine which records are registered.
-    private const string Standalone = """
-        ## Component selection
+    private const string AdvancedIntroduction = """
+        # Advanced settings
 
-        | Setting | Description |
-        |---|---|
-        | `Storage:Kind` | Object store: `s3` or `files`. Default: the store whose bucket or directory is set. |
-        | `Archive:Store:Kind` | Object store of the archive, with the same values as `Storage:Kind`. |
-        | `Ledger:Kind` | Usage ledger: `dynamo` or `sqlite`. Default: the ledger whose table or directory is set. |
-        | `Metering:Enabled` | Whether usage is recorded. Default: true. |
-        | `Billing:PlanFile` | File with plans and their tenants, for billing without the management service. |
+        Most installations keep the defaults of these settings. [Settings](settings.md) lists the common ones, and
+        explains how to write a setting. The [glossary](../internals/architecture.md#glossary) defines terms such as
+        edge, kernel and ticket.
         """;
+
+    // These settings belong to no options record, because they determine which records are registered.
+    private static readonly Section Standalone = new("Component selection",
+    [
+        new("Storage:Kind", "Object store: `s3` or `files`. Default: the store whose bucket or directory is set."),
+        new("Archive:Store:Kind", "Object store of the archive, with the same values as `Storage:Kind`."),
+        new("Ledger:Kind", "Usage ledger: `dynamo` or `sqlite`. Default: the ledger whose table or directory is set."),
+        new("Metering:Enabled", "Whether usage is recorded. Default: true."),
+        new("Billing:PlanFile", "File with plans and their tenants, for billing without the management service."),
+    ]);
 
     private static readonly Dictionary<string, string> Notes = new()
     {
@@ -48,33 +57,75 @@ internal static class SettingsPage
             """,
     };
 
-    public static string Generate()
+    /// <summary>The keys of both pages.</summary>
+    public static IEnumerable<string> Keys => FindSections().SelectMany(each => each.Settings, (_, row) => row.Key);
+
+    public static string GenerateCommon()
     {
-        var sections = OptionsDiscovery.FindAll().OrderBy(each => each.Section, StringComparer.Ordinal).ToList();
+        var sections = FindSections();
+        var settings = sections.SelectMany(section => section.Settings).ToLookup(setting => setting.Key);
         return Blocks(
         [
             Introduction,
-            string.Join(" ·\n", sections.Select(each => $"[`{each.Section}`](#{GetAnchor(each.Section)})")),
-            Standalone,
-            .. sections.Select(each => Blocks(
-                $"## `{each.Section}`",
-                Notes.GetValueOrDefault(each.Section, ""),
-                Table(["Setting", "Description"], CreateRows(each.Section, each.Options)))),
+            .. CommonSettings.Groups.Select(group =>
+                Blocks($"## {group.Title}", ToTable(group.Keys.SelectMany(key => settings[key])))),
+            "## Advanced settings by section",
+
+            // The anchors keep links such as settings.md#workerpool working.
+            string.Join(" ·\n", sections.Select(each =>
+                $"<a id=\"{GetAnchor(each.Title)}\"></a>{Link(each.Title, "advanced-settings.md")}")),
         ]);
     }
 
-    private static string GetAnchor(string section) =>
-        section.Replace(":", "", StringComparison.Ordinal).ToLowerInvariant();
+    public static string GenerateAdvanced()
+    {
+        var sections = FindSections();
+        return Blocks(
+        [
+            AdvancedIntroduction,
+            string.Join(" ·\n", sections.Select(each => Link(each.Title, ""))),
+            .. sections.Select(each => Blocks(
+                $"## {each.Title}",
+                Notes.GetValueOrDefault(each.Title.Trim('`'), ""),
+                LinkToCommonSettings(each),
+                ToTable(each.Settings.ExceptBy(CommonSettings.Keys, setting => setting.Key)))),
+        ]);
+    }
 
-    private static IEnumerable<string[]> CreateRows(string section, Type options)
+    private static List<Section> FindSections() =>
+    [
+        Standalone,
+        .. OptionsDiscovery.FindAll().OrderBy(each => each.Section, StringComparer.Ordinal)
+            .Select(each => new Section($"`{each.Section}`", [.. Describe(each.Section, each.Options)])),
+    ];
+
+    private static string LinkToCommonSettings(Section section)
+    {
+        var links = string.Join(", ",
+            from setting in section.Settings
+            from task in CommonSettings.Groups
+            where task.Keys.Contains(setting.Key)
+            select $"[`{setting.Key}`](settings.md#{GetAnchor(task.Title)})");
+        return links.Length == 0 ? "" : $"Common settings: {links}.";
+    }
+
+    private static string ToTable(IEnumerable<Setting> settings) =>
+        Table(["Setting", "Description"], settings.Select(each => new[] { $"`{each.Key}`", each.Description }));
+
+    private static string Link(string title, string page) => $"[{title}]({page}#{GetAnchor(title)})";
+
+    private static string GetAnchor(string title) =>
+        title.Trim('`').Replace(":", "", StringComparison.Ordinal).Replace(' ', '-').ToLowerInvariant();
+
+    private static IEnumerable<Setting> Describe(string section, Type options)
     {
         foreach (var property in GetSettings(options))
         {
             var key = $"{section}:{property.Name}";
             var item = GetItemType(property.PropertyType);
-            yield return [item is null ? $"`{key}`" : $"`{key}:0`", DocComments.GetSummary(property)];
+            yield return new(item is null ? key : $"{key}:0", DocComments.GetSummary(property));
             if (item?.Namespace?.StartsWith(nameof(Millrace), StringComparison.Ordinal) != true) continue;
-            foreach (var row in CreateRows($"{key}:0", item)) yield return row;
+            foreach (var setting in Describe($"{key}:0", item)) yield return setting;
         }
     }
 
@@ -87,4 +138,8 @@ internal static class SettingsPage
 
     private static Type? GetItemType(Type type) =>
         type.IsGenericType && Nullable.GetUnderlyingType(type) is null ? type.GetGenericArguments()[0] : null;
+
+    private sealed record Section(string Title, IReadOnlyList<Setting> Settings);
+
+    private sealed record Setting(string Key, string Description);
 }

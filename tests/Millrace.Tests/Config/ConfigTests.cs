@@ -174,6 +174,7 @@ public sealed partial class ConfigTests
         var known = Encoding.UTF8.GetString(output).Split('\n').Select(line => line.Split(' ')[0]).ToHashSet();
 
         var documented = Documents.TableRows("reference/settings.md")
+            .Concat(Documents.TableRows("reference/advanced-settings.md"))
             .Select(row => row.Split('`')[1]).Where(IsSingle).ToList();
 
         Assert.True(documented.Count > 150, $"Only {documented.Count} settings were found in the reference.");
