@@ -100,7 +100,7 @@ tests:
         eval_time: 31m
         exp_alerts:
           - exp_labels: { severity: warning, instance: worker-1 }
-            exp_annotations: { summary: "20 conversion processes (kernels) on worker-1 exited unexpectedly in the last 10 minutes" }
+            exp_annotations: { summary: "20 kernels on worker-1 exited unexpectedly in the last 10 minutes" }
       - { alertname: MillraceKernelsDie, eval_time: 50m }
 
   - interval: 1m

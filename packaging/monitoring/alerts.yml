@@ -34,7 +34,7 @@ groups:
       - alert: MillraceKernelsDie
         expr: sum by (instance) (increase(millrace_worker_kernel_deaths_total{cause!="retired"}[10m])) > 10
         labels: { severity: warning }
-        annotations: { summary: "{{ $value | humanize }} conversion processes (kernels) on {{ $labels.instance }} exited unexpectedly in the last 10 minutes" }
+        annotations: { summary: "{{ $value | humanize }} kernels on {{ $labels.instance }} exited unexpectedly in the last 10 minutes" }
       - alert: MillraceImagesHeld
         expr: sum(increase(millrace_dispatch_held_total[10m])) > 0
         labels: { severity: warning }

@@ -18,6 +18,6 @@ internal sealed partial class TicketTrace(ILoggerFactory logs)
         nameof(Leased), ticket.Id, ticket.Tenant, ticket.Lane.Name(), ticket.Cell, deliveries);
 
     [LoggerMessage(4130, LogLevel.Debug,
-        "{Step}: job {Job}, tenant {Tenant}, lane {Lane}, cell {Cell}, delivery {Deliveries}.")]
+        "{Step}: ticket {Job}, tenant {Tenant}, lane {Lane}, cell {Cell}, delivery {Deliveries}.")]
     private partial void Log(string step, Guid job, string tenant, string lane, int cell, int deliveries);
 }

@@ -59,7 +59,7 @@ public sealed class ProblemWriter(Func<int, ProblemKind?> kindOf) : IProblemDeta
     }
 
     /// <summary>Writes a problem as a JSON object.</summary>
-    public static void Write(Utf8JsonWriter writer, Problem problem, string job)
+    public static void Write(Utf8JsonWriter writer, Problem problem, string requestId)
     {
         writer.WriteStartObject();
         writer.WriteString("type", problem.Kind.Type);
@@ -70,7 +70,7 @@ public sealed class ProblemWriter(Func<int, ProblemKind?> kindOf) : IProblemDeta
         if (problem.Allowed is not null) writer.WriteString("allowed", problem.Allowed);
         if (problem.Regions is not null) Write(writer, problem.Regions);
         if (problem.Location is not null) writer.WriteString("location", problem.Location);
-        writer.WriteString("job", job);
+        writer.WriteString("job", requestId);
         writer.WriteEndObject();
     }
 
@@ -87,10 +87,10 @@ public sealed class ProblemWriter(Func<int, ProblemKind?> kindOf) : IProblemDeta
         writer.WriteEndArray();
     }
 
-    private static ReadOnlyMemory<byte> ToJson(Problem problem, string job)
+    private static ReadOnlyMemory<byte> ToJson(Problem problem, string requestId)
     {
         var json = new ArrayBufferWriter<byte>(512);
-        using (var writer = new Utf8JsonWriter(json, WriterOptions)) Write(writer, problem, job);
+        using (var writer = new Utf8JsonWriter(json, WriterOptions)) Write(writer, problem, requestId);
         return json.WrittenMemory;
     }
 

@@ -22,22 +22,22 @@ public sealed class WorkerMetrics
     {
         _meter = factory.Create("Millrace.Worker");
         _queueWait = _meter.CreateHistogram<double>(
-            "millrace.worker.queue.wait", "s", "Time an image waited for a free decoder process (kernel).");
+            "millrace.worker.queue.wait", "s", "Time an image waited for a free kernel.");
         _conversion = _meter.CreateHistogram<double>(
             "millrace.worker.conversion.duration", "s",
             "Time spent converting images, by source format, output format and outcome.");
         _start = _meter.CreateHistogram<double>(
-            "millrace.worker.kernel.start", "s", "Time taken to start and warm up a decoder process (kernel).");
+            "millrace.worker.kernel.start", "s", "Time taken to start and warm up a kernel.");
         _deaths = _meter.CreateCounter<long>(
-            "millrace.worker.kernel.deaths", "{kernel}", "Number of decoder processes (kernels) that exited, by cause.")
+            "millrace.worker.kernel.deaths", "{kernel}", "Number of kernels that exited, by cause.")
             .InitializeToZero("cause", Enum.GetValues<KernelTerminationCause>().Select(ToTagValue));
         _strikes = _meter.CreateCounter<long>(
             "millrace.worker.strikes", "{strike}", "Number of crashes attributed to source images, by cause.")
             .InitializeToZero("cause", Enum.GetValues<CrashCause>().Select(ToTagValue).Distinct());
         _acquittals = _meter.CreateCounter<long>(
             "millrace.worker.acquittals", "{acquittal}",
-            "Number of times an image suspected of crashing a worker was later converted successfully in an "
-            + "isolated process.")
+            "Number of times an image suspected of crashing a worker was later converted successfully in a "
+            + "quarantine kernel.")
             .InitializeToZero();
     }
 
@@ -46,9 +46,9 @@ public sealed class WorkerMetrics
     {
         _meter.CreateObservableGauge("millrace.worker.queue.depth", waiting, "{image}", "Images waiting for a kernel.");
         _meter.CreateObservableGauge(
-            "millrace.worker.kernels", () => kernels().Count, "{kernel}", "Number of running decoder processes.");
+            "millrace.worker.kernels", () => kernels().Count, "{kernel}", "Number of running kernels.");
         _meter.CreateObservableGauge(
-            "millrace.worker.kernel.memory", () => kernels().Bytes, "By", "Resident memory of all decoder processes.");
+            "millrace.worker.kernel.memory", () => kernels().Bytes, "By", "Resident memory of all kernels.");
     }
 
     /// <summary>Registers the gauges for lease credit, relative slowness and quarantine kernels in use.</summary>
@@ -62,8 +62,7 @@ public sealed class WorkerMetrics
             "This worker's conversion time per megapixel, divided by the median of all workers.");
         _meter.CreateObservableGauge(
             "millrace.worker.quarantine.kernels", quarantined, "{kernel}",
-            "Number of isolated decoder processes (quarantine kernels) that are converting images suspected "
-            + "of causing crashes.");
+            "Number of quarantine kernels that are converting images suspected of causing crashes.");
     }
 
     internal void RecordStrike(CrashCause cause) =>

@@ -91,7 +91,8 @@ public sealed class LostSessionTests
         await worker.ClaimAsync(ticket);
         await worker.NotifyStartedAsync(ticket);
         using var timeout = new CancellationTokenSource(EdgeServer.WaitTimeout);
-        while (!edge.Log.All.Any(line => line.Text.Contains($"Started: job {ticket.Id}", StringComparison.Ordinal)))
+        var started = $"Started: ticket {ticket.Id}";
+        while (!edge.Log.All.Any(line => line.Text.Contains(started, StringComparison.Ordinal)))
             await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, timeout.Token);
     }
 

@@ -10,7 +10,7 @@ internal static class MetricsPage
         Each process serves the metrics of its own components at `/metrics`, together with the standard metrics of
         ASP.NET Core and the .NET runtime. The tables give the Prometheus name and the instrument name, which OTLP
         export uses. A histogram appears only after its first measurement. [Monitoring](../operate/monitoring.md)
-        explains which metrics to watch.
+        explains which metrics to watch. A *kernel* is a sandboxed process that converts images.
         """;
 
     // Labels that no InitializeToZero call next to the instrument name declares.

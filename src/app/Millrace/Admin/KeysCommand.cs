@@ -21,7 +21,9 @@ internal static class KeysCommand
 
     private static readonly Option<string> Scopes = new("--scopes")
     {
-        Description = $"Comma-separated scopes that the key grants: {KeyScopeNames.Text}.",
+        Description = $"Comma-separated scopes that the key grants: {KeyScopeNames.Text}. Synchronous "
+            + "conversions need convert. The jobs scope allows jobs, their temporary sources, webhook deliveries and "
+            + "originals.",
         DefaultValueFactory = _ => "convert,jobs",
     };
 

@@ -46,7 +46,7 @@ internal sealed record PlanOption(
             f => f.EdgeMs, (f, v) => f with { EdgeMs = v }),
         new("--worker-ms", "CPU time that a worker uses per conversion, excluding image processing, in ms.", 0.01, 1000,
             f => f.WorkerMs, (f, v) => f with { WorkerMs = v }),
-        new("--kernel-ms", "CPU time that a kernel (decoder process) uses per conversion, in ms. See also "
+        new("--kernel-ms", "CPU time that a kernel uses per conversion, in ms. See also "
             + "--conversion and --measure.", 0.01, 100_000,
             f => f.KernelMs, (f, v) => f with { KernelMs = v }),
         new("--conversion-ms",

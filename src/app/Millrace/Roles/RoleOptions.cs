@@ -84,8 +84,8 @@ internal static class RoleOptions
 
     public static Option<int?> Kernels() => new("--kernels")
     {
-        Description = "Number of kernels (sandboxed decoder processes), which is the number of concurrent "
-            + "conversions. Default: the number of CPUs plus one.",
+        Description = "Number of kernels (sandboxed processes that each convert one image at a time). "
+            + "Default: the number of CPUs plus one.",
     };
 
     public static Option<string?> Name() => new("--name")

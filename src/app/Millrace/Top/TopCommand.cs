@@ -30,7 +30,7 @@ internal static class TopCommand
 
     public static Command Create()
     {
-        var command = new Command("top", "Shows live request, queue, decoder process and memory statistics.")
+        var command = new Command("top", "Shows live request, queue, kernel and memory statistics.")
         {
             Servers, Interval, Once, Json,
         };

@@ -5,7 +5,7 @@ namespace Millrace.Imaging.Conversions;
 /// <summary>A conversion request together with its context, such as the tenant and the deadline.</summary>
 public sealed record ConversionOrder
 {
-    /// <summary>The job ID, a version 7 UUID.</summary>
+    /// <summary>The request ID or job ID, a version 7 UUID.</summary>
     public required Guid Id { get; init; }
 
     /// <summary>The tenant that owns the image.</summary>

@@ -30,7 +30,7 @@ public sealed record ServiceDefinition(string Role, string Scope, string Tenancy
 
     public static ServiceDefinition Worker { get; } = new(
         "worker", "regional", "multi-tenant, one image per kernel", new(
-        "tolerates the loss of any decoder process or instance at any time",
+        "tolerates the loss of any kernel or instance at any time",
         "latency equals the conversion time, and each conversion has a deadline",
         "at least 95% of the per-core throughput of in-process libvips",
         "not applicable; the service is stateless", "not applicable; the service is stateless"))

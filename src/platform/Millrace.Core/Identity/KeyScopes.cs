@@ -9,7 +9,7 @@ public enum KeyScopes
     /// <summary>The <c>convert</c> scope allows synchronous image conversion.</summary>
     Convert = 1,
 
-    /// <summary>The <c>jobs</c> scope allows access to durable jobs, uploads, originals and webhooks.</summary>
+    /// <summary>The <c>jobs</c> scope allows jobs, their temporary sources, originals and webhook deliveries.</summary>
     Jobs = 2,
 
     /// <summary>The <c>usage</c> scope allows reading the tenant's usage.</summary>

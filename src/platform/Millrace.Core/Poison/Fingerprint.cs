@@ -5,7 +5,7 @@ namespace Millrace.Core.Poison;
 
 /// <summary>
 /// The key under which crashes are counted. It consists of the SHA-256 hash of an image, a digest of the kernel
-/// (decoder process) build and, if the transform may have caused the crash, a digest of the transform. Crash counts
+/// build and, if the transform may have caused the crash, a digest of the transform. Crash counts
 /// therefore start again from zero with a new kernel build.
 /// </summary>
 /// <param name="Text">

@@ -36,8 +36,8 @@ public abstract record PoisonEvent
     }
 
     /// <summary>
-    /// Records that a worker crash no longer counts against an image, because the same request later succeeded in an
-    /// isolated process. The event identifies the crash by ID, so clock skew and event order cannot cause it to apply
+    /// Records that a worker crash no longer counts against an image, because the same request later succeeded in a
+    /// quarantine kernel. The event identifies the crash by ID, so clock skew and event order cannot cause it to apply
     /// to a different crash.
     /// </summary>
     /// <param name="Fingerprint">The fingerprint that the crash was counted against.</param>

@@ -29,7 +29,7 @@ public sealed record PoisonRules
     /// <summary>
     /// Number of crashes that a tenant may cause with one combination of source and output format within
     /// <see cref="TenantWindow"/>. Above this limit, each of the tenant's conversions with those formats runs in its
-    /// own isolated process. Minimum: 0. Default: 5. Two poison images cause four crashes, so only a series of
+    /// own quarantine kernel. Minimum: 0. Default: 5. Two poison images cause four crashes, so only a series of
     /// different images exceeds the default.
     /// </summary>
     public int TenantDeaths { get; init; } = 5;

@@ -8,7 +8,7 @@ namespace Millrace.Core.Tickets;
 /// </summary>
 public sealed record Ticket
 {
-    /// <summary>The job ID, a version 7 UUID. Retries and hedged (duplicate) tickets use the same ID.</summary>
+    /// <summary>The request ID or job ID, a version 7 UUID. Retries and hedged tickets use the same ID.</summary>
     public required Guid Id { get; init; }
 
     /// <summary>The tenant that submitted the image.</summary>

@@ -10,7 +10,7 @@ using Millrace.Queue.Rabbit.Links;
 namespace Millrace.Queue.Rabbit;
 
 /// <summary>
-/// The regional job queue on RabbitMQ, with one quorum queue per cell and lane. A ticket counts as stored once a
+/// The regional queue on RabbitMQ, with one quorum queue per cell and lane. A ticket counts as stored once a
 /// majority of replicas has it on disk. While no node is reachable, calls wait and
 /// <see cref="RabbitBroker.UnavailableReason"/> reports the reason.
 /// </summary>
@@ -30,7 +30,7 @@ public sealed class RabbitJobQueue : IJobQueue, IAsyncDisposable
     private readonly int _offset;
     private readonly Task _watching;
 
-    /// <summary>Creates the job queue and starts polling the health of its cells.</summary>
+    /// <summary>Creates the queue and starts polling the health of its cells.</summary>
     /// <param name="broker">The broker client. It is started separately and must outlive this queue.</param>
     /// <param name="metrics">The queue metrics, which must not be shared with another queue.</param>
     /// <param name="random">Selects the node at which this worker starts.</param>

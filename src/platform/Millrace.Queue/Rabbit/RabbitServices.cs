@@ -10,7 +10,7 @@ using Millrace.Queue.Rabbit.Links;
 
 namespace Millrace.Queue.Rabbit;
 
-/// <summary>Registers the RabbitMQ job queue and poison ledger.</summary>
+/// <summary>Registers the RabbitMQ ticket queue and poison ledger.</summary>
 public static class RabbitServices
 {
     /// <summary>

@@ -9,7 +9,7 @@ using Millrace.Sqlite;
 namespace Millrace.Queue.Sqlite;
 
 /// <summary>
-/// The embedded job queue for a single process, with one cell. Interactive and heavy tickets are held in memory,
+/// The embedded queue for a single process, with one cell. Interactive and heavy tickets are held in memory,
 /// because their client connections do not outlive the process. Bulk and webhook tickets are stored in <c>queue.db</c>.
 /// A stored ticket's delivery count is written before the ticket is delivered, so <see cref="ILease.Deliveries"/>
 /// includes deliveries to a process that crashed. Enqueued tickets survive a power failure. The latest leases and

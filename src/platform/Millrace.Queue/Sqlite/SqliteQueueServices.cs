@@ -6,7 +6,7 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Queue.Sqlite;
 
-/// <summary>Registers the embedded job queue and poison ledger.</summary>
+/// <summary>Registers the embedded ticket queue and poison ledger.</summary>
 public static class SqliteQueueServices
 {
     /// <summary>

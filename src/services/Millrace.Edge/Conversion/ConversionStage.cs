@@ -104,7 +104,7 @@ internal sealed partial class ConversionStage(
             : problem;
     }
 
-    [LoggerMessage(3012, LogLevel.Warning, "A decoder process crashed or was killed during request {Job}: {Code}.")]
+    [LoggerMessage(3012, LogLevel.Warning, "A kernel crashed or was killed during request {Job}: {Code}.")]
     private partial void LogKernelDied(string code, string job);
 }
 

@@ -21,21 +21,21 @@ internal sealed partial class TicketTrace(ILoggerFactory logs)
         Log(nameof(Stored), ticket.Id, ticket.Tenant, ticket.Lane.Name(), ticket.Cell, ticket.Attempt);
 
     /// <summary>Logs a worker's request for the source image.</summary>
-    public void Fetched(Guid job, Guid worker, ClaimStatus answer) => LogWorker(nameof(Fetched), job, worker, answer);
+    public void Fetched(Guid id, Guid worker, ClaimStatus answer) => LogWorker(nameof(Fetched), id, worker, answer);
 
     /// <summary>Logs that a worker has passed the image to a kernel.</summary>
-    public void Started(Guid job, Guid worker) => LogWorker(nameof(Started), job, worker, null);
+    public void Started(Guid id, Guid worker) => LogWorker(nameof(Started), id, worker, null);
 
     /// <summary>Logs the end of a worker's claim.</summary>
     /// <param name="how">
     /// The name of the event that ended the claim, such as <c>Delivered</c> or <c>WorkerLost</c>.
     /// </param>
-    public void Ended(string how, Guid job, Guid worker) => LogWorker(how, job, worker, null);
+    public void Ended(string how, Guid id, Guid worker) => LogWorker(how, id, worker, null);
 
-    [LoggerMessage(3034, LogLevel.Debug, "{Step}: job {Job}, worker {Worker}, fetch status {Answer}.")]
+    [LoggerMessage(3034, LogLevel.Debug, "{Step}: ticket {Job}, worker {Worker}, fetch status {Answer}.")]
     private partial void LogWorker(string step, Guid job, Guid worker, ClaimStatus? answer);
 
     [LoggerMessage(
-        3033, LogLevel.Debug, "{Step}: job {Job}, tenant {Tenant}, lane {Lane}, cell {Cell}, attempt {Attempt}.")]
+        3033, LogLevel.Debug, "{Step}: ticket {Job}, tenant {Tenant}, lane {Lane}, cell {Cell}, attempt {Attempt}.")]
     private partial void Log(string step, Guid job, string tenant, string lane, int cell, int attempt);
 }

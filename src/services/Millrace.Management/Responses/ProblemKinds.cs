@@ -102,7 +102,7 @@ internal static class ProblemKinds
         "Request headers too large", "Send fewer or shorter headers.");
 
     public static ProblemKind InternalError { get; } = new(500, "internal-error",
-        "Internal server error", "Retry the request. If the error persists, report it and include the job ID.");
+        "Internal server error", "Retry the request. If the error persists, report it and include the request ID.");
 
     public static ProblemKind DatabaseUnavailable { get; } = new(503, "database-unavailable",
         "Database unavailable",

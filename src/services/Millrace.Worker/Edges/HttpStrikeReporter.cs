@@ -37,6 +37,6 @@ internal sealed partial class HttpStrikeReporter(
     }
 
     [LoggerMessage(2033, LogLevel.Warning,
-        "Could not report a decoder crash to edge {Edge}: {Reason} The edge will read it from the poison ledger")]
+        "Could not report a kernel crash to edge {Edge}: {Reason} The edge will read it from the poison ledger")]
     private partial void LogNotReported(Uri edge, string reason);
 }

@@ -151,8 +151,8 @@ internal sealed partial class PendingStrikes(
         strike?.Work is { Text.Length: > 0 } work && ledger.IsOverBudget(strike.Tenant, work);
 
     [LoggerMessage(2026, LogLevel.Warning,
-        "Tenant {Tenant} has caused too many decoder crashes with {Work} conversions (source/output format). These "
-        + "conversions run in isolated processes until there has been no crash for 10 minutes; the tenant's other "
+        "Tenant {Tenant} has caused too many kernel crashes with {Work} conversions (source/output format). These "
+        + "conversions run in quarantine kernels until there has been no crash for 10 minutes; the tenant's other "
         + "conversions are unaffected. Run 'millrace poison list' to identify the images, and ask the tenant where "
         + "they come from")]
     private partial void LogBudgetSpent(string tenant, WorkKind work);

@@ -133,7 +133,7 @@ internal sealed partial class PoisonDetector(
     private partial void LogNotStored(Fingerprint fingerprint, Exception exception);
 
     [LoggerMessage(2025, LogLevel.Information,
-        "Image {Fingerprint} was converted successfully in an isolated process; the interruption that {Witness} "
+        "Image {Fingerprint} was converted successfully in a quarantine kernel; the interruption that {Witness} "
         + "reported at {At} no longer counts against the image")]
     private partial void LogAcquitted(Fingerprint fingerprint, DateTimeOffset at, string witness);
 }

@@ -239,7 +239,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
             ConversionFailure.QueueFull => "The conversion queue is full. Try again later.",
             ConversionFailure.QueueDeadline => "The request timed out while waiting for a decoder. Try again later.",
             ConversionFailure.Stopping => "The server is shutting down. Retry the request on another server.",
-            _ => "The server could not start a decoder process. Try again later.",
+            _ => "The server could not start a kernel to convert the image. Try again later.",
         },
         new ConversionTiming(queued, TimeSpan.Zero, 0));
 
@@ -278,13 +278,12 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     private partial void LogStarted(int kernels, int spares, string build);
 
     [LoggerMessage(2007, LogLevel.Warning,
-        "The largest allowed images need about {Needed} bytes of memory, but decoder processes are "
-        + "limited to {Allowed} bytes. "
+        "The largest allowed images need about {Needed} bytes of memory, but kernels are limited to {Allowed} bytes. "
         + "Such images are rejected until you increase Worker:Pool:LargeMemoryBytesMax")]
     private partial void LogMemoryShort(long needed, long allowed);
 
     [LoggerMessage(2005, LogLevel.Error,
-        "Could not start an isolated decoder process for an image suspected of causing crashes; the image cannot "
+        "Could not start a quarantine kernel for an image suspected of causing crashes; the image cannot "
         + "be converted now")]
     private partial void LogNoQuarantineKernel(Exception exception);
 }

@@ -76,7 +76,7 @@ internal sealed partial class PrestartedKernel(ILogger logger)
     }
 
     [LoggerMessage(2006, LogLevel.Warning,
-        "Could not start a spare decoder process for images suspected of causing crashes; one will be started "
+        "Could not start a spare quarantine kernel for images suspected of causing crashes; one will be started "
         + "when it is needed")]
     private partial void LogNotStarted(Exception exception);
 }

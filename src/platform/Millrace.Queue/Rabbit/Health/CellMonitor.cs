@@ -57,7 +57,7 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
             }
             catch (OperationCanceledException)
             {
-                // The job queue is shutting down.
+                // The ticket queue is shutting down.
             }
         }
     }

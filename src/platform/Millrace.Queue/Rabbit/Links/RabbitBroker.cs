@@ -5,7 +5,7 @@ using Microsoft.Extensions.Options;
 namespace Millrace.Queue.Rabbit.Links;
 
 /// <summary>
-/// Manages this process's connections to all nodes of the RabbitMQ cluster. The job queue and the poison ledger share
+/// Manages this process's connections to all nodes of the RabbitMQ cluster. The queue and the poison ledger share
 /// one instance.
 /// </summary>
 public sealed partial class RabbitBroker : IAsyncDisposable

@@ -208,7 +208,8 @@ public static class ProblemKinds
         "The request headers are too large", "Send fewer or shorter headers.");
 
     public static ProblemKind InternalError { get; } = new(500, "internal-error",
-        "An internal server error occurred", "Retry the request. If the error persists, report it with the job ID.");
+        "An internal server error occurred",
+        "Retry the request. If the error persists, report it with the request ID.");
 
     public static ProblemKind RequestsFull { get; } = new(503, "requests-full",
         "The server has reached its limit of concurrent requests", "Retry after the delay in the Retry-After header.");
@@ -242,7 +243,7 @@ public static class ProblemKinds
         "Retry the request. Another server may be able to handle it.");
 
     public static ProblemKind NoKernel { get; } = new(503, "no-kernel",
-        "No converter process could be started", "Retry after the delay in the Retry-After header.");
+        "No kernel could be started to convert the image", "Retry after the delay in the Retry-After header.");
 
     /// <summary>Every attempt failed because its worker crashed or became unreachable.</summary>
     public static ProblemKind WorkerLost { get; } = new(503, "worker-lost",

@@ -41,7 +41,7 @@ internal sealed class EdgeMetrics
             .InitializeToZero();
         _bytesOut = meter.CreateCounter<long>("millrace.edge.body.out", "By", "Result bytes sent.").InitializeToZero();
         _queueWait = CreateDurationHistogram(
-            meter, "millrace.edge.queue.wait", "Time spent waiting for a free decoder process (kernel).");
+            meter, "millrace.edge.queue.wait", "Time spent waiting for a free kernel.");
         _conversion = CreateDurationHistogram(
             meter, "millrace.edge.conversion.duration", "Time spent converting images, by source and output format.");
         meter.CreateObservableUpDownCounter("millrace.edge.in_flight", () => gate.State.InFlight, "{request}",
