@@ -37,6 +37,9 @@ internal static class MillraceCommand
 
         // The released name is not listed, because it is easily confused with "plans".
         ["plan", ..] => [PlanCommand.Name, .. arguments.Skip(1)],
+
+        // This released name is not listed either, so that one command manages the quarantine.
+        ["poison", ..] => [QuarantineCommand.Name, QuarantineCommand.Strikes.Name, .. arguments.Skip(1)],
         _ => arguments,
     });
 
@@ -76,8 +79,8 @@ internal static class MillraceCommand
         new("Bill usage",
             UsageCommand.Create(), InvoicesCommand.Create(), BillCommand.Create(), ArchiveCommand.Create()),
         new("Monitor and repair",
-            DoctorCommand.Create(), HealthCommand.Create(), TopCommand.Create(), OperatorCommands.CreateQuarantine(),
-            PoisonCommand.Create(), BackupCommands.CreateBackup(), BackupCommands.CreateRestore()),
+            DoctorCommand.Create(), HealthCommand.Create(), TopCommand.Create(), QuarantineCommand.Create(),
+            BackupCommands.CreateBackup(), BackupCommands.CreateRestore()),
         new("Set up an installation",
             ConfigCommand.Create(), InitCommand.Create(), PlanCommand.Create(), RegionsCommand.Create(),
             OperatorCommands.CreateOperators(), OperatorCommands.CreateAudit()),

@@ -15,10 +15,10 @@ internal static class AdminOptions
     private const string AddressVariable = "MILLRACE_MANAGEMENT";
     private const string TokenVariable = "MILLRACE_TOKEN";
 
-    private static readonly Option<DirectoryInfo?> Data = new("--data")
+    public static readonly Option<DirectoryInfo?> Data = new("--data")
     {
-        Description = "Data directory of a server running on this machine (serve --data). The management URL and "
-            + "token are read from it.",
+        Description = "Data directory of a server running on this machine (serve --data). The server's URL and "
+            + "credentials are read from it.",
         Recursive = true,
     };
 

@@ -3,7 +3,7 @@ using static Millrace.Admin.AdminCommand;
 
 namespace Millrace.Admin;
 
-/// <summary>The <c>operators</c>, <c>audit</c> and <c>quarantine</c> commands.</summary>
+/// <summary>The <c>operators</c> and <c>audit</c> commands.</summary>
 internal static class OperatorCommands
 {
     private static readonly Argument<string> Name = new("name")
@@ -25,11 +25,6 @@ internal static class OperatorCommands
         Description = "List only the changes of this resource, for example key/ID or plan/NAME.",
     };
 
-    private static readonly Argument<string> Entry = new("id")
-    {
-        Description = "ID of the entry, as shown by 'millrace quarantine list'.",
-    };
-
     public static Command CreateOperators() => Group(
         "operators", "Manages the access tokens of operators.",
         new AdminCommand("list", "Lists operators and their roles.", $"operators").List("name", "role", "createdAt"),
@@ -46,11 +41,4 @@ internal static class OperatorCommands
         new AdminCommand(
             "list", "Lists changes, newest first. With --json, includes the values before and after each change.",
             $"audit?tenant={AuditTenant}&subject={Subject}").List("at", "actor", "action", "subject"));
-
-    public static Command CreateQuarantine() => Group(
-        "quarantine", "Manages the quarantined images of all regions through the management service.",
-        new AdminCommand("list", "Lists images that are blocked because they crashed a decoder.", $"quarantine")
-            .List("id", "region", "tenant", "cause", "strikes", "lastAt", "expiresAt", "releasing"),
-        new AdminCommand("release", "Releases an image from quarantine.", $"quarantine/{Entry}:release")
-            .Send(HttpMethod.Post));
 }

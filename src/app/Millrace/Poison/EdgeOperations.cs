@@ -60,8 +60,8 @@ internal sealed class EdgeOperations(MillraceClient client, Uri address)
         }
         catch (MillraceException exception) when (exception.StatusCode == HttpStatusCode.NotFound)
         {
-            return RoleHost.Fail($"'{fingerprint}' is not in the list of images that crashed a decoder. See 'millrace "
-                + "poison list'.");
+            return RoleHost.Fail($"'{fingerprint}' is not in the list of images that crashed a kernel. See 'millrace "
+                + "quarantine list --strikes'.");
         }
         Console.Out.WriteLine($"Released {fingerprint}.");
         return ExitCode.Done;

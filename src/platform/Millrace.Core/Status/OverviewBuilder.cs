@@ -44,7 +44,10 @@ public sealed class OverviewBuilder(RegionReports region, DateTimeOffset now)
             _current.Max(report => report.Blocked?.Quarantined ?? report.Quarantined.Count));
         List<string> warnings = [.. GetWarnings(recent, overview.Edges)];
         if (blocked.Held > 0)
-            warnings.Add("Images are on hold because workers or kernels keep failing. Run 'millrace poison list'.");
+        {
+            warnings.Add("Images are on hold because workers or kernels keep failing. "
+                + "Run 'millrace quarantine list --strikes'.");
+        }
         return overview with
         {
             State = warnings.Count == 0 ? "healthy" : "degraded",

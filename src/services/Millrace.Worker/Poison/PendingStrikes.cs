@@ -153,8 +153,8 @@ internal sealed partial class PendingStrikes(
     [LoggerMessage(2026, LogLevel.Warning,
         "Tenant {Tenant} has caused too many kernel crashes with {Work} conversions (source/output format). These "
         + "conversions run in quarantine kernels until there has been no crash for 10 minutes; the tenant's other "
-        + "conversions are unaffected. Run 'millrace poison list' to identify the images, and ask the tenant where "
-        + "they come from")]
+        + "conversions are unaffected. Run 'millrace quarantine list --strikes' to identify the images, and ask the "
+        + "tenant where they come from")]
     private partial void LogBudgetSpent(string tenant, WorkKind work);
 
     [LoggerMessage(2021, LogLevel.Error,
