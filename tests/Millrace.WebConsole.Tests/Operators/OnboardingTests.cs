@@ -1,6 +1,5 @@
 using System.Net;
 using Millrace.Testing;
-using Millrace.Tests;
 
 using static Microsoft.Playwright.Assertions;
 

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 
 namespace Millrace.Core.Api;
 
@@ -7,6 +8,7 @@ public sealed record PicturesForm
 {
     [Description("Whether unsigned URLs are accepted. If true, anyone can request any image from the tenant's "
         + "sources.")]
+    [SuppressMessage("Naming", "CA1720", Justification = "The name is a released JSON field.")]
     public required bool Unsigned { get; init; }
 
     [Description("URL of the image to serve when the requested image is unavailable. Omit for no fallback.")]

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Millrace.Core.Identity;
 
 namespace Millrace.Management.Tenants;
 
