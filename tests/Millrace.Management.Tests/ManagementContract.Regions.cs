@@ -112,6 +112,18 @@ public abstract partial class ManagementContract
         Assert.Empty(AssertSuccess(await SetRegionsAsync(app, tenant.Id)).Regions);
     }
 
+    [Fact]
+    public async Task RemoveRegion_ThatIsTheOnlyOneOfASuspendedTenant_IsRejected()
+    {
+        var app = await OpenWithPlanAsync();
+        foreach (var name in new[] { "eu", "us" }) await CreateRegionAsync(app, name);
+        var tenant = await CreateTenantAsync(app);
+        AssertSuccess(await SetRegionsAsync(app, tenant.Id, "eu"));
+        AssertSuccess(await app.Tenants.SuspendAsync(TestApp.Actor, tenant.Id, null, Token));
+
+        AssertRejected(ManagementErrorCode.Conflict, await app.Regions.RemoveAsync(TestApp.Actor, "eu", Token));
+    }
+
     private static RegionSettings SettingsOf(string region) => new(
         new Uri($"https://{region}.example.com"), new RegionStore(new Uri("http://s3:9000"), "usage", null, true),
         new RegionLedger(null, "ledger", "eu-west-1"));

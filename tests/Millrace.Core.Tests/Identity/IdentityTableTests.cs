@@ -198,6 +198,19 @@ public sealed class IdentityTableTests
     private static PlanEntry Plan(long revision) =>
         new() { Revision = revision, Plan = "p", Limits = IdentityGen.SampleLimits };
 
+    [Fact]
+    public void Apply_WhenOnlyTheUrlOfARegionChanges_UpdatesTheRegion()
+    {
+        var table = new IdentityTable();
+        var page = new IdentityPage { Entries = [], Reaches = 1, Head = 1, At = Now, LiveEdges = 1 };
+        table.Apply(page with { Regions = [new("eu", new Uri("https://old.example.com"))] });
+        var moved = new RegionInfo("eu", new Uri("https://new.example.com"));
+
+        table.Apply(page with { Reaches = 2, Head = 2, Regions = [moved] });
+
+        Assert.Equal([moved], table.RegionView.Regions);
+    }
+
     private static TenantEntry Tenant(long revision) =>
         new() { Revision = revision, Tenant = "t-1", Plan = "p", State = TenantState.Active };
 

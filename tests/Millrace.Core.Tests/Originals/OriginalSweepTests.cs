@@ -160,6 +160,21 @@ public sealed class OriginalSweepTests
     }
 
     [Fact]
+    public async Task Sweep_ThatKeepsNoGarbage_KeepsTheFileOfAWriteInFlight()
+    {
+        _harness.Store.OnPut = async key =>
+        {
+            if (key != OriginalKeys.Commit(Tenant, 1)) return;
+            _harness.Time.Advance(TimeSpan.FromSeconds(10));
+            await _harness.Open().Sweep.CollectAsync(TimeSpan.Zero, Cancel);
+        };
+
+        await PutAsync(_harness.Open(), "a", "new");
+
+        Assert.Equal("new", await ReadAsync(_harness.Open(), "a"));
+    }
+
+    [Fact]
     public async Task Sweep_AfterAWriterWhoseClockWasAhead_StillDeletesReplacedFiles()
     {
         await PutAsync(OpenSkewed(days: 365), "a", "old");

@@ -77,6 +77,33 @@ public sealed class SignedUploadTests
     }
 
     [Fact]
+    public async Task SignedUrl_WithAPixelLimit_CountsAllFrames()
+    {
+        await using var server = await StartAsync();
+        var url = await server.SignAsync(new { path = "a", pixelsMax = 200 });
+
+        Assert.Equal("422 too-many-pixels", await PutAsync(frames: 3));
+        Assert.Equal("201", await PutAsync(frames: 2));
+
+        async Task<string> PutAsync(int frames) =>
+            (await server.SendAnonymouslyAsync("PUT", url, FakeImages.Body(FakeImages.Gif(10, 10, frames)))).Outcome;
+    }
+
+    [Fact]
+    public async Task SignedUrl_OutsideTheTenantsRegions_IsRejected()
+    {
+        await using var signer = await StartAsync();
+        await using var edge = await StartAsync(
+            CreateFeed(new() { Regions = ["eu"] }), services => services.AddSingleton<IObjectStore>(signer.Store),
+            ("Metering:Region", "us"));
+        var url = await signer.SignAsync(new { path = "a" });
+
+        var reply = await edge.SendAnonymouslyAsync("PUT", url, Image(1));
+
+        Assert.Equal("403 region-not-allowed", reply.Outcome);
+    }
+
+    [Fact]
     public async Task SignedUrl_AlteredOrOfARevokedKey_IsRejected()
     {
         await using var server = await StartAsync();
