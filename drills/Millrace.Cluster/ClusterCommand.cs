@@ -7,6 +7,8 @@ namespace Millrace.Cluster;
 /// <summary>Starts a local region, and either keeps it running until Ctrl+C or runs checks against it.</summary>
 internal static class ClusterCommand
 {
+    private const int ManagementReplicas = 2;
+
     private static readonly Option<string> Root = new("--root")
     {
         Description = "Root directory of the repository.",
@@ -29,13 +31,6 @@ internal static class ClusterCommand
 
     private static readonly Option<int> Brokers = Count("--brokers", "Number of RabbitMQ nodes.", 3);
 
-    private static readonly Option<int> Jobs = Count("--jobs", "Number of durable jobs in the 'jobs' check.", 5000);
-
-    private static readonly Option<bool> Long = new("--long")
-    {
-        Description = "Run the 'identity' and 'billing' checks for ten minutes each.",
-    };
-
     private static readonly Option<int?> Kernels = new("--kernels")
     {
         Description = "Number of concurrent conversions per worker. Default: the worker's default.",
@@ -56,8 +51,7 @@ internal static class ClusterCommand
         var root = new RootCommand(
             "Run a local region (RabbitMQ, PostgreSQL, management, edges and workers) on the loopback interface.")
         {
-            Root, Folder, ProgramPath, Edges, Workers, Brokers, Kernels, Jobs, Long,
-            ChecksToRun, Lists,
+            Root, Folder, ProgramPath, Edges, Workers, Brokers, Kernels, ChecksToRun, Lists,
         };
         root.SetAction(RunAsync);
         return root;
@@ -74,7 +68,7 @@ internal static class ClusterCommand
         if (names.Length == 0)
         {
             return await RunUntilCanceledAsync(
-                CreateOptions(parsed) with { Management = Check.Replicas }, cancellationToken);
+                CreateOptions(parsed) with { Management = ManagementReplicas }, cancellationToken);
         }
         var failed = 0;
         foreach (var check in names.Select(name => Check.All.Single(check => check.Name == name)))
@@ -144,8 +138,6 @@ internal static class ClusterCommand
             Workers = parsed.GetValue(Workers),
             Brokers = parsed.GetValue(Brokers),
             Kernels = parsed.GetValue(Kernels),
-            Jobs = parsed.GetValue(Jobs),
-            IsLong = parsed.GetValue(Long),
         };
     }
 

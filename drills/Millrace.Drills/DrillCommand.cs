@@ -21,8 +21,15 @@ internal static class DrillCommand
 
     private static readonly Option<double> Minutes = new("--minutes")
     {
-        Description = "Repeat the drills with increasing seeds for this many minutes. The drills 'mix' and 'soak' "
-            + "run once for the whole duration. Default: 20 for 'soak', otherwise 0.",
+        Description = "Repeat the drills with increasing seeds for this many minutes. The drills 'mix', 'soak', "
+            + "'management-down' and 'billing-faults' run once for the whole duration. Default: 20 for 'soak', "
+            + "otherwise 0.",
+    };
+
+    private static readonly Option<int> Jobs = new("--jobs")
+    {
+        Description = "Number of durable jobs in the drill 'job-faults'. Default: 5000.",
+        DefaultValueFactory = _ => 5000,
     };
 
     private static readonly Option<bool> Reports = new("--report")
@@ -66,7 +73,7 @@ internal static class DrillCommand
         Names.AcceptOnlyFromAmong([.. AllDrills.List.Select(drill => drill.Name)]);
         var root = new RootCommand("Inject faults into a region of real processes and verify its guarantees.")
         {
-            Names, Seed, Minutes, Reports, Writes, Lists, Short, Sabotage, Results, Root,
+            Names, Seed, Minutes, Jobs, Reports, Writes, Lists, Short, Sabotage, Results, Root,
         };
         root.SetAction(RunAsync);
         return root;
@@ -101,6 +108,7 @@ internal static class DrillCommand
         {
             Seed = parsed.GetValue(Seed),
             Length = TimeSpan.FromMinutes(parsed.GetValue(Minutes)),
+            JobCount = parsed.GetValue(Jobs),
             Sabotage = parsed.GetValue(Sabotage),
             Results = new ResultFile(parsed.GetValue(Results)),
         };

@@ -20,6 +20,9 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
     /// <summary>How long to repeat the rounds. At least one round always runs.</summary>
     public required TimeSpan Length { get; init; }
 
+    /// <summary>The value of --jobs.</summary>
+    public required int JobCount { get; init; }
+
     /// <summary>Name of the bug to inject, or null for none.</summary>
     public required string? Sabotage { get; init; }
 
@@ -34,9 +37,10 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         if (only is null) return false;
         var left = Leftovers.KillAll();
         if (left > 0) Console.Out.WriteLine($"killed {left} processes left over from an earlier run");
-        // Drills that need storage nodes, webhook senders or the packaged settings run in separate regions.
-        var groups = wanted.GroupBy(drill => (drill.WantsStoreNodes, drill.WantsWebhooks, drill.HasPackagedSettings))
-            .ToList();
+        // Only drills that need the same components share a region.
+        var groups = wanted.GroupBy(drill => drill.WantsFullRegion
+            ? null
+            : new { drill.WantsStoreNodes, drill.WantsWebhooks, drill.HasPackagedSettings }).ToList();
         foreach (var group in groups)
         {
             var waiting = new Queue<Drill>(group);
@@ -76,10 +80,12 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
     {
         Root = root,
         Folder = Path.Combine(drills, "region"),
-        StorageNodes = drill.WantsStoreNodes ? DrillRegion.StorageNodes : drill.HasPackagedSettings ? 1 : 0,
-        SharedFiles = !drill.WantsStoreNodes && !drill.HasPackagedSettings,
+        StorageNodes = drill.WantsStoreNodes || drill.WantsFullRegion ? DrillRegion.StorageNodes
+            : drill.HasPackagedSettings ? 1 : 0,
+        SharedFiles = !drill.WantsStoreNodes && !drill.WantsFullRegion && !drill.HasPackagedSettings,
+        Management = drill.WantsFullRegion ? 2 : 1,
         HasPackagedSettings = drill.HasPackagedSettings,
-        Webhooks = drill.WantsWebhooks,
+        Webhooks = drill.WantsWebhooks || drill.WantsFullRegion,
         RoleEnvironment = Sabotage is null ? [] : new Dictionary<string, string>
         {
             ["MILLRACE_SABOTAGE"] = Sabotage,
@@ -102,7 +108,10 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         {
             foreach (var drill in wanted)
             {
-                var run = new DrillRun(region, drill, seed, length - time.GetElapsedTime(up), time);
+                var run = new DrillRun(region, drill, seed, length - time.GetElapsedTime(up), time)
+                {
+                    JobCount = JobCount,
+                };
                 var began = time.GetTimestamp();
                 var (verdict, passed) = await TryRunAsync(region, drill, seed, run, cancellationToken);
                 Results.Add(drill.Name, verdict, time.GetElapsedTime(began));

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Millrace.Bench.Identity;
+using Millrace.Region.Load;
 
 namespace Millrace.Bench.Fairness;
 
@@ -13,16 +14,12 @@ internal sealed class PacedLoad(Uri address, string key, double perSecond, TimeP
     private const int OpenMax = 500;
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(5);
 
-    private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false })
-    {
-        Timeout = TimeSpan.FromSeconds(20),
-    };
-
-    private readonly ConcurrentQueue<(HttpStatusCode Status, double Milliseconds)> _answers = new();
+    private readonly ApiClient _client = new(() => [address], TimeSpan.FromSeconds(20));
+    private readonly ConcurrentQueue<(HttpStatusCode Status, double Milliseconds)> _responses = new();
 
     public int Sent { get; private set; }
 
-    public IReadOnlyCollection<(HttpStatusCode Status, double Milliseconds)> Responses => _answers;
+    public IReadOnlyCollection<(HttpStatusCode Status, double Milliseconds)> Responses => _responses;
 
     /// <summary>Sends requests for the given duration and waits for the responses.</summary>
     public async Task RunAsync(TimeSpan span, CancellationToken cancellationToken)
@@ -50,30 +47,21 @@ internal sealed class PacedLoad(Uri address, string key, double perSecond, TimeP
     }
 
     /// <summary>Clears the recorded results.</summary>
-    public void Reset() => (Sent, _) = (0, Clear());
+    public void Reset()
+    {
+        Sent = 0;
+        _responses.Clear();
+    }
 
     public void Dispose() => _client.Dispose();
 
-    private bool Clear()
-    {
-        _answers.Clear();
-        return true;
-    }
-
     private async Task SendAsync(CancellationToken cancellationToken)
     {
-        using var content = new ByteArrayContent(BenchEdge.FakeImage.Bytes);
-        using var request = new HttpRequestMessage(HttpMethod.Post, address) { Content = content };
-        request.Headers.TryAddWithoutValidation("Authorization", "Bearer " + key);
         var began = time.GetTimestamp();
-        try
-        {
-            using var response = await _client.SendAsync(request, cancellationToken);
-            _answers.Enqueue((response.StatusCode, time.GetElapsedTime(began).TotalMilliseconds));
-        }
-        catch (HttpRequestException)
-        {
-            // A request without a response still counts as sent.
-        }
+        var reply = await _client.SendAsync(
+            HttpMethod.Post, address.PathAndQuery, key, BenchEdge.FakeImage.Bytes, null, cancellationToken);
+        // A request without a response still counts as sent.
+        if (reply.Status != 0)
+            _responses.Enqueue(((HttpStatusCode)reply.Status, time.GetElapsedTime(began).TotalMilliseconds));
     }
 }

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using System.Diagnostics;
 using System.Globalization;
+using Millrace.Region.Hosts;
 
 namespace Millrace.Bench.Kernels;
 
@@ -26,7 +26,7 @@ internal static class KernelCommand
     {
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
         var paths = new BenchPaths(BenchOptions.GetRoot(parsed));
-        await PinAsync(Environment.ProcessorCount - 1, cancellationToken);
+        await PinAsync(Environment.ProcessorCount - 1);
         try
         {
             BenchOptions.PrintTitle("Kernel", $"kernel --rounds {rounds}");
@@ -39,7 +39,7 @@ internal static class KernelCommand
         }
         finally
         {
-            await PinAsync(null, CancellationToken.None);
+            await PinAsync(null);
         }
     }
 
@@ -109,13 +109,9 @@ internal static class KernelCommand
     /// <summary>
     /// Pins all threads of this process, and therefore its child processes, to one core. Null restores all cores.
     /// </summary>
-    private static async Task PinAsync(int? core, CancellationToken cancellationToken)
+    private static async Task PinAsync(int? core)
     {
         var cores = core?.ToString(CultureInfo.InvariantCulture) ?? $"0-{Environment.ProcessorCount - 1}";
-        string[] arguments = ["-a", "-c", "-p", cores, Environment.ProcessId.ToString(CultureInfo.InvariantCulture)];
-        var start = new ProcessStartInfo("taskset", arguments) { RedirectStandardOutput = true };
-        using var taskset = Process.Start(start)!;
-        await taskset.WaitForExitAsync(cancellationToken);
-        if (taskset.ExitCode != 0) throw new InvalidOperationException($"taskset failed for cores {cores}.");
+        await Shell.RunAsync(FormattableString.Invariant($"taskset -a -c -p {cores} {Environment.ProcessId}"));
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Millrace.Region.Hosts;
 using Millrace.Region.Running;
 using Millrace.Region.Watch;
 
@@ -106,17 +107,11 @@ internal sealed class AlertScenario(
     private async Task ExpectOutputAsync(
         string expected, CancellationToken cancellationToken, params string[] arguments)
     {
-        var start = new ProcessStartInfo(Region.Options.ProgramPath, arguments)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using var process = Process.Start(start)!;
-        var errors = process.StandardError.ReadToEndAsync(cancellationToken);
-        var said = await process.StandardOutput.ReadToEndAsync(cancellationToken) + await errors;
-        await process.WaitForExitAsync(cancellationToken);
-        var isSaid = said.Contains(expected, StringComparison.Ordinal);
+        var start = new ProcessStartInfo(Region.Options.ProgramPath, arguments);
+        var output = (await Shell.CaptureAsync(start, cancellationToken)).Transcript;
+        var isPrinted = output.Contains(expected, StringComparison.Ordinal);
         verdict.Expect(
-            isSaid, $"millrace {string.Join(' ', arguments.Take(2))} prints {expected}" + (isSaid ? "" : $": {said}"));
+            isPrinted,
+            $"millrace {string.Join(' ', arguments.Take(2))} prints {expected}" + (isPrinted ? "" : $": {output}"));
     }
 }

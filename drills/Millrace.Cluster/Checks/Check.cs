@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Millrace.Cluster.Checks.Fleet;
 using Millrace.Cluster.Checks.Regions;
 using Millrace.Region.Load;
@@ -11,13 +10,7 @@ namespace Millrace.Cluster.Checks;
 /// <param name="Photos">The images to convert.</param>
 internal sealed record CheckContext(RunningRegion Region, Photos Photos, TimeProvider Time)
 {
-    /// <summary>
-    /// Names of the edges that receive no requests. Immutable, because the load generator reads it concurrently.
-    /// </summary>
-    public ImmutableHashSet<string> Withdrawn { get; set; } = [];
-
-    public IReadOnlyList<Uri> EdgeAddresses =>
-        [.. Region.Edges.Where(edge => !Withdrawn.Contains(edge.Name)).Select(edge => edge.Start.Address)];
+    public IReadOnlyList<Uri> EdgeAddresses => [.. Region.Edges.Select(edge => edge.Start.Address)];
 }
 
 /// <summary>A cluster check that can be selected on the command line.</summary>
@@ -26,11 +19,6 @@ internal sealed record CheckContext(RunningRegion Region, Photos Photos, TimePro
 internal sealed record Check(
     string Name, string Description, Func<RegionOptions, CancellationToken, Task<Verdict>> RunAsync)
 {
-    /// <summary>Number of management replicas.</summary>
-    public const int Replicas = 2;
-
-    private const int StorageNodes = 3;
-
     /// <summary>Creates a check that runs against one region on the loopback interface.</summary>
     /// <param name="demands">Adjusts the region's options to what the check requires.</param>
     private Check(
@@ -47,17 +35,6 @@ internal sealed record Check(
 
     public static IReadOnlyList<Check> All { get; } =
     [
-        new("queue", "Stop a broker, a worker and an edge during 2,000 conversions, then send poison images.",
-            options => options with { Faulty = true, TracesTickets = true }, QueueCheck.RunAsync),
-        new("failover", "Kill and then pause the queue leader at 100 requests per second.",
-            options => options, FailoverCheck.RunAsync),
-        new("jobs", "Kill a broker, a worker and a storage node during 5,000 durable jobs with webhooks.",
-            options => options with { StorageNodes = StorageNodes }, JobsCheck.RunAsync),
-        new("identity", "Kill PostgreSQL and management at 20 requests per second, then create and revoke keys.",
-            options => options with { Management = Replicas }, IdentityCheck.RunAsync),
-        new("billing", "Kill edges, workers and the ledger under load from 50 tenants, then bill the month.",
-            options => options with { Management = 1, StorageNodes = StorageNodes, HasLedger = true },
-            BillingCheck.RunAsync),
         new("hosts", "Run an edge and a worker with an unread log, 1,024 descriptors and a proxy variable.",
             options => options with { Brokers = 1, Edges = 1, Workers = 1, StorageNodes = 1, HasLedger = true },
             HostsCheck.RunAsync),

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Millrace.Region.Hosts;
 
 namespace Millrace.Cluster.Checks;
 
@@ -50,17 +51,7 @@ internal static partial class DashboardScreenshots
             "--virtual-time-budget=20000",
             $"--user-data-dir={Path.Combine(context.Region.Folder, "browser")}", what, page.AbsoluteUri,
         ];
-        var start = new ProcessStartInfo("chromium", arguments)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using var process = Process.Start(start)!;
-        var errors = process.StandardError.ReadToEndAsync(cancellationToken);
-        var output = await process.StandardOutput.ReadToEndAsync(cancellationToken);
-        await errors;
-        await process.WaitForExitAsync(cancellationToken);
-        return output;
+        return (await Shell.CaptureAsync(new ProcessStartInfo("chromium", arguments), cancellationToken)).Output;
     }
 
     [GeneratedRegex("<section>")]

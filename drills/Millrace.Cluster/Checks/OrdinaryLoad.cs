@@ -11,23 +11,23 @@ internal sealed class OrdinaryLoad : IDisposable
 {
     private const string Receiver = "main";
     private const int JobEvery = 4;
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+    private const int PerSecond = 2;
+    private const int InFlightMax = 400;
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
     private static readonly string[] Formats = ["jpeg", "webp", "png"];
 
     private readonly CheckContext _context;
     private readonly (string Id, string Key) _tenant;
     private readonly (string Id, string Key) _other;
-    private readonly Balancer _balancer;
-    private readonly JobClient _jobs;
+    private readonly ApiClient _client;
     private readonly CancellationTokenSource _stopping = new();
     private Task _sending = Task.CompletedTask;
 
     private OrdinaryLoad(CheckContext context, (string Id, string Key) tenant, (string Id, string Key) other)
     {
         (_context, _tenant, _other) = (context, tenant, other);
-        _balancer = new Balancer(() => context.EdgeAddresses, RequestTimeout, context.Time);
-        _jobs = new JobClient(() => context.EdgeAddresses, RequestTimeout, context.Time, _ => tenant.Key);
+        _client = new ApiClient(() => context.EdgeAddresses, RequestTimeout) { IsStrict = true };
     }
 
     /// <summary>ID of the second tenant.</summary>
@@ -44,13 +44,14 @@ internal sealed class OrdinaryLoad : IDisposable
             tenant.Id, Receiver, listener.GetAddress(tenant.Id), cancellationToken);
         listener.SetSecret(tenant.Id, secret);
         var load = new OrdinaryLoad(context, tenant, await TenantAsync(context, "other", cancellationToken));
-        load._sending = load.SendAsync();
+        load._sending = new Pump(InFlightMax, context.Time).RunAsync(
+            () => PerSecond, load.SendAsync, load._stopping.Token);
         return load;
     }
 
     /// <summary>Sends an image as the second tenant.</summary>
-    public Task<ClientResponse> SendAsOtherAsync(byte[] image, string query, CancellationToken cancellationToken) =>
-        _balancer.ConvertAsync(image, query, _other.Id, cancellationToken, _other.Key);
+    public Task<Reply> SendAsOtherAsync(byte[] image, string query, CancellationToken cancellationToken) =>
+        _client.ConvertAsync(_other.Key, image, query, cancellationToken);
 
     /// <summary>Stops the load and waits for the requests in flight.</summary>
     public async Task StopAsync()
@@ -63,8 +64,7 @@ internal sealed class OrdinaryLoad : IDisposable
     public void Dispose()
     {
         _stopping.Cancel();
-        _balancer.Dispose();
-        _jobs.Dispose();
+        _client.Dispose();
     }
 
     private static async Task<(string Id, string Key)> TenantAsync(
@@ -78,18 +78,6 @@ internal sealed class OrdinaryLoad : IDisposable
         return (id, key);
     }
 
-    private async Task SendAsync()
-    {
-        var sent = new List<Task>();
-        for (var number = 0; !_stopping.IsCancellationRequested; number++)
-        {
-            sent.RemoveAll(each => each.IsCompletedSuccessfully);
-            sent.Add(SendAsync(number));
-            await Task.Delay(Pause, _context.Time, CancellationToken.None);
-        }
-        await Task.WhenAll(sent);
-    }
-
     private async Task SendAsync(int number)
     {
         var image = _context.Photos[number];
@@ -97,17 +85,19 @@ internal sealed class OrdinaryLoad : IDisposable
             CultureInfo.InvariantCulture, $"width={200 + (number % 400)}&format={Formats[number % Formats.Length]}");
         if (number % JobEvery != 0)
         {
-            await _balancer.ConvertAsync(image, query, _tenant.Id, CancellationToken.None, _tenant.Key);
+            await _client.ConvertAsync(_tenant.Key, image, query, CancellationToken.None);
             return;
         }
-        try
+        // A job may never be accepted while workers and management are down. The drills verify client errors.
+        for (var start = _context.Time.GetTimestamp(); _context.Time.GetElapsedTime(start) < RequestTimeout;)
         {
-            await _jobs.SubmitAsync(
-                image, $"{query}&webhook={Receiver}", _tenant.Id, $"ordinary-{number}", CancellationToken.None);
-        }
-        catch (TimeoutException)
-        {
-            // The job could not be accepted while workers and management were down. Other checks verify client errors.
+            var reply = await _client.SendAsync(
+                HttpMethod.Post, $"/v1/jobs?{query}&webhook={Receiver}", _tenant.Key, image, $"ordinary-{number}",
+                CancellationToken.None);
+            if (reply.Status is 200 or 202) return;
+            if (reply.Status is not (0 or 409 or 429 or >= 500))
+                throw new InvalidOperationException($"A job was rejected with {reply.Status} {reply.Code}.");
+            await Task.Delay(RetryDelay, _context.Time, CancellationToken.None);
         }
     }
 }

@@ -32,6 +32,16 @@ internal static class BillingChecker
         return CheckResult.From("J6", told.Count, Text(counts, bills, violations.Count), violations);
     }
 
+    /// <summary>Like <see cref="Check"/>, but a conversion that got an error response must not be billed.</summary>
+    public static CheckResult CheckStrictly(HistoryIndex facts)
+    {
+        var entries = facts.Entries.Select(entry =>
+            entry is { F: Operation.Convert, Type: EntryType.Info, Status: not "0" }
+                ? entry with { Type = EntryType.Fail }
+                : entry);
+        return Check(new HistoryIndex([.. entries])) with { Judge = "strict J6" };
+    }
+
     /// <summary>Computes each tenant's client-side usage count.</summary>
     public static IReadOnlyDictionary<string, ClientUsageCount> Counts(HistoryIndex facts)
     {

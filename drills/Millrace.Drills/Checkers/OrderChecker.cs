@@ -30,7 +30,8 @@ internal static class OrderChecker
     /// </summary>
     public const double BehindShareMax = 0.02;
 
-    public static CheckResult Check(HistoryIndex facts)
+    /// <param name="isStrict">Whether to allow no late ticket at all.</param>
+    public static CheckResult Check(HistoryIndex facts, bool isStrict = false)
     {
         var enqueues = facts.GetEntries(Operation.Enqueue).ToLookup(entry => entry.Key);
         var starts = facts.GetEntries(Operation.Start).ToLookup(entry => entry.Key);
@@ -42,7 +43,7 @@ internal static class OrderChecker
         var late = Late(violations);
         var swapped = Late(violations.Where(violation => violation.IsWithinWorker));
         var lateMax = Math.Max(pairs * LateShareMax, pairs >= PairsForOne ? 1 : 0);
-        var isLegal = swapped <= lateMax && late <= Math.Max(lateMax, lives.Count * BehindShareMax);
+        var isLegal = !isStrict && swapped <= lateMax && late <= Math.Max(lateMax, lives.Count * BehindShareMax);
         return CheckResult.From(
             "J5", pairs, $"{pairs} pairs of the same tenant and lane, {violations.Count} out of order because of "
             + $"{late} late tickets ({swapped} within one worker); {lives.Count - once.Count} of "

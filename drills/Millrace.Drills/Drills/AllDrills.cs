@@ -14,7 +14,7 @@ internal static class AllDrills
     [
         .. QueueDrills.All, .. DiskDrills.All, .. RoleDrills.All, .. IdentityDrills.All,
         .. PoisonDrills.All, .. LoadDrills.All, .. ClientDrills.All, .. UsageDrills.All, .. WebhookDrills.All,
-        .. ImageUrlDrills.All, BystanderDrill.Drill,
+        .. ImageUrlDrills.All, BystanderDrill.Drill, .. HeavyLoadDrills.All, BillingDrill.Drill,
         .. MixDrill.All, .. SoakDrill.All,
     ];
 

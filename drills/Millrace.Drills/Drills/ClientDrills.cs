@@ -4,6 +4,7 @@ using Millrace.Drills.Faults;
 using Millrace.Drills.History;
 using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
+using Millrace.Region.Load;
 
 namespace Millrace.Drills.Drills;
 
@@ -60,7 +61,7 @@ internal static class ClientDrills
         {
             var reply = await conversions.ConvertAsync(
                 callers[number % callers.Count], images[number % images.Count], Storm);
-            if (reply.Type is EntryType.Ok) return;
+            if (reply.Classify() is EntryType.Ok) return;
         }
     }
 

@@ -15,14 +15,26 @@ internal static class IdentityDrills
     private const string Created = "created";
     private const string Revoked = "revoked";
     private const string Restored = "restored";
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan OutageMin = TimeSpan.FromSeconds(110);
+    private static readonly TimeSpan HealthyPropagationMax = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PropagationMax = TimeSpan.FromSeconds(5);
 
     public static IReadOnlyList<Drill> All { get; } =
     [
         new("management-down", "While management and its database are down, every known key keeps working, even at an "
-            + "edge that restarts during the outage.",
-            OutageAsync),
+            + "edge that restarts during the outage. Afterward, new and revoked keys take effect at every edge within "
+            + "2 s, at the 99th percentile.", OutageAsync)
+        {
+            WantsFullRegion = true,
+            UsesMinutes = true,
+            Load = new()
+            {
+                ConversionsPerSecond = 20, Tenants = 20, KeysPerTenant = 2, UsesSmallestPhoto = true, IsStrict = true,
+                Timeout = RequestTimeout,
+            },
+        },
         new("keys-loss", "With 10% packet loss on every host, new and revoked keys take effect at every edge "
             + "within 5 s.", LossAsync)
         {
@@ -41,19 +53,69 @@ internal static class IdentityDrills
 
     private static async Task OutageAsync(DrillContext context, CancellationToken cancellationToken)
     {
-        const string edge = "edge-3";
-        var away = context.InjectAsync(
-            new ManagementFault(context.Region.Region.Management!), 3 * DownSeconds, cancellationToken);
-        try
+        using var probe = new KeyProbe(context.Time);
+        await context.Faults.InjectAsync(
+            new ManagementFault(context.Region.Region.Management!),
+            () => Task.WhenAll(
+                RestartEdgesAsync(context, probe, cancellationToken),
+                context.WaitAsync(Math.Max(context.Length.TotalSeconds, OutageMin.TotalSeconds), cancellationToken)),
+            cancellationToken);
+        await MeasurePropagationAsync(context, probe, cancellationToken);
+    }
+
+    private static async Task RestartEdgesAsync(
+        DrillContext context, KeyProbe probe, CancellationToken cancellationToken)
+    {
+        const string restarted = "edge-3";
+        const string killed = "edge-2";
+        var region = context.Region;
+        await context.WaitAsync(DownSeconds, cancellationToken);
+        await context.InjectAsync(
+            new RestartFault(restarted, () => region.RestartAsync(restarted)), 1, cancellationToken);
+        // Drain the edge first. Otherwise the kill would break open connections, which is unrelated to identity.
+        region.WithdrawnEdge = killed;
+        await context.WaitAsync(RequestTimeout.TotalSeconds, cancellationToken);
+        await context.InjectAsync(new KillFault(region.Role(killed)), 0, cancellationToken);
+        region.WithdrawnEdge = null;
+        var known = 0;
+        foreach (var caller in context.Callers)
         {
-            await context.WaitAsync(DownSeconds, cancellationToken);
-            await context.InjectAsync(
-                new RestartFault(edge, () => context.Region.RestartAsync(edge)), 1, cancellationToken);
+            if (await probe.IsAcceptedAsync(region.Find(killed).Start.Address, caller.Key, cancellationToken)) known++;
         }
-        finally
+        context.Expect(
+            "known keys", known == context.Callers.Count,
+            $"{known} of {context.Callers.Count} keys work at {killed}, which started during the outage");
+    }
+
+    private static async Task MeasurePropagationAsync(
+        DrillContext context, KeyProbe probe, CancellationToken cancellationToken)
+    {
+        const int rounds = 40;
+        var management = context.Region.Region.Management!;
+        var tenant = await management.CreateTenantAsync($"after {context.Random.Next()}", cancellationToken);
+        // Edges back off while management is down, so the first new key takes longer than later changes.
+        var first = await RoundAsync(context, probe, tenant, cancellationToken);
+        ExpectPropagation(context, "first revocation", first.Revoked, quantile: 1);
+        var (created, revoked) = (new List<TimeSpan>(), new List<TimeSpan>());
+        for (var round = 0; round < rounds; round++)
         {
-            await away;
+            // Alternate between the replicas. A change made on one must also reach edges that follow the other.
+            var times = await RoundAsync(context, probe, tenant, cancellationToken, round % management.Replicas.Count);
+            created.AddRange(times.Created);
+            revoked.AddRange(times.Revoked);
         }
+        ExpectPropagation(context, "keys created", created, quantile: 0.99);
+        ExpectPropagation(context, "keys revoked", revoked, quantile: 0.99);
+    }
+
+    private static void ExpectPropagation(
+        DrillContext context, string name, IReadOnlyList<TimeSpan> times, double quantile)
+    {
+        var time = times.Order().ElementAt((int)Math.Ceiling(times.Count * quantile) - 1);
+        context.Expect(name, time <= HealthyPropagationMax, string.Create(
+            CultureInfo.InvariantCulture,
+            $"{quantile:0%} of {times.Count} observations at an edge took at most {time.TotalSeconds:0.00} s "
+            + $"(limit {HealthyPropagationMax.TotalSeconds:0})"));
     }
 
     private static async Task RestoreAsync(DrillContext context, CancellationToken cancellationToken)
@@ -108,27 +170,30 @@ internal static class IdentityDrills
         }
     }
 
-    private static async Task RoundAsync(
-        DrillContext context, KeyProbe probe, string tenant, CancellationToken cancellationToken)
+    // Creates and revokes a key, and returns how long each change took to reach each edge.
+    private static async Task<(TimeSpan[] Created, TimeSpan[] Revoked)> RoundAsync(
+        DrillContext context, KeyProbe probe, string tenant, CancellationToken cancellationToken, int replica = 0)
     {
         var management = context.Region.Region.Management!;
-        var (key, id) = await management.CreateKeyAsync(tenant, cancellationToken);
-        await WaitForAllEdgesAsync(context, probe, key, true, Created, cancellationToken);
-        await RevokeAsync(management, tenant, id, cancellationToken);
-        await WaitForAllEdgesAsync(context, probe, key, false, Revoked, cancellationToken);
+        var (key, id) = await management.CreateKeyAsync(tenant, cancellationToken, replica);
+        var created = await WaitForAllEdgesAsync(context, probe, key, true, Created, cancellationToken);
+        await RevokeAsync(management, tenant, id, cancellationToken, replica);
+        return (created, await WaitForAllEdgesAsync(context, probe, key, false, Revoked, cancellationToken));
     }
 
     private static Task<JsonNode?> RevokeAsync(
-        RegionManagement management, string tenant, string id, CancellationToken cancellationToken) =>
-        management.SendAsync(HttpMethod.Delete, $"/admin/v1/tenants/{tenant}/keys/{id}", null, cancellationToken);
+        RegionManagement management, string tenant, string id, CancellationToken cancellationToken, int replica = 0) =>
+        management.SendAsync(
+            HttpMethod.Delete, $"/admin/v1/tenants/{tenant}/keys/{id}", null, cancellationToken, replica);
 
-    private static async Task WaitForAllEdgesAsync(
+    private static async Task<TimeSpan[]> WaitForAllEdgesAsync(
         DrillContext context, KeyProbe probe, string key, bool taken, string what, CancellationToken cancellationToken)
     {
         var took = await Task.WhenAll(context.Region.EdgeAddresses.Select(
             edge => probe.WaitUntilAsync(edge, key, taken, Limit, cancellationToken)));
         context.Measurements[what] = Math.Max(context.Measurements.GetValueOrDefault(what), took.Max().TotalSeconds);
         context.Measurements[Count(what)] = context.Measurements.GetValueOrDefault(Count(what)) + took.Length;
+        return took;
     }
 
     private static CheckResult CheckPropagation(DrillContext context, string what)

@@ -5,6 +5,7 @@ using Millrace.Drills.History;
 using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
 using Millrace.Region.Hosts;
+using Millrace.Region.Load;
 using Millrace.Region.Watch;
 
 namespace Millrace.Drills.Drills;
@@ -53,9 +54,7 @@ internal static class ImageUrlDrills
             for (var number = 0; !compilation.IsCompleted; number++)
             {
                 var image = region.Images[number % region.Images.Count];
-                var upload = await client.SendAsync(
-                    HttpMethod.Post, "/v1/images:convert?" + image.Query, caller.Key, image.Bytes, null,
-                    cancellationToken);
+                var upload = await client.ConvertAsync(caller.Key, image.Bytes, image.Query, cancellationToken);
                 var url = await client.SendAsync(
                     HttpMethod.Get, $"/t/{caller.Tenant}/unsafe/{GetImagePath(sources.Ports[0], number)}", caller.Key,
                     null, null, cancellationToken);

@@ -3,6 +3,7 @@ using Millrace.Drills.Checkers;
 using Millrace.Drills.History;
 using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
+using Millrace.Region.Load;
 
 namespace Millrace.Drills.Drills;
 

@@ -1,9 +1,11 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using Millrace.Drills.Checkers;
 using Millrace.Drills.Faults;
 using Millrace.Drills.History;
 using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
+using Millrace.Region.Load;
 using Millrace.Region.Watch;
 
 namespace Millrace.Drills.Drills;
@@ -15,9 +17,10 @@ internal static class PoisonDrills
     private const string Deaths = "millrace_worker_kernel_deaths_total";
     private const int Tenants = 5;
     private const int Copies = 10;
-    private const int SequentialRequests = 200;
-    private const int ConcurrentRequests = 200;
-    private const int Concurrency = 20;
+    private const int SequentialRequests = 500;
+    private const int ConcurrentRequests = 500;
+    private const int Concurrency = 30;
+    private const int Bystanders = 4;
     private const int SequentialCrashes = 2;
     private const int DelayedImages = 10;
     private const long Mebibyte = 1024 * 1024;
@@ -38,6 +41,7 @@ internal static class PoisonDrills
             + "and at most one per edge plus one if they are concurrent, even if the poison stream is delayed by "
             + "200 ms. No other request fails.", CrashAsync)
         {
+            Load = new() { IsStrict = true, Timeout = TimeSpan.FromSeconds(30) },
             Checks = CheckCrashes,
         },
         new("poison-greedy", "Images that exhaust memory or hang are stopped at the kernel's memory limit or deadline "
@@ -64,11 +68,40 @@ internal static class PoisonDrills
 
     private static async Task CrashAsync(DrillContext context, CancellationToken cancellationToken)
     {
+        var variant = context.Random.Next();
+        var photos = await HeavyLoadDrills.ConvertCorpusAsync(context, "width=300");
+        var before = await CountQuarantinedAsync(context, cancellationToken);
+        await BackgroundActivity.RunAsync(
+            stop => new ClosedLoop(Bystanders, context.Time).RunAsync(
+                int.MaxValue,
+                number => context.Conversions.ConvertAsync(
+                    context.Callers[number % Bystanders], photos[number % photos.Count]),
+                stop),
+            () => CrashTwoImagesAsync(context, variant, cancellationToken), cancellationToken);
+        var listed = await CountQuarantinedAsync(context, cancellationToken) - before;
+        context.Expect("quarantined", listed == 2, $"{listed} of 2 images are listed as quarantined");
+        await context.Faults.InjectAsync(
+            new DelayedStreamFault(context.Region.Region, StreamDelay, context.Time),
+            () => CrashWhileDelayedAsync(context, variant + 2, cancellationToken), cancellationToken);
+    }
+
+    private static async Task<int> CountQuarantinedAsync(DrillContext context, CancellationToken cancellationToken)
+    {
+        var region = context.Region.Region;
+        using var client = new ApiClient(() => [region.Edges[0].Start.InternalAddress!]);
+        var secret = (await File.ReadAllTextAsync(region.SecretPath, cancellationToken)).Trim();
+        var reply = await client.SendAsync(
+            HttpMethod.Get, "/internal/v1/poison", secret, null, null, cancellationToken);
+        return JsonNode.Parse(reply.Body)!.AsArray().Count(entry => (bool)entry!["quarantined"]!);
+    }
+
+    private static async Task CrashTwoImagesAsync(
+        DrillContext context, int variant, CancellationToken cancellationToken)
+    {
         var callers = await context.Region.CreateCallersAsync(
             $"pills {context.Random.Next()}", Tenants, cancellationToken);
         context.Faults.Record(Name, EntryType.Invoke, "");
         var before = await CountCrashesAsync(context, "signal", cancellationToken);
-        var variant = context.Random.Next();
         await SendAsync(context, callers, CreatePoisonImage(context, "crash", variant), SequentialRequests, 1);
         var between = await CountCrashesAsync(context, "signal", cancellationToken);
         await SendAsync(
@@ -80,9 +113,6 @@ internal static class PoisonDrills
         context.Faults.Record(
             Name, bit ? EntryType.Ok : EntryType.Info, bit ? $"{after - before} kernels crashed" : "");
         context.Faults.Record(Name, EntryType.Ok, "", Operation.Heal);
-        await context.Faults.InjectAsync(
-            new DelayedStreamFault(context.Region.Region, StreamDelay, context.Time),
-            () => CrashWhileDelayedAsync(context, variant + 2, cancellationToken), cancellationToken);
     }
 
     // Each image has its own tenant, so that no tenant exceeds its crash budget and is slowed down by isolation.

@@ -66,10 +66,11 @@ internal static class QueueDrills
         },
     ];
 
-    private static Task<LeaderFault> KillLeaderAsync(DrillContext context) => LeaderFault.CreateAsync(
-        context.Region.Region.Brokers, Lane, place => new KillFault(context.Region.BrokerTargets[place]));
+    public static Task<LeaderFault> KillLeaderAsync(DrillContext context, string lane = Lane) =>
+        LeaderFault.CreateAsync(
+            context.Region.Region.Brokers, lane, index => new KillFault(context.Region.BrokerTargets[index]));
 
-    private static Task<LeaderFault> PauseLeaderAsync(DrillContext context) => LeaderFault.CreateAsync(
+    public static Task<LeaderFault> PauseLeaderAsync(DrillContext context) => LeaderFault.CreateAsync(
         context.Region.Region.Brokers, Lane, place => new PauseFault(context.Region.BrokerTargets[place]));
 
     private static async Task<SlowDiskFault> SlowDiskAsync(DrillContext context)

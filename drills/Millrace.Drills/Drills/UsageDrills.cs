@@ -15,14 +15,6 @@ internal static class UsageDrills
     private const string Missing = "missing";
     private const string LostEdge = "edge-1";
 
-    // These drills check only usage. The edge-kill and worker-kill drills check availability.
-    private static readonly DrillLimits UsageOnlyLimits = new()
-    {
-        GapMax = TimeSpan.FromSeconds(60),
-        RecoveryMax = TimeSpan.FromSeconds(60),
-        FailureRateMax = 1,
-    };
-
     public static IReadOnlyList<Drill> All { get; } =
     [
         new("ledger-down", "When the usage ledger is killed and then hangs, no request fails. After it recovers, its "
@@ -34,20 +26,20 @@ internal static class UsageDrills
             + "the ledger and on the invoice, whether or not the ledger stored the batch.", KillShippersAsync)
         {
             IsBilled = true,
-            Limits = UsageOnlyLimits,
+            Limits = DrillLimits.DurabilityOnly,
         },
         new("clock-wrong", "When an edge's clock is an hour ahead, the edge keeps serving and all usage is billed "
             + "exactly once.", SetClockAsync)
         {
             IsBilled = true,
-            Limits = UsageOnlyLimits,
+            Limits = DrillLimits.DurabilityOnly,
         },
         new("disk-lost", "When an edge's disk is lost with unshipped usage, sealing waits and reports the missing "
             + "records. After an operator declares them lost, all other usage is billed.", LoseDiskAsync)
         {
             IsBilled = true,
             BeforeBillAsync = DeclareAsync,
-            Limits = UsageOnlyLimits,
+            Limits = DrillLimits.DurabilityOnly,
             Checks = CheckLostDisk,
         },
     ];

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using Millrace.Drills.History;
+using Millrace.Region.Load;
 
 namespace Millrace.Drills.Loading;
 
@@ -28,12 +29,10 @@ internal sealed class Conversions(ApiClient client, HistoryRecorder history, Can
             BytesIn = subject.Bytes.Length,
         };
         history.Append(entry);
-        var path = "/v1/images:convert?" + subject.Query;
-        var reply = await client.SendAsync(
-            HttpMethod.Post, path, caller.Key, subject.Bytes, null, cancellationToken);
+        var reply = await client.ConvertAsync(caller.Key, subject.Bytes, subject.Query, cancellationToken);
         history.Append(entry with
         {
-            Type = reply.Type,
+            Type = reply.Classify(),
             JobId = reply.Job,
             Status = reply.Status.ToString(CultureInfo.InvariantCulture),
             Error = reply.Code,

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Millrace.Drills.History;
+using Millrace.Region.Load;
 
 namespace Millrace.Drills.Loading;
 
@@ -40,9 +41,8 @@ internal sealed class DurableJobs(
     /// <summary>Submits one job and polls it until it finishes or the drill ends.</summary>
     public async Task RunAsync(int number, Caller caller, TestImage subject)
     {
-        var key = number.ToString(CultureInfo.InvariantCulture);
-        if (await SubmitAsync(key, caller, subject) is not { } job) return;
-        if (Resubmits && number % ResubmitEvery == 0) await SubmitAsync(key, caller, subject);
+        if (await SubmitAsync(number, caller, subject) is not { } job) return;
+        if (Resubmits && number % ResubmitEvery == 0) await SubmitAsync(number, caller, subject);
         try
         {
             for (var wait = FirstPollDelay; ; wait = wait < MaxPollDelay ? 2 * wait : MaxPollDelay)
@@ -57,6 +57,23 @@ internal sealed class DurableJobs(
         }
     }
 
+    /// <summary>Polls the open jobs, a few at a time, until all have finished or the time limit has passed.</summary>
+    public Task FinishAllAsync(int concurrency, TimeSpan limit)
+    {
+        var start = time.GetTimestamp();
+        return Parallel.ForEachAsync(
+            _accepted.Where(job => !_ended.ContainsKey(job.Key)),
+            new ParallelOptions { MaxDegreeOfParallelism = concurrency, CancellationToken = stop },
+            async (job, token) =>
+            {
+                while (!await TryFinishAsync(job.Key, job.Value.Caller, job.Value.Subject))
+                {
+                    if (time.GetElapsedTime(start) > limit) throw new TimeoutException($"Job {job.Key} is still open.");
+                    await Task.Delay(FirstPollDelay, time, token);
+                }
+            });
+    }
+
     /// <summary>Reads every accepted job again, and lists the jobs of each tenant.</summary>
     public async Task RecheckAsync(IReadOnlyList<Caller> callers)
     {
@@ -67,15 +84,18 @@ internal sealed class DurableJobs(
                 var (job, (caller, subject)) = promise;
                 if (await PollAsync(job, caller)) await ReadAsync(job, caller, subject);
             });
-        foreach (var caller in callers) await ListAsync(caller);
+        foreach (var caller in callers.DistinctBy(caller => caller.Tenant)) await ListAsync(caller);
     }
 
-    private async Task<string?> SubmitAsync(string key, Caller caller, TestImage subject)
+    /// <summary>Submits one job without polling it. The number is the job's idempotency key.</summary>
+    /// <returns>The job ID, or null if the job was not accepted.</returns>
+    public async Task<string?> SubmitAsync(int number, Caller caller, TestImage subject)
     {
+        var key = number.ToString(CultureInfo.InvariantCulture);
         for (var i = 1; i <= SubmitsMax && !stop.IsCancellationRequested; i++)
         {
             var reply = await SubmitOnceAsync(key, caller, subject);
-            if (reply.Type is EntryType.Ok)
+            if (reply.Classify() is EntryType.Ok)
             {
                 var job = ReadJobId(reply.Body);
                 _accepted.TryAdd(job, (caller, subject));
@@ -104,8 +124,8 @@ internal sealed class DurableJobs(
             HttpMethod.Post, "/v1/jobs?" + query, caller.Key, subject.Bytes, key, CancellationToken.None);
         history.Append(entry with
         {
-            Type = reply.Type,
-            JobId = reply.Type is EntryType.Ok ? ReadJobId(reply.Body) : "",
+            Type = reply.Classify(),
+            JobId = reply.Classify() is EntryType.Ok ? ReadJobId(reply.Body) : "",
             Status = Text(reply.Status),
             Error = reply.Code,
         });
@@ -127,7 +147,7 @@ internal sealed class DurableJobs(
         if (reply.Status != 200)
         {
             var entry = Entry(Operation.Poll, caller) with { JobId = job };
-            history.Append(entry with { Type = reply.Type, Status = Text(reply.Status), Error = reply.Code });
+            history.Append(entry with { Type = reply.Classify(), Status = Text(reply.Status), Error = reply.Code });
             return false;
         }
         using var look = JsonDocument.Parse(reply.Body);
@@ -156,7 +176,7 @@ internal sealed class DurableJobs(
             HttpMethod.Get, $"/v1/jobs/{job}/result", caller.Key, null, null, CancellationToken.None);
         history.Append(Entry(Operation.Result, caller) with
         {
-            Type = reply.Type,
+            Type = reply.Classify(),
             JobId = job,
             Image = subject.Name,
             Status = Text(reply.Status),

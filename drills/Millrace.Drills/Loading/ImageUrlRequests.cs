@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using Millrace.Drills.History;
+using Millrace.Region.Load;
 
 namespace Millrace.Drills.Loading;
 
@@ -30,7 +31,7 @@ internal sealed class ImageUrlRequests(ApiClient client, HistoryRecorder history
             HttpMethod.Get, $"/t/{caller.Tenant}/unsafe/{picture}", caller.Key, null, null, cancellationToken);
         history.Append(entry with
         {
-            Type = reply.Type,
+            Type = reply.Classify(),
             Status = reply.Status.ToString(CultureInfo.InvariantCulture),
             Error = reply.Code,
             Sha256 = reply.Status == 200 ? Convert.ToHexStringLower(SHA256.HashData(reply.Body)) : "",

@@ -1,3 +1,5 @@
+using Millrace.Region.Load;
+
 namespace Millrace.Drills.Loading;
 
 /// <summary>The background load of a drill.</summary>
@@ -8,6 +10,18 @@ internal sealed record LoadPlan
 
     /// <summary>Durable jobs submitted per second. Default: 1.</summary>
     public double JobsPerSecond { get; init; } = 1;
+
+    /// <summary>Number of tenants. Default: 6.</summary>
+    public int Tenants { get; init; } = 6;
+
+    /// <summary>Number of API keys that each tenant uses in rotation. Default: 1.</summary>
+    public int KeysPerTenant { get; init; } = 1;
+
+    /// <summary>Whether to convert only the smallest photo, because only the request rate matters.</summary>
+    public bool UsesSmallestPhoto { get; init; }
+
+    /// <inheritdoc cref="ApiClient.IsStrict"/>
+    public bool IsStrict { get; init; }
 
     /// <summary>Maximum requests in flight of each kind. Further requests are skipped. Default: 400.</summary>
     public int InFlightMax { get; init; } = 400;

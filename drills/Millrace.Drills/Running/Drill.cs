@@ -22,6 +22,9 @@ internal sealed record Drill(string Name, string Promise, Func<DrillContext, Can
     /// <summary>Whether jobs send webhooks. Such drills run in a separate region with two webhook senders.</summary>
     public bool WantsWebhooks { get; init; }
 
+    /// <summary>Whether the drill needs storage nodes, webhook senders and two management replicas.</summary>
+    public bool WantsFullRegion { get; init; }
+
     /// <summary>Whether the drill runs in its own region, with the packaged settings and without a warm-up.</summary>
     public bool HasPackagedSettings { get; init; }
 
@@ -39,6 +42,9 @@ internal sealed record Drill(string Name, string Promise, Func<DrillContext, Can
 
     /// <summary>An optional operator action that runs before billing.</summary>
     public Func<DrillContext, BillingRunner, CancellationToken, Task>? BeforeBillAsync { get; init; }
+
+    /// <summary>An optional operator action that runs after the current month has been billed twice.</summary>
+    public Func<DrillContext, BillingRunner, CancellationToken, Task>? AfterBillAsync { get; init; }
 
     /// <summary>Whether the drill runs for the remaining time of --minutes.</summary>
     public bool UsesMinutes { get; init; }

@@ -36,12 +36,14 @@ internal sealed class DrillBilling(
         try
         {
             var storage = region.Region.Store?.Settings ?? await CopyObjectsAsync(Path.Combine(folder, "objects"));
+            var (now, runners) = (context.Time.GetUtcNow(), new Dictionary<int, BillingRunner>());
             foreach (var month in Months())
             {
-                var runner = new BillingRunner(
+                var runner = runners[month.Month] = new BillingRunner(
                     region.Region, storage.DeepClone(), Path.Combine(folder, $"{month:yyyy-MM}"), month);
                 if (!await BillAsync(runner, bills, cancellationToken)) return;
             }
+            if (drill.AfterBillAsync is { } after) await after(context, runners[now.Month], cancellationToken);
         }
         finally
         {
@@ -104,7 +106,7 @@ internal sealed class DrillBilling(
         return true;
     }
 
-    private bool CheckSuccess(BillCommandResult answer)
+    private bool CheckSuccess(CommandResult answer)
     {
         if (answer.ExitCode != 0) Fail(answer.Transcript);
         return answer.ExitCode == 0;

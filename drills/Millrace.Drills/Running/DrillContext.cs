@@ -1,3 +1,4 @@
+using Millrace.Drills.Checkers;
 using Millrace.Drills.Faults;
 using Millrace.Drills.History;
 using Millrace.Drills.Hosts;
@@ -19,6 +20,8 @@ internal sealed class DrillContext
 
     public required Conversions Conversions { get; init; }
 
+    public required DurableJobs Jobs { get; init; }
+
     public required ImageUrlRequests ImageUrls { get; init; }
 
     /// <summary>The tenants that generate the background load.</summary>
@@ -32,6 +35,9 @@ internal sealed class DrillContext
     /// <summary>The duration, for a drill that uses --minutes.</summary>
     public required TimeSpan Length { get; init; }
 
+    /// <summary>The value of --jobs.</summary>
+    public required int JobCount { get; init; }
+
     /// <summary>The current rate of conversions.</summary>
     public double ConversionsPerSecond { get; set; }
 
@@ -43,6 +49,12 @@ internal sealed class DrillContext
 
     /// <summary>Command output and other text that the drill records for its own checks.</summary>
     public Dictionary<string, string> Outputs { get; } = [];
+
+    /// <summary>The results of the checks that the drill has made while it ran.</summary>
+    public List<CheckResult> Results { get; } = [];
+
+    /// <summary>Records the result of a check that does not need the complete history.</summary>
+    public void Expect(string name, bool holds, string text) => Results.Add(CheckResult.Expect(name, holds, text));
 
     /// <summary>Waits while the load continues.</summary>
     public Task WaitAsync(double seconds, CancellationToken cancellationToken) =>

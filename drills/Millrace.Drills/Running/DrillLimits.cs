@@ -3,6 +3,14 @@ namespace Millrace.Drills.Running;
 /// <summary>The limits that a drill must meet to pass.</summary>
 internal sealed record DrillLimits
 {
+    /// <summary>Limits for drills that verify jobs or usage, and leave availability to other drills.</summary>
+    public static DrillLimits DurabilityOnly { get; } = new()
+    {
+        GapMax = TimeSpan.FromSeconds(60),
+        RecoveryMax = TimeSpan.FromSeconds(60),
+        FailureRateMax = 1,
+    };
+
     /// <summary>Longest allowed time without a successful conversion. Default: 10 s.</summary>
     public TimeSpan GapMax { get; init; } = TimeSpan.FromSeconds(10);
 

@@ -8,6 +8,7 @@ using Millrace.Region.Bills;
 using Millrace.Region.Hosts;
 using Millrace.Region.Load;
 using Millrace.Region.Running;
+using Millrace.Region.Watch;
 
 namespace Millrace.Drills.Running;
 
@@ -66,7 +67,14 @@ internal sealed class DrillRegion : IAsyncDisposable
     /// <summary>The expected result hash of each test image, by name.</summary>
     public IReadOnlyDictionary<string, string> Oracle { get; private set; } = new Dictionary<string, string>();
 
-    public IReadOnlyList<Uri> EdgeAddresses => [.. Region.Edges.Select(edge => edge.Start.Address)];
+    /// <summary>IDs of all tenants that have callers, including those of earlier drills.</summary>
+    public HashSet<string> Tenants { get; } = [];
+
+    /// <summary>Name of an edge that receives no new requests, or null.</summary>
+    public string? WithdrawnEdge { get; set; }
+
+    public IReadOnlyList<Uri> EdgeAddresses =>
+        [.. Region.Edges.Where(edge => edge.Name != WithdrawnEdge).Select(edge => edge.Start.Address)];
 
     public IReadOnlyList<Target> BrokerTargets =>
     [
@@ -91,6 +99,7 @@ internal sealed class DrillRegion : IAsyncDisposable
     [
         .. Named("broker", Brokers), .. Named("edge", Edges), .. Named("worker", Workers), "postgres", "manage-1",
         "ledger", "store", .. Named("store", StorageNodes), .. Named("webhooks", RunningRegion.Senders), "bill-1",
+        "manage-2",
     ];
 
     /// <summary>Starts the region, which takes about a minute on two cores.</summary>
@@ -109,7 +118,6 @@ internal sealed class DrillRegion : IAsyncDisposable
                 Brokers = Brokers,
                 Edges = Edges,
                 Workers = Workers,
-                Management = 1,
                 HasLedger = true,
                 EarHost = HostNetwork.ClientAddress,
                 Faulty = true,
@@ -133,9 +141,10 @@ internal sealed class DrillRegion : IAsyncDisposable
         }
     }
 
-    /// <summary>Creates tenants with one key each, and waits until every edge accepts the keys.</summary>
+    /// <summary>Creates tenants and their keys, and waits until every edge accepts the keys.</summary>
     public async Task<IReadOnlyList<Caller>> CreateCallersAsync(
-        string name, int count, CancellationToken cancellationToken, Func<string, Task<string>>? make = null)
+        string name, int count, CancellationToken cancellationToken, Func<string, Task<string>>? make = null,
+        int keysPerTenant = 1)
     {
         var management = Region.Management!;
         make ??= tenant => management.CreateTenantAsync(tenant, cancellationToken);
@@ -143,7 +152,9 @@ internal sealed class DrillRegion : IAsyncDisposable
         for (var i = 1; i <= count; i++)
         {
             var tenant = await make($"{name} {i}");
-            callers.Add(new Caller(tenant, (await management.CreateKeyAsync(tenant, cancellationToken)).Text));
+            Tenants.Add(tenant);
+            for (var key = 0; key < keysPerTenant; key++)
+                callers.Add(new Caller(tenant, (await management.CreateKeyAsync(tenant, cancellationToken)).Text));
         }
         using var probe = new KeyProbe(TimeProvider.System);
         foreach (var edge in EdgeAddresses)
@@ -237,6 +248,29 @@ internal sealed class DrillRegion : IAsyncDisposable
         await WarmUpAsync(cancellationToken);
     }
 
+    /// <summary>
+    /// Sends conversions until JIT compilation has finished. All processes start together on one machine, where their
+    /// compilers would otherwise take the CPU time that a heavy load needs.
+    /// </summary>
+    public static async Task WarmUpFullyAsync(DrillRegion region, CancellationToken cancellationToken)
+    {
+        const int concurrency = 8;
+        var callers = await region.CreateCallersAsync("full warm-up", concurrency, cancellationToken);
+        using var client = new ApiClient(() => region.EdgeAddresses, TimeSpan.FromSeconds(30)) { IsStrict = true };
+        var compilation = CompilerMonitor.WaitUntilFinishedAsync(
+            [.. region.Region.Edges, .. region.Region.Workers], cancellationToken);
+        await Task.WhenAll(callers.Select(async caller =>
+        {
+            while (!compilation.IsCompleted)
+            {
+                var reply = await client.ConvertAsync(caller.Key, region.Images[0].Bytes, Query, cancellationToken);
+                if (reply.Status != 200)
+                    throw new InvalidOperationException($"A warm-up request failed: {reply.Status} {reply.Code}");
+            }
+        }));
+        await compilation;
+    }
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
@@ -269,9 +303,8 @@ internal sealed class DrillRegion : IAsyncDisposable
         using var client = new ApiClient(() => EdgeAddresses);
         await Parallel.ForAsync(
             0, requests, new ParallelOptions { MaxDegreeOfParallelism = concurrency },
-            async (number, _) => await client.SendAsync(
-                HttpMethod.Post, "/v1/images:convert?" + Query, callers[0].Key,
-                Images[number % Images.Count].Bytes, null, cancellationToken));
+            async (number, _) => await client.ConvertAsync(
+                callers[0].Key, Images[number % Images.Count].Bytes, Query, cancellationToken));
     }
 
     private static IEnumerable<string> Named(string kind, int count) =>

@@ -4,6 +4,7 @@ using Millrace.Drills.Faults;
 using Millrace.Drills.History;
 using Millrace.Drills.Hosts;
 using Millrace.Drills.Loading;
+using Millrace.Region.Load;
 using Millrace.Region.Watch;
 
 namespace Millrace.Drills.Running;
@@ -13,7 +14,6 @@ namespace Millrace.Drills.Running;
 /// <param name="length">The duration, for a drill that uses --minutes.</param>
 internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSpan length, TimeProvider time)
 {
-    private const int Callers = 6;
     private const double BeforeSeconds = 8;
     private const double AfterSeconds = 10;
     private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(60);
@@ -22,6 +22,9 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
     private string _phase = "starting";
+
+    /// <summary>The value of --jobs.</summary>
+    public required int JobCount { get; init; }
 
     /// <summary>The history so far, or null before the load starts.</summary>
     public HistoryRecorder? History { get; private set; }
@@ -35,8 +38,9 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
         if (drill.WarmUpAsync is { } warmUp) await warmUp(region, cancellationToken);
         var lostBefore = region.LostEpochs.ToList();
         var callers = await region.CreateCallersAsync(
-            $"{drill.Name} {seed}", Callers, cancellationToken,
-            drill.WantsWebhooks ? name => region.CreateWebhookTenantAsync(name, cancellationToken) : null);
+            $"{drill.Name} {seed}", drill.Load.Tenants, cancellationToken,
+            drill.WantsWebhooks ? name => region.CreateWebhookTenantAsync(name, cancellationToken) : null,
+            drill.Load.KeysPerTenant);
         var history = History = new HistoryRecorder(lines, time);
         foreach (var (name, hash) in region.Oracle)
             history.Append(new() { F = Operation.Oracle, Image = name, Sha256 = hash, Type = EntryType.Ok });
@@ -44,8 +48,13 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
         await using var balancer =
             drill.HasBalancer ? await HaProxy.StartAsync(region.Region, cancellationToken) : null;
         using var client = CreateClient(balancer);
-        var context = CreateContext(history, client, callers, balancer, cancellationToken);
-        await RunUnderLoadAsync(context, client, cancellationToken);
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var jobs = new DurableJobs(client, history, drill.WantsWebhooks ? DrillRegion.Receiver : null, time, over.Token)
+        {
+            Resubmits = drill.Load.ResubmitsJobs,
+        };
+        var context = CreateContext(history, client, jobs, callers, balancer, cancellationToken);
+        await RunUnderLoadAsync(context, over, cancellationToken);
         var copies = await CheckReplicasAsync(cancellationToken);
         var stuck = await PoisonStream.CountStuckAsync(region.Region, time, cancellationToken);
         var ledger = CheckResult.Expect("poison ledger", stuck == 0, $"{stuck} processes cannot read the stream");
@@ -68,10 +77,13 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
     }
 
     private ApiClient CreateClient(HaProxy? balancer) => new(
-        () => balancer is null ? region.EdgeAddresses : [balancer.Address], drill.Load.Timeout, balancer?.Certificate);
+        () => balancer is null ? region.EdgeAddresses : [balancer.Address], drill.Load.Timeout, balancer?.Certificate)
+    {
+        IsStrict = drill.Load.IsStrict,
+    };
 
     private DrillContext CreateContext(
-        HistoryRecorder history, ApiClient client, IReadOnlyList<Caller> callers, HaProxy? balancer,
+        HistoryRecorder history, ApiClient client, DurableJobs jobs, IReadOnlyList<Caller> callers, HaProxy? balancer,
         CancellationToken cancellationToken) => new()
         {
             Region = region,
@@ -80,6 +92,8 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
             History = history,
             Conversions = new Conversions(client, history, cancellationToken),
             ImageUrls = new ImageUrlRequests(client, history, cancellationToken),
+            Jobs = jobs,
+            JobCount = JobCount,
             Callers = callers,
             Random = new Random(seed),
             Time = time,
@@ -88,26 +102,22 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
             JobsPerSecond = drill.Load.JobsPerSecond,
         };
 
-    private async Task RunUnderLoadAsync(DrillContext context, ApiClient client, CancellationToken cancellationToken)
+    private async Task RunUnderLoadAsync(
+        DrillContext context, CancellationTokenSource over, CancellationToken cancellationToken)
     {
         using var load = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var hearing = drill.WantsWebhooks
             ? new WebhookRecorder(region.Region.WebhookReceiver!, context.History, time)
             : null;
-        var jobs = new DurableJobs(
-            client, context.History, drill.WantsWebhooks ? DrillRegion.Receiver : null, time, over.Token)
-        {
-            Resubmits = drill.Load.ResubmitsJobs,
-        };
+        var (jobs, images) = (context.Jobs, drill.Load.UsesSmallestPhoto ? [region.Images[0]] : region.Images);
         var (converting, handing) = (new Pump(drill.Load.InFlightMax, time), new Pump(drill.Load.InFlightMax, time));
         var conversions = converting.RunAsync(
             () => context.ConversionsPerSecond,
-            number => context.Conversions.ConvertAsync(At(context.Callers, number), At(region.Images, number)),
+            number => context.Conversions.ConvertAsync(At(context.Callers, number), At(images, number)),
             load.Token);
         var durable = handing.RunAsync(
             () => context.JobsPerSecond,
-            number => jobs.RunAsync(number, At(context.Callers, number), At(region.Images, number)), load.Token);
+            number => jobs.RunAsync(number, At(context.Callers, number), At(images, number)), load.Token);
         using var shown = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var progress = ReportProgressAsync(context.History, converting, jobs, shown.Token);
         try
@@ -178,6 +188,7 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
             GapChecker.Check(facts, Operation.Convert, drill.Limits.GapMax, drill.Limits.RecoveryMax),
             FailureRateChecker.Check(facts, drill.Limits.FailureRateMax),
             .. aftermath,
+            .. context.Results,
             .. drill.Checks(context, facts),
         ];
         return new DrillVerdict(

@@ -2,6 +2,7 @@ using Millrace.Drills.History;
 using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
 using Millrace.Region.Hosts;
+using Millrace.Region.Load;
 
 namespace Millrace.Drills.Soak;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Millrace.Region.Hosts;
 using Millrace.Region.Running;
 
 namespace Millrace.Region.Bills;
@@ -12,34 +13,12 @@ internal sealed class BillRun(string program, string settingsPath, IReadOnlyDict
     /// <param name="at">The time on the command's clock when it starts.</param>
     /// <param name="arguments">The arguments, excluding --settings.</param>
     /// <exception cref="FileNotFoundException">libfaketime is not installed.</exception>
-    public async Task<BillCommandResult> RunAsync(
+    public Task<CommandResult> RunAsync(
         DateTimeOffset at, IEnumerable<string> arguments, CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo(program, [.. arguments, "--settings", settingsPath])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var start = new ProcessStartInfo(program, [.. arguments, "--settings", settingsPath]);
         foreach (var (name, value) in environment) start.Environment[name] = value;
         foreach (var (name, value) in FakeClockEnvironment.At(at)) start.Environment[name] = value;
-        using var process = Process.Start(start)!;
-        var output = process.StandardOutput.ReadToEndAsync(cancellationToken);
-        var errors = process.StandardError.ReadToEndAsync(cancellationToken);
-        try
-        {
-            await process.WaitForExitAsync(cancellationToken);
-        }
-        finally
-        {
-            if (!process.HasExited) process.Kill();
-        }
-        return new BillCommandResult(process.ExitCode, await output, await errors);
+        return Shell.CaptureAsync(start, cancellationToken);
     }
-}
-
-/// <summary>The exit code, standard output and standard error of a billing command.</summary>
-internal sealed record BillCommandResult(int ExitCode, string Output, string Errors)
-{
-    /// <summary>The exit code and all output on one line.</summary>
-    public string Transcript => $"exit {ExitCode}: {Output} {Errors}".ReplaceLineEndings(" ").Trim();
 }

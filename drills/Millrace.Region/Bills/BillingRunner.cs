@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Millrace.Region.Hosts;
 using Millrace.Region.Running;
 
 namespace Millrace.Region.Bills;
@@ -58,16 +59,16 @@ internal sealed class BillingRunner
     /// <summary>Runs a billing command.</summary>
     /// <param name="at">The time on the command's clock.</param>
     /// <param name="arguments">The arguments, excluding --settings.</param>
-    public Task<BillCommandResult> RunAsync(
+    public Task<CommandResult> RunAsync(
         DateTimeOffset at, IEnumerable<string> arguments, CancellationToken cancellationToken) =>
         _run.RunAsync(at, arguments, cancellationToken);
 
     /// <summary>Seals every hour of the month.</summary>
-    public Task<BillCommandResult> SealAsync(CancellationToken cancellationToken) =>
+    public Task<CommandResult> SealAsync(CancellationToken cancellationToken) =>
         RunAsync(At, ["bill", "seal"], cancellationToken);
 
     /// <summary>Bills the month and writes the invoices to <see cref="GetInvoiceDirectory"/>.</summary>
-    public Task<BillCommandResult> BillAsync(string run, CancellationToken cancellationToken) =>
+    public Task<CommandResult> BillAsync(string run, CancellationToken cancellationToken) =>
         RunAsync(At, ["bill", "--period", Month, "--out", GetInvoiceDirectory(run)], cancellationToken);
 
     /// <summary>Reads each tenant's invoice from a billing run.</summary>

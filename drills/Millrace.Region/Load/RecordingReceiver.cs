@@ -42,6 +42,11 @@ internal sealed class RecordingReceiver : IAsyncDisposable
     private const string Hooks = "/hooks";
     private const int WaitingMax = 10_000;
     private static readonly TimeSpan SlowResponseDelay = TimeSpan.FromSeconds(1);
+
+    // Messages to a receiver without a secret fail verification.
+    private static readonly string UnknownSecret =
+        "whsec_" + Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
+
     private readonly WebApplication _app;
     private readonly Process _verifier;
     private readonly Channel<(string Receiver, string Line)> _lines =
@@ -49,13 +54,11 @@ internal sealed class RecordingReceiver : IAsyncDisposable
 
     // The receiver of each message that is waiting for the verifier, in order.
     private readonly ConcurrentQueue<string> _receivers = new();
-    private readonly ConcurrentDictionary<string, int> _received = new();
     private readonly ConcurrentDictionary<string, string> _secrets = new();
     private readonly ConcurrentDictionary<string, ReceiverMode> _modes = new();
     private readonly ConcurrentDictionary<string, int> _dropped = new();
     private readonly Task _writing;
     private readonly Task _reading;
-    private int _invalid;
 
     private RecordingReceiver(WebApplication app, Process verifier)
     {
@@ -64,18 +67,8 @@ internal sealed class RecordingReceiver : IAsyncDisposable
         _reading = ReadAsync();
     }
 
-    /// <summary>The signing secret of the default receiver.</summary>
-    public static string Secret { get; } = "whsec_" + Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
-
-    /// <summary>The URL of the default receiver.</summary>
-    public string Address => _app.Services.GetRequiredService<IServer>().Features
+    private string Address => _app.Services.GetRequiredService<IServer>().Features
         .Get<IServerAddressesFeature>()!.Addresses.First() + Hooks;
-
-    /// <summary>Number of verified messages, by job ID.</summary>
-    public IReadOnlyDictionary<string, int> Received => _received;
-
-    /// <summary>Number of messages that failed verification.</summary>
-    public int Invalid => Volatile.Read(ref _invalid);
 
     /// <summary>Raised for each message after verification, whether or not it succeeded.</summary>
     public event Action<ReceivedWebhook>? MessageHeard;
@@ -140,7 +133,7 @@ internal sealed class RecordingReceiver : IAsyncDisposable
         var headers = context.Request.Headers
             .Where(header => header.Key.StartsWith("webhook-", StringComparison.OrdinalIgnoreCase))
             .ToDictionary(header => header.Key.ToLowerInvariant(), header => header.Value.ToString());
-        var secret = _secrets.GetValueOrDefault(receiver, Secret);
+        var secret = _secrets.GetValueOrDefault(receiver, UnknownSecret);
         var line = JsonSerializer.Serialize(new { secret, headers, body = Convert.ToBase64String(body.ToArray()) });
         await _lines.Writer.WriteAsync((receiver, line), context.RequestAborted);
         if (GetMode(receiver) is ReceiverMode.Ponders) await WaitAsync(SlowResponseDelay, context.RequestAborted);
@@ -184,20 +177,11 @@ internal sealed class RecordingReceiver : IAsyncDisposable
     // The verifier prints one line per message, in order: the job and message IDs, or nothing if verification failed.
     private async Task ReadAsync()
     {
-        while (await _verifier.StandardOutput.ReadLineAsync() is { } told)
+        while (await _verifier.StandardOutput.ReadLineAsync() is { } line)
         {
             _receivers.TryDequeue(out var receiver);
-            var parts = told.Split('\t');
-            if (parts is [{ } job, { } message])
-            {
-                _received.AddOrUpdate(job, 1, (_, before) => before + 1);
-                MessageHeard?.Invoke(new(receiver!, job, message));
-            }
-            else
-            {
-                Interlocked.Increment(ref _invalid);
-                MessageHeard?.Invoke(new(receiver!, "", ""));
-            }
+            MessageHeard?.Invoke(
+                line.Split('\t') is [var job, var message] ? new(receiver!, job, message) : new(receiver!, "", ""));
         }
     }
 }

@@ -41,9 +41,6 @@ internal sealed record RegionOptions
     /// </summary>
     public bool SharedFiles { get; init; }
 
-    /// <summary>Number of durable jobs that a check submits.</summary>
-    public int Jobs { get; init; } = 5000;
-
     /// <summary>Number of management replicas. With 0, edges run without authentication.</summary>
     public int Management { get; init; }
 
@@ -52,9 +49,6 @@ internal sealed record RegionOptions
 
     /// <summary>Whether the region has a usage ledger. If so, usage is shipped every one to two seconds.</summary>
     public bool HasLedger { get; init; }
-
-    /// <summary>Whether to run the long version of the checks that have one.</summary>
-    public bool IsLong { get; init; }
 
     /// <summary>Whether durable jobs send webhooks.</summary>
     public bool Webhooks { get; init; } = true;

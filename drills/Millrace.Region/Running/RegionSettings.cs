@@ -1,14 +1,10 @@
 using System.Text.Json.Nodes;
-using Millrace.Region.Load;
 
 namespace Millrace.Region.Running;
 
 /// <summary>Builds the JSON settings files of a region's roles.</summary>
 internal static class RegionSettings
 {
-    /// <summary>Number of tenants, starting at <c>tenant-0</c>, that have a webhook endpoint named "ear".</summary>
-    public const int Tenants = 8;
-
     /// <summary>Returns the test settings, which all roles share, as JSON.</summary>
     /// <param name="engines">The region's external services, which must be running.</param>
     public static string Build(RegionOptions options, RegionEngines engines)
@@ -24,11 +20,6 @@ internal static class RegionSettings
         if (engines.Store is { } store) settings["Storage"] = store.Settings;
         else if (options.SharedFiles) settings["Storage"] = Files(options.ObjectsPath);
         if (engines.Ledger is { } ledger) settings["Ledger"] = ledger.Settings;
-        if (engines.WebhookReceiver is { } listener)
-        {
-            // If management is running, it provides the endpoints instead.
-            if (options.Management == 0) settings["Webhooks"] = new JsonObject { ["Endpoints"] = Endpoints(listener) };
-        }
         settings["Outbound"] = Outbound(options);
         return settings.ToJsonString();
     }
@@ -63,15 +54,4 @@ internal static class RegionSettings
         (metering["BatchInterval"], metering["SegmentInterval"]) = ("00:00:01", "00:00:02");
         return metering;
     }
-
-    private static JsonArray Endpoints(RecordingReceiver listener) =>
-    [
-        .. Enumerable.Range(0, Tenants).Select(number => new JsonObject
-        {
-            ["Tenant"] = $"tenant-{number}",
-            ["Name"] = "ear",
-            ["Url"] = listener.Address,
-            ["Secrets"] = new JsonArray(RecordingReceiver.Secret),
-        }),
-    ];
 }

@@ -41,12 +41,6 @@ internal sealed class RunningRegion : IAsyncDisposable
     /// <summary>The management service, or null if the region runs without authentication.</summary>
     public RegionManagement? Management { get; private set; }
 
-    /// <summary>Whether to run the long version of the checks that have one.</summary>
-    public bool IsLong => _options.IsLong;
-
-    /// <summary>Number of durable jobs that a check submits.</summary>
-    public int Jobs => _options.Jobs;
-
     public IReadOnlyList<RoleProcess> Edges => _edges;
 
     public IReadOnlyList<RoleProcess> Workers => _workers;

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Millrace.Drills.Loading;
+using Millrace.Region.Load;
 
 namespace Millrace.Drills.Tests.Loading;
 

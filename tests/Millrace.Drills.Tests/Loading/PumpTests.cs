@@ -1,4 +1,4 @@
-using Millrace.Drills.Loading;
+using Millrace.Region.Load;
 
 namespace Millrace.Drills.Tests.Loading;
 

@@ -1,5 +1,6 @@
 using Millrace.Drills.History;
 using Millrace.Drills.Loading;
+using Millrace.Region.Load;
 
 namespace Millrace.Drills.Tests.Loading;
 
@@ -21,8 +22,8 @@ public sealed class ReplyTests
     [InlineData(503, "store-unavailable", EntryType.Info)]
     [InlineData(500, "internal-error", EntryType.Info)]
     [InlineData(0, "timeout", EntryType.Info)]
-    public void Type_ClassifiesByStatusAndCode(int status, string code, object type) =>
-        Assert.Equal(type, new Reply(status, code, "", []).Type);
+    public void Classify_UsesStatusAndCode(int status, string code, object type) =>
+        Assert.Equal(type, new Reply(status, code, "", []).Classify());
 
     [Theory]
     [InlineData(503, "stopping", true)]
@@ -33,4 +34,11 @@ public sealed class ReplyTests
     [InlineData(200, "", false)]
     public void ShouldFailOver_IsTrueWhenUnavailableButNotWhenOverloaded(int status, string code, bool moves) =>
         Assert.Equal(moves, new Reply(status, code, "", []).ShouldFailOver);
+
+    [Theory]
+    [InlineData("stopping", true)]
+    [InlineData(Reply.NotSent, true)]
+    [InlineData("queue-unavailable", false)]
+    public void IsEdgeDown_IsTrueOnlyWhenUnreachableOrStopping(string code, bool isDown) =>
+        Assert.Equal(isDown, new Reply(503, code, "", []).IsEdgeDown);
 }

@@ -8,7 +8,7 @@ public sealed class ChecksTests : IDisposable
 {
     private const string Dev = """
         case $1 in
-          cluster) [ "$3" != billing ]; exit ;;
+          cluster) [ "$3" != alerts ]; exit ;;
           drill) ;;
           *) exit ;;
         esac
@@ -25,7 +25,7 @@ public sealed class ChecksTests : IDisposable
     {
         _folder.Write("dev", "#!/usr/bin/env bash\n" + Dev);
         foreach (var name in new[] { "bin/dotnet", "fuzz/run", "bench/run" }) _folder.Write(name, "#!/bin/sh\n");
-        _folder.Write("artifacts/bin/Millrace.Cluster/debug/Millrace.Cluster", "#!/bin/sh\necho queue; echo billing\n");
+        _folder.Write("artifacts/bin/Millrace.Cluster/debug/Millrace.Cluster", "#!/bin/sh\necho hosts; echo alerts\n");
         _folder.Write(
             "artifacts/bin/Millrace.Drills/debug/Millrace.Drills", "#!/bin/sh\necho loss; echo broken; echo last\n");
         // Drills require root, so stub the id command.
@@ -43,7 +43,7 @@ public sealed class ChecksTests : IDisposable
 
         Assert.True(exitCode == 1, output);
         Assert.EndsWith("8 passed, 2 failed\n", output, StringComparison.Ordinal);
-        Assert.Matches(@"\ncluster:billing +failed ", output);
+        Assert.Matches(@"\ncluster:alerts +failed ", output);
         Assert.Matches(@"\ndrill:broken +not run ", output);
         Assert.Matches(@"\ndrill:last +passed ", output);
         Assert.DoesNotContain("simulation", output, StringComparison.Ordinal);
@@ -55,10 +55,10 @@ public sealed class ChecksTests : IDisposable
         await RunAsync("--bench", "--only", "fuzz:*", "kernel");
 
         var (exitCode, output) = await RunAsync(
-            "--bench", "--only", "fuzz:*", "kernel", "queue", "--continue");
+            "--bench", "--only", "fuzz:*", "kernel", "hosts", "--continue");
 
         Assert.True(exitCode == 0, output);
-        Assert.Contains("== cluster:queue", output, StringComparison.Ordinal);
+        Assert.Contains("== cluster:hosts", output, StringComparison.Ordinal);
         Assert.DoesNotContain("== fuzz", output, StringComparison.Ordinal);
         Assert.EndsWith("3 passed, 0 failed\n", output, StringComparison.Ordinal);
     }

@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Millrace.Engines;
+using Millrace.Region.Hosts;
 
 namespace Millrace.Cluster.Checks.Fleet;
 
@@ -41,7 +43,7 @@ internal sealed class FleetPlan(string program, IReadOnlyList<FleetSample> calib
         }
         var arguments = options.Select(
             option => string.Create(CultureInfo.InvariantCulture, $"--{option.Key}={option.Value}"));
-        var json = await Tool.RunAsync(program, ["capacity", "--json", .. arguments]);
+        var json = await Shell.RunAsync(EngineHost.Loopback, program, ["capacity", "--json", .. arguments]);
         var parts = JsonNode.Parse(json)!["parts"]!.AsArray();
 
         // The plan gives each server its own cores, whereas all servers of the check share one machine.

@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
+using Millrace.Engines;
 using Millrace.Imaging.KernelProtocol;
+using Millrace.Region.Hosts;
 
 namespace Millrace.Cluster.Checks.Fleet;
 
@@ -20,7 +22,7 @@ internal sealed record StandInKernel(string Program, string LogPath)
     {
         var kernel = new StandInKernel(Path.Combine(folder, "stand-in-kernel"), Path.Combine(folder, "busy.bin"));
         await File.WriteAllBytesAsync(kernel.LogPath, []);
-        await Tool.RunAsync("gcc",
+        await Shell.RunAsync(EngineHost.Loopback, "gcc",
         [
             "-O2", "-static", "-Wall", "-Werror", $"-DBUSY_LOG=\"{kernel.LogPath}\"", "-o", kernel.Program,
             Path.Combine(root, "drills/Millrace.Cluster/Checks/Fleet/stand-in-kernel.c"),

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Millrace.Region.Bills;
+using Millrace.Region.Hosts;
 using Millrace.Region.Running;
 
 namespace Millrace.Cluster.Checks.Regions;
@@ -123,7 +124,7 @@ internal sealed class InvoicePart
         _scene.Verdict.Expect(result.ExitCode == 0, $"{string.Join(' ', arguments.Take(2))}: {Summarize(result)}");
     }
 
-    private async Task<BillCommandResult> RunAsync(DateTimeOffset at, params string[] arguments)
+    private async Task<CommandResult> RunAsync(DateTimeOffset at, params string[] arguments)
     {
         var result = await _run.RunAsync(at, arguments, _scene.Cancellation);
         await File.AppendAllTextAsync(
@@ -143,9 +144,9 @@ internal sealed class InvoicePart
 
     private static string FormatMonth(DateTimeOffset month) => month.ToString("yyyy-MM", CultureInfo.InvariantCulture);
 
-    private static bool Mentions(BillCommandResult result, DataPlane region) =>
+    private static bool Mentions(CommandResult result, DataPlane region) =>
         result.Transcript.Split([' ', '\'', '/', ':', ',', '.', '(', ')']).Contains(region.Name);
 
-    private static string Summarize(BillCommandResult result) =>
+    private static string Summarize(CommandResult result) =>
         result.Transcript[..Math.Min(result.Transcript.Length, 200)];
 }

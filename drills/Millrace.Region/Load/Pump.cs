@@ -1,4 +1,4 @@
-namespace Millrace.Drills.Loading;
+namespace Millrace.Region.Load;
 
 /// <summary>An open-loop load generator that starts operations at a given rate until it is stopped.</summary>
 internal sealed class Pump(int underWayMax, TimeProvider time)

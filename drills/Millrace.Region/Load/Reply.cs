@@ -1,6 +1,4 @@
-using Millrace.Drills.History;
-
-namespace Millrace.Drills.Loading;
+namespace Millrace.Region.Load;
 
 /// <summary>The result of a request, as seen by the client.</summary>
 /// <param name="Status">The HTTP status, or 0 if there was no response.</param>
@@ -10,9 +8,6 @@ internal sealed record Reply(int Status, string Code, string Job, byte[] Body)
 {
     /// <summary>The connection failed, so nothing was sent.</summary>
     public const string NotSent = "not-sent";
-
-    private static readonly HashSet<string> RejectionCodes =
-        [NotSent, "stopping", "requests-full", "bytes-full", "wait-too-long", "shed"];
 
     private static readonly HashSet<string> FailoverCodes =
     [
@@ -26,18 +21,13 @@ internal sealed record Reply(int Status, string Code, string Job, byte[] Body)
     /// </summary>
     public bool ShouldFailOver => FailoverCodes.Contains(Code);
 
+    /// <summary>Whether the edge is unreachable or stopping.</summary>
+    public bool IsEdgeDown => Code is NotSent or "stopping";
+
     /// <summary>The Cache-Status header, or an empty string.</summary>
     public string CacheStatus { get; init; } = "";
 
     /// <summary>Whether an image URL was served without a conversion of its own.</summary>
     public bool IsCacheHit =>
         Status == 200 && CacheStatus.Split("; ").Any(part => part is "hit" or "collapsed" or "fwd-status=304");
-
-    /// <summary>The entry type to record in the history.</summary>
-    public EntryType Type => Status switch
-    {
-        >= 200 and < 400 => EntryType.Ok,
-        >= 400 and < 500 => EntryType.Fail,
-        _ => RejectionCodes.Contains(Code) ? EntryType.Fail : EntryType.Info,
-    };
 }

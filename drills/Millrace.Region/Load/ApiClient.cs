@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 
-namespace Millrace.Drills.Loading;
+namespace Millrace.Region.Load;
 
 /// <summary>
 /// An authenticated API client that sends requests to the edges in rotation. It fails over to the next edge only if the
@@ -47,6 +47,15 @@ internal sealed class ApiClient : IDisposable
         _client = new HttpClient(handler) { Timeout = timeout ?? DefaultTimeout };
     }
 
+    /// <summary>
+    /// Whether to fail over only if an edge is unreachable or stopping, which leaves all other retries to the edges.
+    /// </summary>
+    public bool IsStrict { get; init; }
+
+    /// <summary>Uploads an image for an interactive conversion.</summary>
+    public Task<Reply> ConvertAsync(string key, byte[] image, string query, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Post, "/v1/images:convert?" + query, key, image, null, cancellationToken);
+
     /// <summary>Sends a request, failing over to other edges if necessary.</summary>
     public async Task<Reply> SendAsync(
         HttpMethod method, string path, string key, byte[]? body, string? idempotencyKey,
@@ -55,7 +64,7 @@ internal sealed class ApiClient : IDisposable
         var edges = _edges();
         var first = (uint)Interlocked.Increment(ref _next);
         var reply = new Reply(0, Reply.NotSent, "", []);
-        for (var i = 0; i < edges.Count && reply.ShouldFailOver; i++)
+        for (var i = 0; i < edges.Count && (IsStrict ? reply.IsEdgeDown : reply.ShouldFailOver); i++)
         {
             using var request = new HttpRequestMessage(method, new Uri(edges[(int)((first + i) % edges.Count)], path));
             // As in a browser, HTTP/2 is used only with TLS.

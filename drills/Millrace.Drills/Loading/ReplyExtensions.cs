@@ -1,0 +1,19 @@
+using Millrace.Drills.History;
+using Millrace.Region.Load;
+
+namespace Millrace.Drills.Loading;
+
+/// <summary>Classifies replies for the history.</summary>
+internal static class ReplyExtensions
+{
+    private static readonly HashSet<string> RejectionCodes =
+        [Reply.NotSent, "stopping", "requests-full", "bytes-full", "wait-too-long", "shed"];
+
+    /// <summary>Returns the entry type to record. A request has failed only if it provably had no effect.</summary>
+    public static EntryType Classify(this Reply reply) => reply.Status switch
+    {
+        >= 200 and < 400 => EntryType.Ok,
+        >= 400 and < 500 => EntryType.Fail,
+        _ => RejectionCodes.Contains(reply.Code) ? EntryType.Fail : EntryType.Info,
+    };
+}
