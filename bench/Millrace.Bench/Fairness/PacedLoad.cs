@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Millrace.Bench.Identity;
-using Millrace.Region.Load;
+using Millrace.Harness.Load;
 
 namespace Millrace.Bench.Fairness;
 

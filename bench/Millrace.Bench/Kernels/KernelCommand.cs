@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
-using Millrace.Region.Hosts;
+using Millrace.Harness.Hosts;
 
 namespace Millrace.Bench.Kernels;
 

@@ -4,9 +4,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Engines;
+using Millrace.Harness.Running;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
-using Millrace.Region.Running;
 using Millrace.Storage.Files;
 using Millrace.Storage.S3;
 

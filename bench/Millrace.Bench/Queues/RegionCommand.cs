@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Millrace.Bench.SideBySide;
-using Millrace.Region.Running;
+using Millrace.Harness.Running;
 
 namespace Millrace.Bench.Queues;
 

@@ -1,5 +1,5 @@
 using Millrace.Bench.SideBySide;
-using Millrace.Region.Running;
+using Millrace.Harness.Running;
 
 namespace Millrace.Bench.Scale;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Millrace.Drills.History;
-using Millrace.Region.Bills;
+using Millrace.Harness.Bills;
 
 namespace Millrace.Drills.Checkers;
 

@@ -4,7 +4,7 @@ using Millrace.Drills.Faults;
 using Millrace.Drills.History;
 using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
-using Millrace.Region.Load;
+using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Drills;
 

@@ -5,7 +5,7 @@ using Millrace.Drills.History;
 using Millrace.Drills.Hosts;
 using Millrace.Drills.Running;
 using Millrace.Engines;
-using Millrace.Region.Watch;
+using Millrace.Harness.Watch;
 
 namespace Millrace.Drills.Drills;
 

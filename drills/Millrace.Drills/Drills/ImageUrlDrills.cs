@@ -4,9 +4,9 @@ using Millrace.Drills.Faults;
 using Millrace.Drills.History;
 using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
-using Millrace.Region.Hosts;
-using Millrace.Region.Load;
-using Millrace.Region.Watch;
+using Millrace.Harness.Hosts;
+using Millrace.Harness.Load;
+using Millrace.Harness.Watch;
 
 namespace Millrace.Drills.Drills;
 

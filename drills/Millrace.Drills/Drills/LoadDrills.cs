@@ -1,9 +1,8 @@
 using System.Globalization;
 using Millrace.Drills.Checkers;
 using Millrace.Drills.History;
-using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
-using Millrace.Region.Load;
+using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Drills;
 

@@ -1,6 +1,6 @@
 using Millrace.Drills.Faults;
 using Millrace.Drills.Running;
-using Millrace.Region.Watch;
+using Millrace.Harness.Watch;
 
 namespace Millrace.Drills.Drills;
 

@@ -3,7 +3,7 @@ using Millrace.Drills.Checkers;
 using Millrace.Drills.Faults;
 using Millrace.Drills.History;
 using Millrace.Drills.Running;
-using Millrace.Region.Bills;
+using Millrace.Harness.Bills;
 
 namespace Millrace.Drills.Drills;
 

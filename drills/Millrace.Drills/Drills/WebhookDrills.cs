@@ -3,8 +3,8 @@ using Millrace.Drills.Checkers;
 using Millrace.Drills.Faults;
 using Millrace.Drills.History;
 using Millrace.Drills.Running;
-using Millrace.Region.Load;
-using Millrace.Region.Running;
+using Millrace.Harness.Load;
+using Millrace.Harness.Running;
 
 namespace Millrace.Drills.Drills;
 

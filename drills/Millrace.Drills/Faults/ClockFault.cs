@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Millrace.Region.Running;
+using Millrace.Harness.Running;
 
 namespace Millrace.Drills.Faults;
 

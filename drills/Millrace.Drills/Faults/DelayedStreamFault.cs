@@ -1,8 +1,8 @@
 using System.Net;
 using Millrace.Engines;
-using Millrace.Region.Hosts;
-using Millrace.Region.Running;
-using Millrace.Region.Watch;
+using Millrace.Harness.Hosts;
+using Millrace.Harness.Running;
+using Millrace.Harness.Watch;
 
 namespace Millrace.Drills.Faults;
 

@@ -1,5 +1,5 @@
 using Millrace.Engines;
-using Millrace.Region.Watch;
+using Millrace.Harness.Watch;
 
 namespace Millrace.Drills.Faults;
 

@@ -1,4 +1,4 @@
-using Millrace.Region.Hosts;
+using Millrace.Harness.Hosts;
 
 namespace Millrace.Drills.Faults;
 

@@ -1,5 +1,5 @@
 using Millrace.Engines;
-using Millrace.Region.Hosts;
+using Millrace.Harness.Hosts;
 
 namespace Millrace.Drills.Faults;
 

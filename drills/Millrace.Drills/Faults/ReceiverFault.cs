@@ -1,5 +1,5 @@
 using System.Globalization;
-using Millrace.Region.Load;
+using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Faults;
 

@@ -1,4 +1,4 @@
-using Millrace.Region.Running;
+using Millrace.Harness.Running;
 
 namespace Millrace.Drills.Faults;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Millrace.Region.Hosts;
+using Millrace.Harness.Hosts;
 
 namespace Millrace.Drills.Faults;
 

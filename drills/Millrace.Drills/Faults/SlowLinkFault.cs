@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Millrace.Engines;
-using Millrace.Region.Hosts;
+using Millrace.Harness.Hosts;
 
 namespace Millrace.Drills.Faults;
 

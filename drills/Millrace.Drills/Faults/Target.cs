@@ -1,6 +1,6 @@
 using System.Globalization;
 using Millrace.Engines;
-using Millrace.Region.Hosts;
+using Millrace.Harness.Hosts;
 
 namespace Millrace.Drills.Faults;
 

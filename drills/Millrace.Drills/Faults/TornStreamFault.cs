@@ -1,5 +1,5 @@
-using Millrace.Region.Running;
-using Millrace.Region.Watch;
+using Millrace.Harness.Running;
+using Millrace.Harness.Watch;
 
 namespace Millrace.Drills.Faults;
 

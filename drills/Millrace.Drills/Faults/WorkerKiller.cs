@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using Millrace.Region.Running;
+using Millrace.Harness.Running;
 
 namespace Millrace.Drills.Faults;
 

@@ -3,8 +3,8 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Millrace.Engines;
-using Millrace.Region.Hosts;
-using Millrace.Region.Running;
+using Millrace.Harness.Hosts;
+using Millrace.Harness.Running;
 
 namespace Millrace.Drills.Hosts;
 

@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Millrace.Drills.History;
-using Millrace.Region.Load;
+using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Loading;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using Millrace.Drills.History;
-using Millrace.Region.Load;
+using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Loading;
 

@@ -1,4 +1,4 @@
-using Millrace.Region.Load;
+using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Loading;
 

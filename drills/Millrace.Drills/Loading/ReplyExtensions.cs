@@ -1,5 +1,5 @@
 using Millrace.Drills.History;
-using Millrace.Region.Load;
+using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Loading;
 

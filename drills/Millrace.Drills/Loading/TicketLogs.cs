@@ -1,5 +1,5 @@
 using Millrace.Drills.History;
-using Millrace.Region.Watch;
+using Millrace.Harness.Watch;
 
 namespace Millrace.Drills.Loading;
 

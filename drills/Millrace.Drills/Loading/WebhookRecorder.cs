@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Millrace.Drills.History;
-using Millrace.Region.Load;
+using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Loading;
 

@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
 using Millrace.Drills.History;
 using Millrace.Drills.Loading;
-using Millrace.Region.Bills;
-using Millrace.Region.Hosts;
-using Millrace.Region.Running;
+using Millrace.Harness.Bills;
+using Millrace.Harness.Hosts;
+using Millrace.Harness.Running;
 
 namespace Millrace.Drills.Running;
 

@@ -4,11 +4,11 @@ using Millrace.Drills.Faults;
 using Millrace.Drills.Hosts;
 using Millrace.Drills.Loading;
 using Millrace.Engines;
-using Millrace.Region.Bills;
-using Millrace.Region.Hosts;
-using Millrace.Region.Load;
-using Millrace.Region.Running;
-using Millrace.Region.Watch;
+using Millrace.Harness.Bills;
+using Millrace.Harness.Hosts;
+using Millrace.Harness.Load;
+using Millrace.Harness.Running;
+using Millrace.Harness.Watch;
 
 namespace Millrace.Drills.Running;
 

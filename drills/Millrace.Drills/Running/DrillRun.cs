@@ -4,8 +4,8 @@ using Millrace.Drills.Faults;
 using Millrace.Drills.History;
 using Millrace.Drills.Hosts;
 using Millrace.Drills.Loading;
-using Millrace.Region.Load;
-using Millrace.Region.Watch;
+using Millrace.Harness.Load;
+using Millrace.Harness.Watch;
 
 namespace Millrace.Drills.Running;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
-using Millrace.Region.Running;
-using Millrace.Region.Watch;
+using Millrace.Harness.Running;
+using Millrace.Harness.Watch;
 
 namespace Millrace.Drills.Running;
 

@@ -1,8 +1,8 @@
 using Millrace.Drills.History;
 using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
-using Millrace.Region.Hosts;
-using Millrace.Region.Load;
+using Millrace.Harness.Hosts;
+using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Soak;
 

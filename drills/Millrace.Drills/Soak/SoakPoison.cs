@@ -1,7 +1,7 @@
 using Millrace.Drills.History;
 using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
-using Millrace.Region.Watch;
+using Millrace.Harness.Watch;
 
 namespace Millrace.Drills.Soak;
 

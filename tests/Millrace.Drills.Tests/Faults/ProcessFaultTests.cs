@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Millrace.Drills.Faults;
 using Millrace.Engines;
-using Millrace.Region.Hosts;
+using Millrace.Harness.Hosts;
 
 namespace Millrace.Drills.Tests.Faults;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Millrace.Drills.Tests.Reporting;
-using Millrace.Region.Running;
+using Millrace.Harness.Running;
 
 namespace Millrace.Drills.Tests.Faults;
 

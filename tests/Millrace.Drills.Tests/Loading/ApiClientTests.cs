@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Millrace.Region.Load;
+using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Tests.Loading;
 

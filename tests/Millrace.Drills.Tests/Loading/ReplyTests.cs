@@ -1,6 +1,6 @@
 using Millrace.Drills.History;
 using Millrace.Drills.Loading;
-using Millrace.Region.Load;
+using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Tests.Loading;
 

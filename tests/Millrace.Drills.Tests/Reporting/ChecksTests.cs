@@ -25,7 +25,9 @@ public sealed class ChecksTests : IDisposable
     {
         _folder.Write("dev", "#!/usr/bin/env bash\n" + Dev);
         foreach (var name in new[] { "bin/dotnet", "fuzz/run", "bench/run" }) _folder.Write(name, "#!/bin/sh\n");
-        _folder.Write("artifacts/bin/Millrace.Cluster/debug/Millrace.Cluster", "#!/bin/sh\necho hosts; echo alerts\n");
+        _folder.Write(
+            "artifacts/bin/Millrace.ClusterChecks/debug/Millrace.ClusterChecks",
+            "#!/bin/sh\necho hosts; echo alerts\n");
         _folder.Write(
             "artifacts/bin/Millrace.Drills/debug/Millrace.Drills", "#!/bin/sh\necho loss; echo broken; echo last\n");
         // Drills require root, so stub the id command.

@@ -1,0 +1,67 @@
+using System.Globalization;
+
+namespace Millrace.Harness.Hosts;
+
+/// <summary>Reads processes from /proc. A process that has exited has no children and uses no memory.</summary>
+internal static class ProcessTree
+{
+    private const int StateField = 3;
+    private const int StartTimeField = 22;
+    private const int ResidentPagesField = 24;
+
+    /// <summary>Returns a process and all its descendants.</summary>
+    public static IEnumerable<int> SelfAndDescendants(int id) =>
+        Children(id).SelectMany(SelfAndDescendants).Prepend(id);
+
+    public static IReadOnlyList<int> Children(int id)
+    {
+        try
+        {
+            return
+            [
+                .. Directory.EnumerateDirectories($"/proc/{id}/task")
+                    .SelectMany(task => Read($"{task}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                    .Select(text => int.Parse(text, CultureInfo.InvariantCulture)),
+            ];
+        }
+        catch (IOException)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>Returns whether the process exists and is not a zombie.</summary>
+    public static bool IsRunning(int id) => ReadStat(id, StateField) is not ("" or "Z");
+
+    /// <summary>Returns whether a signal has stopped the process.</summary>
+    public static bool IsStopped(int id) => ReadStat(id, StateField) == "T";
+
+    /// <summary>Returns the start time, which distinguishes processes with the same ID. Empty after exit.</summary>
+    public static string GetStartTicks(int id) => ReadStat(id, StartTimeField);
+
+    public static long GetResidentBytes(int id) =>
+        ParseNumber(ReadStat(id, ResidentPagesField)) * Environment.SystemPageSize;
+
+    /// <summary>Returns the score by which Linux's OOM killer selects a process.</summary>
+    public static long GetOomScore(int id) => ParseNumber(Read($"/proc/{id}/oom_score"));
+
+    // Fields are numbered as in proc(5). The command name, which precedes the state, may contain spaces.
+    private static string ReadStat(int id, int field) => Read($"/proc/{id}/stat") is { Length: > 0 } stat
+        ? stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[field - StateField]
+        : "";
+
+    private static long ParseNumber(string text) =>
+        text.Length == 0 ? 0 : long.Parse(text, CultureInfo.InvariantCulture);
+
+    private static string Read(string path)
+    {
+        try
+        {
+            return File.ReadAllText(path);
+        }
+        catch (IOException)
+        {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,148 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+
+namespace Millrace.Harness.Load;
+
+/// <summary>
+/// An authenticated API client that sends requests to the edges in rotation. It fails over to the next edge only if the
+/// request could not be sent or the edge reports that it cannot serve.
+/// </summary>
+internal sealed class ApiClient : IDisposable
+{
+    private const string ProblemPrefix = "urn:millrace:problem:";
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
+
+    // Longer than an edge's longest response time, so a timeout means that no response will come.
+    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(35);
+    private readonly Func<IReadOnlyList<Uri>> _edges;
+    private readonly HttpClient _client;
+    private int _next;
+
+    /// <param name="edges">Returns the current public URLs of the edges.</param>
+    /// <param name="timeout">The response timeout. Default: 35 s.</param>
+    /// <param name="certificate">The certificate to trust for HTTPS.</param>
+    public ApiClient(Func<IReadOnlyList<Uri>> edges, TimeSpan? timeout = null, X509Certificate2? certificate = null)
+    {
+        _edges = edges;
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = false,
+            UseCookies = false,
+            AllowAutoRedirect = false,
+            ConnectCallback = ConnectAsync,
+            EnableMultipleHttp2Connections = true,
+        };
+        if (certificate is not null)
+        {
+            handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                CustomTrustStore = { certificate },
+                RevocationMode = X509RevocationMode.NoCheck,
+            };
+        }
+        _client = new HttpClient(handler) { Timeout = timeout ?? DefaultTimeout };
+    }
+
+    /// <summary>
+    /// Whether to fail over only if an edge is unreachable or stopping, which leaves all other retries to the edges.
+    /// </summary>
+    public bool IsStrict { get; init; }
+
+    /// <summary>Uploads an image for an interactive conversion.</summary>
+    public Task<Reply> ConvertAsync(string key, byte[] image, string query, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Post, "/v1/images:convert?" + query, key, image, null, cancellationToken);
+
+    /// <summary>Sends a request, failing over to other edges if necessary.</summary>
+    public async Task<Reply> SendAsync(
+        HttpMethod method, string path, string key, byte[]? body, string? idempotencyKey,
+        CancellationToken cancellationToken)
+    {
+        var edges = _edges();
+        var first = (uint)Interlocked.Increment(ref _next);
+        var reply = new Reply(0, Reply.NotSent, "", []);
+        for (var i = 0; i < edges.Count && (IsStrict ? reply.IsEdgeDown : reply.ShouldFailOver); i++)
+        {
+            using var request = new HttpRequestMessage(method, new Uri(edges[(int)((first + i) % edges.Count)], path));
+            // As in a browser, HTTP/2 is used only with TLS.
+            request.Version = HttpVersion.Version20;
+            request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", key);
+            request.Headers.Accept.ParseAdd(method == HttpMethod.Get ? "application/json, image/*" : "*/*");
+            if (idempotencyKey is not null)
+                request.Headers.TryAddWithoutValidation("Idempotency-Key", $"\"{idempotencyKey}\"");
+            if (body is not null) request.Content = CreateContent(body);
+            reply = await TryAsync(request, cancellationToken);
+        }
+        return reply;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _client.Dispose();
+
+    // The handler's ConnectTimeout is indistinguishable from a response timeout. This callback reports a connection
+    // error instead, which proves that nothing was sent.
+    private static async ValueTask<Stream> ConnectAsync(
+        SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(ConnectTimeout);
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(context.DnsEndPoint, timeout.Token);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch (Exception exception)
+        {
+            socket.Dispose();
+            if (exception is not OperationCanceledException || cancellationToken.IsCancellationRequested) throw;
+            throw new SocketException((int)SocketError.TimedOut);
+        }
+    }
+
+    private async Task<Reply> TryAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var response = await _client.SendAsync(request, cancellationToken);
+            var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
+            var job = response.Headers.TryGetValues("Millrace-Job", out var ids) ? ids.First() : "";
+            var code = (int)response.StatusCode < 400 ? "" : ReadErrorCode(body);
+            var cache = response.Headers.TryGetValues("Cache-Status", out var values) ? values.First() : "";
+            return new Reply((int)response.StatusCode, code, job, body) { CacheStatus = cache };
+        }
+        catch (HttpRequestException exception)
+        {
+            var unsent = exception.HttpRequestError is HttpRequestError.ConnectionError;
+            return new Reply(0, unsent ? Reply.NotSent : exception.HttpRequestError.ToString(), "", []);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return new Reply(0, "timeout", "", []);
+        }
+    }
+
+    private static ByteArrayContent CreateContent(byte[] body)
+    {
+        var content = new ByteArrayContent(body);
+        content.Headers.ContentType = new MediaTypeHeaderValue("application/octet-stream");
+        return content;
+    }
+
+    private static string ReadErrorCode(byte[] body)
+    {
+        try
+        {
+            using var problem = JsonDocument.Parse(body);
+            var type = problem.RootElement.GetProperty("type").GetString();
+            return type?.Replace(ProblemPrefix, "", StringComparison.Ordinal) ?? "none";
+        }
+        catch (Exception exception) when (exception is JsonException or KeyNotFoundException)
+        {
+            return "no problem+json";
+        }
+    }
+}

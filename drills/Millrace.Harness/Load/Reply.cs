@@ -1,0 +1,33 @@
+namespace Millrace.Harness.Load;
+
+/// <summary>The result of a request, as seen by the client.</summary>
+/// <param name="Status">The HTTP status, or 0 if there was no response.</param>
+/// <param name="Code">The problem code, or the reason why there was no response.</param>
+/// <param name="Job">The job ID that the edge returned.</param>
+internal sealed record Reply(int Status, string Code, string Job, byte[] Body)
+{
+    /// <summary>The connection failed, so nothing was sent.</summary>
+    public const string NotSent = "not-sent";
+
+    private static readonly HashSet<string> FailoverCodes =
+    [
+        NotSent, "stopping", "queue-unavailable", "store-unavailable", "identity-unavailable", "no-kernel",
+        "usage-unrecorded",
+    ];
+
+    /// <summary>
+    /// Whether to retry on another edge, as a load balancer would. True if the request was not sent or the edge cannot
+    /// serve, but not if the edge is overloaded.
+    /// </summary>
+    public bool ShouldFailOver => FailoverCodes.Contains(Code);
+
+    /// <summary>Whether the edge is unreachable or stopping.</summary>
+    public bool IsEdgeDown => Code is NotSent or "stopping";
+
+    /// <summary>The Cache-Status header, or an empty string.</summary>
+    public string CacheStatus { get; init; } = "";
+
+    /// <summary>Whether an image URL was served without a conversion of its own.</summary>
+    public bool IsCacheHit =>
+        Status == 200 && CacheStatus.Split("; ").Any(part => part is "hit" or "collapsed" or "fwd-status=304");
+}

@@ -1,0 +1,69 @@
+using System.Text.Json.Nodes;
+using Amazon.Runtime;
+using Amazon.S3;
+using Amazon.S3.Model;
+using Millrace.Engines;
+using Millrace.Engines.Swift;
+
+namespace Millrace.Harness.Running;
+
+/// <summary>A region's object store: OpenStack Swift with one bucket, accessed through the S3 API.</summary>
+internal sealed class RegionStore : IAsyncDisposable
+{
+    private const string Bucket = "millrace";
+    private readonly AmazonS3Client _client;
+
+    private RegionStore(SwiftCluster cluster) => (Cluster, _client) = (cluster, new AmazonS3Client(
+        new BasicAWSCredentials(SwiftCluster.AccessKey, SwiftCluster.SecretKey),
+        new AmazonS3Config { ServiceURL = cluster.Endpoint.AbsoluteUri, ForcePathStyle = true }));
+
+    /// <summary>The Swift processes.</summary>
+    public SwiftCluster Cluster { get; }
+
+    /// <summary>The credentials, as environment variables for the AWS SDK.</summary>
+    public static IReadOnlyDictionary<string, string> Environment { get; } = new Dictionary<string, string>
+    {
+        ["AWS_ACCESS_KEY_ID"] = SwiftCluster.AccessKey,
+        ["AWS_SECRET_ACCESS_KEY"] = SwiftCluster.SecretKey,
+    };
+
+    /// <summary>The Storage settings section for processes that use this store.</summary>
+    public JsonObject Settings => new()
+    {
+        ["Kind"] = "S3",
+        ["S3"] = new JsonObject
+        {
+            ["Endpoint"] = Cluster.Endpoint.AbsoluteUri,
+            ["Bucket"] = Bucket,
+
+            // Swift's conditional create is not atomic, so two simultaneous creates can both succeed.
+            ["AllowRacingCreates"] = true,
+        },
+    };
+
+    /// <summary>Starts Swift and creates the bucket.</summary>
+    public static async Task<RegionStore> StartAsync(
+        string folder, EngineHost proxy, IReadOnlyList<EngineHost> nodes, CancellationToken cancellationToken)
+    {
+        var store = new RegionStore(await SwiftCluster.StartAsync(folder, proxy, nodes, cancellationToken));
+        await store._client.PutBucketAsync(Bucket, cancellationToken);
+        return store;
+    }
+
+    /// <summary>Counts the objects whose keys start with the prefix.</summary>
+    public async Task<int> CountAsync(string prefix, CancellationToken cancellationToken)
+    {
+        var request = new ListObjectsV2Request { BucketName = Bucket, Prefix = prefix };
+        var count = 0;
+        await foreach (var _ in _client.Paginators.ListObjectsV2(request).S3Objects.WithCancellation(cancellationToken))
+            count++;
+        return count;
+    }
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync()
+    {
+        _client.Dispose();
+        return Cluster.DisposeAsync();
+    }
+}
