@@ -66,6 +66,8 @@ internal sealed class HostNetwork : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        // A namespace can outlive its deletion, and its link would then block the next network.
+        foreach (var port in _ports.Values) await Shell.RunAsync($"ip link del {port}");
         foreach (var host in _hosts.Values) await Shell.RunAsync($"ip netns del {host.Namespace}");
         await Shell.RunAsync($"ip link del {Bridge}");
         await Shell.RunAsync($"umount {HostsFile}");
