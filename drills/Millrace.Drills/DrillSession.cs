@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Millrace.Drills.Reporting;
 using Millrace.Drills.Running;
-using Millrace.Region.Hosts;
-using Millrace.Region.Running;
+using Millrace.Harness.Hosts;
+using Millrace.Harness.Running;
 
 namespace Millrace.Drills;
 
@@ -38,9 +38,8 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         var left = Leftovers.KillAll();
         if (left > 0) Console.Out.WriteLine($"killed {left} processes left over from an earlier run");
         // Only drills that need the same components share a region.
-        var groups = wanted.GroupBy(drill => drill.WantsFullRegion
-            ? null
-            : new { drill.WantsStoreNodes, drill.WantsWebhooks, drill.HasPackagedSettings }).ToList();
+        var groups = wanted.GroupBy(drill =>
+            (drill.WantsStoreNodes, drill.WantsWebhooks, drill.WantsTwoReplicas, drill.HasPackagedSettings)).ToList();
         foreach (var group in groups)
         {
             var waiting = new Queue<Drill>(group);
@@ -80,17 +79,16 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
     {
         Root = root,
         Folder = Path.Combine(drills, "region"),
-        StorageNodes = drill.WantsStoreNodes || drill.WantsFullRegion ? DrillRegion.StorageNodes
-            : drill.HasPackagedSettings ? 1 : 0,
-        SharedFiles = !drill.WantsStoreNodes && !drill.WantsFullRegion && !drill.HasPackagedSettings,
-        Management = drill.WantsFullRegion ? 2 : 1,
+        StorageNodes = drill.WantsStoreNodes ? DrillRegion.StorageNodes : drill.HasPackagedSettings ? 1 : 0,
+        SharedFiles = !drill.WantsStoreNodes && !drill.HasPackagedSettings,
+        Management = drill.WantsTwoReplicas ? 2 : 1,
         HasPackagedSettings = drill.HasPackagedSettings,
-        Webhooks = drill.WantsWebhooks || drill.WantsFullRegion,
+        Webhooks = drill.WantsWebhooks,
         RoleEnvironment = Sabotage is null ? [] : new Dictionary<string, string>
         {
             ["MILLRACE_SABOTAGE"] = Sabotage,
             ["DOTNET_STARTUP_HOOKS"] = Path.Combine(
-                root, "artifacts/bin/Millrace.Sabotage/debug/Millrace.Sabotage.dll"),
+                root, "artifacts/bin/Millrace.DeliberateBugs/debug/Millrace.DeliberateBugs.dll"),
         },
     };
 

@@ -2,7 +2,7 @@ using Millrace.Drills.Checkers;
 using Millrace.Drills.Faults;
 using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
-using Millrace.Region.Bills;
+using Millrace.Harness.Bills;
 
 namespace Millrace.Drills.Drills;
 
@@ -25,7 +25,7 @@ internal static class BillingDrill
         + "invoice matches what its tenant received. The archived month gives the same invoices, and damage to the "
         + "archive is reported.", ActAsync)
     {
-        WantsFullRegion = true,
+        WantsStoreNodes = true,
         UsesMinutes = true,
         IsBilled = true,
         Load = new() { ConversionsPerSecond = 1, JobsPerSecond = 0, Tenants = Tenants, IsStrict = true },

@@ -47,7 +47,7 @@ internal static class HeavyLoadDrills
             + "every job succeeds once, with the bytes of an interactive conversion, and sends its webhook.",
             SubmitAsync)
         {
-            WantsFullRegion = true,
+            WantsStoreNodes = true,
             WantsWebhooks = true,
             WarmUpAsync = DrillRegion.WarmUpFullyAsync,
             Load = new() { ConversionsPerSecond = 1, JobsPerSecond = 0, Tenants = 8 },

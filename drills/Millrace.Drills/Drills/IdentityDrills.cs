@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 using Millrace.Drills.Checkers;
 using Millrace.Drills.Faults;
 using Millrace.Drills.Running;
-using Millrace.Region.Load;
-using Millrace.Region.Running;
+using Millrace.Harness.Load;
+using Millrace.Harness.Running;
 
 namespace Millrace.Drills.Drills;
 
@@ -27,7 +27,7 @@ internal static class IdentityDrills
             + "edge that restarts during the outage. Afterward, new and revoked keys take effect at every edge within "
             + "2 s, at the 99th percentile.", OutageAsync)
         {
-            WantsFullRegion = true,
+            WantsTwoReplicas = true,
             UsesMinutes = true,
             Load = new()
             {

@@ -1,6 +1,6 @@
 using Millrace.Drills.Checkers;
 using Millrace.Drills.Loading;
-using Millrace.Region.Bills;
+using Millrace.Harness.Bills;
 
 namespace Millrace.Drills.Running;
 
@@ -22,8 +22,8 @@ internal sealed record Drill(string Name, string Promise, Func<DrillContext, Can
     /// <summary>Whether jobs send webhooks. Such drills run in a separate region with two webhook senders.</summary>
     public bool WantsWebhooks { get; init; }
 
-    /// <summary>Whether the drill needs storage nodes, webhook senders and two management replicas.</summary>
-    public bool WantsFullRegion { get; init; }
+    /// <summary>Whether the drill needs a second management replica.</summary>
+    public bool WantsTwoReplicas { get; init; }
 
     /// <summary>Whether the drill runs in its own region, with the packaged settings and without a warm-up.</summary>
     public bool HasPackagedSettings { get; init; }
