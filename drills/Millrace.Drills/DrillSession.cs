@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Millrace.Drills.Reporting;
 using Millrace.Drills.Running;
-using Millrace.Region.Hosts;
-using Millrace.Region.Running;
+using Millrace.Harness.Hosts;
+using Millrace.Harness.Running;
 
 namespace Millrace.Drills;
 
@@ -20,6 +20,9 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
     /// <summary>How long to repeat the rounds. At least one round always runs.</summary>
     public required TimeSpan Length { get; init; }
 
+    /// <summary>The value of --jobs.</summary>
+    public required int JobCount { get; init; }
+
     /// <summary>Name of the bug to inject, or null for none.</summary>
     public required string? Sabotage { get; init; }
 
@@ -34,9 +37,9 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         if (only is null) return false;
         var left = Leftovers.KillAll();
         if (left > 0) Console.Out.WriteLine($"killed {left} processes left over from an earlier run");
-        // Drills that need storage nodes, webhook senders or the packaged settings run in separate regions.
-        var groups = wanted.GroupBy(drill => (drill.WantsStoreNodes, drill.WantsWebhooks, drill.HasPackagedSettings))
-            .ToList();
+        // Only drills that need the same components share a region.
+        var groups = wanted.GroupBy(drill =>
+            (drill.WantsStoreNodes, drill.WantsWebhooks, drill.WantsTwoReplicas, drill.HasPackagedSettings)).ToList();
         foreach (var group in groups)
         {
             var waiting = new Queue<Drill>(group);
@@ -78,13 +81,14 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         Folder = Path.Combine(drills, "region"),
         StorageNodes = drill.WantsStoreNodes ? DrillRegion.StorageNodes : drill.HasPackagedSettings ? 1 : 0,
         SharedFiles = !drill.WantsStoreNodes && !drill.HasPackagedSettings,
+        Management = drill.WantsTwoReplicas ? 2 : 1,
         HasPackagedSettings = drill.HasPackagedSettings,
         Webhooks = drill.WantsWebhooks,
         RoleEnvironment = Sabotage is null ? [] : new Dictionary<string, string>
         {
             ["MILLRACE_SABOTAGE"] = Sabotage,
             ["DOTNET_STARTUP_HOOKS"] = Path.Combine(
-                root, "artifacts/bin/Millrace.Sabotage/debug/Millrace.Sabotage.dll"),
+                root, "artifacts/bin/Millrace.DeliberateBugs/debug/Millrace.DeliberateBugs.dll"),
         },
     };
 
@@ -102,7 +106,10 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         {
             foreach (var drill in wanted)
             {
-                var run = new DrillRun(region, drill, seed, length - time.GetElapsedTime(up), time);
+                var run = new DrillRun(region, drill, seed, length - time.GetElapsedTime(up), time)
+                {
+                    JobCount = JobCount,
+                };
                 var began = time.GetTimestamp();
                 var (verdict, passed) = await TryRunAsync(region, drill, seed, run, cancellationToken);
                 Results.Add(drill.Name, verdict, time.GetElapsedTime(began));

@@ -3,7 +3,7 @@ using Millrace.Drills.Checkers;
 using Millrace.Drills.Faults;
 using Millrace.Drills.History;
 using Millrace.Drills.Running;
-using Millrace.Region.Bills;
+using Millrace.Harness.Bills;
 
 namespace Millrace.Drills.Drills;
 
@@ -14,14 +14,6 @@ internal static class UsageDrills
     private const string Declared = "declared";
     private const string Missing = "missing";
     private const string LostEdge = "edge-1";
-
-    // These drills check only usage. The edge-kill and worker-kill drills check availability.
-    private static readonly DrillLimits UsageOnlyLimits = new()
-    {
-        GapMax = TimeSpan.FromSeconds(60),
-        RecoveryMax = TimeSpan.FromSeconds(60),
-        FailureRateMax = 1,
-    };
 
     public static IReadOnlyList<Drill> All { get; } =
     [
@@ -34,20 +26,20 @@ internal static class UsageDrills
             + "the ledger and on the invoice, whether or not the ledger stored the batch.", KillShippersAsync)
         {
             IsBilled = true,
-            Limits = UsageOnlyLimits,
+            Limits = DrillLimits.DurabilityOnly,
         },
         new("clock-wrong", "When an edge's clock is an hour ahead, the edge keeps serving and all usage is billed "
             + "exactly once.", SetClockAsync)
         {
             IsBilled = true,
-            Limits = UsageOnlyLimits,
+            Limits = DrillLimits.DurabilityOnly,
         },
         new("disk-lost", "When an edge's disk is lost with unshipped usage, sealing waits and reports the missing "
             + "records. After an operator declares them lost, all other usage is billed.", LoseDiskAsync)
         {
             IsBilled = true,
             BeforeBillAsync = DeclareAsync,
-            Limits = UsageOnlyLimits,
+            Limits = DrillLimits.DurabilityOnly,
             Checks = CheckLostDisk,
         },
     ];

@@ -1,4 +1,4 @@
-using Millrace.Drills.Loading;
+using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Tests.Loading;
 
