@@ -25,7 +25,8 @@ public sealed partial class UsageView
         var range = string.Create(CultureInfo.InvariantCulture, $"from={start:O}&to={start.AddMonths(1):O}");
         if (Session.IsOpen)
         {
-            var usage = await Session.Edge.GetAsync<Core.Api.UsagePage>($"v1/account/usage?granularity=day&{range}", token);
+            var usage = await Session.Edge.GetAsync<Core.Api.UsagePage>(
+                $"v1/account/usage?granularity=day&{range}", token);
             return new(start, UsageReport.From(usage), null);
         }
         var report = await Session.Management.GetAsync<UsageReport>($"{TenantPath}/usage-report?{range}", token);
