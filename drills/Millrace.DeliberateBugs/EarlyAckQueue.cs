@@ -3,7 +3,7 @@ using Millrace.Core.Tickets;
 namespace Millrace.DeliberateBugs;
 
 /// <summary>A deliberately broken queue that reports a ticket as stored before it is confirmed.</summary>
-internal sealed class EarlyAckQueue(IJobQueue queue) : IJobQueue
+internal sealed class EarlyAckQueue(ITicketQueue queue) : ITicketQueue
 {
     private static readonly TimeSpan EnqueueTimeout = TimeSpan.FromMilliseconds(100);
 

@@ -22,7 +22,7 @@ internal sealed class Saboteur(Action<IServiceCollection> sabotage)
     {
         Action<IServiceCollection> sabotage = name switch
         {
-            "ack-early" => services => Wrap<IJobQueue>(services, queue => new EarlyAckQueue(queue)),
+            "ack-early" => services => Wrap<ITicketQueue>(services, queue => new EarlyAckQueue(queue)),
             "outcome-twice" => services => Wrap<IObjectStore>(services, store => new OverwritingStore(store)),
             "unsequenced" => services => Wrap<IUsageLedger>(services, ledger => new UnsequencedLedger(ledger)),
             _ => throw new ArgumentException($"Unknown sabotage '{name}'."),

@@ -7,7 +7,7 @@ using Millrace.Queue.Victim;
 
 // Arguments: the queue directory and the first ticket number for this run.
 var options = new SqliteQueueOptions { Folder = args[0] };
-var queue = new SqliteJobQueue(
+var queue = new SqliteTicketQueue(
     Options.Create(options), new QueueMetrics(new NoMeters()), TimeProvider.System,
     NullLoggerFactory.Instance);
 await queue.StartAsync(CancellationToken.None);

@@ -8,7 +8,7 @@ namespace Millrace.Queue.Victim;
 /// stdout: <c>? n</c> before an enqueue, <c>+ n</c> after it, <c>l n d</c> for a lease with delivery count d, <c>b
 /// n</c> before a completion, and <c>- n</c> after it.
 /// </summary>
-internal sealed class QueueWorkload(IJobQueue queue, int firstNumber) : IDisposable
+internal sealed class QueueWorkload(ITicketQueue queue, int firstNumber) : IDisposable
 {
     private const int Tenants = 3;
     private const int Credit = 4;

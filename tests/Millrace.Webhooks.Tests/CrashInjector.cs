@@ -63,7 +63,7 @@ internal sealed class CrashingStore(IObjectStore inner, CrashInjector fate) : IO
 }
 
 /// <summary>A queue in which every enqueue and lease completion is a possible crash point.</summary>
-internal sealed class CrashingQueue(IJobQueue inner, CrashInjector fate) : IJobQueue
+internal sealed class CrashingQueue(ITicketQueue inner, CrashInjector fate) : ITicketQueue
 {
     public IReadOnlyList<CellHealth> Health => inner.Health;
 

@@ -88,7 +88,7 @@ public sealed class CrashTests
     private static async Task HandleAllAsync(Sender sender)
     {
         var handler = sender.Get<DeliveryHandler>();
-        while (sender.Get<SqliteJobQueue>().Health[0].Lanes.Single(lane => lane.Lane == Lane.Webhook).Depth > 0)
+        while (sender.Get<SqliteTicketQueue>().Health[0].Lanes.Single(lane => lane.Lane == Lane.Webhook).Depth > 0)
         {
             await using var consumer = new Consumer(sender.Queue, 1, [Lane.Webhook]);
             var lease = await consumer.NextAsync();
@@ -102,7 +102,7 @@ public sealed class CrashTests
         await foreach (var _ in store.ListAsync(WebhookKeys.Due, null, CancellationToken.None)) return false;
         var delivery = await new WebhookObjects(store).GetDeliveryAsync(
             record.Tenant, record.Id, CancellationToken.None);
-        var lane = sender.Get<SqliteJobQueue>().Health[0].Lanes.Single(lane => lane.Lane == Lane.Webhook);
+        var lane = sender.Get<SqliteTicketQueue>().Health[0].Lanes.Single(lane => lane.Lane == Lane.Webhook);
         return delivery?.State == DeliveryState.Delivered && lane.Depth == 0;
     }
 
@@ -110,7 +110,7 @@ public sealed class CrashTests
     {
         services.AddSingleton<IObjectStore>(
             provider => new CrashingStore(provider.GetRequiredService<FileObjectStore>(), fate));
-        services.AddSingleton<IJobQueue>(
-            provider => new CrashingQueue(provider.GetRequiredService<SqliteJobQueue>(), fate));
+        services.AddSingleton<ITicketQueue>(
+            provider => new CrashingQueue(provider.GetRequiredService<SqliteTicketQueue>(), fate));
     }
 }

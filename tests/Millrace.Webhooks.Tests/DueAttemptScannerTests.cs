@@ -63,15 +63,15 @@ public sealed class DueAttemptScannerTests : IDisposable
     }
 
     private Sender CreateSender(Receiver receiver, QueueCapacity room) => Sender.Create(
-        _folder, [Sender.Endpoint(receiver.Url)], change: services => services.AddSingleton<IJobQueue>(
-            provider => new LimitedQueue(provider.GetRequiredService<SqliteJobQueue>(), room)));
+        _folder, [Sender.Endpoint(receiver.Url)], change: services => services.AddSingleton<ITicketQueue>(
+            provider => new LimitedQueue(provider.GetRequiredService<SqliteTicketQueue>(), room)));
 
     private sealed class QueueCapacity
     {
         public bool IsFull { get; set; }
     }
 
-    private sealed class LimitedQueue(IJobQueue inner, QueueCapacity room) : IJobQueue
+    private sealed class LimitedQueue(ITicketQueue inner, QueueCapacity room) : ITicketQueue
     {
         public IReadOnlyList<CellHealth> Health => inner.Health;
 

@@ -42,7 +42,7 @@ internal sealed class Sender : IAsyncDisposable
 
     public FakeTimeProvider Time { get; }
 
-    public IJobQueue Queue => Get<IJobQueue>();
+    public ITicketQueue Queue => Get<ITicketQueue>();
 
     public IObjectStore Store => Get<IObjectStore>();
 
@@ -82,7 +82,7 @@ internal sealed class Sender : IAsyncDisposable
     /// </summary>
     public async Task OpenAsync()
     {
-        await Get<SqliteJobQueue>().StartAsync(CancellationToken.None);
+        await Get<SqliteTicketQueue>().StartAsync(CancellationToken.None);
     }
 
     /// <summary>Starts all hosted services.</summary>

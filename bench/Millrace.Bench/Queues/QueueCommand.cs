@@ -51,13 +51,13 @@ internal static class QueueCommand
             await using var brokers = await RabbitCluster.StartAsync(
                 Path.Combine(folder.FullName, "brokers"), Nodes, cancellationToken);
             await using var bare = await BareRabbitLoop.CreateAsync(
-                brokers, TicketSerializer.Write(JobQueueLoop.Ticket(1, Lane.Interactive, Cells)), Cells,
+                brokers, TicketSerializer.Write(TicketQueueLoop.Ticket(1, Lane.Interactive, Cells)), Cells,
                 cancellationToken);
-            await using var rabbit = await QueueHosts.RabbitAsync("RabbitJobQueue, 4 cells", brokers, Cells);
+            await using var rabbit = await QueueHosts.RabbitAsync("RabbitTicketQueue, 4 cells", brokers, Cells);
             await using var memory = await QueueHosts.EmbeddedAsync(
-                "SqliteJobQueue, in memory", Path.Combine(folder.FullName, "memory"), Lane.Interactive);
+                "SqliteTicketQueue, in memory", Path.Combine(folder.FullName, "memory"), Lane.Interactive);
             await using var disk = await QueueHosts.EmbeddedAsync(
-                "SqliteJobQueue, on disk", Path.Combine(folder.FullName, "disk"), Lane.Bulk);
+                "SqliteTicketQueue, on disk", Path.Combine(folder.FullName, "disk"), Lane.Bulk);
             QueueRounds[] all = [new(bare), new(rabbit), new(memory), new(disk)];
             await CompareAsync(all, rounds, tickets, inFlight, cancellationToken);
             Print(all);

@@ -15,7 +15,7 @@ internal static class QueueHosts
     private const int Seed = 1;
 
     /// <summary>Starts the embedded queue in the given directory.</summary>
-    public static Task<JobQueueLoop> EmbeddedAsync(string name, string folder, Lane lane) => StartAsync(
+    public static Task<TicketQueueLoop> EmbeddedAsync(string name, string folder, Lane lane) => StartAsync(
         name, lane, cells: 1, engines: [],
         new Dictionary<string, string?>
         {
@@ -25,7 +25,7 @@ internal static class QueueHosts
         services => services.AddSqliteQueue());
 
     /// <summary>Starts a queue that is connected to a RabbitMQ cluster.</summary>
-    public static Task<JobQueueLoop> RabbitAsync(
+    public static Task<TicketQueueLoop> RabbitAsync(
         string name, RabbitCluster brokers, int cells, Lane lane = Lane.Interactive)
     {
         var user = brokers.Nodes[0].Address.UserInfo.Split(':');
@@ -44,7 +44,7 @@ internal static class QueueHosts
         return StartAsync(name, lane, cells, engines, settings, services => services.AddRabbitQueue(Seed));
     }
 
-    private static async Task<JobQueueLoop> StartAsync(
+    private static async Task<TicketQueueLoop> StartAsync(
         string name, Lane lane, int cells, IReadOnlyList<int> engines, Dictionary<string, string?> settings,
         Action<IServiceCollection> add)
     {
@@ -53,8 +53,8 @@ internal static class QueueHosts
         add(builder.Services);
         var host = builder.Build();
         await host.StartAsync();
-        var queue = host.Services.GetRequiredService<IJobQueue>();
-        return new JobQueueLoop(name, queue, lane, cells, engines, new HostStopper(host));
+        var queue = host.Services.GetRequiredService<ITicketQueue>();
+        return new TicketQueueLoop(name, queue, lane, cells, engines, new HostStopper(host));
     }
 
     private sealed class HostStopper(IHost host) : IAsyncDisposable

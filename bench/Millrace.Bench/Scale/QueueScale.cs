@@ -20,7 +20,7 @@ internal static class QueueScale
         try
         {
             await using (var embedded = await QueueHosts.EmbeddedAsync(
-                "SqliteJobQueue, on disk", Path.Combine(folder.FullName, "disk"), Lane.Bulk))
+                "SqliteTicketQueue, on disk", Path.Combine(folder.FullName, "disk"), Lane.Bulk))
             {
                 // A lane holds one million tickets, including those of the current round.
                 int[] depths = run.IsShort ? [0, 20_000] : [0, 10_000, 100_000, 990_000];
@@ -28,7 +28,8 @@ internal static class QueueScale
             }
             await using var brokers = await RabbitCluster.StartAsync(
                 Path.Combine(folder.FullName, "brokers"), Nodes, cancellationToken);
-            await using var rabbit = await QueueHosts.RabbitAsync("RabbitJobQueue, 4 cells", brokers, Cells, Lane.Bulk);
+            await using var rabbit =
+                await QueueHosts.RabbitAsync("RabbitTicketQueue, 4 cells", brokers, Cells, Lane.Bulk);
             int[] fewer = run.IsShort ? [0, 10_000] : [0, 10_000, 100_000];
             await MeasureAsync(rabbit, fewer, run.Rounds, table, cancellationToken);
         }
@@ -40,7 +41,7 @@ internal static class QueueScale
     }
 
     private static async Task MeasureAsync(
-        JobQueueLoop loop, int[] depths, int rounds, Table table, CancellationToken cancellationToken)
+        TicketQueueLoop loop, int[] depths, int rounds, Table table, CancellationToken cancellationToken)
     {
         var (waiting, first) = (0, double.NaN);
         await loop.RunAsync(Tickets, InFlight, cancellationToken);

@@ -33,7 +33,7 @@ public sealed class QueueMetrics
     }
 
     /// <summary>Registers the gauges for queue depth and for the age of the oldest ticket.</summary>
-    /// <param name="health">Returns <see cref="IJobQueue.Health"/>. Called each time metrics are collected.</param>
+    /// <param name="health">Returns <see cref="ITicketQueue.Health"/>. Called each time metrics are collected.</param>
     public void Observe(Func<IReadOnlyList<CellHealth>> health)
     {
         _meter.CreateObservableGauge(

@@ -132,7 +132,8 @@ public static class EdgeComposition
         UsageComposition.Map(routes, services);
         OpenAccountEndpoints.Map(routes, services);
         var anonymous = routes.MapGroup("").AllowAnonymous();
-        anonymous.MapService(ServiceDefinition.Edge, services.GetRequiredService<EdgeStatus>().Write);
+        anonymous.Map("GET", ServiceDefinition.Path, ServiceOperations.Read, ServiceEndpoint.CreateHandler(
+            services, ServiceDefinition.Edge, services.GetRequiredService<EdgeStatus>().AddTo));
         MapHealth(anonymous, services, includesRoot: false);
         DescriptionRoutes.Map(anonymous);
     }
@@ -175,6 +176,5 @@ public static class EdgeComposition
         document.AddDocumentTransformer<ApiDescription>();
         document.AddDocumentTransformer<OperationDescription>();
         document.AddDocumentTransformer<ImageUrlDescription>();
-        document.AddDocumentTransformer<ServiceDescription>();
     });
 }

@@ -3,7 +3,7 @@ using Millrace.Core.Tickets;
 namespace Millrace.Webhooks;
 
 /// <summary>Tracks whether the sender is receiving messages from the queue. Thread-safe.</summary>
-public sealed class SenderHealth(IJobQueue queue)
+public sealed class SenderHealth(ITicketQueue queue)
 {
     private volatile string? _broken = "The webhook sender has not started consuming the queue.";
 

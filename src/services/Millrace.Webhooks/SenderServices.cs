@@ -18,8 +18,8 @@ public static class SenderServices
 {
     /// <summary>
     /// Adds the sender as a hosted service, together with <see cref="SenderHealth"/> and the services of
-    /// <see cref="OutboundServices.AddOutbound"/>. Requires an <c>IJobQueue</c> and an <c>IObjectStore</c>. Options are
-    /// read from the <c>Webhooks:Sender</c>, <c>Webhooks:Endpoints</c> and <c>Outbound</c> sections.
+    /// <see cref="OutboundServices.AddOutbound"/>. Requires an <c>ITicketQueue</c> and an <c>IObjectStore</c>. Options
+    /// are read from the <c>Webhooks:Sender</c>, <c>Webhooks:Endpoints</c> and <c>Outbound</c> sections.
     /// </summary>
     /// <param name="seed">The seed for random jitter.</param>
     public static IServiceCollection AddWebhookSender(this IServiceCollection services, int seed)

@@ -6,7 +6,7 @@ using Millrace.Core.Webhooks;
 namespace Millrace.Webhooks;
 
 /// <summary>Enqueues webhook tickets.</summary>
-internal sealed class TicketWriter(IJobQueue queue, IOptions<SenderOptions> options, TimeProvider time)
+internal sealed class TicketWriter(ITicketQueue queue, IOptions<SenderOptions> options, TimeProvider time)
 {
     /// <summary>Enqueues a ticket for a scheduled attempt that is due. Returns false if the queue is full.</summary>
     /// <exception cref="IOException">The queue failed. The ticket might have been stored.</exception>

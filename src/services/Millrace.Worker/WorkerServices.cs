@@ -46,7 +46,7 @@ public static class WorkerServices
 
     /// <summary>
     /// Registers the loop that leases and processes tickets, together with <see cref="LeaseHealth"/>,
-    /// <see cref="LocalWorker"/> and a factory for <see cref="WorkerIdentity"/>. Requires an <c>IJobQueue</c>, an
+    /// <see cref="LocalWorker"/> and a factory for <see cref="WorkerIdentity"/>. Requires an <c>ITicketQueue</c>, an
     /// <see cref="IEdgeLink"/> and an <c>IPoisonLedger</c>. Call <see cref="AddKernelPool"/> first, so that the kernels
     /// start before the loop and stop after it. Options are bound to the section <c>Worker:Leases</c>.
     /// </summary>

@@ -13,7 +13,7 @@ public sealed class Consumer : IAsyncDisposable
     /// <summary>
     /// Starts leasing with the given credit from the given lanes, or from the image lanes by default.
     /// </summary>
-    public Consumer(IJobQueue queue, int credit, IReadOnlyList<Lane>? lanes = null)
+    public Consumer(ITicketQueue queue, int credit, IReadOnlyList<Lane>? lanes = null)
     {
         Credit = new LeaseCredit(credit);
         _stream = queue.LeaseAsync(lanes ?? Lanes.Images, Credit, _stop.Token)

@@ -20,7 +20,7 @@ internal sealed class DeliveryHistory
     public int Tick() => Interlocked.Increment(ref _clock);
 
     /// <summary>Enqueues a ticket and records the times of the call and the return.</summary>
-    public async Task EnqueueAsync(IJobQueue queue, Ticket ticket)
+    public async Task EnqueueAsync(ITicketQueue queue, Ticket ticket)
     {
         var entry = new Entry(ticket) { Called = Tick() };
         _entries[ticket.Number()] = entry;

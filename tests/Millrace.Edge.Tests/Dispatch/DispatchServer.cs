@@ -70,7 +70,7 @@ internal sealed class DispatchServer : IAsyncDisposable
         var secretFile = Path.GetTempFileName();
         await File.WriteAllTextAsync(secretFile, $"{Secret}\n{SecondSecret}\n", TestContext.Current.CancellationToken);
         builder.Configuration.AddInMemoryCollection(Settings(isEmbedded, secretFile, settings));
-        builder.Services.AddSingleton<IJobQueue>(queue).AddSingleton<IPoisonLedger>(ledger);
+        builder.Services.AddSingleton<ITicketQueue>(queue).AddSingleton<IPoisonLedger>(ledger);
         builder.Services.AddSingleton<IUsageRecorder>(new UsageList());
         builder.Services.AddEdge().AddEdgeOpen().AddEdgeDispatch().AddEdgeInternal();
         var here = new WorkerIdentity("here", new Guid(7, 0, 0, new byte[8]), Build, 1);

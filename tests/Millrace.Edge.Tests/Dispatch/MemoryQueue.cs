@@ -5,7 +5,7 @@ using Millrace.Core.Tickets;
 namespace Millrace.Edge.Tests.Dispatch;
 
 /// <summary>An in-memory FIFO queue. The test takes tickets from it as a worker would.</summary>
-internal sealed class MemoryQueue : IJobQueue
+internal sealed class MemoryQueue : ITicketQueue
 {
     private readonly Channel<Ticket> _tickets = Channel.CreateUnbounded<Ticket>();
 

@@ -204,7 +204,7 @@ public sealed class OpenConversionTests
         Remaining = TimeSpan.FromSeconds(10),
     };
 
-    private static Dispatcher CreateDispatcher(TimeProvider time, IJobQueue queue)
+    private static Dispatcher CreateDispatcher(TimeProvider time, ITicketQueue queue)
     {
         var services = new ServiceCollection();
         services.AddEdgeDispatch();
@@ -218,7 +218,7 @@ public sealed class OpenConversionTests
     }
 
     /// <summary>A queue that stores tickets immediately. Only one of its two cells is healthy.</summary>
-    private sealed class CellQueue : IJobQueue
+    private sealed class CellQueue : ITicketQueue
     {
         public int Cell { get; set; }
 

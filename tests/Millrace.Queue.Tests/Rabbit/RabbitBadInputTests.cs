@@ -170,7 +170,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     // A node reports that it is blocked only after a publish, and the outcome of that publish remains unknown.
-    private static async Task EnqueueUntilRejectedAsync(RabbitJobQueue queue)
+    private static async Task EnqueueUntilRejectedAsync(RabbitTicketQueue queue)
     {
         var patience = TimeSpan.FromSeconds(2);
         for (var number = 2; number < 50; number++)
@@ -193,7 +193,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
         _store.Cluster.Nodes.Select(node => node.EvaluateAsync(
             $"vm_memory_monitor:set_vm_memory_high_watermark({share})")));
 
-    private static async Task EnqueueAsync(RabbitJobQueue queue, int number) => Assert.Equal(
+    private static async Task EnqueueAsync(RabbitTicketQueue queue, int number) => Assert.Equal(
         EnqueueOutcome.Stored,
         await queue.EnqueueAsync(NumberedTicket.Create(number), CancellationToken.None).Within());
 

@@ -20,7 +20,7 @@ public sealed class RabbitServicesTests(SharedRabbit shared)
         await using var store = new RabbitStore(await shared.ClusterAsync());
         using var host = Host(store.Settings());
         await host.StartAsync(TestContext.Current.CancellationToken);
-        var queue = host.Services.GetRequiredService<IJobQueue>();
+        var queue = host.Services.GetRequiredService<ITicketQueue>();
         var ledger = host.Services.GetRequiredService<IPoisonLedger>();
 
         var outcome = await queue.EnqueueAsync(NumberedTicket.Create(1), CancellationToken.None).Within();

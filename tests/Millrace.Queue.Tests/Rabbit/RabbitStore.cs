@@ -68,9 +68,9 @@ internal sealed class RabbitStore : IAsyncDisposable
     }
 
     /// <summary>Creates a job queue, with a new broker client unless one is given.</summary>
-    public RabbitJobQueue Queue(RabbitBroker? broker = null, RabbitQueueOptions? options = null)
+    public RabbitTicketQueue Queue(RabbitBroker? broker = null, RabbitQueueOptions? options = null)
     {
-        var queue = new RabbitJobQueue(
+        var queue = new RabbitTicketQueue(
             ToOptions.Create(options ?? Options), broker ?? Broker(options),
             new QueueMetrics(_services.GetRequiredService<IMeterFactory>()), TimeProvider.System,
             new Random(_open.Count), NullLoggerFactory.Instance);

@@ -48,7 +48,7 @@ public sealed class StoppedReplicaTests(SharedRabbit shared) : IAsyncLifetime
         }
     });
 
-    private async Task WithStoppedReplicaAsync(Func<RabbitJobQueue, Task> act)
+    private async Task WithStoppedReplicaAsync(Func<RabbitTicketQueue, Task> act)
     {
         var queue = _store.Queue();
         var name = $"{_store.Options.QueuePrefix}.0.interactive";
@@ -73,7 +73,7 @@ public sealed class StoppedReplicaTests(SharedRabbit shared) : IAsyncLifetime
         }
     }
 
-    private static async Task EnqueueAsync(RabbitJobQueue queue, int number) => Assert.Equal(
+    private static async Task EnqueueAsync(RabbitTicketQueue queue, int number) => Assert.Equal(
         EnqueueOutcome.Stored,
         await queue.EnqueueAsync(NumberedTicket.Create(number), CancellationToken.None).Within());
 

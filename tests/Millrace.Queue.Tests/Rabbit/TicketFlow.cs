@@ -12,7 +12,7 @@ namespace Millrace.Queue.Tests.Rabbit;
 /// </summary>
 internal sealed class TicketFlow : IAsyncDisposable
 {
-    private readonly RabbitJobQueue _queue;
+    private readonly RabbitTicketQueue _queue;
     private readonly Consumer _consumer;
     private readonly CancellationTokenSource _stop = new();
     private readonly ConcurrentQueue<int> _firsts = new();

@@ -18,7 +18,7 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
     private readonly ConcurrentDictionary<string, long> _counts = new();
     private readonly List<(Consumer Consumer, Task Running)> _workers = [];
     private RabbitStore _store = null!;
-    private RabbitJobQueue _edge = null!;
+    private RabbitTicketQueue _edge = null!;
 
     public async ValueTask InitializeAsync()
     {

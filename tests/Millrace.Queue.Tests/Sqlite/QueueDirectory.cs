@@ -34,9 +34,9 @@ internal sealed class QueueDirectory : IAsyncDisposable
 
     public string PoisonFile => Path.Combine(Options.Folder, "poison.db");
 
-    public async Task<SqliteJobQueue> OpenQueueAsync()
+    public async Task<SqliteTicketQueue> OpenQueueAsync()
     {
-        var queue = new SqliteJobQueue(
+        var queue = new SqliteTicketQueue(
             Microsoft.Extensions.Options.Options.Create(Options), new QueueMetrics(Meters), Time,
             NullLoggerFactory.Instance);
         _open.Add(queue);

@@ -20,8 +20,8 @@ public sealed class SqliteQueueServicesTests : IAsyncDisposable
 
         await host.StartAsync(CancellationToken.None);
 
-        Assert.IsType<SqliteJobQueue>(host.Services.GetRequiredService<IJobQueue>());
-        Assert.True(host.Services.GetRequiredService<IJobQueue>().Health[0].IsHealthy);
+        Assert.IsType<SqliteTicketQueue>(host.Services.GetRequiredService<ITicketQueue>());
+        Assert.True(host.Services.GetRequiredService<ITicketQueue>().Health[0].IsHealthy);
         Assert.Null(host.Services.GetRequiredService<IPoisonLedger>().LagReason);
         Assert.Equal(7, host.Services.GetRequiredService<IOptions<SqliteQueueOptions>>().Value.MemoryTicketsMax);
         await host.StopAsync(CancellationToken.None);

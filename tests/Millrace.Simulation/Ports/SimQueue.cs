@@ -8,7 +8,7 @@ namespace Millrace.Simulation.Ports;
 /// <summary>
 /// One process's queue client. It retries each publish until it is confirmed, and leases over one connection per cell.
 /// </summary>
-internal sealed class SimQueue : IJobQueue
+internal sealed class SimQueue : ITicketQueue
 {
     private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);

@@ -14,5 +14,5 @@ public sealed class AllowedOriginTests
     [InlineData("ftp://example.com", null)]
     [InlineData("https://user@example.com", null)]
     public void Parse_AcceptsOnlyOrigins(string text, string? expected) =>
-        Assert.Equal(expected, AllowedOrigin.Parse(text)?.ToString());
+        Assert.Equal(expected, AllowedOrigin.Parse(text)?.Describe());
 }

@@ -38,7 +38,7 @@ internal sealed class JobWorker : IAsyncDisposable
         builder.Services.AddSingleton(Options.Create(pool));
         builder.Services.AddSingleton(Options.Create(new LeaseOptions()));
         builder.Services.AddSingleton(Options.Create(jobs));
-        builder.Services.AddSingleton<IJobQueue>(Queue);
+        builder.Services.AddSingleton<ITicketQueue>(Queue);
         builder.Services.AddSingleton<IObjectStore>(Store);
         builder.Services.AddSingleton<IEdgeLink>(new MemoryEdge());
         builder.Services.AddSingleton<IPoisonLedger>(Ledger);
@@ -47,7 +47,7 @@ internal sealed class JobWorker : IAsyncDisposable
         _host = builder.Build();
     }
 
-    public JobQueue Queue { get; } = new();
+    public TicketQueue Queue { get; } = new();
 
     public MemoryObjectStore Store { get; } = new();
 
@@ -143,7 +143,7 @@ internal sealed class JobWorker : IAsyncDisposable
 /// <summary>
 /// A queue that delivers leases created by the test and records the tickets that the worker enqueues.
 /// </summary>
-internal sealed class JobQueue : IJobQueue
+internal sealed class TicketQueue : ITicketQueue
 {
     private readonly Channel<MemoryLease> _leases = Channel.CreateUnbounded<MemoryLease>();
 

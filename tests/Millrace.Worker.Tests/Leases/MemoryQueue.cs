@@ -6,7 +6,7 @@ using Millrace.Core.Tickets;
 namespace Millrace.Worker.Tests.Leases;
 
 /// <summary>An in-memory queue that delivers every ticket immediately, ignoring the lease credit.</summary>
-internal sealed class MemoryQueue : IJobQueue
+internal sealed class MemoryQueue : ITicketQueue
 {
     private readonly Channel<MemoryLease> _leases = Channel.CreateUnbounded<MemoryLease>();
     private int _breaks;

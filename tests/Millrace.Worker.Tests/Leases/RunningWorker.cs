@@ -33,7 +33,7 @@ internal sealed class RunningWorker : IAsyncDisposable
         builder.Services.AddWorkerLeases();
         builder.Services.AddSingleton(Options.Create(pool));
         builder.Services.AddSingleton(Options.Create(leases));
-        builder.Services.AddSingleton<IJobQueue>(Queue);
+        builder.Services.AddSingleton<ITicketQueue>(Queue);
         builder.Services.AddSingleton<IEdgeLink>(Edge);
         builder.Services.AddSingleton<IPoisonLedger>(Ledger);
         builder.Services.AddSingleton<IStrikeReporter>(OtherEdge);

@@ -36,6 +36,8 @@ internal static class LogCategories
         ["Millrace.Management.Operators.OidcTokenValidator"] = "Millrace.Management.Operators.OidcOperators",
         ["Millrace.Management.Store.DatabaseMigrator"] = "Millrace.Management.Store.StoreOpening",
         ["Millrace.Metering.MeteringPipeline"] = "Millrace.Metering.Recording",
+        ["Millrace.Queue.Rabbit.RabbitTicketQueue"] = "Millrace.Queue.Rabbit.RabbitJobQueue",
+        ["Millrace.Queue.Sqlite.SqliteTicketQueue"] = "Millrace.Queue.Sqlite.SqliteJobQueue",
         ["Millrace.Storage.Files.OrphanSweepService"] = "Millrace.Storage.Files.ContentSweep",
         ["Millrace.Storage.S3.S3StartupCheck"] = "Millrace.Storage.S3.S3Start",
         ["Millrace.Webhooks.Retries.DueAttemptScanner"] = "Millrace.Webhooks.Later.DueScan",

@@ -4,6 +4,7 @@ using Millrace.Core.Poison;
 using Millrace.Edge.Http.Health;
 using Millrace.Edge.Http.Telemetry;
 using Millrace.Hosting.Configuration;
+using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Queue.Rabbit;
 using Millrace.Web.Health;
@@ -44,7 +45,12 @@ internal static class WorkerRole
     {
         app.MapMillraceTelemetry();
         var pool = app.Services.GetRequiredService<KernelPool>();
-        app.MapService(ServiceDefinition.Worker, writer => KernelBuild.WriteFormats(writer, [pool.Build]));
+        app.MapService(ServiceDefinition.Worker, info => info with
+        {
+            Formats = new(
+                KernelBuild.GetInputFormats([pool.Build]).Select(ImageFormats.Name),
+                KernelBuild.GetOutputFormats([pool.Build]).Select(ImageFormats.Name)),
+        });
         app.MapBackgroundHealth(() => GetUnreadyReason(app.Services));
     }
 

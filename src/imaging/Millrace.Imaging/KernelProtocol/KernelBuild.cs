@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Imaging.KernelProtocol;
@@ -61,17 +60,6 @@ public static class KernelBuild
     public static string GetFontsToken(string? fingerprint) =>
         fingerprint is null ? "no fonts" : "fonts " + fingerprint;
 
-    /// <summary>
-    /// Writes the JSON property <c>formats</c>, which lists the input and output formats of the builds.
-    /// </summary>
-    public static void WriteFormats(Utf8JsonWriter writer, IReadOnlyList<string> builds)
-    {
-        writer.WriteStartObject("formats");
-        Write(writer, "read", GetInputFormats(builds));
-        Write(writer, "written", GetOutputFormats(builds));
-        writer.WriteEndObject();
-    }
-
     private static bool HasDecoder(string build, ImageFormat format) => format == ImageFormat.Pdf
         ? !build.Contains(NoPdfToken, StringComparison.Ordinal)
         : Parts.All(part => part.Format != format || build.Contains(part.Part, StringComparison.Ordinal));
@@ -80,11 +68,4 @@ public static class KernelBuild
     // library name.
     private static bool HasEncoder(string build, ImageFormat format) =>
         Parts.All(part => part.Format != format || build.Contains(GetEncoderToken(format), StringComparison.Ordinal));
-
-    private static void Write(Utf8JsonWriter writer, string name, IReadOnlyList<ImageFormat> formats)
-    {
-        writer.WriteStartArray(name);
-        foreach (var format in formats) writer.WriteStringValue(format.Name());
-        writer.WriteEndArray();
-    }
 }

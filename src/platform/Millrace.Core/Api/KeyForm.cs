@@ -24,3 +24,10 @@ public record KeyForm
     [Description("Revocation time. Omitted if the key has not been revoked.")]
     public DateTimeOffset? RevokedAt { get; init; }
 }
+
+/// <summary>The response for a new API key. This is the only response that contains the secret key.</summary>
+public sealed record NewKeyForm : KeyForm
+{
+    [Description("The secret key. Store it securely, because it cannot be retrieved again.")]
+    public required string Key { get; init; }
+}

@@ -38,7 +38,15 @@ public sealed record DailyUsage(
 
 /// <summary>The sum of a report's <see cref="DailyUsage"/> entries.</summary>
 public sealed record UsageTotal(
-    long Responses, long Results, long CacheHits, long BytesIn, long BytesOut, long Pixels);
+    long Responses, long Results, long CacheHits, long BytesIn, long BytesOut, long Pixels)
+{
+    public static UsageTotal Sum(IReadOnlyCollection<DailyUsage> usage) => new(
+        usage.Sum(each => each.Responses), usage.Sum(each => each.Results), usage.Sum(each => each.CacheHits),
+        usage.Sum(each => each.BytesIn), usage.Sum(each => each.BytesOut), usage.Sum(each => each.Pixels));
+
+    /// <summary>The fraction of delivered images that came from the cache, or null if none was delivered.</summary>
+    public double? GetHitRate() => CacheHits + Results == 0 ? null : (double)CacheHits / (CacheHits + Results);
+}
 
 /// <summary>The size of a tenant's stored originals.</summary>
 public sealed record StorageUsage(

@@ -14,7 +14,7 @@ namespace Millrace.Queue.Rabbit;
 public static class RabbitServices
 {
     /// <summary>
-    /// Registers <see cref="IJobQueue"/> and <see cref="IPoisonLedger"/> on RabbitMQ, and <see cref="RabbitBroker"/>
+    /// Registers <see cref="ITicketQueue"/> and <see cref="IPoisonLedger"/> on RabbitMQ, and <see cref="RabbitBroker"/>
     /// for readiness checks. <see cref="PoisonRules"/>, <see cref="QueueMetrics"/> and <see cref="TimeProvider"/> are
     /// added if they are not registered yet. Options are bound to the section <c>Queue:Rabbit</c>. Host startup does
     /// not wait for the broker. Call this method before registering services that use the queue, because hosted
@@ -36,13 +36,13 @@ public static class RabbitServices
             provider.GetRequiredService<IOptions<RabbitQueueOptions>>(),
             provider.GetRequiredService<RabbitMetrics>(), provider.GetRequiredService<TimeProvider>(),
             new Random(seed), provider.GetRequiredService<ILogger<RabbitBroker>>()));
-        services.AddSingleton(provider => new RabbitJobQueue(
+        services.AddSingleton(provider => new RabbitTicketQueue(
             provider.GetRequiredService<IOptions<RabbitQueueOptions>>(),
             provider.GetRequiredService<RabbitBroker>(), provider.GetRequiredService<QueueMetrics>(),
             provider.GetRequiredService<TimeProvider>(), new Random(seed),
             provider.GetRequiredService<ILoggerFactory>()));
         services.AddSingleton<RabbitPoisonLedger>();
-        services.AddSingleton<IJobQueue>(provider => provider.GetRequiredService<RabbitJobQueue>());
+        services.AddSingleton<ITicketQueue>(provider => provider.GetRequiredService<RabbitTicketQueue>());
         services.AddSingleton<IPoisonLedger>(provider => provider.GetRequiredService<RabbitPoisonLedger>());
         services.AddHostedService<RabbitHostedService>();
         return services;
@@ -50,7 +50,7 @@ public static class RabbitServices
 
     // Injecting the queue and the ledger creates them at startup, so that polling and reading begin before the first
     // ticket arrives.
-    private sealed class RabbitHostedService(RabbitBroker broker, RabbitJobQueue queue, RabbitPoisonLedger ledger)
+    private sealed class RabbitHostedService(RabbitBroker broker, RabbitTicketQueue queue, RabbitPoisonLedger ledger)
         : IHostedService
     {
         public Task StartAsync(CancellationToken cancellationToken)

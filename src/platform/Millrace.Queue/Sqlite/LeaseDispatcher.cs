@@ -23,7 +23,7 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
     {
         lock (_lock)
         {
-            ObjectDisposedException.ThrowIf(_isClosed, typeof(SqliteJobQueue));
+            ObjectDisposedException.ThrowIf(_isClosed, typeof(SqliteTicketQueue));
             if (!_lanes[(int)ticket.Lane].TryReserve()) return false;
             AddReserved(new(_order++, time.GetTimestamp(), 0, ticket.Lane, ticket));
         }

@@ -4,7 +4,7 @@ namespace Millrace.Queue.Sqlite;
 
 /// <summary>A lease on a ticket from the embedded queue.</summary>
 internal sealed class SqliteLease(
-    SqliteJobQueue queue, LeaseSubscriber subscriber, WaitingTicket held, Ticket ticket) : ILease
+    SqliteTicketQueue queue, LeaseSubscriber subscriber, WaitingTicket held, Ticket ticket) : ILease
 {
     private int _ended;
 

@@ -10,7 +10,7 @@ namespace Millrace.Queue.Sqlite;
 public static class SqliteQueueServices
 {
     /// <summary>
-    /// Registers an <see cref="IJobQueue"/> and an <see cref="IPoisonLedger"/> that are opened at host startup.
+    /// Registers an <see cref="ITicketQueue"/> and an <see cref="IPoisonLedger"/> that are opened at host startup.
     /// <see cref="PoisonRules"/>, <see cref="QueueMetrics"/> and <see cref="TimeProvider"/> are added if they are not
     /// registered yet. Options are bound to the section <c>Queue:Sqlite</c>. Call this method before registering
     /// services that use the queue, because hosted services start in registration order and stop in reverse order.
@@ -22,11 +22,11 @@ public static class SqliteQueueServices
         services.TryAddSingleton(new PoisonRules());
         services.TryAddSingleton<QueueMetrics>();
         services.AddSettings<SqliteQueueOptions>();
-        services.AddSingleton<SqliteJobQueue>();
+        services.AddSingleton<SqliteTicketQueue>();
         services.AddSingleton<SqlitePoisonLedger>();
-        services.AddSingleton<IJobQueue>(provider => provider.GetRequiredService<SqliteJobQueue>());
+        services.AddSingleton<ITicketQueue>(provider => provider.GetRequiredService<SqliteTicketQueue>());
         services.AddSingleton<IPoisonLedger>(provider => provider.GetRequiredService<SqlitePoisonLedger>());
-        services.AddHostedService(provider => provider.GetRequiredService<SqliteJobQueue>());
+        services.AddHostedService(provider => provider.GetRequiredService<SqliteTicketQueue>());
         services.AddHostedService(provider => provider.GetRequiredService<SqlitePoisonLedger>());
         return services;
     }

@@ -40,7 +40,7 @@ public static class HealthEndpoints
         problem is null ? WriteOkAsync(context) : ProblemWriter.WriteAsync(context, problem);
 
     /// <summary>Writes a response that must not be cached, because it reports the current state.</summary>
-    internal static async Task WriteAsync(HttpContext context, string contentType, ReadOnlyMemory<byte> body)
+    private static async Task WriteAsync(HttpContext context, string contentType, ReadOnlyMemory<byte> body)
     {
         context.Response.ContentType = contentType;
         context.Response.ContentLength = body.Length;

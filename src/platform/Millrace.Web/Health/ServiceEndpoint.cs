@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -11,18 +10,18 @@ namespace Millrace.Web.Health;
 public static class ServiceEndpoint
 {
     /// <summary>Maps <see cref="ServiceDefinition.Path"/>.</summary>
-    /// <param name="writeStatus">Writes additional JSON properties with the role's current state.</param>
+    /// <param name="addStatus">Adds the role's current state.</param>
     public static void MapService(
-        this IEndpointRouteBuilder routes, ServiceDefinition definition, Action<Utf8JsonWriter>? writeStatus = null) =>
-        routes.MapGet(ServiceDefinition.Path, CreateHandler(routes.ServiceProvider, definition, writeStatus));
+        this IEndpointRouteBuilder routes, ServiceDefinition definition,
+        Func<ServiceInfo, ServiceInfo>? addStatus = null) =>
+        routes.MapGet(ServiceDefinition.Path, CreateHandler(routes.ServiceProvider, definition, addStatus));
 
     /// <summary>Creates the handler, for a service that maps the route itself.</summary>
     public static RequestDelegate CreateHandler(
-        IServiceProvider services, ServiceDefinition definition, Action<Utf8JsonWriter>? writeStatus = null)
+        IServiceProvider services, ServiceDefinition definition, Func<ServiceInfo, ServiceInfo>? addStatus = null)
     {
         var counters = services.GetRequiredService<ResponseCounters>();
-        return context => HealthEndpoints.WriteAsync(
-            context, ServiceInfoSerializer.MediaType,
-            ServiceInfoSerializer.Serialize(definition, counters, writeStatus));
+        addStatus ??= info => info;
+        return context => ApiJson.SendAsync(context, addStatus(ServiceInfo.Create(definition, counters)));
     }
 }

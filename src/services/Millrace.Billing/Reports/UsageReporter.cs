@@ -21,7 +21,7 @@ internal sealed class UsageReporter(SourceReader reader, TimeProvider time)
         var isComplete = Array.TrueForAll(parts, part => part.Region.Status == SourceStatus.Included);
         return new UsageReport(
             tenant, from, until, !isComplete || storage.Status != SourceStatus.Included,
-            [.. parts.Select(part => part.Region)], usage, isComplete ? Sum(usage) : null, storage);
+            [.. parts.Select(part => part.Region)], usage, isComplete ? UsageTotal.Sum(usage) : null, storage);
     }
 
     private async Task<(UsageRegion Region, List<DailyUsage> Usage)> ReadRegionAsync(
@@ -72,10 +72,6 @@ internal sealed class UsageReporter(SourceReader reader, TimeProvider time)
     private static DailyUsage ToDailyUsage(string region, UsageSum sum) => new(
         GetDay(sum.Minute), region, JsonNamingPolicy.KebabCaseLower.ConvertName(sum.Class.ToString()), sum.Answers,
         sum.Billable, sum.Class == UsageClass.Hit ? sum.Answers : 0, sum.BytesIn, sum.BytesOut, sum.Pixels);
-
-    private static UsageTotal Sum(List<DailyUsage> usage) => new(
-        usage.Sum(each => each.Responses), usage.Sum(each => each.Results), usage.Sum(each => each.CacheHits),
-        usage.Sum(each => each.BytesIn), usage.Sum(each => each.BytesOut), usage.Sum(each => each.Pixels));
 
     private static DateOnly GetDay(DateTimeOffset at) => DateOnly.FromDateTime(at.UtcDateTime);
 

@@ -14,7 +14,7 @@ namespace Millrace.Edge.Dispatch;
 public static class DispatchComposition
 {
     /// <summary>
-    /// Registers the edge's <see cref="IConverter"/>. Requires a <see cref="Core.Tickets.IJobQueue"/>, an
+    /// Registers the edge's <see cref="IConverter"/>. Requires a <see cref="Core.Tickets.ITicketQueue"/>, an
     /// <see cref="IPoisonLedger"/> and <see cref="EdgeComposition.AddEdge"/>. Options are read from the
     /// <c>Edge:Dispatch</c> section.
     /// </summary>

@@ -6,7 +6,7 @@ namespace Millrace.Edge.Dispatch;
 
 /// <summary>The services that the dispatcher and all of its open conversions use.</summary>
 internal sealed record DispatchServices(
-    IJobQueue Queue, TicketWriter Tickets, IHedgingPolicy Hedging, Fleet Fleet, PoisonCheck Poison,
+    ITicketQueue Queue, TicketWriter Tickets, IHedgingPolicy Hedging, Fleet Fleet, PoisonCheck Poison,
     DispatchMetrics Metrics, TicketTrace Trace, IOptions<DispatchOptions> Settings, TimeProvider Time)
 {
     public DispatchOptions Options => Settings.Value;

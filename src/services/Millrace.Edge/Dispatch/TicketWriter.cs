@@ -6,7 +6,7 @@ using Millrace.Imaging.Conversions;
 namespace Millrace.Edge.Dispatch;
 
 /// <summary>Creates the queue tickets for conversions.</summary>
-internal sealed class TicketWriter(IJobQueue queue, EdgeAddress address, TimeProvider time)
+internal sealed class TicketWriter(ITicketQueue queue, EdgeAddress address, TimeProvider time)
 {
     private long _outageSeenAt = long.MinValue;
 

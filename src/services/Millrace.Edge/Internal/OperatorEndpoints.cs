@@ -15,7 +15,7 @@ namespace Millrace.Edge.Internal;
 /// Operator endpoints that list and release quarantined images, list dead jobs, and report worker and queue status.
 /// </summary>
 internal sealed partial class OperatorEndpoints(
-    IPoisonLedger ledger, IJobQueue queue, Fleet fleet, Dispatcher open, FirstSightGate gate,
+    IPoisonLedger ledger, ITicketQueue queue, Fleet fleet, Dispatcher open, FirstSightGate gate,
     IOptions<DispatchOptions> options, TimeProvider time, ILogger<OperatorEndpoints> log, DeadJobs? dead = null)
 {
     private const int LimitDefault = 100;

@@ -9,7 +9,7 @@ namespace Millrace.Edge.Status;
 
 /// <summary>Builds a status report from the edge's in-memory state.</summary>
 internal sealed class EdgeReportFactory(
-    TrafficWindow traffic, IJobQueue queue, Fleet fleet, IPoisonLedger ledger, IOptions<DispatchOptions> dispatch,
+    TrafficWindow traffic, ITicketQueue queue, Fleet fleet, IPoisonLedger ledger, IOptions<DispatchOptions> dispatch,
     IOptions<StatusOptions> options)
 {
     private const int WarningsMax = 16;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json.Serialization;
 using Millrace.Management.Callers;
@@ -49,8 +48,18 @@ internal sealed class AuditEndpoints(AuditReader audit, TenantNames tenants)
         var entries = await audit.FindAsync(filter, before, page.Limit, cancellationToken);
         var next = entries.Count == page.Limit ? FormatCursor(entries[^1].Mark) : null;
         return ApiResponse.Json(
-            new Page<AuditForm>([.. entries.Select(AuditForm.From)], next), AuditJson.Default.PageAuditForm);
+            new Page<AuditForm>([.. entries.Select(ToForm)], next), AuditJson.Default.PageAuditForm);
     }
+
+    private static AuditForm ToForm(AuditEntry entry) => new()
+    {
+        At = entry.At,
+        Actor = entry.Actor,
+        Action = entry.Action,
+        Subject = entry.Subject,
+        Before = entry.Before,
+        After = entry.After,
+    };
 
     private static string FormatCursor(AuditCursor mark) =>
         string.Create(CultureInfo.InvariantCulture, $"{mark.Revision}.{mark.Part}");
@@ -64,38 +73,6 @@ internal sealed class AuditEndpoints(AuditReader audit, TenantNames tenants)
                 ? new AuditCursor(revision, part)
                 : null;
     }
-}
-
-/// <summary>An audit log entry in an API response.</summary>
-internal sealed record AuditForm
-{
-    [Description("Time of the change.")]
-    public required DateTimeOffset At { get; init; }
-
-    [Description("The caller who made the change, in the form token:NAME, oidc:SUBJECT or key:ID.")]
-    public required string Actor { get; init; }
-
-    [Description("Action performed, for example key.revoke.")]
-    public required string Action { get; init; }
-
-    [Description("Affected resource, for example key/ID.")]
-    public required string Subject { get; init; }
-
-    [Description("Value before the change. Omitted if there was none.")]
-    public string? Before { get; init; }
-
-    [Description("Value after the change. Omitted if there is none.")]
-    public string? After { get; init; }
-
-    public static AuditForm From(AuditEntry entry) => new()
-    {
-        At = entry.At,
-        Actor = entry.Actor,
-        Action = entry.Action,
-        Subject = entry.Subject,
-        Before = entry.Before,
-        After = entry.After,
-    };
 }
 
 [JsonSourceGenerationOptions(

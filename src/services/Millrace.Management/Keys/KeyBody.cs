@@ -1,9 +1,7 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
-using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Management.Responses;
-using Millrace.Management.Routes;
 
 namespace Millrace.Management.Keys;
 
@@ -18,23 +16,6 @@ internal sealed record KeyBody
 
     [Description("Expiration time. Omit or set to null for a key that never expires.")]
     public DateTimeOffset? ExpiresAt { get; init; }
-}
-
-/// <summary>The response for a new API key. This is the only response that contains the secret key.</summary>
-internal sealed record NewKeyForm : KeyForm
-{
-    [Description("The secret key. Store it securely, because it cannot be retrieved again.")]
-    public required string Key { get; init; }
-
-    public static NewKeyForm From(NewKey made) => new()
-    {
-        Key = made.Text,
-        Id = made.Key.Id,
-        Name = made.Key.Name,
-        Scopes = made.Key.Scopes.GetNames(),
-        CreatedAt = made.Key.CreatedAt,
-        ExpiresAt = made.Key.ExpiresAt,
-    };
 }
 
 /// <summary>Parses the scopes in a request.</summary>

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
-using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
@@ -123,7 +122,7 @@ internal sealed class KeyEndpoints(KeyRepository keys, TimeProvider time)
         outcome.Error is { } refusal
             ? ManagementErrors.ToProblem(refusal)
             : ApiResponse.Json(
-                NewKeyForm.From(outcome.Value!), KeyJson.Default.NewKeyForm, status: StatusCodes.Status201Created,
+                ToForm(outcome.Value!), KeyJson.Default.NewKeyForm, status: StatusCodes.Status201Created,
                 location: at.GetPath(call.Tenant, "/keys/" + outcome.Value!.Key.Id));
 
     private static KeyForm ToForm(KeyView key) => new()
@@ -134,5 +133,15 @@ internal sealed class KeyEndpoints(KeyRepository keys, TimeProvider time)
         CreatedAt = key.CreatedAt,
         ExpiresAt = key.ExpiresAt,
         RevokedAt = key.RevokedAt,
+    };
+
+    private static NewKeyForm ToForm(NewKey made) => new()
+    {
+        Key = made.Text,
+        Id = made.Key.Id,
+        Name = made.Key.Name,
+        Scopes = made.Key.Scopes.GetNames(),
+        CreatedAt = made.Key.CreatedAt,
+        ExpiresAt = made.Key.ExpiresAt,
     };
 }

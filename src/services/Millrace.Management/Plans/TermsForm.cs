@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Millrace.Core.Plans;
 using Millrace.Management.Responses;
-using Millrace.Management.Routes;
 
 namespace Millrace.Management.Plans;
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization.Metadata;
-using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Imaging.Dialects;
 using Millrace.Management.Responses;

@@ -1,10 +1,8 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
-using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Management.Plans;
-using Millrace.Management.Routes;
 
 namespace Millrace.Management.Tenants;
 

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
-using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;

@@ -1,4 +1,3 @@
-using Millrace.Core.Api;
 using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Account;
@@ -59,7 +58,7 @@ public sealed partial class KeysView
 
     private Task<bool> IssueAsync(string path, object? body) => RunAsync(async () =>
     {
-        var created = await Session.Management.PostAsync<NewKey>(path, body, Closing);
+        var created = await Session.Management.PostAsync<NewKeyForm>(path, body, Closing);
         _name = "";
         await ShowSecretAsync("Your new API key", ("API key", created.Key));
         await _keys.ReloadAsync();
@@ -74,6 +73,4 @@ public sealed partial class KeysView
         if (await RunAsync(() => Session.Management.DeleteAsync(path, Closing), "The key was revoked."))
             await _keys.ReloadAsync();
     }
-
-    private sealed record NewKey(string Key);
 }

@@ -19,15 +19,17 @@ public sealed partial class PresetForm
         var exists = false;
         var isRead = await RunAsync(async () =>
         {
-            var list = await Session.Management.GetAsync<PresetList>($"{TenantPath}/presets", Closing);
+            var list = await Session.Management.GetAsync<PresetsForm>($"{TenantPath}/presets", Closing);
             exists = list.Presets.ContainsKey(name);
         });
         var warning = $"Every URL that uses {name} will return the new transform.";
         if (!isRead || (exists && !await ConfirmAsync("Replace this preset?", warning, "Replace"))) return;
         var success = $"The preset was saved. Use pr:{name} in a URL.";
-        if (!await RunAsync(() => UpdateAsync<PresetList>("presets", list => list.With(name, transform)), success))
-            return;
+        if (!await RunAsync(() => UpdateAsync<PresetsForm>("presets", Add), success)) return;
         (_name, _text) = ("", "");
         await OnSaved.InvokeAsync();
+
+        PresetsForm Add(PresetsForm list) =>
+            new() { Presets = new Dictionary<string, string>(list.Presets) { [name] = transform } };
     }
 }

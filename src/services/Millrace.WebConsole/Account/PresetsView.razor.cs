@@ -5,15 +5,18 @@ namespace Millrace.WebConsole.Account;
 /// <summary>Lists, saves and deletes a tenant's presets.</summary>
 public sealed partial class PresetsView
 {
-    private Remote<PresetList> _presets = null!;
+    private Remote<PresetsForm> _presets = null!;
 
-    private Task<PresetList> LoadAsync(CancellationToken token) =>
-        Session.Management.GetAsync<PresetList>($"{TenantPath}/presets", token);
+    private Task<PresetsForm> LoadAsync(CancellationToken token) =>
+        Session.Management.GetAsync<PresetsForm>($"{TenantPath}/presets", token);
 
     private async Task DeleteAsync(string name)
     {
         if (!await ConfirmAsync("Delete this preset?", $"URLs that use {name} will stop working.", "Delete")) return;
-        if (await RunAsync(() => UpdateAsync<PresetList>("presets", all => all.Without(name)), "Preset deleted."))
+        if (await RunAsync(() => UpdateAsync<PresetsForm>("presets", Remove), "Preset deleted."))
             await _presets.ReloadAsync();
+
+        PresetsForm Remove(PresetsForm list) =>
+            new() { Presets = list.Presets.Where(preset => preset.Key != name).ToDictionary() };
     }
 }

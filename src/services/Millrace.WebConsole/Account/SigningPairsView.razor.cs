@@ -5,17 +5,17 @@ namespace Millrace.WebConsole.Account;
 /// <summary>Lists, creates and deletes a tenant's URL signing pairs.</summary>
 public sealed partial class SigningPairsView
 {
-    private Remote<IReadOnlyList<SigningPair>> _pairs = null!;
+    private Remote<IReadOnlyList<PairForm>> _pairs = null!;
 
     private string PairsPath => $"{TenantPath}/signing-pairs";
 
-    private Task<IReadOnlyList<SigningPair>> LoadAsync(CancellationToken token) =>
-        Session.Management.ListAsync<SigningPair>(PairsPath, token);
+    private Task<IReadOnlyList<PairForm>> LoadAsync(CancellationToken token) =>
+        Session.Management.ListAsync<PairForm>(PairsPath, token);
 
     private async Task CreateAsync() => await RunAsync(async () =>
     {
-        var pair = await Session.Management.PostAsync<SigningPair>(PairsPath, null, Closing);
-        await ShowSecretAsync("Your new signing pair", pair.GetSecrets());
+        var pair = await Session.Management.PostAsync<NewPairForm>(PairsPath, null, Closing);
+        await ShowSecretAsync("Your new signing pair", ("Signing key", pair.Key), ("Salt", pair.Salt));
         await _pairs.ReloadAsync();
     });
 

@@ -5,12 +5,12 @@ namespace Millrace.WebConsole.Account;
 /// <summary>Lists and changes the origins from which a tenant's images may be fetched.</summary>
 public sealed partial class SourcesView
 {
-    private Remote<SourceList> _sources = null!;
+    private Remote<SourcesForm> _sources = null!;
     private string _text = "";
     private bool _isInvalid;
 
-    private Task<SourceList> LoadAsync(CancellationToken token) =>
-        Session.Management.GetAsync<SourceList>($"{TenantPath}/sources", token);
+    private Task<SourcesForm> LoadAsync(CancellationToken token) =>
+        Session.Management.GetAsync<SourcesForm>($"{TenantPath}/sources", token);
 
     private async Task AddAsync()
     {
@@ -23,15 +23,13 @@ public sealed partial class SourcesView
     private async Task RemoveAsync(string origin)
     {
         if (await ConfirmAsync("Remove this source?", $"URLs of images on {origin} will stop working.", "Remove"))
-            await SaveAsync(sources => sources.Where(each => each.ToString() != origin), "The source was removed.");
+            await SaveAsync(sources => sources.Where(each => each.Describe() != origin), "The source was removed.");
     }
 
-    private Task<bool> SaveAsync(Func<IEnumerable<AllowedOrigin>, IEnumerable<AllowedOrigin>> change, string success) =>
+    private Task<bool> SaveAsync(Func<IEnumerable<SourceForm>, IEnumerable<SourceForm>> change, string success) =>
         RunAsync(async () =>
         {
-            await UpdateAsync<SourceList>("sources", list => new([.. change(list.Sources)]));
+            await UpdateAsync<SourcesForm>("sources", list => new() { Sources = [.. change(list.Sources)] });
             await _sources.ReloadAsync();
         }, success);
-
-    private sealed record SourceList(IReadOnlyList<AllowedOrigin> Sources);
 }

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Millrace.Core.Api;
 using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Account;

@@ -51,11 +51,11 @@ internal sealed class ApiGateway(ConsoleEnvironment environment, ApiTransport tr
         }
         if (!credential.StartsWith(KeyPrefix, StringComparison.Ordinal))
         {
-            var admin = await api.GetAsync<OperatorResponse>("admin/v1/whoami", cancellationToken);
+            var admin = await api.GetAsync<OperatorIdentity>("admin/v1/whoami", cancellationToken);
             var role = Enum.Parse<OperatorRole>(admin.Role, ignoreCase: true);
             return user with { Operator = new(admin.Name, role), PublicUrl = admin.PublicUrl };
         }
-        var own = await api.GetAsync<TenantResponse>("v1/account/whoami", cancellationToken);
+        var own = await api.GetAsync<KeyIdentity>("v1/account/whoami", cancellationToken);
         return own.Scopes.Contains("account")
             ? user with { Tenant = new(own.Tenant, own.Name, own.Key, own.Scopes), PublicUrl = own.PublicUrl }
             : throw new ApiException(403, "scope-missing", "The console requires a key with the 'account' scope.");
@@ -79,9 +79,4 @@ internal sealed class ApiGateway(ConsoleEnvironment environment, ApiTransport tr
             return environment.Edge ?? environment.Account;
         return path.StartsWith("v1/", StringComparison.Ordinal) ? environment.Account : environment.Admin;
     }
-
-    private sealed record OperatorResponse(string Name, string Role, string? PublicUrl);
-
-    private sealed record TenantResponse(
-        string Tenant, string Name, string? Key, IReadOnlyList<string> Scopes, string? PublicUrl);
 }

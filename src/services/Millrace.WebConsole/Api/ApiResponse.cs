@@ -33,7 +33,3 @@ public sealed class ApiResponse(int status, byte[] body, IReadOnlyDictionary<str
 
 /// <summary>A resource with the entity tag that an update must present.</summary>
 public sealed record Versioned<T>(T Value, string? ETag);
-
-/// <summary>One page of a list.</summary>
-/// <param name="Next">The value of the <c>after</c> parameter for the next page, or null on the last page.</param>
-public sealed record Page<T>(IReadOnlyList<T> Items, string? Next);

@@ -6,7 +6,7 @@ namespace Millrace.WebConsole.Api;
 /// <summary>The user of one browser tab, and the APIs that the tab's pages call.</summary>
 public sealed class ConsoleSession
 {
-    private static readonly TenantIdentity OpenTenant = new("open", "open", null, ["convert", "jobs", "usage"]);
+    private static readonly TenantUser OpenTenant = new("open", "open", null, ["convert", "jobs", "usage"]);
 
     private readonly ApiGateway _gateway;
     private readonly EndedSessions _ended;
@@ -28,9 +28,9 @@ public sealed class ConsoleSession
     /// <summary>Whether the server runs without API keys.</summary>
     public bool IsOpen { get; }
 
-    public TenantIdentity? Tenant => IsOpen ? OpenTenant : _visitor.User?.Tenant;
+    public TenantUser? Tenant => IsOpen ? OpenTenant : _visitor.User?.Tenant;
 
-    public OperatorIdentity? Operator => _visitor.User?.Operator;
+    public OperatorUser? Operator => _visitor.User?.Operator;
 
     /// <summary>The public URL of the image API without a trailing slash, or null if no region is known.</summary>
     public string? PublicUrl => _gateway.GetPublicUrl(_visitor);

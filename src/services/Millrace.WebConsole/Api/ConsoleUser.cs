@@ -7,7 +7,7 @@ namespace Millrace.WebConsole.Api;
 /// <param name="Credential">The API key or token, which the API checks on every call.</param>
 /// <param name="PublicUrl">The URL of the image API, as management reports it.</param>
 internal sealed record ConsoleUser(
-    string Credential, DateTimeOffset ExpiresAt, TenantIdentity? Tenant, OperatorIdentity? Operator, string? PublicUrl)
+    string Credential, DateTimeOffset ExpiresAt, TenantUser? Tenant, OperatorUser? Operator, string? PublicUrl)
 {
     private const string ClaimType = "millrace";
 
@@ -25,10 +25,10 @@ internal sealed record ConsoleUser(
 }
 
 /// <summary>The tenant and the API key of a session.</summary>
-public sealed record TenantIdentity(string Id, string Name, string? KeyId, IReadOnlyList<string> Scopes);
+public sealed record TenantUser(string Id, string Name, string? KeyId, IReadOnlyList<string> Scopes);
 
 /// <summary>The operator of a session.</summary>
-public sealed record OperatorIdentity(string Name, OperatorRole Role);
+public sealed record OperatorUser(string Name, OperatorRole Role);
 
 /// <summary>The roles of the admin API. Each role includes the permissions of the lower roles.</summary>
 public enum OperatorRole

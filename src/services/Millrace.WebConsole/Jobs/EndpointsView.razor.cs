@@ -1,5 +1,4 @@
 using System.Net.Http.Json;
-using Millrace.Core.Api;
 using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Jobs;

@@ -45,8 +45,7 @@ public sealed class PlanCharge
         return string.Join(", then ", tiers);
     }
 
-    private string FormatUnits(long units) =>
-        Unit.Contains("bytes", StringComparison.Ordinal) ? Format.Bytes(units) : Format.Count(units);
+    private string FormatUnits(long units) => Format.Units(units, Unit);
 }
 
 /// <summary>The price for a range of monthly usage.</summary>

@@ -3,7 +3,10 @@ using System.Text.Json.Nodes;
 namespace Millrace.WebConsole.Operators;
 
 /// <summary>A tenant in the admin API.</summary>
-/// <param name="Overrides">The overrides of the plan's limits, which an update must send back unchanged.</param>
+/// <param name="Overrides">
+/// The overrides of the plan's limits. An update must send them back unchanged, including those that only a newer
+/// management service knows, so the console does not use management's record.
+/// </param>
 /// <param name="Limits">The effective limits. Null in a list.</param>
 /// <param name="Regions">The allowed regions, or null for all.</param>
 public sealed record TenantRecord(

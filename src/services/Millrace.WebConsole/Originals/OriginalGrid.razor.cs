@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Components;
-using Millrace.Core.Api;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Widgets;
 

@@ -1,4 +1,3 @@
-using Millrace.Core.Api;
 using Millrace.WebConsole.Api;
 
 namespace Millrace.WebConsole.Originals;

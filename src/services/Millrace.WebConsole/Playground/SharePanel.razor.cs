@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Components;
-using Millrace.WebConsole.Account;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Originals;
 
@@ -51,8 +50,8 @@ public sealed partial class SharePanel
         }
         catch (ApiException error) when (error.Code == UrlSigner.PairMissing)
         {
-            var pair = await Session.Management.PostAsync<SigningPair>("v1/account/signing-pairs", null, Closing);
-            await ShowSecretAsync("Your first signing pair", pair.GetSecrets());
+            var pair = await Session.Management.PostAsync<NewPairForm>("v1/account/signing-pairs", null, Closing);
+            await ShowSecretAsync("Your first signing pair", ("Signing key", pair.Key), ("Salt", pair.Salt));
             await WaitForPairAsync(_stored);
         }
         _isReady = true;

@@ -27,10 +27,11 @@ public sealed partial class UsageView
         {
             var usage = await Session.Edge.GetAsync<Core.Api.UsagePage>(
                 $"v1/account/usage?granularity=day&{range}", token);
-            return new(start, UsageReport.From(usage), null);
+            return UsageMonth.From(start, usage);
         }
         var report = await Session.Management.GetAsync<UsageReport>($"{TenantPath}/usage-report?{range}", token);
-        return new(start, report, _monthsAgo == 0 ? await LoadCostAsync(token) : null);
+        var cost = _monthsAgo == 0 ? await LoadCostAsync(token) : null;
+        return new(start, report.Usage, report.Total, cost) { Regions = report.Regions, Storage = report.Storage };
     }
 
     // The usage remains useful if the cost cannot be calculated.
@@ -39,7 +40,7 @@ public sealed partial class UsageView
         var cost = new UsageStat("usage-cost", "Cost so far", UsageMonth.Unknown, null);
         try
         {
-            var month = await Session.Management.GetAsync<MonthPreview>($"{TenantPath}/invoices/preview", token);
+            var month = await Session.Management.GetAsync<InvoicePreview>($"{TenantPath}/invoices/preview", token);
             return month.Invoices.Count == 0
                 ? cost with { Value = "None", Hint = "No charges this month" }
                 : cost with

@@ -40,4 +40,8 @@ public static class Format
     /// <summary>Formats an amount with at least two decimals. A small unit price keeps its other digits.</summary>
     public static string Money(decimal amount, string currency) =>
         amount.ToString("#,0.00######", Invariant) + " " + currency;
+
+    /// <summary>Formats a quantity of a billing unit, such as <c>bytes-out</c>.</summary>
+    public static string Units(long count, string unit) =>
+        unit.Contains("bytes", StringComparison.Ordinal) ? Bytes(count) : Count(count);
 }

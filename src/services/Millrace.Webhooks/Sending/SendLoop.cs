@@ -20,7 +20,7 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LastBackoff = TimeSpan.FromSeconds(5);
 
-    private readonly IJobQueue _queue;
+    private readonly ITicketQueue _queue;
     private readonly LeaseManager _leaseManager;
     private readonly SenderHealth _health;
     private readonly Jitter _jitter;
@@ -33,7 +33,7 @@ internal sealed partial class SendLoop : IHostedService, IDisposable
     private Task _running = Task.CompletedTask;
 
     public SendLoop(
-        IJobQueue queue, LeaseManager keeper, SenderHealth health, SenderMetrics metrics, Jitter jitter,
+        ITicketQueue queue, LeaseManager keeper, SenderHealth health, SenderMetrics metrics, Jitter jitter,
         IOptions<SenderOptions> options, TimeProvider time, ILogger<SendLoop> logger)
     {
         _queue = queue;

@@ -7,7 +7,7 @@ using Millrace.Worker.Leases;
 namespace Millrace.Worker.Jobs;
 
 /// <summary>Schedules the work that follows a job attempt: either the webhook ticket or a retry.</summary>
-internal sealed class JobFollowUps(IJobQueue queue, Jitter jitter, IOptions<JobOptions> options, TimeProvider time)
+internal sealed class JobFollowUps(ITicketQueue queue, Jitter jitter, IOptions<JobOptions> options, TimeProvider time)
 {
     private readonly JobOptions _options = options.Value;
 

@@ -5,7 +5,7 @@ using Millrace.Worker.Pool;
 namespace Millrace.Worker.Leases;
 
 /// <summary>Tracks whether this worker is receiving tickets and making progress on them. Thread-safe.</summary>
-public sealed class LeaseHealth(KernelPool pool, IJobQueue queue, IOptions<LeaseOptions> options, TimeProvider time)
+public sealed class LeaseHealth(KernelPool pool, ITicketQueue queue, IOptions<LeaseOptions> options, TimeProvider time)
 {
     private readonly Lock _lock = new();
     private int _inFlight;

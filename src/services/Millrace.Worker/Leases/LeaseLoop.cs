@@ -15,7 +15,7 @@ namespace Millrace.Worker.Leases;
 /// the rest.
 /// </summary>
 internal sealed partial class LeaseLoop(
-    IJobQueue queue, LeaseHandler handler, KernelSlots slots, LeaseHealth health, KernelPool pool, Jitter jitter,
+    ITicketQueue queue, LeaseHandler handler, KernelSlots slots, LeaseHealth health, KernelPool pool, Jitter jitter,
     TimeProvider time, ILogger<LeaseLoop> logger) : IHostedService, IDisposable
 {
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100);

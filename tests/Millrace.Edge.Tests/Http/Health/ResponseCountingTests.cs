@@ -36,9 +36,10 @@ public sealed class ResponseCountingTests
     {
         var definition = ServiceDefinition.Edge with { Tenancy = "one tenant's images" };
 
-        var json = ServiceInfoSerializer.Serialize(definition, new ResponseCounters(TimeProvider.System));
+        var json = JsonSerializer.Serialize(
+            ServiceInfo.Create(definition, new ResponseCounters(TimeProvider.System)), ApiJson.Options);
 
-        Assert.Contains("tenant's images", System.Text.Encoding.UTF8.GetString(json.Span), StringComparison.Ordinal);
+        Assert.Contains("tenant's images", json, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -119,7 +120,7 @@ public sealed class ResponseCountingTests
 
         var described = document.GetProperty("paths").GetProperty(ServiceDefinition.Path).GetProperty("get")
             .GetProperty("responses").GetProperty("200").GetProperty("content")
-            .GetProperty(ServiceInfoSerializer.MediaType).GetProperty("schema").GetProperty("properties");
+            .GetProperty("application/json").GetProperty("schema").GetProperty("properties");
         Assert.All(
             JsonDocument.Parse(answer).RootElement.EnumerateObject(),
             member => Assert.True(described.TryGetProperty(member.Name, out _), member.Name));

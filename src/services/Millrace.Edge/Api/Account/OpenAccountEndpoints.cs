@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Microsoft.OpenApi;
+using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Api.Operations;
@@ -158,6 +159,4 @@ internal sealed class OpenAccountEndpoints(
         [property: Description("The base URL of this server.")] string PublicUrl,
         [property: Description("Always empty.")] IReadOnlyList<RegionUrl> Regions,
         [property: Description("Always empty.")] IReadOnlyList<string> Hosts);
-
-    private sealed record RegionUrl(string Name, string PublicUrl);
 }

@@ -17,7 +17,7 @@ namespace Millrace.Edge.Api.Jobs;
 /// job.
 /// </summary>
 internal sealed partial class JobAcceptance(
-    IObjectStore store, JobRepository objects, IJobQueue queue, IOptions<JobsOptions> options, TimeProvider time,
+    IObjectStore store, JobRepository objects, ITicketQueue queue, IOptions<JobsOptions> options, TimeProvider time,
     ILogger<JobAcceptance> log, WorkerStores? workers = null)
 {
     private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(5);

@@ -13,7 +13,7 @@ namespace Millrace.Edge.Api.Jobs;
 /// <c>DELETE /v1/jobs/{id}</c>. Jobs of other tenants are reported as not found.
 /// </summary>
 internal sealed partial class JobEndpoint(
-    JobErrorHandler errors, JobViewReader views, JobList list, JobRepository objects, IJobQueue queue,
+    JobErrorHandler errors, JobViewReader views, JobList list, JobRepository objects, ITicketQueue queue,
     IOptions<JobsOptions> options, TimeProvider time, ILogger<JobEndpoint> log)
 {
     private const int LimitDefault = 20;

@@ -35,7 +35,9 @@ public sealed record JobsOptions
     [Range(typeof(TimeSpan), "00:00:00", "366.00:00:00")]
     public TimeSpan RecordKeep { get; init; } = TimeSpan.FromDays(7);
 
-    /// <summary>Retention period of uploads. Range: 1 min to 366 days. Default: 24 h.</summary>
+    /// <summary>
+    /// Retention period of the sources that are staged for jobs. Range: 1 min to 366 days. Default: 24 h.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:01:00", "366.00:00:00")]
     public TimeSpan UploadKeep { get; init; } = TimeSpan.FromHours(24);
 

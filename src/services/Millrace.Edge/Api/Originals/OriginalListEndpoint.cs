@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Http;
 using Millrace.Core.Api;
 using Millrace.Core.Originals;
 using Millrace.Edge.Api.Jobs;
-using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Http.Callers;
 
 namespace Millrace.Edge.Api.Originals;

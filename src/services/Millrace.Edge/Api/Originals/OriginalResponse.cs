@@ -2,7 +2,6 @@ using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Api;
 using Millrace.Core.Originals;
-using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Api.Originals;

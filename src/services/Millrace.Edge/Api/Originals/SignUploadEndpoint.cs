@@ -6,7 +6,6 @@ using Millrace.Core.Identity;
 using Millrace.Core.Originals;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Jobs;
-using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Callers;
 using Millrace.Imaging.Formats;

@@ -7,7 +7,6 @@ using Millrace.Core.Api;
 using Millrace.Core.Http;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
-using Millrace.Edge.Api.Operations;
 
 using RegionInfo = Millrace.Core.Identity.RegionInfo;
 

@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Http;
 using Millrace.Core.Api;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
-using Millrace.Edge.Api.Operations;
 
 namespace Millrace.Edge.Api.Usage;
 

@@ -6,7 +6,6 @@ using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Webhooks;
 using Millrace.Edge.Api.Jobs;
-using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Api.Webhooks;

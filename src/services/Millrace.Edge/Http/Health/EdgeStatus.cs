@@ -1,6 +1,7 @@
-using System.Text.Json;
+using Millrace.Core.Availability;
 using Millrace.Core.Identity;
 using Millrace.Identity.Following;
+using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
 
 namespace Millrace.Edge.Http.Health;
@@ -12,22 +13,23 @@ namespace Millrace.Edge.Http.Health;
 internal sealed class EdgeStatus(
     IdentityCache? known = null, WorkerStores? stores = null, IWorkerBuilds? workers = null)
 {
-    public void Write(Utf8JsonWriter writer)
+    public ServiceInfo AddTo(ServiceInfo info) => info with
     {
-        if (known is not null) WriteIdentity(writer, known);
-        if (workers is { Builds: { Count: > 0 } builds }) KernelBuild.WriteFormats(writer, builds);
-        if (stores is not null) writer.WriteString("workerStores", stores.State);
-    }
+        Identity = known is null ? null : Describe(known),
+        Formats = workers is { Builds: { Count: > 0 } builds }
+            ? new(
+                KernelBuild.GetInputFormats(builds).Select(ImageFormats.Name),
+                KernelBuild.GetOutputFormats(builds).Select(ImageFormats.Name))
+            : null,
+        WorkerStores = stores?.State,
+    };
 
-    private static void WriteIdentity(Utf8JsonWriter writer, IdentityCache known)
-    {
-        writer.WriteStartObject("identity");
-        writer.WriteString("state", Name(known.Freshness));
-        if (known.Age is { } age) writer.WriteNumber("ageSeconds", Math.Round(age.TotalSeconds, 3));
-        if (known.MaxStaleness is { } most) writer.WriteNumber("maxStalenessSeconds", most.TotalSeconds);
-        writer.WriteNumber("revision", known.Table?.AppliedRevision ?? 0);
-        writer.WriteEndObject();
-    }
+    private static IdentityCopyInfo Describe(IdentityCache known) =>
+        new(Name(known.Freshness), known.Table?.AppliedRevision ?? 0)
+        {
+            AgeSeconds = known.Age is { } age ? Math.Round(age.TotalSeconds, 3) : null,
+            MaxStalenessSeconds = known.MaxStaleness?.TotalSeconds,
+        };
 
     private static string Name(IdentityFreshness freshness) => freshness switch
     {

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
-using Millrace.Management.Routes;
 
 namespace Millrace.Management.Regions.Api;
 

@@ -9,7 +9,7 @@ namespace Millrace.Edge.Api.Jobs.Cleanup;
 
 /// <summary>Performs the cleanup action that <see cref="JobSweepPolicy"/> selects for a job. Thread-safe.</summary>
 internal sealed partial class JobExpiry(
-    IObjectStore store, JobRepository objects, IJobQueue queue, JobMetrics metrics, IOptions<JobsOptions> options,
+    IObjectStore store, JobRepository objects, ITicketQueue queue, JobMetrics metrics, IOptions<JobsOptions> options,
     TimeProvider time, ILogger<JobExpiry> log)
 {
     private static readonly TimeSpan EnqueueTimeout = TimeSpan.FromSeconds(10);

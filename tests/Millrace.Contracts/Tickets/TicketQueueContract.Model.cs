@@ -4,7 +4,7 @@ using Millrace.Core.Tickets;
 namespace Millrace.Contracts.Tickets;
 
 /// <summary>Compares random single-consumer histories of 100 operations with a model.</summary>
-public abstract partial class JobQueueContract
+public abstract partial class TicketQueueContract
 {
     private const int ModelCredit = 4;
 
@@ -30,7 +30,7 @@ public abstract partial class JobQueueContract
     }
 
     /// <summary>Tracks the tickets that are waiting and the leases that the consumer holds.</summary>
-    private sealed class QueueModel(IJobQueue queue, Consumer consumer, Func<int> nextNumber)
+    private sealed class QueueModel(ITicketQueue queue, Consumer consumer, Func<int> nextNumber)
     {
         private readonly Dictionary<int, (Ticket Ticket, int Deliveries)> _waiting = [];
         private readonly List<ILease> _held = [];

@@ -1,11 +1,10 @@
 using System.ComponentModel;
-using System.Text.Json.Serialization;
 using Millrace.Core.Identity;
 
-namespace Millrace.Management.Budgets;
+namespace Millrace.Core.Api;
 
 /// <summary>The request body that sets a budget.</summary>
-internal record BudgetBody
+public record BudgetBody
 {
     [Description("Number of conversions per calendar month (UTC), in all regions together.")]
     public required long Conversions { get; init; }
@@ -14,7 +13,7 @@ internal record BudgetBody
     public required bool Hard { get; init; }
 }
 
-internal sealed record BudgetForm : BudgetBody
+public sealed record BudgetForm : BudgetBody
 {
     [Description("Who set the budget and can change it: operator or tenant.")]
     public required string Owner { get; init; }
@@ -36,12 +35,5 @@ internal sealed record BudgetForm : BudgetBody
     };
 }
 
-internal sealed record BudgetsForm(
+public sealed record BudgetsForm(
     [property: Description("At most one budget for each owner. Both apply.")] IReadOnlyList<BudgetForm> Budgets);
-
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow)]
-[JsonSerializable(typeof(BudgetBody))]
-[JsonSerializable(typeof(BudgetsForm))]
-internal sealed partial class BudgetJson : JsonSerializerContext;

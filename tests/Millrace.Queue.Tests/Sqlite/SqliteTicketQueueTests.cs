@@ -7,7 +7,7 @@ using Millrace.Testing;
 namespace Millrace.Queue.Tests.Sqlite;
 
 /// <summary>Tests behavior of the embedded queue that the contract does not cover.</summary>
-public sealed class SqliteJobQueueTests : IAsyncDisposable
+public sealed class SqliteTicketQueueTests : IAsyncDisposable
 {
     private readonly QueueDirectory _folder = new();
 
@@ -276,7 +276,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
     private string Parked(int id) =>
         (string)QueueDirectory.Execute(_folder.QueueFile, $"SELECT reason FROM parked WHERE id = {id}")!;
 
-    private static async Task EnqueueAsync(SqliteJobQueue queue, int count, Lane lane)
+    private static async Task EnqueueAsync(SqliteTicketQueue queue, int count, Lane lane)
     {
         for (var number = 1; number <= count; number++)
         {
@@ -286,7 +286,7 @@ public sealed class SqliteJobQueueTests : IAsyncDisposable
         }
     }
 
-    private static async Task<IOException?> TryEnqueueAsync(SqliteJobQueue queue, int number)
+    private static async Task<IOException?> TryEnqueueAsync(SqliteTicketQueue queue, int number)
     {
         try
         {

@@ -5,7 +5,7 @@ using Millrace.Queue.Sqlite;
 
 namespace Millrace.Queue.Tests.Sqlite;
 
-public sealed class SqliteJobQueueContractTests : JobQueueContract
+public sealed class SqliteTicketQueueContractTests : TicketQueueContract
 {
     private readonly QueueDirectory _folder = new();
 
@@ -15,19 +15,19 @@ public sealed class SqliteJobQueueContractTests : JobQueueContract
         GC.SuppressFinalize(this);
     }
 
-    protected override async ValueTask<IJobQueue> CreateAsync(int ticketsMax = DefaultCapacity)
+    protected override async ValueTask<ITicketQueue> CreateAsync(int ticketsMax = DefaultCapacity)
     {
         _folder.Options = _folder.Options with { MemoryTicketsMax = ticketsMax, DiskTicketsMax = ticketsMax };
         return await _folder.OpenQueueAsync();
     }
 
-    protected override async ValueTask<IJobQueue> ReopenAsync(IJobQueue queue)
+    protected override async ValueTask<ITicketQueue> ReopenAsync(ITicketQueue queue)
     {
-        await ((SqliteJobQueue)queue).DisposeAsync();
+        await ((SqliteTicketQueue)queue).DisposeAsync();
         return await _folder.OpenQueueAsync();
     }
 
-    protected override async ValueTask<IAsyncDisposable> StallAsync(IJobQueue queue)
+    protected override async ValueTask<IAsyncDisposable> StallAsync(ITicketQueue queue)
     {
         var connection = QueueDirectory.Connect(_folder.QueueFile);
         var transaction = await connection.BeginTransactionAsync();

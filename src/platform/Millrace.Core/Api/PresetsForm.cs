@@ -1,9 +1,9 @@
 using System.ComponentModel;
 
-namespace Millrace.Management.Tenants;
+namespace Millrace.Core.Api;
 
 /// <summary>A tenant's named transforms.</summary>
-internal sealed record PresetsForm
+public sealed record PresetsForm
 {
     [Description("Maps each preset name to a query string in the format used by the images:convert endpoint. "
         + "At most 100 presets are allowed.")]

@@ -1,12 +1,4 @@
-using System.ComponentModel;
-
 namespace Millrace.Management.Routes;
-
-/// <summary>One page of a list.</summary>
-internal sealed record Page<T>(
-    [property: Description("The items on this page.")] IReadOnlyList<T> Items,
-    [property: Description("Cursor to pass as the 'after' parameter for the next page. Null on the last page.")]
-    string? Next);
 
 /// <summary>Paginates lists that are fully loaded in memory.</summary>
 internal static class Pages

@@ -2,9 +2,9 @@ using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
 using Millrace.Core.Availability;
 
-namespace Millrace.Core.Tests.Availability;
+namespace Millrace.Edge.Tests.Http.Health;
 
-public sealed class ServiceInfoSerializerTests
+public sealed class ServiceInfoTests
 {
     private readonly FakeTimeProvider _time = new(new DateTimeOffset(2026, 11, 30, 14, 47, 30, TimeSpan.Zero));
 
@@ -96,6 +96,6 @@ public sealed class ServiceInfoSerializerTests
         window.GetProperty("budgetLeft").GetDouble());
 
     private static List<JsonElement> ReadWindows(ResponseCounters answers, ServiceDefinition service) =>
-        [.. JsonDocument.Parse(ServiceInfoSerializer.Serialize(service, answers)).RootElement
+        [.. JsonSerializer.SerializeToElement(ServiceInfo.Create(service, answers), ApiJson.Options)
             .GetProperty("availability").GetProperty("windows").EnumerateArray()];
 }

@@ -4,7 +4,7 @@ using Millrace.Core.Tickets;
 namespace Millrace.Queue.Tests.Rabbit;
 
 [Collection(nameof(RabbitTests))]
-public sealed class RabbitJobQueueContractTests(SharedRabbit shared) : JobQueueContract
+public sealed class RabbitTicketQueueContractTests(SharedRabbit shared) : TicketQueueContract
 {
     private RabbitStore? _store;
 
@@ -17,7 +17,7 @@ public sealed class RabbitJobQueueContractTests(SharedRabbit shared) : JobQueueC
     // The broker notifies publishers asynchronously that a queue is full, and stores the messages already in flight.
     protected override int LimitOvershoot => 64;
 
-    protected override async ValueTask<IJobQueue> CreateAsync(int ticketsMax)
+    protected override async ValueTask<ITicketQueue> CreateAsync(int ticketsMax)
     {
         _store = new RabbitStore(await shared.ClusterAsync());
         _store.Options = _store.Options with
@@ -30,13 +30,13 @@ public sealed class RabbitJobQueueContractTests(SharedRabbit shared) : JobQueueC
         return _store.Queue();
     }
 
-    protected override async ValueTask<IJobQueue> ReopenAsync(IJobQueue queue)
+    protected override async ValueTask<ITicketQueue> ReopenAsync(ITicketQueue queue)
     {
         await ((IAsyncDisposable)queue).DisposeAsync();
         return _store!.Queue();
     }
 
-    protected override ValueTask<IAsyncDisposable> StallAsync(IJobQueue queue)
+    protected override ValueTask<IAsyncDisposable> StallAsync(ITicketQueue queue)
     {
         foreach (var node in _store!.Cluster.Nodes) node.Pause();
         return ValueTask.FromResult<IAsyncDisposable>(new Resuming(_store));

@@ -4,7 +4,7 @@ namespace Millrace.Core.Tickets;
 /// A queue that delivers tickets under leases. Delivery is at least once, in FIFO order per tenant and lane.
 /// Thread-safe.
 /// </summary>
-public interface IJobQueue
+public interface ITicketQueue
 {
     /// <summary>
     /// Adds a ticket to the queue for its cell and lane. Returns when the ticket is rejected, or is stored as durably

@@ -15,7 +15,7 @@ namespace Millrace.Queue.Sqlite;
 /// includes deliveries to a process that crashed. Enqueued tickets survive a power failure. The latest leases and
 /// completions may not, in which case those tickets are redelivered.
 /// </summary>
-public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDisposable
+public sealed partial class SqliteTicketQueue : ITicketQueue, IHostedService, IAsyncDisposable
 {
     private readonly SqliteQueueOptions _options;
     private readonly QueueMetrics _metrics;
@@ -28,13 +28,13 @@ public sealed partial class SqliteJobQueue : IJobQueue, IHostedService, IAsyncDi
     private QueueWriter? _writer;
 
     /// <summary>Creates the queue without opening it. <see cref="StartAsync"/> opens the database.</summary>
-    public SqliteJobQueue(
+    public SqliteTicketQueue(
         IOptions<SqliteQueueOptions> options, QueueMetrics metrics, TimeProvider time, ILoggerFactory logs)
     {
         _options = options.Value;
         _metrics = metrics;
         _time = time;
-        _logger = logs.CreateLogger<SqliteJobQueue>();
+        _logger = logs.CreateLogger<SqliteTicketQueue>();
         _trace = new TicketTrace(logs);
         _dispatcher = new LeaseDispatcher(_options, time);
         metrics.Observe(() => Health);

@@ -1,17 +1,17 @@
 using System.ComponentModel;
 using Millrace.Core.Identity;
 
-namespace Millrace.Management.Tenants;
+namespace Millrace.Core.Api;
 
 /// <summary>The origins from which a tenant's source images may be fetched.</summary>
-internal sealed record SourcesForm
+public sealed record SourcesForm
 {
     [Description("Origins from which source images may be fetched. At most 100.")]
     public required IReadOnlyList<SourceForm> Sources { get; init; }
 }
 
 /// <summary>The API representation of an <see cref="AllowedSource"/>.</summary>
-internal sealed record SourceForm
+public sealed record SourceForm
 {
     [Description("URL scheme: https or http.")]
     public required string Scheme { get; init; }

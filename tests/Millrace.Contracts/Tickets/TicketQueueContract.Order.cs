@@ -7,7 +7,7 @@ namespace Millrace.Contracts.Tickets;
 /// <summary>
 /// Tests with concurrent producers and consumers. <see cref="DeliveryHistory"/> defines the required order.
 /// </summary>
-public abstract partial class JobQueueContract
+public abstract partial class TicketQueueContract
 {
     [Fact]
     public async Task Lease_WhenBulkFillsLoweredCredit_StillDeliversInteractive()
@@ -48,7 +48,7 @@ public abstract partial class JobQueueContract
     }
 
     // Each tenant has two producers, and each producer cycles through the lanes.
-    private static async Task EnqueueManyAsync(IJobQueue queue, int enqueuer, DeliveryHistory record)
+    private static async Task EnqueueManyAsync(ITicketQueue queue, int enqueuer, DeliveryHistory record)
     {
         await Task.Yield();
         for (var i = 0; i < Each; i++)

@@ -5,25 +5,25 @@ using Millrace.Testing;
 namespace Millrace.Contracts.Tickets;
 
 /// <summary>
-/// Contract tests for <see cref="IJobQueue"/>. Each adapter has a subclass that runs on the real engine. The ordering
-/// tests and the model-based tests are in the other files of this class.
+/// Contract tests for <see cref="ITicketQueue"/>. Each adapter has a subclass that runs on the real engine. The
+/// ordering tests and the model-based tests are in the other files of this class.
 /// </summary>
-public abstract partial class JobQueueContract : IAsyncLifetime
+public abstract partial class TicketQueueContract : IAsyncLifetime
 {
     /// <summary>A lane capacity that no test reaches, for tests that are not about the limit.</summary>
     protected const int DefaultCapacity = 20_000;
 
     /// <summary>Creates a queue with one cell on a new, empty store.</summary>
     /// <param name="ticketsMax">The maximum number of waiting tickets per lane.</param>
-    protected abstract ValueTask<IJobQueue> CreateAsync(int ticketsMax = DefaultCapacity);
+    protected abstract ValueTask<ITicketQueue> CreateAsync(int ticketsMax = DefaultCapacity);
 
     /// <summary>
     /// Closes a queue as a graceful shutdown does, and opens a new queue with the same settings and store.
     /// </summary>
-    protected abstract ValueTask<IJobQueue> ReopenAsync(IJobQueue queue);
+    protected abstract ValueTask<ITicketQueue> ReopenAsync(ITicketQueue queue);
 
     /// <summary>Blocks the queue's store until the result is disposed.</summary>
-    protected abstract ValueTask<IAsyncDisposable> StallAsync(IJobQueue queue);
+    protected abstract ValueTask<IAsyncDisposable> StallAsync(ITicketQueue queue);
 
     /// <summary>Returns the maximum number of leases per lane that a consumer with this credit can hold.</summary>
     protected virtual int CreditBound(int credit) => credit;
@@ -340,12 +340,12 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     }
 
     /// <summary>Enqueues tickets sequentially and asserts that each is stored.</summary>
-    protected static async Task EnqueueAsync(IJobQueue queue, IEnumerable<Ticket> tickets)
+    protected static async Task EnqueueAsync(ITicketQueue queue, IEnumerable<Ticket> tickets)
     {
         foreach (var ticket in tickets) Assert.True(await TryEnqueueAsync(queue, ticket));
     }
 
-    private static async Task<bool> TryEnqueueAsync(IJobQueue queue, Ticket ticket) =>
+    private static async Task<bool> TryEnqueueAsync(ITicketQueue queue, Ticket ticket) =>
         await queue.EnqueueAsync(ticket, CancellationToken.None).Within() == EnqueueOutcome.Stored;
 
     private static async Task<List<int>> DrainAsync(Consumer consumer, int count)
@@ -360,7 +360,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         return numbers;
     }
 
-    private static async Task AssertNextIsAsync(IJobQueue queue, Consumer consumer, int number, Lane lane)
+    private static async Task AssertNextIsAsync(ITicketQueue queue, Consumer consumer, int number, Lane lane)
     {
         await EnqueueAsync(queue, [NumberedTicket.Create(number, lane)]);
         var lease = await consumer.NextAsync();
@@ -370,7 +370,7 @@ public abstract partial class JobQueueContract : IAsyncLifetime
     }
 
     // A second consumer receives the remaining tickets, so the test need not wait to prove that no more arrive.
-    private static async Task AssertHoldsAtMostAsync(IJobQueue queue, Consumer consumer, int bound, int firstNumber)
+    private static async Task AssertHoldsAtMostAsync(ITicketQueue queue, Consumer consumer, int bound, int firstNumber)
     {
         var count = bound + 5;
         var (held, got) = (new ConcurrentBag<ILease>(), new ConcurrentBag<ILease>());
@@ -387,8 +387,8 @@ public abstract partial class JobQueueContract : IAsyncLifetime
         await Task.WhenAll(holding, getting);
     }
 
-    private static LaneHealth GetLaneHealth(IJobQueue queue, Lane lane) =>
+    private static LaneHealth GetLaneHealth(ITicketQueue queue, Lane lane) =>
         queue.Health[0].Lanes.Single(one => one.Lane == lane);
 
-    private static long Depth(IJobQueue queue, Lane lane) => GetLaneHealth(queue, lane).Depth;
+    private static long Depth(ITicketQueue queue, Lane lane) => GetLaneHealth(queue, lane).Depth;
 }

@@ -3,15 +3,15 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Bench.Queues;
 
-/// <summary>Passes tickets through any <see cref="IJobQueue"/> implementation.</summary>
-internal sealed class JobQueueLoop : ITicketLoop
+/// <summary>Passes tickets through any <see cref="ITicketQueue"/> implementation.</summary>
+internal sealed class TicketQueueLoop : ITicketLoop
 {
     private const int Credit = 256;
     private const int Tenants = 64;
 
     private static readonly TimeSpan TicketTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly IJobQueue _queue;
+    private readonly ITicketQueue _queue;
     private readonly IAsyncDisposable _owner;
     private readonly int _cells;
     private readonly Lane _lane;
@@ -28,8 +28,8 @@ internal sealed class JobQueueLoop : ITicketLoop
     /// <param name="cells">Number of cells across which the tenants are spread.</param>
     /// <param name="engines">IDs of the external processes whose CPU time is counted.</param>
     /// <param name="owner">Disposed together with the loop.</param>
-    public JobQueueLoop(
-        string name, IJobQueue queue, Lane lane, int cells, IReadOnlyList<int> engines, IAsyncDisposable owner)
+    public TicketQueueLoop(
+        string name, ITicketQueue queue, Lane lane, int cells, IReadOnlyList<int> engines, IAsyncDisposable owner)
     {
         (Name, _queue, _lane, _cells, Engines, _owner) = (name, queue, lane, cells, engines, owner);
         _consuming = ConsumeAsync();

@@ -1,9 +1,9 @@
 using System.ComponentModel;
 
-namespace Millrace.Management.Tenants;
+namespace Millrace.Core.Api;
 
 /// <summary>The request body for importing an existing URL signing pair.</summary>
-internal sealed record PairBody
+public sealed record PairBody
 {
     [Description("Signing key, 16 to 64 bytes in hexadecimal.")]
     public required string Key { get; init; }
@@ -13,14 +13,14 @@ internal sealed record PairBody
 }
 
 /// <summary>A URL signing pair in a response, without its secrets.</summary>
-internal record PairForm
+public record PairForm
 {
     [Description("Signing pair ID.")]
     public required string Id { get; init; }
 }
 
 /// <summary>The response for a generated signing pair. This is the only response that contains the secrets.</summary>
-internal sealed record NewPairForm : PairForm
+public sealed record NewPairForm : PairForm
 {
     [Description("Signing key in hexadecimal. Store it securely, because it cannot be retrieved again.")]
     public required string Key { get; init; }

@@ -3,13 +3,13 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 
-namespace Millrace.Edge.Api.Operations;
+namespace Millrace.Web;
 
 /// <summary>
 /// Sends the records of the public API. Constructor parameters are always sent, and other properties only if they are
 /// not null. The OpenAPI document marks them as required and optional accordingly.
 /// </summary>
-internal static class ApiJson
+public static class ApiJson
 {
     public static JsonSerializerOptions Options { get; } = new()
     {

@@ -14,7 +14,7 @@ namespace Millrace.Queue.Rabbit;
 /// majority of replicas has it on disk. While no node is reachable, calls wait and
 /// <see cref="RabbitBroker.UnavailableReason"/> reports the reason.
 /// </summary>
-public sealed class RabbitJobQueue : IJobQueue, IAsyncDisposable
+public sealed class RabbitTicketQueue : ITicketQueue, IAsyncDisposable
 {
     private readonly RabbitQueueOptions _options;
     private readonly RabbitBroker _broker;
@@ -34,7 +34,7 @@ public sealed class RabbitJobQueue : IJobQueue, IAsyncDisposable
     /// <param name="broker">The broker client. It is started separately and must outlive this queue.</param>
     /// <param name="metrics">The queue metrics, which must not be shared with another queue.</param>
     /// <param name="random">Selects the node at which this worker starts.</param>
-    public RabbitJobQueue(
+    public RabbitTicketQueue(
         IOptions<RabbitQueueOptions> options, RabbitBroker broker, QueueMetrics metrics, TimeProvider time,
         Random random, ILoggerFactory logs)
     {
@@ -42,7 +42,7 @@ public sealed class RabbitJobQueue : IJobQueue, IAsyncDisposable
         _broker = broker;
         _metrics = metrics;
         _time = time;
-        _logger = logs.CreateLogger<RabbitJobQueue>();
+        _logger = logs.CreateLogger<RabbitTicketQueue>();
         _publisher = new RabbitPublisher(broker, _options, time);
         _reader = new TicketReader(broker, _publisher, _options, new TicketTrace(logs), time, _logger);
         _returner = new TicketReturner(broker, _publisher, _options, time);
