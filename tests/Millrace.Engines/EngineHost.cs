@@ -47,9 +47,6 @@ public sealed record EngineHost(string Name, string Address, string? Namespace)
         var there = new ProcessStartInfo(wrapper[0], [.. wrapper[1..], start.FileName, .. start.ArgumentList])
         {
             WorkingDirectory = start.WorkingDirectory,
-            RedirectStandardInput = start.RedirectStandardInput,
-            RedirectStandardError = start.RedirectStandardError,
-            RedirectStandardOutput = start.RedirectStandardOutput,
         };
         there.Environment.Clear();
         foreach (var (name, value) in start.Environment) there.Environment[name] = value;

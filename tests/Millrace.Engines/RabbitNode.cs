@@ -206,41 +206,15 @@ public sealed class RabbitNode
         if (_process is { HasExited: false }) await KillAsync();
     }
 
-    private async Task<string> RunAsync(string what, ProcessStartInfo start, string? input = null)
+    private async Task<string> RunAsync(string what, ProcessStartInfo start, string input = "")
     {
-        using var limit = new CancellationTokenSource(ControlLimit);
-        using var control = Process.Start(start)!;
-        try
-        {
-            if (input is not null) await WriteAsync(control, input);
-            var output = control.StandardOutput.ReadToEndAsync(limit.Token);
-            var error = control.StandardError.ReadToEndAsync(limit.Token);
-            await control.WaitForExitAsync(limit.Token);
-            if (control.ExitCode == 0) return await output;
+        var result = await ChildProcess.RunAsync(start, ControlLimit, input);
+        if (result.ExitCode == 0) return result.Output;
 
-            // The tool prints pages of possible causes. Truncate them, because the broker log has the actual cause.
-            var said = $"{await output}{await error}".Trim();
-            throw new InvalidOperationException(
-                $"{what}: {said[..Math.Min(said.Length, OutputCharactersMax)]} {LogTail()}");
-        }
-        catch (OperationCanceledException exception)
-        {
-            control.Kill(entireProcessTree: true);
-            throw new TimeoutException($"{what} timed out.", exception);
-        }
-    }
-
-    private static async Task WriteAsync(Process process, string input)
-    {
-        try
-        {
-            await process.StandardInput.WriteAsync(input);
-            process.StandardInput.Close();
-        }
-        catch (IOException)
-        {
-            // The process has already exited, and its output gives the reason.
-        }
+        // The tool prints pages of possible causes. Truncate them, because the broker log has the actual cause.
+        var said = (result.Output + result.Errors).Trim();
+        throw new InvalidOperationException(
+            $"{what}: {said[..Math.Min(said.Length, OutputCharactersMax)]} {LogTail()}");
     }
 
     private async Task<bool> TryStartAsync(CancellationToken cancellationToken)

@@ -122,8 +122,6 @@ internal sealed record RabbitNodePlan(
         {
             start.ArgumentList.Add(argument);
         }
-        start.RedirectStandardOutput = true;
-        start.RedirectStandardError = true;
         return Host.Enter(start);
     }
 
@@ -136,9 +134,6 @@ internal sealed record RabbitNodePlan(
         var start = CreateStartInfo("erl_call");
         foreach (var argument in (string[])["-c", cookie, "-sname", Name, "-r", "-fetch_stdout", "-e"])
             start.ArgumentList.Add(argument);
-        start.RedirectStandardInput = true;
-        start.RedirectStandardOutput = true;
-        start.RedirectStandardError = true;
         return Host.Enter(start);
     }
 

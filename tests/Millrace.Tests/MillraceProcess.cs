@@ -1,49 +1,13 @@
 using System.Diagnostics;
-using System.Text;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Tests;
 
-/// <summary>
-/// A running millrace process with captured output. Disposal kills the process and waits for its kernels to exit.
-/// </summary>
-internal sealed class MillraceProcess : IAsyncDisposable
+/// <summary>A running millrace process. Disposal kills the process, and asserts that its kernels then exit.</summary>
+internal sealed class MillraceProcess(ProcessStartInfo start) : ChildProcess(start)
 {
-    private readonly Process _process;
     private readonly HashSet<int> _kernels = [];
-    private readonly StringBuilder _errors = new();
-    private readonly MemoryStream _output = new();
-    private readonly Task _outputRead;
-    private readonly Task _errorsRead;
-
-    private MillraceProcess(Process process)
-    {
-        _process = process;
-        _outputRead = ReadOutputAsync();
-        _errorsRead = ReadErrorsAsync();
-    }
-
-    public int Id => _process.Id;
-
-    public bool HasExited => _process.HasExited;
-
-    public string Errors
-    {
-        get
-        {
-            lock (_errors) return _errors.ToString();
-        }
-    }
-
-    public byte[] Output
-    {
-        get
-        {
-            lock (_output) return _output.ToArray();
-        }
-    }
-
-    public string OutputText => Encoding.UTF8.GetString(Output);
 
     /// <summary>Returns the process IDs of the running kernels and tracks them for disposal.</summary>
     public IReadOnlyList<int> GetKernels()
@@ -60,14 +24,9 @@ internal sealed class MillraceProcess : IAsyncDisposable
     public static MillraceProcess Start(
         string executable, IEnumerable<string> arguments, IEnumerable<(string Name, string Value)> environment)
     {
-        var start = new ProcessStartInfo(executable, arguments)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var start = new ProcessStartInfo(executable, arguments);
         foreach (var (name, value) in environment) start.Environment[name] = value;
-        return new MillraceProcess(Process.Start(start)!);
+        return new(start);
     }
 
     /// <summary>Runs the executable to completion.</summary>
@@ -75,62 +34,18 @@ internal sealed class MillraceProcess : IAsyncDisposable
         IEnumerable<string> arguments, byte[]? input = null, params (string Name, string Value)[] environment)
     {
         await using var process = Start(arguments, environment);
-        await process.WriteAsync(input ?? []);
+        await process.CloseInputAsync(input);
         return (await process.WaitForExitAsync(), process.Output, process.Errors);
     }
 
-    /// <summary>
-    /// Waits until the process has exited and all its output has been read, and returns the exit code.
-    /// </summary>
-    public async Task<int> WaitForExitAsync()
+    public override async ValueTask DisposeAsync()
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        patience.CancelAfter(Wait.DefaultTimeout);
-        await _process.WaitForExitAsync(patience.Token);
-        await Task.WhenAll(_outputRead, _errorsRead).WaitAsync(patience.Token);
-        return _process.ExitCode;
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        if (!_process.HasExited)
+        if (!HasExited)
         {
             GetKernels();
-            Signals.Send(Id, Signals.Kill);
-            await _process.WaitForExitAsync(CancellationToken.None);
+            Kill();
         }
         await Wait.UntilAsync(() => !_kernels.Any(Signals.IsRunning), "all kernels have exited");
-        _process.Dispose();
-        await _output.DisposeAsync();
-    }
-
-    private async Task WriteAsync(byte[] input)
-    {
-        try
-        {
-            await _process.StandardInput.BaseStream.WriteAsync(input, TestContext.Current.CancellationToken);
-            _process.StandardInput.Close();
-        }
-        catch (IOException)
-        {
-            // The process exited without reading all of its input.
-        }
-    }
-
-    private async Task ReadOutputAsync()
-    {
-        var buffer = new byte[64 * 1024];
-        while (await _process.StandardOutput.BaseStream.ReadAsync(buffer) is > 0 and var read)
-        {
-            lock (_output) _output.Write(buffer, 0, read);
-        }
-    }
-
-    private async Task ReadErrorsAsync()
-    {
-        while (await _process.StandardError.ReadLineAsync() is { } line)
-        {
-            lock (_errors) _errors.Append(line).Append('\n');
-        }
+        await base.DisposeAsync();
     }
 }

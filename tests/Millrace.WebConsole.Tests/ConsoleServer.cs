@@ -123,11 +123,19 @@ public sealed partial class ConsoleServer : IAsyncDisposable
 
     private async Task<ConsoleServer> WaitUntilReadyAsync()
     {
-        await Wait.UntilAsync(() => _process.HasExited || Output.EndsWith('\n'), "the server is ready");
-        var address = Address().Match(Output);
-        Assert.True(address.Success, $"Unexpected output: {Output} {Log}");
-        Url = new Uri(address.Value);
-        return this;
+        try
+        {
+            await Wait.UntilAsync(() => _process.HasExited || Output.EndsWith('\n'), "the server is ready");
+            var address = Address().Match(Output);
+            Assert.True(address.Success, $"Unexpected output: {Output} {Log}");
+            Url = new Uri(address.Value);
+            return this;
+        }
+        catch
+        {
+            await DisposeAsync();
+            throw;
+        }
     }
 
     [GeneratedRegex(@"http://127\.0\.0\.1:\d+")]

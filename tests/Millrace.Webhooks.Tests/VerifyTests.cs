@@ -1,7 +1,6 @@
-using System.ComponentModel;
-using System.Diagnostics;
 using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Webhooks.Tests;
@@ -50,43 +49,12 @@ public sealed class VerifyTests : IDisposable
 
     private static async Task<string?> VerifyAsync(ReceivedWebhook heard, string secret)
     {
-        using var node = Start();
         var input = JsonSerializer.Serialize(new { secret, headers = heard.Headers, body = heard.Body });
-        await node.StandardInput.WriteAsync(input);
-        node.StandardInput.Close();
-        var output = node.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
-        var errors = await node.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken).Within();
-        await node.WaitForExitAsync(TestContext.Current.CancellationToken);
-        if (node.ExitCode == 0) return (await output).Trim();
-        Assert.Contains("WebhookVerificationError", errors, StringComparison.Ordinal);
+        var node = await ChildProcess.RunAsync(new("node", [Path.Combine(TestFiles.Root, Script)]), input: input);
+        if (node.ExitCode == 0) return node.Output.Trim();
+        Assert.True(
+            node.Errors.Contains("WebhookVerificationError", StringComparison.Ordinal),
+            $"The verifier did not run. It needs: npm ci --prefix {Path.GetDirectoryName(Script)}\n{node.Errors}");
         return null;
-    }
-
-    private static Process Start()
-    {
-        var script = Path.Combine(Root(), Script);
-        var packages = Path.Combine(Path.GetDirectoryName(script)!, "node_modules");
-        Assert.True(Directory.Exists(packages),
-            $"The webhook verifier is not installed. Run: npm ci --prefix {Path.GetDirectoryName(Script)}");
-        try
-        {
-            return Process.Start(new ProcessStartInfo("node", [script])
-            {
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            })!;
-        }
-        catch (Win32Exception)
-        {
-            throw new InvalidOperationException("Node.js is not installed. Run as root: apt-get install -y nodejs npm");
-        }
-    }
-
-    private static string Root()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(folder.FullName, "Millrace.slnx"))) folder = folder.Parent!;
-        return folder.FullName;
     }
 }

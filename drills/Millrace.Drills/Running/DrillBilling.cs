@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Millrace.Drills.History;
 using Millrace.Drills.Loading;
+using Millrace.Engines;
 using Millrace.Harness.Bills;
 using Millrace.Harness.Hosts;
 using Millrace.Harness.Running;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Millrace.Engines;
 using Millrace.Harness.Hosts;
 using Millrace.Harness.Running;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Millrace.Core.Objects;
+using Millrace.Engines;
 
 namespace Millrace.Contracts.Objects;
 
@@ -48,7 +49,7 @@ public abstract class CreateRaceContract : IAsyncLifetime
     public async Task Create_WithConcurrentProcesses_SucceedsExactlyOnce()
     {
         var store = await CreateAsync();
-        var processes = Enumerable.Range(0, 4).Select(_ => new StoreProcess(CreateStartInfo())).ToList();
+        var processes = Enumerable.Range(0, 4).Select(_ => new ChildProcess(CreateStartInfo())).ToList();
         await Task.WhenAll(processes.Select((process, i) => process.ExecuteAsync($"create warm/{i} x")));
 
         for (var round = 0; round < Races; round++)
@@ -62,6 +63,6 @@ public abstract class CreateRaceContract : IAsyncLifetime
             Assert.Equal($"process-{winner}", await store.GetAsync(key));
         }
 
-        processes.ForEach(process => process.Dispose());
+        foreach (var process in processes) await process.DisposeAsync();
     }
 }

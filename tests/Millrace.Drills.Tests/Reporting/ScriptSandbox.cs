@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Millrace.Engines;
 
 namespace Millrace.Drills.Tests.Reporting;
 
@@ -8,8 +9,6 @@ namespace Millrace.Drills.Tests.Reporting;
 /// </summary>
 internal sealed class ScriptSandbox : IDisposable
 {
-    private static readonly TimeSpan ScriptTimeout = TimeSpan.FromMinutes(1);
-
     private readonly string _root = Directory.CreateTempSubdirectory("millrace-scripts-").FullName;
 
     /// <param name="scripts">Paths of the scripts to copy from this repository.</param>
@@ -36,14 +35,10 @@ internal sealed class ScriptSandbox : IDisposable
         var start = new ProcessStartInfo("bash", ["-c", "exec \"$@\" 2>&1", "run", script, .. arguments])
         {
             WorkingDirectory = _root,
-            RedirectStandardOutput = true,
         };
         start.Environment["PATH"] = $"{_root}/bin:{Environment.GetEnvironmentVariable("PATH")}";
-        using var process = Process.Start(start)!;
-        var cancel = TestContext.Current.CancellationToken;
-        var output = await process.StandardOutput.ReadToEndAsync(cancel).WaitAsync(ScriptTimeout, cancel);
-        await process.WaitForExitAsync(cancel).WaitAsync(ScriptTimeout, cancel);
-        return (process.ExitCode, output);
+        var (exitCode, output, _) = await ChildProcess.RunAsync(start);
+        return (exitCode, output);
     }
 
     private static string Repository()

@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using System.Globalization;
 using Millrace.Edge.Victim;
+using Millrace.Engines;
 
 namespace Millrace.Edge.Tests.Delivery;
 
@@ -11,7 +11,6 @@ public sealed class ImageCacheKillTests : IDisposable
 {
     private const int Kills = 12;
     private const int NumbersEach = 10_000;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private static readonly string Victim = Path.Combine(
         AppContext.BaseDirectory.Replace("Edge.Tests", "Edge.Victim", StringComparison.Ordinal),
@@ -42,15 +41,15 @@ public sealed class ImageCacheKillTests : IDisposable
     [Fact]
     public async Task Store_WhenDiskIsTemporarilyFull_KeepsServingAndLogsOnce()
     {
-        using var victim = Start("full", 0);
+        await using var victim = Start("full", 0);
         var lines = new List<string>();
-        await foreach (var line in LinesAsync(victim))
+        while (await victim.ReadLineAsync() is { } line)
         {
             if (line == "done") break;
             lines.Add(line);
         }
         victim.Kill();
-        await victim.WaitForExitAsync(TestContext.Current.CancellationToken);
+        await victim.WaitForExitAsync();
 
         Assert.Equal(
             ["full True False", "lifted True True", "logged 3104", "logged 3105"],
@@ -60,30 +59,16 @@ public sealed class ImageCacheKillTests : IDisposable
     // The child process keeps writing after the line that triggers the kill, so the kill hits an arbitrary point.
     private async Task<List<int>> RunUntilKilledAsync(int first, int linesUntilKill)
     {
-        using var victim = Start("keep", first);
+        await using var victim = Start("keep", first);
         var kept = new List<int>();
-        await foreach (var line in LinesAsync(victim))
+        while (await victim.ReadLineAsync() is { } line)
         {
             kept.Add(int.Parse(line, CultureInfo.InvariantCulture));
             if (kept.Count == linesUntilKill) victim.Kill();
         }
-        await victim.WaitForExitAsync(TestContext.Current.CancellationToken);
         return kept;
     }
 
-    private static async IAsyncEnumerable<string> LinesAsync(Process victim)
-    {
-        using var deadline = new CancellationTokenSource(Patience, TimeProvider.System);
-        while (await victim.StandardOutput.ReadLineAsync(deadline.Token) is { } line) yield return line;
-    }
-
-    private Process Start(string what, int first)
-    {
-        var start = new ProcessStartInfo("dotnet") { RedirectStandardInput = true, RedirectStandardOutput = true };
-        start.ArgumentList.Add(Victim);
-        start.ArgumentList.Add(what);
-        start.ArgumentList.Add(_folder);
-        start.ArgumentList.Add(first.ToString(CultureInfo.InvariantCulture));
-        return Process.Start(start)!;
-    }
+    private ChildProcess Start(string what, int first) =>
+        new("dotnet", Victim, what, _folder, first.ToString(CultureInfo.InvariantCulture));
 }

@@ -169,17 +169,9 @@ public sealed class PostgresServer : IAsyncDisposable
             _plan.AccessFile, "host all all samenet scram-sha-256\n", cancellationToken);
     }
 
-    private static async Task<string> RunAsync(ProcessStartInfo start, CancellationToken cancellationToken)
-    {
-        (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
-        using var process = Process.Start(start)!;
-        var output = process.StandardOutput.ReadToEndAsync(cancellationToken);
-        var error = process.StandardError.ReadToEndAsync(cancellationToken);
-        await process.WaitForExitAsync(cancellationToken);
-        return process.ExitCode == 0
-            ? await output
-            : throw new InvalidOperationException($"{start.FileName} failed: {await output}{await error}");
-    }
+    private static async Task<string> RunAsync(ProcessStartInfo start, CancellationToken cancellationToken) =>
+        (await ChildProcess.RunAsync(start, Timeout.InfiniteTimeSpan).WaitAsync(cancellationToken))
+        .EnsureSuccess(start.FileName);
 
     private async Task<bool> TryStartAsync(CancellationToken cancellationToken)
     {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Speed;
@@ -70,25 +71,12 @@ public sealed partial class InstructionTests(Kernels kernels)
     {
         var start = new ProcessStartInfo("valgrind", [
             "--tool=callgrind", "--callgrind-out-file=/dev/null", TestFiles.NativeFaultyKernel, "repeat",
-            times.ToString(CultureInfo.InvariantCulture), path, transform])
-        {
-            RedirectStandardError = true,
-        };
+            times.ToString(CultureInfo.InvariantCulture), path, transform]);
         // A fixed generation 0 size makes garbage collections equally frequent on every machine.
         start.Environment["DOTNET_GCgen0size"] = "0x4000000";
-        using var process = Process.Start(start)!;
-        try
-        {
-            var said = await process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken)
-                .WaitAsync(ValgrindTimeout, TestContext.Current.CancellationToken);
-            await process.WaitForExitAsync(TestContext.Current.CancellationToken);
-            Assert.True(process.ExitCode == 0, said);
-            return long.Parse(Collected().Match(said).Groups[1].ValueSpan, CultureInfo.InvariantCulture);
-        }
-        finally
-        {
-            process.Kill();
-        }
+        var result = await ChildProcess.RunAsync(start, ValgrindTimeout);
+        Assert.True(result.ExitCode == 0, result.Errors);
+        return long.Parse(Collected().Match(result.Errors).Groups[1].ValueSpan, CultureInfo.InvariantCulture);
     }
 
     [GeneratedRegex(@"Collected : (\d+)")]

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Globalization;
+using Millrace.Engines;
 using Millrace.Metering.Journal;
 
 namespace Millrace.Metering.Tests.Journal;
@@ -7,8 +7,6 @@ namespace Millrace.Metering.Tests.Journal;
 /// <summary>Verifies that records acknowledged in a child process survive a crash or a full disk.</summary>
 public sealed class KillTests
 {
-    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(60);
-
     private static readonly string Victim = Path.Combine(
         AppContext.BaseDirectory.Replace("Metering.Tests", "Metering.Victim", StringComparison.Ordinal),
         "Millrace.Metering.Victim.dll");
@@ -35,17 +33,17 @@ public sealed class KillTests
     public async Task Record_WhenTheDiskIsTemporarilyFull_BuffersThenRejectsThenRecovers()
     {
         using var folder = new TestDirectory();
-        using var victim = Start("full", folder.Path);
+        await using var victim = new ChildProcess("dotnet", Victim, "full", folder.Path);
         var (acknowledged, words) = (new HashSet<Guid>(), new List<string>());
 
-        await foreach (var line in LinesAsync(victim))
+        while (await victim.ReadLineAsync() is { } line)
         {
             if (line.StartsWith('+')) acknowledged.Add(Guid.Parse(line.AsSpan(2)));
             else words.Add(line);
             if (line == "done") break;
         }
         victim.Kill();
-        await victim.WaitForExitAsync(TestContext.Current.CancellationToken);
+        await victim.WaitForExitAsync();
 
         // New work is rejected once half of the 200-record buffer is used. Records of work already in flight are
         // buffered until the buffer is full.
@@ -60,21 +58,14 @@ public sealed class KillTests
 
     private static async Task<HashSet<Guid>> RunUntilKilledAsync(string folder, int linesUntilKill)
     {
-        using var victim = Start("record", folder);
+        await using var victim = new ChildProcess("dotnet", Victim, "record", folder);
         var (acknowledged, lines) = (new HashSet<Guid>(), 0);
-        await foreach (var line in LinesAsync(victim))
+        while (await victim.ReadLineAsync() is { } line)
         {
             if (line.StartsWith('+') && line.Length == 34) acknowledged.Add(Guid.Parse(line.AsSpan(2)));
             if (++lines == linesUntilKill) victim.Kill();
         }
-        await victim.WaitForExitAsync(TestContext.Current.CancellationToken);
         return acknowledged;
-    }
-
-    private static async IAsyncEnumerable<string> LinesAsync(Process victim)
-    {
-        using var deadline = new CancellationTokenSource(ReadTimeout, TimeProvider.System);
-        while (await victim.StandardOutput.ReadLineAsync(deadline.Token) is { } line) yield return line;
     }
 
     // Reads each epoch as startup recovery would, then deletes the epoch.
@@ -97,18 +88,5 @@ public sealed class KillTests
             epoch.Remove();
         }
         return ids;
-    }
-
-    private static Process Start(string what, string folder)
-    {
-        var start = new ProcessStartInfo("dotnet")
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
-        start.ArgumentList.Add(Victim);
-        start.ArgumentList.Add(what);
-        start.ArgumentList.Add(folder);
-        return Process.Start(start)!;
     }
 }

@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using System.Globalization;
 using Millrace.Contracts.Tickets;
 using Millrace.Core.Tickets;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Queue.Tests.Sqlite;
@@ -47,21 +47,15 @@ public sealed class SqliteKillTests
     // The process keeps running while the test reads its output, so the kill can land at any instruction.
     private static async Task RunAndKillAsync(string folder, VictimHistory history, int lines)
     {
-        var start = new ProcessStartInfo("dotnet", [Victim, folder, Number(history.NextFirst)])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
-        using var victim = Process.Start(start)!;
+        await using var victim = new ChildProcess("dotnet", Victim, folder, Number(history.NextFirst));
         for (var heard = 0; heard < lines; heard++)
         {
-            var line = await victim.StandardOutput.ReadLineAsync().Within();
-            Assert.True(line is not null, "The child process exited unexpectedly; see its stderr above.");
+            var line = await victim.ReadLineAsync();
+            Assert.True(line is not null, victim.Errors);
             history.Record(line);
         }
         victim.Kill();
-        while (await victim.StandardOutput.ReadLineAsync().Within() is { } line) history.Record(line);
-        await victim.WaitForExitAsync(CancellationToken.None);
+        while (await victim.ReadLineAsync() is { } line) history.Record(line);
     }
 
     private static async Task VerifyAsync(QueueDirectory folder, VictimHistory history, bool takeOut)

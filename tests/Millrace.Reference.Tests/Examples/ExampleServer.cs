@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Reference.Tests.Examples;
@@ -9,7 +10,7 @@ internal sealed partial class ExampleServer : IAsyncDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("millrace-reference-");
     private readonly HttpClient _client = new();
-    private readonly Process _process;
+    private readonly ChildProcess _process;
 
     public ExampleServer()
     {
@@ -18,22 +19,19 @@ internal sealed partial class ExampleServer : IAsyncDisposable
         var data = Path.Combine(_directory.FullName, "data");
         var start = new ProcessStartInfo(
             TestFiles.Executable,
-            ["serve", "--open", "--urls", "http://127.0.0.1:0", "--data", data, "--images", sources])
-        {
-            RedirectStandardOutput = true,
-        };
+            ["serve", "--open", "--urls", "http://127.0.0.1:0", "--data", data, "--images", sources]);
         start.Environment["Logging__LogLevel__Default"] = "Warning";
         start.Environment["Pictures__Watermark__Path"] = GetSourcePath(ExampleSources.Logo);
         start.Environment["Pictures__Url__AllowLimits"] = "true";
         start.Environment["Pictures__Url__Presets__0"] = $"{UrlExamples.PresetName}={UrlExamples.PresetOptions}";
-        _process = Process.Start(start)!;
+        _process = new(start);
     }
 
     public string GetSourcePath(string name) => Path.Combine(_directory.FullName, "sources", name);
 
     public async Task WaitUntilReadyAsync(CancellationToken cancel)
     {
-        var line = await _process.StandardOutput.ReadLineAsync(cancel) ?? "";
+        var line = await _process.ReadLineAsync().WaitAsync(cancel) ?? _process.Errors;
         Assert.Matches(ListenUrl(), line);
         _client.BaseAddress = new Uri(ListenUrl().Match(line).Value);
     }
@@ -52,9 +50,7 @@ internal sealed partial class ExampleServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _client.Dispose();
-        _process.Kill(entireProcessTree: true);
-        await _process.WaitForExitAsync(CancellationToken.None);
-        _process.Dispose();
+        await _process.DisposeAsync();
         _directory.Delete(recursive: true);
     }
 

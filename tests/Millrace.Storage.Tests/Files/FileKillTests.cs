@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.Extensions.Time.Testing;
 using Millrace.Contracts.Objects;
 using Millrace.Core.Objects;
+using Millrace.Engines;
 using Millrace.Storage.Files;
 
 namespace Millrace.Storage.Tests.Files;
@@ -41,13 +42,13 @@ public sealed class FileKillTests
     // The process keeps running while the test reads its output, so the kill can land at any instruction.
     private static async Task<List<string>> RunAndKillAsync(StoreDirectory folder, int life, int lines)
     {
-        using var victim = new StoreProcess(folder.CreateStartInfo());
-        await victim.SendAsync($"live life-{life} {(life * NumbersEach).ToString(CultureInfo.InvariantCulture)}");
+        await using var victim = new ChildProcess(folder.CreateStartInfo());
+        await victim.WriteLineAsync(FormattableString.Invariant($"live life-{life} {life * NumbersEach}"));
         var heard = new List<string>();
         while (heard.Count < lines)
         {
             var line = await victim.ReadLineAsync();
-            Assert.True(line is not null, "The child process exited unexpectedly; see its stderr above.");
+            Assert.True(line is not null, victim.Errors);
             heard.Add(line);
         }
         victim.Kill();

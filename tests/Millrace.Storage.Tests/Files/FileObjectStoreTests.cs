@@ -4,6 +4,7 @@ using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Time.Testing;
 using Millrace.Contracts.Objects;
 using Millrace.Core.Objects;
+using Millrace.Engines;
 using Millrace.Sqlite;
 using Millrace.Storage.Files;
 using Millrace.Testing;
@@ -114,7 +115,7 @@ public sealed class FileObjectStoreTests
         using var folder = new StoreDirectory(rowBytesMax);
         const string mount = "mount -t tmpfs -o size=24m none \"$0\" && exec dotnet \"$@\"";
         var options = folder.Options with { FreeBytesMin = 10 << 20 };
-        using var victim = new StoreProcess(new ProcessStartInfo(
+        await using var victim = new ChildProcess(new ProcessStartInfo(
             "unshare", ["-rm", "sh", "-c", mount, folder.ParentPath, .. StoreDirectory.VictimArguments(options)]));
 
         Assert.Equal("Full", await victim.ExecuteAsync("fill a 15000000"));

@@ -1,12 +1,11 @@
 using System.Diagnostics;
+using Millrace.Engines;
 
 namespace Millrace.Tests.Clients;
 
 /// <summary>Runs bash scripts that use the .NET SDK and npm.</summary>
 internal static class Shell
 {
-    private const string TimeoutSeconds = "300";
-
     // No build server may outlive a script, and no tool may use the network.
     private const string Prelude = """
         set -eo pipefail
@@ -22,19 +21,9 @@ internal static class Shell
     public static async Task<string> RunAsync(
         string directory, string script, IReadOnlyDictionary<string, string> environment, params string[] wrapper)
     {
-        var cancel = TestContext.Current.CancellationToken;
-        var start = new ProcessStartInfo("timeout", [TimeoutSeconds, .. wrapper, "bash", "-c", Prelude + script])
-        {
-            WorkingDirectory = directory,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        string[] command = [.. wrapper, "bash", "-c", Prelude + script];
+        var start = new ProcessStartInfo(command[0], command[1..]) { WorkingDirectory = directory };
         foreach (var (name, value) in environment) start.Environment[name] = value;
-        using var process = Process.Start(start)!;
-        var texts = await Task.WhenAll(
-            process.StandardOutput.ReadToEndAsync(cancel), process.StandardError.ReadToEndAsync(cancel));
-        await process.WaitForExitAsync(cancel);
-        Assert.True(process.ExitCode == 0, $"Exit code {process.ExitCode}:\n{string.Concat(texts)}");
-        return texts[0];
+        return (await ChildProcess.RunAsync(start, TimeSpan.FromMinutes(5))).EnsureSuccess("The script");
     }
 }

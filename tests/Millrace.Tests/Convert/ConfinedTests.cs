@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Tests.Convert;
@@ -31,12 +31,9 @@ public sealed class ConfinedTests : IDisposable
             _folder.Path, TestFiles.Executable, "convert", TestFiles.PhotoPath("p16-fossa.jpg"), _folder["out.webp"],
             "--width", "50",
         ];
-        var start = new ProcessStartInfo("unshare", arguments) { RedirectStandardError = true };
 
-        using var process = Process.Start(start)!;
-        var errors = await process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
-        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
+        var (code, _, errors) = await ChildProcess.RunAsync(new("unshare", arguments));
 
-        Assert.Equal((0, ""), (process.ExitCode, errors));
+        Assert.Equal((0, ""), (code, errors));
     }
 }

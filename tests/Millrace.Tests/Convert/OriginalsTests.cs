@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using System.Runtime.Versioning;
 using ImageMagick;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Tests.Convert;
@@ -101,10 +101,9 @@ public sealed class OriginalsTests : IDisposable
         string[] command = Environment.IsPrivilegedProcess
             ? ["setpriv", "--bounding-set", "-dac_override", .. convert]
             : convert;
-        using var process = Process.Start(command[0], command[1..]);
-        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
+        var result = await ChildProcess.RunAsync(new(command[0], command[1..]));
 
-        Assert.Equal(0, process.ExitCode);
+        Assert.Equal(0, result.ExitCode);
         Assert.Equal(50u, GetWidth("out.jpg"));
         Assert.Equal(UnixFileMode.UserRead, File.GetUnixFileMode(_folder["out.jpg"]));
     }

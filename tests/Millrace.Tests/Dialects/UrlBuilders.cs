@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Tests.Dialects;
@@ -18,18 +18,8 @@ internal static class UrlBuilders
 
     private static async Task<string[]> RunAsync(string program, string script, IEnumerable<string> arguments)
     {
-        var cancel = TestContext.Current.CancellationToken;
-        using var process = Process.Start(new ProcessStartInfo(program, [Path.Combine(Folder, script), .. arguments])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-        var output = process.StandardOutput.ReadToEndAsync(cancel);
-        var errors = await process.StandardError.ReadToEndAsync(cancel);
-        await process.WaitForExitAsync(cancel);
-        Assert.True(
-            process.ExitCode == 0,
-            $"{script} failed. Install python3-libthumbor, and run: npm ci --prefix {Folder}\n{errors}");
-        return (await output).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var result = await ChildProcess.RunAsync(new(program, [Path.Combine(Folder, script), .. arguments]));
+        return result.EnsureSuccess($"{script}, which needs python3-libthumbor and 'npm ci --prefix {Folder}',")
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries);
     }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
@@ -8,6 +7,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Contracts.Usage;
 using Millrace.Core.Usage;
 using Millrace.Doctor;
+using Millrace.Engines;
 using Millrace.Ledger;
 using Millrace.Ledger.Sqlite;
 using Millrace.Testing;
@@ -271,16 +271,8 @@ public sealed class DoctorTests
 
     private static async Task<(int Code, string Said)> RunProgramAsync(string program, params string[] arguments)
     {
-        var start = new ProcessStartInfo(program, arguments)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using var process = Process.Start(start)!;
-        var errors = process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
-        var said = await process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
-        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
-        return (process.ExitCode, said + await errors);
+        var (code, output, errors) = await ChildProcess.RunAsync(new(program, arguments));
+        return (code, output + errors);
     }
 
     private static async Task<(int Code, string Said)> RunAsync(params string[] arguments)

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.Versioning;
 using System.Text;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Tests.Init;
@@ -30,16 +31,10 @@ internal sealed class AdminMachine : IDisposable
     /// <summary>Runs a shell script that stops at the first failure.</summary>
     public async Task<(int ExitCode, string Errors)> RunAsync(string script)
     {
-        var start = new ProcessStartInfo("sh", ["-ec", "exec </dev/null >/dev/null\n" + script])
-        {
-            WorkingDirectory = Folder.Path,
-            RedirectStandardError = true,
-        };
+        var start = new ProcessStartInfo("sh", ["-ec", script]) { WorkingDirectory = Folder.Path };
         start.Environment["PATH"] = $"{Folder["bin"]}:{start.Environment["PATH"]}";
-        using var shell = Process.Start(start)!;
-        var errors = await shell.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
-        await shell.WaitForExitAsync(TestContext.Current.CancellationToken);
-        return (shell.ExitCode, errors);
+        var (exitCode, _, errors) = await ChildProcess.RunAsync(start);
+        return (exitCode, errors);
     }
 
     public string Read(string name) => File.ReadAllText(Folder[name]);

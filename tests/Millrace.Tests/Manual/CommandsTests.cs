@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.Versioning;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Tests.Manual;
@@ -36,9 +37,6 @@ public sealed class CommandsTests
         millrace convert photo.jpg logo.png --width 60
 
         """;
-
-    // The time limit for all commands of one page.
-    private const string TimeoutSeconds = "300";
 
     [Theory]
     [InlineData("README.md",
@@ -83,15 +81,12 @@ public sealed class CommandsTests
     {
         // Kernels drop root privileges, which is impossible in a user namespace where root is the only user.
         string[] userOptions = Environment.UserName == "root" ? [] : ["--user", "--map-current-user", "--keep-caps"];
-        var start = new ProcessStartInfo(
-            "timeout", [TimeoutSeconds, "unshare", .. userOptions, "--net", "bash", "-c", script])
+        var start = new ProcessStartInfo("unshare", [.. userOptions, "--net", "bash", "-c", script])
         {
             WorkingDirectory = folder.Path,
         };
         start.Environment["PATH"] = $"{folder["bin"]}:{start.Environment["PATH"]}";
         start.Environment["CURL_HOME"] = folder.Path;
-        using var process = Process.Start(start)!;
-        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
-        return process.ExitCode;
+        return (await ChildProcess.RunAsync(start, TimeSpan.FromMinutes(5))).ExitCode;
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using ImageMagick;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Tests.NextJs;
@@ -16,65 +17,54 @@ internal sealed class NextJsSite : IAsyncDisposable
     private static readonly TimeSpan StepTimeout = TimeSpan.FromMinutes(5);
     private static readonly string Folder = Path.Combine(TestFiles.Root, "artifacts", "nextjs");
 
-    private readonly Process _node;
+    private readonly ChildProcess _node;
 
-    private NextJsSite(Process node) => _node = node;
+    private NextJsSite(ChildProcess node) => _node = node;
 
     /// <summary>The names of the site's public files, which its remote image host also serves.</summary>
     public static IEnumerable<string> Files => Directory.GetFiles(Path.Combine(Folder, "public"))
         .Select(file => Path.GetFileName(file)).Order(StringComparer.Ordinal);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public static async Task<NextJsSite> StartAsync()
     {
         CopySources();
         WriteImages(Directory.CreateDirectory(Path.Combine(Folder, "public")).FullName);
-        using var npm = Start("npm", "install", "--no-save", "--ignore-scripts", "--no-audit", "--no-fund");
-        var output = await npm.StandardOutput.ReadToEndAsync(Cancel).WaitAsync(StepTimeout, Cancel);
-        await npm.WaitForExitAsync(Cancel);
-        Assert.True(npm.ExitCode == 0, output);
-        return new(Start("node", "run.js"));
+        var install = CreateStartInfo("npm", "install", "--no-save", "--ignore-scripts", "--no-audit", "--no-fund");
+        (await ChildProcess.RunAsync(install, StepTimeout)).EnsureSuccess("npm install");
+        return new(new ChildProcess(CreateStartInfo("node", "run.js")));
     }
 
     /// <summary>Returns the next result that the script prints.</summary>
     public async Task<T> ReadAsync<T>()
     {
-        while (await _node.StandardOutput.ReadLineAsync(Cancel).AsTask().WaitAsync(StepTimeout, Cancel) is { } line)
+        while (await _node.ReadLineAsync(StepTimeout) is { } line)
         {
             if (line.StartsWith(Marker, StringComparison.Ordinal))
                 return JsonSerializer.Deserialize<T>(line[Marker.Length..], JsonSerializerOptions.Web)!;
         }
-        throw new InvalidOperationException("The Next.js site exited unexpectedly. See stderr for details.");
+        throw new InvalidOperationException($"The Next.js site exited unexpectedly. {_node.Errors}");
     }
 
     /// <summary>Builds the site for a Millrace server and loads its page in Chromium.</summary>
     public async Task<SiteVisit> VisitAsync(string millrace)
     {
-        await _node.StandardInput.WriteLineAsync(millrace);
+        await _node.WriteLineAsync(millrace);
         return await ReadAsync<SiteVisit>();
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        _node.Kill(entireProcessTree: true);
-        await _node.WaitForExitAsync(CancellationToken.None);
-        _node.Dispose();
-    }
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
 
-    private static Process Start(string program, params string[] arguments) =>
-        Process.Start(new ProcessStartInfo(program, arguments)
+    private static ProcessStartInfo CreateStartInfo(string program, params string[] arguments) =>
+        new(program, arguments)
         {
             WorkingDirectory = Folder,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
             Environment =
             {
                 ["NEXT_TELEMETRY_DISABLED"] = "1",
                 ["NEXT_IGNORE_INCORRECT_LOCKFILE"] = "1",
                 ["NODE_ENV"] = "production",
             },
-        })!;
+        };
 
     private static void CopySources()
     {

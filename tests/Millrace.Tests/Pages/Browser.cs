@@ -1,6 +1,5 @@
-using System.ComponentModel;
-using System.Diagnostics;
 using System.Text.Json;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Tests.Pages;
@@ -11,9 +10,9 @@ namespace Millrace.Tests.Pages;
 internal sealed class Browser : IAsyncDisposable
 {
     private const string Folder = "tests/Millrace.Tests/Pages/browser";
-    private readonly Process _node;
+    private readonly ChildProcess _node;
 
-    private Browser(Process node) => _node = node;
+    private Browser(ChildProcess node) => _node = node;
 
     /// <summary>Starts the browser.</summary>
     /// <param name="page">The page parameters expected by <c>browser/page.mjs</c>.</param>
@@ -22,8 +21,8 @@ internal sealed class Browser : IAsyncDisposable
         var folder = Path.Combine(TestFiles.Root, Folder);
         Assert.True(Directory.Exists(Path.Combine(folder, "node_modules")),
             $"The browser driver is not installed. Run: npm ci --prefix {Folder}");
-        var browser = new Browser(Start(Path.Combine(folder, "visit.mjs")));
-        await browser.WriteAsync(page);
+        var browser = new Browser(new ChildProcess("node", Path.Combine(folder, "visit.mjs")));
+        await browser._node.WriteLineAsync(JsonSerializer.Serialize(page));
         return browser;
     }
 
@@ -32,47 +31,17 @@ internal sealed class Browser : IAsyncDisposable
     /// <param name="screenshot">Path of a screenshot to save, or null for no screenshot.</param>
     public async Task<Visit> VisitAsync(bool isStranger = false, string? screenshot = null)
     {
-        await WriteAsync(new { isStranger, screenshot });
-        var line = await _node.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken);
-        Assert.True(line is not null, "The browser exited unexpectedly. See stderr for details.");
+        await _node.WriteLineAsync(JsonSerializer.Serialize(new { isStranger, screenshot }));
+        var line = await _node.ReadLineAsync(TimeSpan.FromMinutes(5));
+        Assert.True(line is not null, $"The browser exited unexpectedly. {_node.Errors}");
         return JsonSerializer.Deserialize<Visit>(line, JsonSerializerOptions.Web)!;
     }
 
     public async ValueTask DisposeAsync()
     {
-        _node.StandardInput.Close();
-        using var patience = new CancellationTokenSource(Wait.DefaultTimeout);
-        try
-        {
-            await _node.WaitForExitAsync(patience.Token);
-        }
-        finally
-        {
-            if (!_node.HasExited) _node.Kill(entireProcessTree: true);
-            _node.Dispose();
-        }
-    }
-
-    private async Task WriteAsync(object line)
-    {
-        await _node.StandardInput.WriteLineAsync(JsonSerializer.Serialize(line));
-        await _node.StandardInput.FlushAsync(TestContext.Current.CancellationToken);
-    }
-
-    private static Process Start(string script)
-    {
-        try
-        {
-            return Process.Start(new ProcessStartInfo("node", [script])
-            {
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
-            })!;
-        }
-        catch (Win32Exception)
-        {
-            throw new InvalidOperationException("node is not installed. Run as root: apt-get install -y nodejs npm");
-        }
+        await using var node = _node;
+        await node.CloseInputAsync();
+        await node.WaitForExitAsync();
     }
 }
 

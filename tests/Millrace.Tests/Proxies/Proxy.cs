@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
@@ -20,12 +19,11 @@ internal sealed class Proxy : IAsyncDisposable
     public const string UserAgent = "proxy-test";
 
     private readonly TemporaryDirectory _folder = new();
-    private readonly ConcurrentQueue<string?> _log = new();
     private readonly ProxySample _sample;
     private readonly SampleInstaller _installer;
     private readonly HttpClient _client;
     private readonly Uri _address;
-    private Process? _process;
+    private ChildProcess? _process;
 
     private Proxy(ProxySample sample, Upstream upstream)
     {
@@ -83,7 +81,7 @@ internal sealed class Proxy : IAsyncDisposable
 
     /// <summary>Waits until the proxy has logged a text.</summary>
     public Task WaitForLogAsync(string text) => Wait.UntilAsync(
-        () => Task.FromResult(_log.Any(line => line?.Contains(text, StringComparison.Ordinal) == true)),
+        () => (_process!.OutputText + _process.Errors).Contains(text, StringComparison.Ordinal),
         $"{_sample} has logged '{text}'");
 
     /// <summary>Runs the documented purge command.</summary>
@@ -91,20 +89,13 @@ internal sealed class Proxy : IAsyncDisposable
     {
         var start = new ProcessStartInfo("sh", ["-ec", _installer.PurgeCommand(_sample)]);
         (start.Environment["path"], start.Environment["no_proxy"]) = (path, "127.0.0.1");
-        using var shell = Process.Start(start)!;
-        await shell.WaitForExitAsync(Cancel);
-        Assert.Equal(0, shell.ExitCode);
+        (await ChildProcess.RunAsync(start)).EnsureSuccess("The purge command");
     }
 
     public async ValueTask DisposeAsync()
     {
         _client.Dispose();
-        if (_process is { } process)
-        {
-            process.Kill(entireProcessTree: true);
-            await process.WaitForExitAsync(CancellationToken.None);
-            process.Dispose();
-        }
+        if (_process is not null) await _process.DisposeAsync();
         await Upstream.DisposeAsync();
         _folder.Dispose();
     }
@@ -114,27 +105,16 @@ internal sealed class Proxy : IAsyncDisposable
     private void StartProcess()
     {
         var command = _installer.Install(_sample);
-        Assert.True(File.Exists(command[0]), $"{command[0]} is not installed. Run as root: ./dev engines");
-        var start = new ProcessStartInfo(command[0], command[1..])
+        _process = new(new ProcessStartInfo(command[0], command[1..])
         {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
             Environment = { ["XDG_CONFIG_HOME"] = _folder.Path, ["XDG_DATA_HOME"] = _folder.Path },
-        };
-        _process = Process.Start(start)!;
-        _process.OutputDataReceived += (_, line) => _log.Enqueue(line.Data);
-        _process.ErrorDataReceived += (_, line) => _log.Enqueue(line.Data);
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
+        });
     }
 
     private async Task<bool> IsListeningAsync()
     {
         if (_process!.HasExited)
-        {
-            await _process.WaitForExitAsync(Cancel);
-            Assert.Fail($"{_sample} exited: {string.Join('\n', _log)}");
-        }
+            Assert.Fail($"{_sample} exited with {await _process.WaitForExitAsync()}: {_process.Errors}");
         try
         {
             using var connection = new TcpClient();

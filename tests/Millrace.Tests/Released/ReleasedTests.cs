@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Tests.Released;
@@ -25,25 +25,8 @@ public sealed class ReleasedTests
 
     private static async Task AssertPassesAsync(string suite)
     {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        timeout.CancelAfter(SuiteTimeout);
-        var start = new ProcessStartInfo("python3", [TestFiles.Released("run.py"), TestFiles.Executable, suite])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using var process = Process.Start(start)!;
-        try
-        {
-            var output = process.StandardOutput.ReadToEndAsync(timeout.Token);
-            var errors = process.StandardError.ReadToEndAsync(timeout.Token);
-            await process.WaitForExitAsync(timeout.Token);
-            Assert.True(process.ExitCode == 0, $"{suite}:\n{await output}{await errors}");
-        }
-        finally
-        {
-            // On SIGTERM, the script stops the servers that it started.
-            if (!process.HasExited) Signals.Send(process.Id, Signals.Terminate);
-        }
+        var result = await ChildProcess.RunAsync(
+            new("python3", [TestFiles.Released("run.py"), TestFiles.Executable, suite]), SuiteTimeout);
+        result.EnsureSuccess(suite);
     }
 }

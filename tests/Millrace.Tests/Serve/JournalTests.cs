@@ -1,8 +1,8 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Tests.Serve;
@@ -70,14 +70,13 @@ public sealed partial class JournalTests : IDisposable
     {
         _journal.Start();
         var port = ((IPEndPoint)_journal.LocalEndpoint).Port.ToString(CultureInfo.InvariantCulture);
-        var start = new ProcessStartInfo("bash", ["-c", Service, port, TestFiles.Executable, .. arguments]);
-        using var service = Process.Start(start)!;
+        await using var service = new ChildProcess("bash", ["-c", Service, port, TestFiles.Executable, .. arguments]);
         using var socket = await _journal.AcceptTcpClientAsync(Cancel).AsTask().WaitAsync(Wait.DefaultTimeout, Cancel);
         using var reader = new StreamReader(socket.GetStream());
         var first = await reader.ReadLineAsync(Cancel).AsTask().WaitAsync(Wait.DefaultTimeout, Cancel);
         Signals.Send(service.Id, Signals.Terminate);
         var rest = await reader.ReadToEndAsync(Cancel).WaitAsync(Wait.DefaultTimeout, Cancel);
-        await service.WaitForExitAsync(Cancel).WaitAsync(Wait.DefaultTimeout, Cancel);
+        await service.WaitForExitAsync();
         return first + "\n" + rest;
     }
 }

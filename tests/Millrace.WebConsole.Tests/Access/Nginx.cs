@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Millrace.Engines;
 using Millrace.Testing;
 using Millrace.Tests;
 
@@ -15,7 +15,7 @@ internal sealed class Nginx : IAsyncDisposable
 
     private readonly TemporaryDirectory _folder = new();
     private readonly int _port = FindFreePort();
-    private readonly Process _process;
+    private readonly ChildProcess _process;
 
     private Nginx(IEnumerable<ConsoleServer> servers)
     {
@@ -36,7 +36,7 @@ internal sealed class Nginx : IAsyncDisposable
             }
             """;
         var file = _folder.Write("nginx.conf", Encoding.UTF8.GetBytes(configuration));
-        _process = Process.Start("/usr/sbin/nginx", ["-p", _folder.Path, "-c", file, "-e", _folder["error.log"]]);
+        _process = new("/usr/sbin/nginx", "-p", _folder.Path, "-c", file, "-e", "stderr");
     }
 
     public Uri ConsoleUrl => new($"http://127.0.0.1:{_port}/millrace/console/");
@@ -46,15 +46,13 @@ internal sealed class Nginx : IAsyncDisposable
         var nginx = new Nginx(servers);
         // nginx writes this file after it has opened its port.
         await Wait.UntilAsync(() => nginx._process.HasExited || File.Exists(nginx._folder["nginx.pid"]), "nginx runs");
-        Assert.False(nginx._process.HasExited, File.ReadAllText(nginx._folder["error.log"]));
+        Assert.False(nginx._process.HasExited, nginx._process.Errors);
         return nginx;
     }
 
     public async ValueTask DisposeAsync()
     {
-        _process.Kill();
-        await _process.WaitForExitAsync();
-        _process.Dispose();
+        await _process.DisposeAsync();
         _folder.Dispose();
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Millrace.Engines;
 using Millrace.Harness.Bills;
 using Millrace.Harness.Hosts;
 using Millrace.Harness.Running;

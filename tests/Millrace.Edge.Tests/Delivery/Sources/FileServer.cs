@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Delivery.Sources;
@@ -9,7 +10,7 @@ namespace Millrace.Edge.Tests.Delivery.Sources;
 internal sealed class FileServer : IAsyncDisposable
 {
     private readonly string _root = Directory.CreateTempSubdirectory("millrace-test-").FullName;
-    private readonly Process _process;
+    private readonly ChildProcess _process;
 
     private FileServer(string program, string[] images)
     {
@@ -34,8 +35,7 @@ internal sealed class FileServer : IAsyncDisposable
         var command = program == "nginx"
             ? "/usr/sbin/nginx -p . -c nginx.conf -e stderr"
             : $"python3 -m http.server --bind 127.0.0.1 {Port}";
-        _process = Process.Start(
-            new ProcessStartInfo("sh", ["-c", $"exec {command} >log 2>&1"]) { WorkingDirectory = _root })!;
+        _process = new(new ProcessStartInfo("sh", ["-c", $"exec {command}"]) { WorkingDirectory = _root });
     }
 
     public int Port { get; }
@@ -49,15 +49,13 @@ internal sealed class FileServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _process.Kill();
-        await _process.WaitForExitAsync();
-        _process.Dispose();
+        await _process.DisposeAsync();
         Directory.Delete(_root, recursive: true);
     }
 
     private bool IsListening()
     {
-        if (_process.HasExited) Assert.Fail(File.ReadAllText(Path.Combine(_root, "log")));
+        if (_process.HasExited) Assert.Fail(_process.Errors);
         try
         {
             using var client = new TcpClient("127.0.0.1", Port);
