@@ -74,7 +74,7 @@ internal static class CompareCommand
     {
         await using var server = await RunningServer.MillraceAsync(paths, "", cancellationToken);
         return await CompareJob.CreateAllAsync(
-            paths, (photo, query) => load.ConvertAsync(new(server.Address, "?" + query), photo, cancellationToken));
+            paths, (photo, query) => load.SendAsync(new(server.Address, "?" + query), photo, cancellationToken));
     }
 
     // The load also serves as the warm-up. Memory is read immediately, before an idle server releases any.

@@ -20,7 +20,7 @@ internal sealed class Contender(RunningServer server, CompareJob job, LoadGenera
 
     /// <summary>Converts one image. A quality of 0 selects the server's default.</summary>
     public Task<byte[]> ConvertAsync(int photo, int quality, CancellationToken cancellationToken) =>
-        load.ConvertAsync(GetAddress(quality), job.Photos[photo], cancellationToken);
+        load.SendAsync(GetAddress(quality), job.Photos[photo], cancellationToken);
 
     /// <summary>Converts every image a number of times, and records the rates.</summary>
     public async Task RunAsync(int passes, int concurrency, CancellationToken cancellationToken)

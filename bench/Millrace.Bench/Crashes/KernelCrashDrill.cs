@@ -111,7 +111,7 @@ internal sealed class KernelCrashDrill(
         var sent = time.GetTimestamp();
         try
         {
-            await load.ConvertAsync(server.Address, photo with { Bytes = bytes }, CancellationToken.None);
+            await load.SendAsync(server.Address, photo with { Bytes = bytes }, CancellationToken.None);
             return new TimedResponse(photo.Name, sent, time.GetTimestamp(), Failed: false);
         }
         catch (HttpRequestException)

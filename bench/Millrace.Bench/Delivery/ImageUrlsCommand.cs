@@ -52,7 +52,8 @@ internal static class ImageUrlsCommand
 
         var kept = photos.Select(photo => GetUrl(server, photo)).ToArray();
         var files = new Dictionary<string, byte[]>();
-        foreach (var (photo, url) in photos.Zip(kept)) files[photo.Name] = await load.GetAsync(url, cancellationToken);
+        foreach (var (photo, url) in photos.Zip(kept))
+            files[photo.Name] = await load.SendAsync(url, null, cancellationToken);
         await using var nginx = await RunningServer.NginxAsync(files, cancellationToken);
         await CompareAsync(
             [
@@ -128,7 +129,7 @@ internal static class ImageUrlsCommand
         RunningServer server, LoadGenerator load, CancellationToken cancellationToken)
     {
         const string Name = "millrace_worker_conversion_duration_seconds_count{";
-        var page = await load.GetAsync(new Uri(server.Address, "/metrics"), cancellationToken);
+        var page = await load.SendAsync(new Uri(server.Address, "/metrics"), null, cancellationToken);
         return System.Text.Encoding.UTF8.GetString(page).Split('\n')
             .Where(line => line.StartsWith(Name, StringComparison.Ordinal))
             .Sum(line => long.Parse(line[(line.LastIndexOf(' ') + 1)..], CultureInfo.InvariantCulture));

@@ -113,7 +113,7 @@ internal static class IdentityCommand
         BenchTenants tenants, int rounds, BenchPaths paths, CancellationToken cancellationToken)
     {
         await PrintIdleAsync(tenants, cancellationToken);
-        using var load = new LoadGenerator(TimeProvider.System, "Bearer " + tenants.Keys[^1]);
+        using var load = new LoadGenerator(TimeProvider.System, tenants.Keys[^1]);
         var pair = new EdgePair(
             convert => BenchEdge.StartAsync("with keys", tenants, cancellationToken, convert),
             convert => BenchEdge.StartAsync("without (--open)", null, cancellationToken, convert), load, rounds);

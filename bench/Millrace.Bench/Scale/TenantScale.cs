@@ -31,7 +31,7 @@ internal static class TenantScale
         int size, int rounds, int requests, CancellationToken cancellationToken)
     {
         var tenants = new BenchTenants(size);
-        string[] keys = [.. Enumerable.Range(0, size).Select(tenant => "Bearer " + tenants.GetKey(tenant))];
+        string[] keys = [.. Enumerable.Range(0, size).Select(tenants.GetKey)];
         await using var edge = await BenchEdge.StartAsync("", tenants, cancellationToken);
         using var load = new LoadGenerator(TimeProvider.System, keys);
         var costs = new List<double>();

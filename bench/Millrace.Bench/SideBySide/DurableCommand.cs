@@ -1,6 +1,6 @@
 using System.CommandLine;
-using System.Net.Http.Headers;
 using System.Text.Json;
+using Millrace.Harness.Load;
 
 namespace Millrace.Bench.SideBySide;
 
@@ -105,11 +105,7 @@ internal static class DurableCommand
     /// <summary>Submits jobs concurrently and waits for them to finish.</summary>
     private sealed class JobLoad(Uri address) : IDisposable
     {
-        private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false })
-        {
-            BaseAddress = address,
-        };
-
+        private readonly ApiClient _client = new();
         private Uri[] _jobs = [];
 
         public async Task<TimeSpan> RunAsync(IReadOnlyList<Photo> photos, CancellationToken cancellationToken)
@@ -147,11 +143,8 @@ internal static class DurableCommand
 
         private async Task<Uri> SubmitAsync(Photo photo, CancellationToken cancellationToken)
         {
-            using var content = new ByteArrayContent(photo.Bytes);
-            content.Headers.ContentType = new MediaTypeHeaderValue("application/octet-stream");
-            using var response = await _client.PostAsync(address, content, cancellationToken);
-            response.EnsureSuccessStatusCode();
-            return response.Headers.Location!;
+            var reply = await _client.SendAsync(address, null, photo.Bytes, cancellationToken);
+            return new Uri(address, reply.EnsureSuccess().Location!);
         }
 
         private async Task WaitForJobAsync(Uri job, CancellationToken cancellationToken)
@@ -169,8 +162,7 @@ internal static class DurableCommand
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, job);
             request.Headers.Accept.ParseAdd("application/json");
-            using var response = await _client.SendAsync(request, cancellationToken);
-            using var json = JsonDocument.Parse(await response.Content.ReadAsByteArrayAsync(cancellationToken));
+            using var json = JsonDocument.Parse((await _client.SendAsync(request, null, cancellationToken)).Body);
             return json.RootElement.GetProperty("state").GetString() switch
             {
                 "succeeded" => true,

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using System.Net.Http.Headers;
+using Millrace.Harness.Load;
 
 namespace Millrace.Bench.SideBySide;
 
@@ -12,20 +12,11 @@ internal sealed record LoadRun(TimeSpan Elapsed, IReadOnlyCollection<double> Mil
     public double PerSecond => Milliseconds.Count / Elapsed.TotalSeconds;
 }
 
-/// <summary>
-/// A closed-loop load generator, in which each client has one request in flight. Requests with a photo use POST, and
-/// the others use GET.
-/// </summary>
-/// <param name="authorizations">Authorization header values that POST requests use in rotation.</param>
-internal sealed class LoadGenerator(TimeProvider time, params string[] authorizations) : IDisposable
+/// <summary>Measures a closed-loop load. Requests with a photo use POST, and the others use GET.</summary>
+/// <param name="keys">API keys that POST requests use in rotation.</param>
+internal sealed class LoadGenerator(TimeProvider time, params string[] keys) : IDisposable
 {
-    private static readonly MediaTypeHeaderValue AnyBytes = new("application/octet-stream");
-
-    private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false })
-    {
-        Timeout = TimeSpan.FromSeconds(60),
-    };
-
+    private readonly ApiClient _client = new(timeout: TimeSpan.FromSeconds(60));
     private int _posts;
 
     public async Task<LoadRun> RunAsync(
@@ -33,50 +24,27 @@ internal sealed class LoadGenerator(TimeProvider time, params string[] authoriza
         CancellationToken cancellationToken)
     {
         var milliseconds = new ConcurrentBag<double>();
-        var (next, bytes) = (-1, 0L);
-        var start = time.GetTimestamp();
-        await Task.WhenAll(Enumerable.Range(0, concurrency).Select(_ => WorkAsync()));
+        var (bytes, start) = (0L, time.GetTimestamp());
+        await new ClosedLoop(concurrency, time).RunAsync(requests, MeasureAsync, CancellationToken.None);
         return new LoadRun(time.GetElapsedTime(start), milliseconds, bytes);
 
-        async Task WorkAsync()
+        async Task MeasureAsync(int index)
         {
-            while (Interlocked.Increment(ref next) is var index && index < requests)
-            {
-                var (address, photo) = request(index);
-                var sent = time.GetTimestamp();
-                var result = await SendAsync(address, photo, cancellationToken);
-                milliseconds.Add(time.GetElapsedTime(sent).TotalMilliseconds);
-                Interlocked.Add(ref bytes, result.Length);
-            }
+            var (address, photo) = request(index);
+            var sent = time.GetTimestamp();
+            var result = await SendAsync(address, photo, cancellationToken);
+            milliseconds.Add(time.GetElapsedTime(sent).TotalMilliseconds);
+            Interlocked.Add(ref bytes, result.Length);
         }
     }
 
     /// <summary>Posts the photo, or sends a GET request if there is no photo, and returns the response body.</summary>
-    public Task<byte[]> SendAsync(Uri address, Photo? photo, CancellationToken cancellationToken) => photo is null
-        ? GetAsync(address, cancellationToken)
-        : ConvertAsync(address, photo, cancellationToken);
-
-    /// <summary>Posts a photo and returns the response body.</summary>
-    /// <exception cref="HttpRequestException">The response has an error status.</exception>
-    public async Task<byte[]> ConvertAsync(Uri address, Photo photo, CancellationToken cancellationToken)
+    /// <exception cref="HttpRequestException">The request failed.</exception>
+    public async Task<byte[]> SendAsync(Uri address, Photo? photo, CancellationToken cancellationToken)
     {
-        using var content = new ByteArrayContent(photo.Bytes);
-        content.Headers.ContentType = AnyBytes;
-        using var request = new HttpRequestMessage(HttpMethod.Post, address) { Content = content };
-        if (authorizations.Length > 0)
-        {
-            var turn = (uint)Interlocked.Increment(ref _posts) % authorizations.Length;
-            request.Headers.TryAddWithoutValidation("Authorization", authorizations[turn]);
-        }
-        using var response = await _client.SendAsync(request, cancellationToken);
-        response.EnsureSuccessStatusCode();
-        return await response.Content.ReadAsByteArrayAsync(cancellationToken);
+        var key = photo is null || keys is [] ? null : keys[(uint)Interlocked.Increment(ref _posts) % keys.Length];
+        return (await _client.SendAsync(address, key, photo?.Bytes, cancellationToken)).EnsureSuccess().Body;
     }
-
-    /// <summary>Sends a GET request and returns the response body.</summary>
-    /// <exception cref="HttpRequestException">The response has an error status.</exception>
-    public Task<byte[]> GetAsync(Uri address, CancellationToken cancellationToken) =>
-        _client.GetByteArrayAsync(address, cancellationToken);
 
     public void Dispose() => _client.Dispose();
 }

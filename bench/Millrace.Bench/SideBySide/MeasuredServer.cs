@@ -42,7 +42,7 @@ internal sealed class MeasuredServer(
         var sizes = new List<PixelSize>();
         foreach (var photo in photos)
         {
-            sizes.Add(PixelSize.From(await load.ConvertAsync(server.Address, photo, cancellationToken)));
+            sizes.Add(PixelSize.From(await load.SendAsync(server.Address, photo, cancellationToken)));
         }
         return sizes;
     }

@@ -1,8 +1,8 @@
 using Millrace.Drills.Checkers;
 using Millrace.Drills.Faults;
-using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
 using Millrace.Harness.Bills;
+using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Drills;
 

@@ -5,6 +5,7 @@ using Millrace.Drills.Faults;
 using Millrace.Drills.History;
 using Millrace.Drills.Loading;
 using Millrace.Drills.Running;
+using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Drills;
 
@@ -23,6 +24,8 @@ internal static class HeavyLoadDrills
         new("failover", "At 100 requests per second, no request fails. None takes more than 3 s when the queue leader "
             + "is killed, or more than 14.5 s when it is paused.", FailOverAsync)
         {
+            // The other drills log six lines per request, which costs too much CPU time at this rate.
+            HasPackagedSettings = true,
             WarmUpAsync = DrillRegion.WarmUpFullyAsync,
             Load = new()
             {

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Millrace.Engines;
-using Millrace.Harness.Hosts;
 using Millrace.Harness.Running;
 
 namespace Millrace.Harness.Bills;

@@ -7,8 +7,8 @@ using System.Text.Json;
 namespace Millrace.Harness.Load;
 
 /// <summary>
-/// An authenticated API client that sends requests to the edges in rotation. It fails over to the next edge only if the
-/// request could not be sent or the edge reports that it cannot serve.
+/// The HTTP client of all drills, checks and benchmarks. Requests for a path go to the edges in rotation, and fail over
+/// only if they could not be sent or the edge reports that it cannot serve. Requests for a URL are sent once.
 /// </summary>
 internal sealed class ApiClient : IDisposable
 {
@@ -17,14 +17,15 @@ internal sealed class ApiClient : IDisposable
 
     // Longer than an edge's longest response time, so a timeout means that no response will come.
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(35);
-    private readonly Func<IReadOnlyList<Uri>> _edges;
+    private readonly Func<IReadOnlyList<Uri>>? _edges;
     private readonly HttpClient _client;
     private int _next;
 
-    /// <param name="edges">Returns the current public URLs of the edges.</param>
+    /// <param name="edges">Returns the current public URLs of the edges, or null if each request has a URL.</param>
     /// <param name="timeout">The response timeout. Default: 35 s.</param>
     /// <param name="certificate">The certificate to trust for HTTPS.</param>
-    public ApiClient(Func<IReadOnlyList<Uri>> edges, TimeSpan? timeout = null, X509Certificate2? certificate = null)
+    public ApiClient(
+        Func<IReadOnlyList<Uri>>? edges = null, TimeSpan? timeout = null, X509Certificate2? certificate = null)
     {
         _edges = edges;
         var handler = new SocketsHttpHandler
@@ -32,7 +33,7 @@ internal sealed class ApiClient : IDisposable
             UseProxy = false,
             UseCookies = false,
             AllowAutoRedirect = false,
-            ConnectCallback = ConnectAsync,
+            ConnectCallback = edges is null ? null : ConnectAsync,
             EnableMultipleHttp2Connections = true,
         };
         if (certificate is not null)
@@ -61,7 +62,7 @@ internal sealed class ApiClient : IDisposable
         HttpMethod method, string path, string key, byte[]? body, string? idempotencyKey,
         CancellationToken cancellationToken)
     {
-        var edges = _edges();
+        var edges = _edges!();
         var first = (uint)Interlocked.Increment(ref _next);
         var reply = new Reply(0, Reply.NotSent, "", []);
         for (var i = 0; i < edges.Count && (IsStrict ? reply.IsEdgeDown : reply.ShouldFailOver); i++)
@@ -69,14 +70,51 @@ internal sealed class ApiClient : IDisposable
             using var request = new HttpRequestMessage(method, new Uri(edges[(int)((first + i) % edges.Count)], path));
             // As in a browser, HTTP/2 is used only with TLS.
             request.Version = HttpVersion.Version20;
-            request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", key);
             request.Headers.Accept.ParseAdd(method == HttpMethod.Get ? "application/json, image/*" : "*/*");
             if (idempotencyKey is not null)
                 request.Headers.TryAddWithoutValidation("Idempotency-Key", $"\"{idempotencyKey}\"");
             if (body is not null) request.Content = CreateContent(body);
-            reply = await TryAsync(request, cancellationToken);
+            reply = await SendAsync(request, key, cancellationToken);
         }
         return reply;
+    }
+
+    /// <summary>Sends a POST request if there is a body, and a GET request otherwise.</summary>
+    public async Task<Reply> SendAsync(Uri url, string? key, byte[]? body, CancellationToken cancellationToken)
+    {
+        using var request = new HttpRequestMessage(body is null ? HttpMethod.Get : HttpMethod.Post, url);
+        if (body is not null) request.Content = CreateContent(body);
+        return await SendAsync(request, key, cancellationToken);
+    }
+
+    /// <summary>Sends a request once, with an API key if there is one.</summary>
+    public async Task<Reply> SendAsync(HttpRequestMessage request, string? key, CancellationToken cancellationToken)
+    {
+        if (key is not null) request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", key);
+        try
+        {
+            using var response = await _client.SendAsync(request, cancellationToken);
+            var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
+            var code = (int)response.StatusCode < 400 ? "" : ReadErrorCode(body);
+            return new Reply((int)response.StatusCode, code, GetHeader("Millrace-Job"), body)
+            {
+                CacheStatus = GetHeader("Cache-Status"),
+                Region = GetHeader("Millrace-Region"),
+                Location = response.Headers.Location,
+            };
+
+            string GetHeader(string name) =>
+                response.Headers.TryGetValues(name, out var values) ? string.Join(", ", values) : "";
+        }
+        catch (HttpRequestException exception)
+        {
+            var unsent = exception.HttpRequestError is HttpRequestError.ConnectionError;
+            return new Reply(0, unsent ? Reply.NotSent : exception.HttpRequestError.ToString(), "", []);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return new Reply(0, Reply.TimedOut, "", []);
+        }
     }
 
     /// <inheritdoc/>
@@ -100,28 +138,6 @@ internal sealed class ApiClient : IDisposable
             socket.Dispose();
             if (exception is not OperationCanceledException || cancellationToken.IsCancellationRequested) throw;
             throw new SocketException((int)SocketError.TimedOut);
-        }
-    }
-
-    private async Task<Reply> TryAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-    {
-        try
-        {
-            using var response = await _client.SendAsync(request, cancellationToken);
-            var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
-            var job = response.Headers.TryGetValues("Millrace-Job", out var ids) ? ids.First() : "";
-            var code = (int)response.StatusCode < 400 ? "" : ReadErrorCode(body);
-            var cache = response.Headers.TryGetValues("Cache-Status", out var values) ? values.First() : "";
-            return new Reply((int)response.StatusCode, code, job, body) { CacheStatus = cache };
-        }
-        catch (HttpRequestException exception)
-        {
-            var unsent = exception.HttpRequestError is HttpRequestError.ConnectionError;
-            return new Reply(0, unsent ? Reply.NotSent : exception.HttpRequestError.ToString(), "", []);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            return new Reply(0, "timeout", "", []);
         }
     }
 

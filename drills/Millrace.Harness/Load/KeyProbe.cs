@@ -1,6 +1,3 @@
-using System.Net;
-using System.Net.Http.Headers;
-
 namespace Millrace.Harness.Load;
 
 /// <summary>Tests whether an edge accepts an API key, without converting an image.</summary>
@@ -8,21 +5,18 @@ internal sealed class KeyProbe(TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
 
-    private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false });
+    private readonly ApiClient _client = new();
 
     /// <summary>Sends a request without an image. A 400 response means that the key was accepted.</summary>
     /// <exception cref="InvalidOperationException">The response has an unexpected status.</exception>
     public async Task<bool> IsAcceptedAsync(Uri edge, string key, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(edge, "/v1/images:convert?width=1"));
-        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", key);
-        request.Content = new ByteArrayContent([]);
-        using var answer = await _client.SendAsync(request, cancellationToken);
-        return answer.StatusCode switch
+        var reply = await _client.SendAsync(new Uri(edge, "/v1/images:convert?width=1"), key, [], cancellationToken);
+        return reply.Status switch
         {
-            HttpStatusCode.BadRequest => true,
-            HttpStatusCode.Unauthorized or HttpStatusCode.TooManyRequests => false,
-            var other => throw new InvalidOperationException($"{edge} returned {(int)other} for an empty request."),
+            400 => true,
+            401 or 429 => false,
+            _ => throw new InvalidOperationException($"{edge} returned {reply} for an empty request."),
         };
     }
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using Millrace.Contracts.Tickets;
 using Millrace.Core.Tickets;
 using Millrace.Engines;
-using Millrace.Testing;
 
 namespace Millrace.Queue.Tests.Sqlite;
 

@@ -4,11 +4,11 @@ using static Microsoft.Playwright.Assertions;
 namespace Millrace.WebConsole.Tests.Operators;
 
 /// <summary>Tests the operator pages of a separate management service.</summary>
+[Trait("Length", "slow")]
 public sealed class OperatorPagesTests(ConsoleFixture console, SampleInstallation sample)
     : IClassFixture<SampleInstallation>
 {
     [Fact]
-    [Trait("Length", "slow")]
     public async Task Regions_ShowReportsOrSilence_AndAReleaseReachesTheEdgesAndTheAuditLog()
     {
         var server = await sample.GetServerAsync();
@@ -40,7 +40,6 @@ public sealed class OperatorPagesTests(ConsoleFixture console, SampleInstallatio
     }
 
     [Fact]
-    [Trait("Length", "long")]
     public async Task Tenants_ArePagedAndSearched_AndChangeOnlyAfterConfirmation()
     {
         var server = await sample.GetServerAsync();
@@ -76,7 +75,6 @@ public sealed class OperatorPagesTests(ConsoleFixture console, SampleInstallatio
     }
 
     [Fact]
-    [Trait("Length", "long")]
     public async Task NewPlanVersion_ChangesOnlyTheEditedValue()
     {
         var server = await sample.GetServerAsync();
@@ -101,7 +99,6 @@ public sealed class OperatorPagesTests(ConsoleFixture console, SampleInstallatio
     }
 
     [Fact]
-    [Trait("Length", "slow")]
     public async Task Viewer_IsOfferedNoChanges()
     {
         var server = await sample.GetServerAsync();

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Http.Headers;
-using System.Text.RegularExpressions;
+using Millrace.Harness.Load;
 
 namespace Millrace.ClusterChecks.Checks.Fleet;
 
@@ -9,20 +8,14 @@ namespace Millrace.ClusterChecks.Checks.Fleet;
 /// Uploads images to the edges in rotation and records every request. Each request has a different image hash and
 /// comes from the next tenant. Thread-safe.
 /// </summary>
-internal sealed partial class FleetClient(string root, string[] keys) : IDisposable
+internal sealed class FleetClient(string root, string[] keys) : IDisposable
 {
     /// <summary>The size of every source image.</summary>
     public const int SourceBytes = 256_000;
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(35);
-
     private readonly byte[] _image = ReadImage(root);
     private readonly ConcurrentQueue<FleetRequest> _requests = new();
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false })
-    {
-        Timeout = Timeout,
-    };
-
+    private readonly ApiClient _client = new();
     private long _serial;
 
     /// <summary>The edges that receive new requests.</summary>
@@ -38,38 +31,18 @@ internal sealed partial class FleetClient(string root, string[] keys) : IDisposa
         var edge = edges[(int)(serial % edges.Count)];
         using var message = new HttpRequestMessage(HttpMethod.Post, new Uri(edge, "/v1/images:convert?width=300"));
         message.Content = new SourceContent(_image, StandInKernel.CreateOrder(serial, sleep));
-        message.Headers.Authorization = new AuthenticationHeaderValue("Bearer", keys[serial % keys.Length]);
-        var error = await GetErrorAsync(message, serial, cancellationToken);
+        var error = await _client.SendAsync(message, keys[serial % keys.Length], cancellationToken) switch
+        {
+            { Status: 200, Body: var body } => StandInKernel.IsResultOf(serial, body) ? null : "wrong result",
+            { Status: 0, Code: not Reply.TimedOut } => FleetRequest.Disconnected,
+            var reply => reply.ToString(),
+        };
         var request = new FleetRequest(serial, edge, new Interval(start, Interval.Now), error);
         _requests.Enqueue(request);
         return request;
     }
 
-    public void Dispose() => _http.Dispose();
-
-    private async Task<string?> GetErrorAsync(
-        HttpRequestMessage message, long serial, CancellationToken cancellationToken)
-    {
-        try
-        {
-            using var response = await _http.SendAsync(message, cancellationToken);
-            if (!response.IsSuccessStatusCode)
-            {
-                var problem = await response.Content.ReadAsStringAsync(cancellationToken);
-                return $"{(int)response.StatusCode} {ProblemCode().Match(problem).Value}";
-            }
-            var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
-            return StandInKernel.IsResultOf(serial, body) ? null : "wrong result";
-        }
-        catch (HttpRequestException)
-        {
-            return FleetRequest.Disconnected;
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            return "timeout";
-        }
-    }
+    public void Dispose() => _client.Dispose();
 
     // Bytes after the end of a JPEG are ignored, so the photo can be padded to the exact size.
     private static byte[] ReadImage(string root)
@@ -78,9 +51,6 @@ internal sealed partial class FleetClient(string root, string[] keys) : IDisposa
         File.ReadAllBytes(Path.Combine(root, "tests/corpus/p06-picture1a.jpg")).CopyTo(image, 0);
         return image;
     }
-
-    [GeneratedRegex("(?<=urn:millrace:problem:)[a-z-]+")]
-    private static partial Regex ProblemCode();
 
     // Sends the shared image without copying it.
     private sealed class SourceContent(byte[] image, byte[] order) : HttpContent

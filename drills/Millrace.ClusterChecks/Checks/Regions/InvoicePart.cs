@@ -1,7 +1,6 @@
 using System.Globalization;
 using Millrace.Engines;
 using Millrace.Harness.Bills;
-using Millrace.Harness.Hosts;
 using Millrace.Harness.Running;
 
 namespace Millrace.ClusterChecks.Checks.Regions;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Http.Headers;
-using System.Text.Json.Nodes;
 using Millrace.Harness.Bills;
+using Millrace.Harness.Load;
 
 namespace Millrace.ClusterChecks.Checks.Regions;
 
@@ -14,11 +14,7 @@ internal sealed class RegionalClient(Installation installation, byte[] photo, Ca
 {
     private const string Transform = "?width=100&format=jpeg";
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false })
-    {
-        Timeout = TimeSpan.FromSeconds(30),
-    };
-
+    private readonly ApiClient _client = new(timeout: TimeSpan.FromSeconds(30));
     private readonly ConcurrentDictionary<(string Tenant, string Region), BilledUsage> _received = [];
     private int _responses;
     private int _mislabeled;
@@ -65,26 +61,21 @@ internal sealed class RegionalClient(Installation installation, byte[] photo, Ca
     public async Task<Reply> SendAsync(Uri url, string key, byte[]? body = null, string? mediaType = null)
     {
         using var request = new HttpRequestMessage(body is null ? HttpMethod.Get : HttpMethod.Post, url);
-        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", key);
         if (body is null) request.Headers.Add("Prefer", "wait=20");
         else request.Content = new ByteArrayContent(body);
         if (mediaType is not null) request.Content!.Headers.ContentType = new MediaTypeHeaderValue(mediaType);
-        using var response = await _http.SendAsync(request, cancellationToken);
+        var reply = await _client.SendAsync(request, key, cancellationToken);
+        if (reply.Status == 0) throw new HttpRequestException($"{url} did not respond: {reply.Code}");
         if (FindRegion(url) is { } region)
         {
             Interlocked.Increment(ref _responses);
-            if (!response.Headers.TryGetValues("Millrace-Region", out var named) || !named.SequenceEqual([region]))
-                Interlocked.Increment(ref _mislabeled);
+            if (reply.Region != region) Interlocked.Increment(ref _mislabeled);
         }
-        var bytes = await response.Content.ReadAsByteArrayAsync(cancellationToken);
-        var isProblem = response.Content.Headers.ContentType?.MediaType == "application/problem+json";
-        return new Reply(
-            (int)response.StatusCode, isProblem ? JsonNode.Parse(bytes)!["type"]!.ToString().Split(':')[^1] : null,
-            response.Headers.Location, bytes);
+        return reply;
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _http.Dispose();
+    public void Dispose() => _client.Dispose();
 
     private string? FindRegion(Uri url) =>
         installation.Regions.FirstOrDefault(region => region.Host.Address == url.Host)?.Name;
@@ -98,11 +89,3 @@ internal sealed class RegionalClient(Installation installation, byte[] photo, Ca
 
 /// <summary>A tenant ID and one of the tenant's API keys.</summary>
 internal sealed record Account(string Tenant, string Key);
-
-/// <summary>An HTTP response.</summary>
-/// <param name="Code">The error code, or null if the response is not an error.</param>
-internal sealed record Reply(int Status, string? Code, Uri? Location, byte[] Body)
-{
-    /// <inheritdoc/>
-    public override string ToString() => FormattableString.Invariant($"{Status} {Code ?? Location?.ToString()}").Trim();
-}

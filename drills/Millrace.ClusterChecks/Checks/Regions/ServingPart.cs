@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Millrace.Harness.Load;
 
 namespace Millrace.ClusterChecks.Checks.Regions;
 

@@ -1,4 +1,4 @@
-namespace Millrace.Drills.Loading;
+namespace Millrace.Harness.Load;
 
 /// <summary>A closed-loop load generator, in which each client has one operation in flight.</summary>
 internal sealed class ClosedLoop(int concurrency, TimeProvider time)
