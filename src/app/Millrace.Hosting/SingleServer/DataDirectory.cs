@@ -24,7 +24,7 @@ internal sealed class DataDirectory : IDisposable
     public string SettingsPath => GetSettingsPath(_path);
 
     /// <summary>
-    /// The directory of the embedded queue and of the poison ledger, which records images that crashed a decoder.
+    /// The directory of the embedded queue and of the poison ledger, which records images that crashed a kernel.
     /// </summary>
     public string QueuePath => Path.Combine(_path, "queue");
 

@@ -101,7 +101,7 @@ internal sealed class PoisonEventDto
         return Kind switch
         {
             Strike when string.IsNullOrEmpty(Tenant) || Cause is null =>
-                PoisonEventSerializer.Fail("The decoder crash event has no tenant or no cause."),
+                PoisonEventSerializer.Fail("The kernel crash event has no tenant or no cause."),
             Strike => new(new PoisonEvent.Struck(
                 new(Id!.Value, subject, Tenant!, GetCause(), By!, at, GetRequestFingerprint(),
                     GetWorkKind(), GetAttempt())), ""),

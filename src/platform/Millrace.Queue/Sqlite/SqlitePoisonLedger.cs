@@ -135,10 +135,10 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
     }
 
     [LoggerMessage(4010, LogLevel.Information,
-        "Opened the poison ledger {Path}; {Count} images have recorded decoder crashes")]
+        "Opened the poison ledger {Path}; {Count} images have recorded kernel crashes")]
     private partial void LogOpened(string path, int count);
 
     [LoggerMessage(4011, LogLevel.Warning,
-        "Skipped an unreadable event in the poison ledger (decoder crash log): {Reason}")]
+        "Skipped an unreadable event in the poison ledger: {Reason}")]
     private partial void LogUnread(string reason);
 }

@@ -10,7 +10,7 @@ internal static class DispatchFailures
 
     private static string GetMessage(ConversionFailure failure) => failure switch
     {
-        ConversionFailure.Quarantined => "The image is quarantined because it has repeatedly crashed the decoder.",
+        ConversionFailure.Quarantined => "The image is quarantined because it has repeatedly crashed a kernel.",
         ConversionFailure.QueueFull => "The conversion queue is full.",
         ConversionFailure.QueueDeadline => "The conversion did not finish before the deadline.",
         ConversionFailure.QueueUnavailable => "The queue did not accept the conversion before the deadline.",

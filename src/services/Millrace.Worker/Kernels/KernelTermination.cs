@@ -91,13 +91,13 @@ internal sealed record KernelTermination(KernelTerminationCause Cause, ChildExit
     {
         KernelTerminationCause.Deadline => "The conversion exceeded the time limit for one image.",
         KernelTerminationCause.Memory => "The conversion exceeded the memory limit for one image.",
-        KernelTerminationCause.Protocol => "The decoder malfunctioned while processing the image and was stopped.",
+        KernelTerminationCause.Protocol => "The kernel malfunctioned while processing the image and was stopped.",
         KernelTerminationCause.Starved => "The server was too busy to convert the image in time. Try again later.",
         KernelTerminationCause.MemoryPressure => "The server is temporarily out of memory. Try again later.",
         KernelTerminationCause.Retired => "The server shut down before the conversion finished. Retry the request.",
-        KernelTerminationCause.Stalled => "The decoder stopped responding. Try again later.",
-        _ when IsExternalKill => "Another process killed the decoder. Try again later.",
-        _ => "The image crashed the decoder.",
+        KernelTerminationCause.Stalled => "The kernel stopped responding. Try again later.",
+        _ when IsExternalKill => "Another process killed the kernel. Try again later.",
+        _ => "The image crashed a kernel.",
     };
 
     /// <summary>

@@ -28,7 +28,7 @@ internal sealed record PoisonStatus(
     public ConversionOutcome? GetRejection() => Verdict switch
     {
         PoisonVerdict.Quarantined => ConversionOutcome.From(
-            ConversionFailure.Quarantined, "The image is quarantined because it previously crashed the decoder."),
+            ConversionFailure.Quarantined, "The image is quarantined because it previously crashed a kernel."),
         PoisonVerdict.Held or PoisonVerdict.Unconfirmed =>
             ConversionOutcome.FromHold(new[] { Image.RemainingHold, Request.RemainingHold }.Max()),
         _ => null,

@@ -237,7 +237,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         failure switch
         {
             ConversionFailure.QueueFull => "The conversion queue is full. Try again later.",
-            ConversionFailure.QueueDeadline => "The request timed out while waiting for a decoder. Try again later.",
+            ConversionFailure.QueueDeadline => "The request timed out while waiting for a kernel. Try again later.",
             ConversionFailure.Stopping => "The server is shutting down. Retry the request on another server.",
             _ => "The server could not start a kernel to convert the image. Try again later.",
         },

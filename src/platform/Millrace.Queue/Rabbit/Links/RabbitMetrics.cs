@@ -69,7 +69,7 @@ public sealed class RabbitMetrics
     internal void ObservePoisonLog(Func<bool> isBehind) => _meter.CreateObservableGauge(
         "millrace.queue.rabbit.poison.behind", () => isBehind() ? 1 : 0,
         description:
-            "Whether this process has fallen behind in reading the shared log of decoder crashes (1) or not (0).");
+            "Whether this process has fallen behind in reading the shared log of kernel crashes (1) or not (0).");
 
     internal void RecordPoisonReplaced() => _poisonReplaced.Add(1);
 

@@ -151,7 +151,7 @@ internal sealed partial class PoisonChannel(
     }
 
     [LoggerMessage(4121, LogLevel.Warning,
-        "Skipped the poison ledger (decoder crash log) entry at stream offset {Offset}: {Reason}")]
+        "Skipped the poison ledger entry at stream offset {Offset}: {Reason}")]
     private partial void LogUnread(long offset, string reason);
 
     private sealed record Entry(string Id, byte[] Body, Task ReadBack);

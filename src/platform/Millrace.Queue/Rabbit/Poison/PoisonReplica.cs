@@ -47,7 +47,7 @@ internal sealed class PoisonReplica(PoisonRules rules)
             if (_pending.Count >= PendingMax)
             {
                 throw new IOException(
-                    $"{PendingMax} events are already waiting to be written to the poison ledger (decoder crash log).");
+                    $"{PendingMax} events are already waiting to be written to the poison ledger.");
             }
             pending = new PendingEvent(happened, new(TaskCreationOptions.RunContinuationsAsynchronously));
             _pending.Add(happened.EventId, pending);

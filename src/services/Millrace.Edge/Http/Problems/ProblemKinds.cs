@@ -170,7 +170,7 @@ public static class ProblemKinds
         "The watermark image cannot be read", "Use a complete watermark image in a supported format.");
 
     public static ProblemKind KernelCrashed { get; } = new(422, "kernel-crashed",
-        "The converter crashed while processing the image",
+        "The kernel crashed while processing the image",
         "Do not retry with the same file. Re-encode the image with another program.");
 
     /// <summary>The kernel was killed after exceeding the time limit for one image.</summary>
@@ -183,11 +183,11 @@ public static class ProblemKinds
 
     /// <summary>The kernel violated its protocol while processing the image and was killed.</summary>
     public static ProblemKind KernelProtocol { get; } = new(422, "kernel-protocol",
-        "The converter returned an invalid response for the image",
+        "The kernel returned an invalid response for the image",
         "Do not retry with the same file. Re-encode the image with another program.");
 
     public static ProblemKind Quarantined { get; } = new(422, "quarantined",
-        "The image is quarantined because it repeatedly crashed the converter",
+        "The image is quarantined because it repeatedly crashed a kernel",
         "Do not retry with the same file. Re-encode the image with another program.");
 
     public static ProblemKind TooManyWrongKeys { get; } = new(429, "too-many-wrong-keys",
@@ -232,7 +232,7 @@ public static class ProblemKinds
         "The conversion queue is full", "Retry after the delay in the Retry-After header.");
 
     public static ProblemKind QueueDeadline { get; } = new(503, "queue-deadline",
-        "The request timed out while waiting for a converter", "Retry after the delay in the Retry-After header.");
+        "The request timed out while waiting for a kernel", "Retry after the delay in the Retry-After header.");
 
     public static ProblemKind Stopping { get; } = new(503, "stopping",
         "The server is shutting down", "Retry the request so that another server can handle it.");
