@@ -32,6 +32,7 @@ internal static partial class SvgInvariants
     {
         var size = document.Size;
         new SvgNormalizer().Normalize(document);
+        _ = SvgExpansion.Check(document);
         var normalized = document.ToBytes();
         _ = XDocument.Load(new MemoryStream(normalized));
         var header = HeaderProbe.Read(normalized).Header;

@@ -123,6 +123,8 @@ internal static class Targets
         {
             var repaired = HeifGeometry.Extract(HeifRepair.Apply(bytes))?.Bytes ?? bytes;
             Require(repaired.Length == bytes.Length, "a container repair changed the length");
+            Require(AvifRange.Apply(bytes).Bytes.Length == bytes.Length, "a range correction changed the length");
+            ReadTrack(bytes, outcome.Header.Frames);
         }
         if (outcome.Header is { } header)
         {
@@ -142,6 +144,18 @@ internal static class Targets
             Require(
                 outcome.Failure is not null && outcome.Reason.EndsWith('.'),
                 "the probe returned neither a header nor a failure with a reason");
+        }
+    }
+
+    private static void ReadTrack(byte[] bytes, int frames)
+    {
+        try
+        {
+            Require(frames == 1 || AvifTrack.Read(bytes, false, frames)?.Samples.Count == frames, "frames are missing");
+        }
+        catch (InvalidDataException)
+        {
+            // The kernel reports this as a damaged file.
         }
     }
 

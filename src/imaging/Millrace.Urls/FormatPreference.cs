@@ -23,5 +23,6 @@ internal static class FormatPreference
     }
 
     private static bool AddsBorder(Transform transform) =>
-        transform.Extend || transform.ExtendRatio || transform.Padding != default;
+        TransformPlacement.Extends(transform) || transform.Padding != default || transform.Tilt != 0
+        || transform.Corners is not null;
 }

@@ -82,8 +82,11 @@ public sealed record ImageUrl
     /// <summary>The source URL of the fallback image, or null if the URL does not specify one.</summary>
     public string? FallbackSource { get; init; }
 
-    /// <summary>The source URL of the watermark image, or null to use the server's watermark.</summary>
-    public string? WatermarkSource { get; init; }
+    /// <summary>The source URL of each image watermark, or null to use the server's watermark.</summary>
+    public IReadOnlyList<string>? WatermarkSources { get; init; }
+
+    /// <summary>Where to redirect the client if the source cannot be converted, or null to send the error.</summary>
+    public string? ErrorRedirect { get; init; }
 
     /// <summary>The expected checksum of the source file, or null to skip the check.</summary>
     public SourceHash? Hash { get; init; }
@@ -178,7 +181,8 @@ public sealed record ImageUrl
 
     // As in imgproxy, skipping takes precedence over format negotiation.
     private bool IsSkippedSvg(ImageHeader source) =>
-        source.Format == ImageFormat.Svg && Format is null && !IsBest && SkipFormats.Contains(ImageFormat.Svg);
+        source.Format == ImageFormat.Svg
+        && (SourceFormats?.KeepsSvg == true || (Format is null && !IsBest && SkipFormats.Contains(ImageFormat.Svg)));
 
     private bool IsSkipped(ImageFormat source) =>
         SkipFormats.Contains(source) && (Format ?? source.ToOutputFormat()) == source;

@@ -71,6 +71,11 @@ public sealed record ImageUrlRules
     /// <summary>Whether thumbor URLs apply the Exif orientation, as other dialects do. Default: false.</summary>
     public bool RespectsOrientation { get; init; }
 
+    /// <summary>Whether thumbor's <c>smart</c> has no effect.</summary>
+    public bool IgnoresSmart { get; init; }
+
+    /// <summary>Whether the filters that differ between thumbor and imagor work as in imagor.</summary>
+    public bool FollowsImagor { get; init; }
     /// <summary>The multiplier for the opacity of every watermark, from 0 to 1. Default: 1.</summary>
     public double WatermarkOpacity { get; init; } = 1;
 

@@ -17,6 +17,9 @@ public sealed record SourceFormatRules
     /// <summary>The source formats that become JPEG if neither the URL nor the client selects a format.</summary>
     public IReadOnlyList<ImageFormat> ConvertedToJpeg { get; init; } = [];
 
+    /// <summary>Whether an SVG source is returned sanitized, even if the URL names a format.</summary>
+    public bool KeepsSvg { get; init; }
+
     public bool IsUnprocessed(ImageHeader source) => Unprocessed.Contains(source.Format)
         || (source.Frames > 1 && UnprocessedIfAnimated.Contains(source.Format));
 }

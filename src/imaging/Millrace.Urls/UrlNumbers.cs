@@ -1,4 +1,5 @@
 using System.Globalization;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Urls;
 
@@ -9,6 +10,11 @@ internal static class UrlNumbers
 
     public static int? ParseInteger(string text, int min, int max) =>
         !text.Contains('.') && ParseDecimal(text, min, max) is { } value ? (int)value : null;
+
+    /// <summary>Parses a length in pixels. A longer one than any image can have is read as the maximum.</summary>
+    public static int? ParseLength(string text) => ParseDecimal(text, 0, decimal.MaxValue) is { } value
+        ? (int)Math.Min(Math.Round(value, MidpointRounding.AwayFromZero), Transform.SideMax)
+        : null;
 
     // The last character is checked because decimal.TryParse accepts trailing null characters.
     public static decimal? ParseDecimal(string text, decimal min, decimal max) =>

@@ -31,7 +31,7 @@ public sealed class ParameterEffectTests(Kernels kernels)
         ("crop=100,100", ["crop-ratio", "crop-gravity", "gravity"]),
         ("width=100&height=73&fit=cover&format=jpeg", ["centering"]),
         ("trim=10", ["trim-color", "trim-equal", "trim-animations"]),
-        ("padding=10&format=png", ["background"]),
+        ("padding=10&format=png", ["background", "fill"]),
         ("quality=100&format=jpeg", ["max-bytes", "auto-quality"]),
         (Downscale + "&progressive=true", ["optimize-scans"]),
         ("width=200&format=webp", ["lossless", "near-lossless"]),

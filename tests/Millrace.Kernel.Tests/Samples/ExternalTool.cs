@@ -17,12 +17,17 @@ internal sealed record ExternalTool(string Program, string Package)
     /// <param name="inputName">The name of the input file in the working directory.</param>
     /// <param name="outputName">The name of the file that the program writes to the working directory.</param>
     /// <param name="arguments">The complete command line, including the file names.</param>
-    public byte[] Run(byte[] input, string inputName, string outputName, params string[] arguments)
+    public byte[] Run(byte[] input, string inputName, string outputName, params string[] arguments) =>
+        RunOnFiles([(inputName, input)], outputName, arguments);
+
+    /// <summary>Runs the program with several input files.</summary>
+    public byte[] RunOnFiles(
+        IEnumerable<(string Name, byte[] Content)> inputs, string outputName, params string[] arguments)
     {
         var directory = Directory.CreateTempSubdirectory("millrace-tool-");
         try
         {
-            File.WriteAllBytes(Path.Combine(directory.FullName, inputName), input);
+            foreach (var (name, content) in inputs) File.WriteAllBytes(Path.Combine(directory.FullName, name), content);
             Execute(directory.FullName, arguments);
             return File.ReadAllBytes(Path.Combine(directory.FullName, outputName));
         }

@@ -29,6 +29,13 @@ internal static class PdfFile
             .. dejaVuSans is null ? [] : EmbedFont(dejaVuSans),
         ]);
 
+    /// <summary>
+    /// Creates a page of 200 × 100 with text in a font that is not embedded. A and B are named glyphs.
+    /// </summary>
+    public static byte[] WithGlyphs(string font, string glyphs) => Write(
+        "", [("/MediaBox[0 0 200 100]", "BT /D 60 Tf 10 30 Td (AB) Tj ET")],
+        ["null", "null", $"<</Type/Font/Subtype/Type1/BaseFont/{font}/Encoding<</Differences[65{glyphs}]>>>>"]);
+
     private static string[] EmbedFont(byte[] font) =>
     [
         "<</Type/Font/Subtype/TrueType/BaseFont/DejaVuSans/Encoding/WinAnsiEncoding/FontDescriptor 9 0 R"

@@ -56,9 +56,10 @@ internal sealed class PngFile
         return file.AddPixels(raster, [0, 1, 2], 1).Finish();
     }
 
-    /// <summary>Writes an endlessly looping animation of full frames, each shown for 0.1 seconds.</summary>
+    /// <summary>Writes an endlessly looping animation of full frames.</summary>
     /// <param name="poster">A default image that is not part of the animation, or null to use the first frame.</param>
-    public static byte[] Animated(IReadOnlyList<Raster> frames, Raster? poster = null, byte[]? profile = null)
+    public static byte[] Animated(
+        IReadOnlyList<Raster> frames, Raster? poster = null, byte[]? profile = null, byte framesPerSecond = 10)
     {
         var file = new PngFile(frames[0].Width, frames[0].Height, 8, RgbAlphaKind)
             .AddProfile(profile).Add("acTL", [0, 0, 0, (byte)frames.Count, 0, 0, 0, 0]);
@@ -69,7 +70,7 @@ internal sealed class PngFile
             file.Add("fcTL",
             [
                 0, 0, 0, sequence++, 0, 0, 0, (byte)frames[i].Width, 0, 0, 0, (byte)frames[i].Height, .. new byte[8],
-                0, 1, 0, 10, 0, 0,
+                0, 1, 0, framesPerSecond, 0, 0,
             ]);
             var pixels = Deflated(frames[i], [0, 1, 2, 3], 1);
             if (i == 0 && poster is null) file.Add("IDAT", pixels);

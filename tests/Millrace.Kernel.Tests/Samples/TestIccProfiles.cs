@@ -28,10 +28,15 @@ internal static class TestIccProfiles
     /// <summary>An sRGB profile whose name does not mention sRGB.</summary>
     public static byte[] SrgbUnnamed() => Rgb("c2", Srgb, SrgbCurve());
 
-    private static byte[] Rgb(string name, double[][] colors, byte[] curve) => Join("RGB ",
+    /// <summary>An sRGB profile whose cicp tag declares another encoding.</summary>
+    public static byte[] WithCodePoints(byte primaries, byte transfer) =>
+        Rgb("HDR", Srgb, SrgbCurve(), ("cicp", [.. "cicp"u8, 0, 0, 0, 0, primaries, transfer, 0, 1]));
+
+    private static byte[] Rgb(string name, double[][] colors, byte[] curve, params (string, byte[])[] more) =>
+        Join("RGB ",
     [
         .. Common(name), ("rXYZ", Xyz(colors[0])), ("gXYZ", Xyz(colors[1])), ("bXYZ", Xyz(colors[2])),
-        ("rTRC", curve), ("gTRC", curve), ("bTRC", curve),
+        ("rTRC", curve), ("gTRC", curve), ("bTRC", curve), .. more,
     ]);
 
     private static (string Name, byte[] Body)[] Common(string name)

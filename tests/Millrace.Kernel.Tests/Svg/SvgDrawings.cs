@@ -35,6 +35,22 @@ internal static class SvgDrawings
             $"<defs><linearGradient id='g'><stop stop-color='red'/></linearGradient><rect id='r' {Box}/>"
             + "<clipPath id='c'><rect width='64' height='32'/></clipPath></defs>"
             + "<use xlink:href='#r' style='fill:url(\"#g\")' clip-path='url(#c)' transform='translate(8)'/>"),
+        ["root transform"] =
+            Create("<rect x='52' width='44' height='48' fill='red'/>", Box + " transform='rotate(180)'"),
+        ["root transform in CSS"] =
+            Styled("svg{transform:scaleX(-1)}", "<rect x='52' width='44' height='48' fill='red'/>"),
+        ["background in CSS"] = Styled("svg{background:red}path,rect{display:none}", ""),
+        ["first child"] = Create(
+            $"<rect {Box}/><style>:first-child{{fill:red}}svg{{fill:blue!important}}</style>",
+            Box + " style='background:#00f'"),
+        ["nested svg selector"] = Styled("svg svg rect,*>*>rect{fill:blue}", $"<rect {Box} fill='red'/>"),
+        ["rem"] =
+            Styled("rect{stroke:red;stroke-width:1rem}", "<g font-size='1'><rect width='3rem' height='2rem'/></g>"),
+        ["required features"] = Create(
+            $"<switch><rect {Box} fill='red' requiredFeatures='urn:none'/><rect {Box}/></switch>"),
+        ["parentheses in ID"] = WithGradient("a_(1)", "url(\"#a_(1)\")"),
+        ["escaped ID"] = WithGradient("a(1)", @"url(#a\(1\))"),
+        ["percent-encoded ID"] = WithGradient("é 1", "url(#%C3%A9%201)"),
         ["entities"] = Encoding.UTF8.GetBytes(
             "<!DOCTYPE svg PUBLIC '-//W3C//DTD SVG 1.1//EN' 'svg11.dtd' [<!ENTITY n 'http://www.w3.org/2000/svg'>"
             + $"<!ENTITY s 'fill:red'>]><svg xmlns='&n;' {Box}><rect {Box} style='&s;'/></svg>"),
@@ -57,4 +73,7 @@ internal static class SvgDrawings
 
     public static string Embed(MagickFormat format) =>
         Embed(Raster.Paint(96, 48, (_, _) => ColorAssert.Red).Encode(format));
+
+    private static byte[] WithGradient(string id, string fill) =>
+        Create($"<linearGradient id='{id}'><stop stop-color='red'/></linearGradient><rect {Box} fill='{fill}'/>");
 }

@@ -74,7 +74,7 @@ internal static class TransformExamples
             new("height=160&auto-orient=true", Source: Sideways),
             new("height=160&auto-orient=false", Source: Sideways),
         ],
-        ["rotate"] = [new("height=180&rotate=90")],
+        ["rotate"] = [new("height=180&rotate=90"), new("height=180&rotate=15&background=fc0")],
         ["flip"] = [new("width=240&flip=horizontal")],
         ["trim"] =
         [
@@ -89,6 +89,9 @@ internal static class TransformExamples
         ["trim-equal"] = [new("trim=10&trim-equal=horizontal&format=webp", Source: Bordered)],
         ["padding"] = [new("width=180&padding=10,30,10,30&background=48c")],
         ["background"] = [new("width=180&padding=20&background=fc0")],
+        ["fill"] =
+            [new("width=240&height=240&fit=contain&fill=blur"), new("width=240&height=240&fit=contain&fill=auto")],
+        ["corners"] = [new("width=240&corners=24"), new("width=180&height=180&fit=cover&corners=50%25")],
         ["blur"] = [new("width=240&blur=3")],
         ["sharpen"] = [new("width=240&sharpen=3")],
         ["pixelate"] = [new("width=240&pixelate=10")],
@@ -99,6 +102,9 @@ internal static class TransformExamples
         ["brightness"] = [new("width=240&brightness=70")],
         ["contrast"] = [new("width=240&contrast=1.8")],
         ["saturation"] = [new("width=240&saturation=2")],
+        ["hue"] = [new("width=240&hue=90")],
+        ["rgb"] = [new("width=240&rgb=40,0,-40")],
+        ["invert"] = [new("width=240&invert=true")],
         ["monochrome"] = [new("width=240&monochrome=1,b38b5d")],
         ["duotone"] = [new("width=240&duotone=1,000060,ffe080")],
         ["colorize"] = [new("width=240&colorize=0.4,ff0000")],
@@ -114,6 +120,7 @@ internal static class TransformExamples
         ["watermark-margin"] = [new("width=240&watermark=upload&watermark-gravity=south-east&watermark-margin=20")],
         ["watermark-size"] = [new("width=240&watermark=upload&watermark-size=150,0")],
         ["watermark-tiles"] = [new("width=240&watermark=upload&watermark-tiles=10,10")],
+        ["watermark-repeat"] = [new("width=240&watermark=upload&watermark-repeat=horizontal")],
         ["watermark-rotate"] = [new("width=240&watermark=upload&watermark-rotate=45")],
         ["watermark-shadow"] = [new("width=240&watermark=upload&watermark-shadow=4")],
         ["format"] = [new("width=240&format=jpeg")],

@@ -31,7 +31,8 @@ internal static class CliPage
     private static IEnumerable<string> Describe(Command command, string parent, IEnumerable<Option> inherited)
     {
         var name = $"{parent} {command.Name}";
-        var options = command.Options.Concat(inherited).Where(option => option is not HelpOption).ToList();
+        var options = command.Options.Concat(inherited).Where(option => option is not HelpOption)
+            .Where(option => !option.Hidden).ToList();
         var isRunnable = command.Action is not null;
         return
         [

@@ -26,6 +26,7 @@ public abstract class SourceStoreContract : IAsyncLifetime
     [InlineData("photos/zwölf & mehr.jpg")]
     [InlineData("photos/a+b #1 100%.jpg")]
     [InlineData("photos/%2e%2e/a%20b.jpg")]
+    [InlineData("photos/why?.jpg")]
     public async Task Open_ExistingImage_ReturnsContentAndVersion(string key)
     {
         await PutAsync(key, "twelve");

@@ -14,6 +14,8 @@ public sealed class PathDialectServer : IAsyncLifetime, IDisposable
         { "Pictures": { "Dialects": [
           { "Name": "thumbor", "Key": "{{Key}}", "AllowUnsigned": true },
           { "Name": "thumbor", "PathPrefix": "/upright", "RespectOrientation": true, "Sizes": ["100", "60x60"] },
+          { "Name": "thumbor", "PathPrefix": "/plain", "IgnoreSmart": true },
+          { "Name": "imgproxy", "PathPrefix": "/imgproxy" },
           { "Name": "imgproxy", "PathPrefix": "/sized", "Sizes": ["100", "60x60"] },
           { "Name": "cloudflare", "PathPrefix": "/sized", "Sizes": ["100", "60x60"] },
           { "Name": "cloudflare", "Sizes": ["*x*"] }
@@ -25,6 +27,8 @@ public sealed class PathDialectServer : IAsyncLifetime, IDisposable
 
     /// <summary>The content of photo.png, a photograph of 600 × 400 pixels.</summary>
     public byte[] Photo { get; } = CreatePhoto();
+
+    public Uri Address => _service.Client.BaseAddress!;
 
     public async ValueTask InitializeAsync()
     {

@@ -114,7 +114,7 @@ public sealed class ImageUrlTests
         var url = ImageUrlReader.Read($"/s/wm:0.25/wmu:aHR0cHM6Ly9hL2I{Photo}", rules).Url!;
 
         Assert.Equal(12.5m, url.Transform.Watermark!.OpacityPercent);
-        Assert.Equal("https://a/b", url.WatermarkSource);
+        Assert.Equal(["https://a/b"], url.WatermarkSources);
         Assert.Null(ImageUrlReader.Read($"/s/wm:0.25/wm:0{Photo}", rules).Url!.Transform.Watermark);
     }
 

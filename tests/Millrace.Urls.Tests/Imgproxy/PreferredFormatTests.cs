@@ -17,6 +17,8 @@ public sealed class PreferredFormatTests
     [InlineData("w:9", ImageFormat.Heic, 1, true, ImageFormat.Jpeg)]
     [InlineData("w:9", ImageFormat.Heic, 1, false, ImageFormat.Png)]
     [InlineData("bg:fff", ImageFormat.Heic, 1, false, ImageFormat.Jpeg)]
+    [InlineData("rs:fit:300:300:0:1", ImageFormat.Webp, 1, true, ImageFormat.Png)]
+    [InlineData("rot:5", ImageFormat.Webp, 1, true, ImageFormat.Png)]
     [InlineData("pd:5", ImageFormat.Tiff, 1, true, ImageFormat.Png)]
     [InlineData("w:9", ImageFormat.Tiff, 3, true, ImageFormat.Jpeg)]
     [InlineData("w:9", ImageFormat.Webp, 3, true, ImageFormat.Gif)]

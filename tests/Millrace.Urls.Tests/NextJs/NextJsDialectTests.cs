@@ -22,6 +22,7 @@ public sealed class NextJsDialectTests
     [InlineData("%2Fa%2520b.jpg%3Fv%3D1", "local:///", "local:///a b.jpg")]
     [InlineData("/a+b%2B.jpg", "s3://bucket", "s3://bucket/a b+.jpg")]
     [InlineData("/a+b%2B.jpg", Site, Site + "a%20b%2B.jpg")]
+    [InlineData("%2Fmy%20photo%20(1).jpg", Site, Site + "my%20photo%20(1).jpg")]
     [InlineData("https%3A%2F%2Fcdn.example%2Fa.jpg", "", "https://cdn.example/a.jpg")]
     public void Parse_ResolvesTheSource(string url, string baseUrl, string source) =>
         Assert.Equal(source, Read($"url={url}&w=64&q=75", new() { BaseUrl = baseUrl }).Source);

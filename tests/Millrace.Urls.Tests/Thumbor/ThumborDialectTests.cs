@@ -62,7 +62,7 @@ public sealed class ThumborDialectTests
     [InlineData("/unsafe/a%0A.jpg", "source")]
     [InlineData("/unsafe/%2E%2E/a.jpg", "source")]
     [InlineData("/unsafe/%252E%252E/a.jpg", "source")]
-    [InlineData("/unsafe/99999999999x1/a.jpg", "size")]
+    [InlineData("/unsafe/99999999999999999999999999x1/a.jpg", "size")]
     [InlineData("/unsafe/filters:watermark(../b.png,0,0,0)/a.jpg", "watermark")]
     public void Parse_WithInvalidUrl_NamesThePart(string target, string option)
     {
@@ -79,6 +79,18 @@ public sealed class ThumborDialectTests
     [InlineData("blur(50,2):sharpen(2,1.5,true)", "blur=2&sharpen=1.5")]
     [InlineData("background_color(LightGrey)", "background=d3d3d3")]
     [InlineData("rotate(90)", "rotate=270")]
+    [InlineData("round_corner(20%7C10,255,0,0)", "corners=20,10,f00")]
+    [InlineData("fill(auto,true):round_corner(20,0,0,0,1)", "fill=auto,behind&corners=20,20,transparent")]
+    [InlineData("padding(red,1,2):round_corner(4,5,blue)", "fill=f00,behind&padding=2,1&corners=4,5,00f")]
+    [InlineData("rgb(20,0,-100):hue(290):invert():saturation(-50)", "rgb=51,0,-255&hue=-70&invert=true&saturation=0.5")]
+    [InlineData("modulate(-50,30,20):pixelate()", "contrast=0.5&brightness=-64&saturation=1.3&hue=20&pixelate=10")]
+    [InlineData("page(3):bitdepth(3):palette():lossless()", "page=2&frames=1&colors=16&palette=true&lossless=true")]
+    [InlineData("autojpg():max_frames(3)", "format=jpeg")]
+    [InlineData(
+        "watermark(a,repeat,b-5):label(%3C1%3E,0.1,center,30,red)",
+        "watermark=upload&watermark-gravity=south-west,0,-5&watermark-repeat=horizontal&watermark-size=own"
+        + "&watermark2=text:<span color='%23ff0000'>%26lt;1%26gt;</span>"
+        + "&watermark2-gravity=west,10%25,0&watermark2-size=0,30")]
     [InlineData(
         "watermark(logos/b.png,-0,10p,25,30,none)",
         "watermark=upload&watermark-gravity=north-east,0,10%25&watermark-opacity=75&watermark-size=30%25,0")]
@@ -91,14 +103,30 @@ public sealed class ThumborDialectTests
     }
 
     [Theory]
+    [InlineData("fill(red):blur(6):saturation(10)", "fill=f00,behind&blur=3&saturation=1.1")]
+    [InlineData("blur(1,2):contrast(50)", "blur=2&contrast=2.9544")]
+    public void Parse_WithImagorFilters_UsesItsFormulas(string filters, string query) => Assert.Equal(
+        TransformParser.Parse("auto-orient=false&" + query).Transform,
+        Dialect.ReadImage(
+            $"/unsafe/filters:{filters}/a", DialectTesting.Local with { FollowsImagor = true }).Transform);
+
+    [Theory]
+    [InlineData("focal(300x50)")]
+    [InlineData("focal(0.75x0.5)")]
+    [InlineData("focal(0.5x0:1x1)")]
+    public void Resolve_WithFocalPointOfImagor_CropsAroundIt(string filter) => Assert.Equal(
+        new Extent(250),
+        Dialect.ReadImage($"/unsafe/100x100/filters:{filter}/a").ResolveTransform(null, new(ImageFormat.Png, 400, 100))
+            .Crop!.X);
+
+    [Theory]
     [InlineData("debug", "debug")]
     [InlineData("trim:bottom-right", "trim:bottom-right")]
     [InlineData("trim/full-fit-in/10x10", "trim")]
-    [InlineData("filters:round_corner(20,0,0,0):grayscale()", "round_corner(20,0,0,0)")]
+    [InlineData("filters:noise(20):grayscale()", "noise(20)")]
     [InlineData("filters:quality(high)", "quality(high)")]
     [InlineData("filters:rotate(45)", "rotate(45)")]
-    [InlineData("fit-in/10x10/filters:fill(blur)", "fill(blur)")]
-    [InlineData("filters:watermark(b,0,0,0):watermark(c,0,0,0)", "watermark(c,0,0,0)")]
+    [InlineData("filters:watermark(a):watermark(b):label(c):watermark(d):watermark(e)", "watermark(e)")]
     public void Parse_WithUnsupportedOption_ReportsIt(string options, string ignored) =>
         Assert.Equal([ignored], Dialect.ReadImage($"/unsafe/{options}/a.jpg").IgnoredOptions);
 

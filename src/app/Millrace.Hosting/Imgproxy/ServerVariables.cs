@@ -7,6 +7,7 @@ namespace Millrace.Hosting.Imgproxy;
 internal static class ServerVariables
 {
     private const string Serving = "Edge:Serving:";
+    private const int ConnectionsMin = 10_000;
     private const int ConnectionsMax = 1_000_000;
 
     public static IReadOnlyList<ImgproxyVariable> All { get; } =
@@ -35,8 +36,8 @@ internal static class ServerVariables
         new("GRACEFUL_STOP_TIMEOUT", Seconds(Serving + "DrainTimeout", 0, 600),
             "Time in seconds that shutdown waits for requests in flight. Capped at 600. Default: 30."),
         new("MAX_CLIENTS", MapClients,
-            "Maximum number of client connections, or 0 for no limit. Further connections are closed. Default: "
-            + "10,000."),
+            "Maximum number of client connections, or 0 for no limit. Values below the default of 10,000 have no "
+            + "effect, because requests wait for a worker instead of a connection."),
         new("WORKERS", MapKernels, "Number of concurrent conversions. Default: the number of CPUs plus one."),
         new("CONCURRENCY", Unless("WORKERS", MapKernels),
             "Legacy name of IMGPROXY_WORKERS. Ignored if that variable is set."),
@@ -82,7 +83,7 @@ internal static class ServerVariables
     private static IEnumerable<(string, string)> MapClients(string value, Variables all)
     {
         var count = ParseNumber(value, ConnectionsMax);
-        return [(Serving + "ConnectionsMax", Format(count == 0 ? ConnectionsMax : count))];
+        return [(Serving + "ConnectionsMax", Format(count == 0 ? ConnectionsMax : Math.Max(count, ConnectionsMin)))];
     }
 
     private static IEnumerable<(string, string)> MapKernels(string value, Variables all) =>

@@ -43,8 +43,9 @@ internal static class ConvertCommand
     // One option per transform parameter. On the command line, the watermark is a file path.
     private static readonly (TransformParameter Parameter, Option<string> Option)[] Parameters =
     [
-        .. TransformParameters.All.Select(parameter => (parameter, new Option<string>("--" + parameter.Name)
+        .. TransformParameters.Accepted.Select(parameter => (parameter, new Option<string>("--" + parameter.Name)
         {
+            Hidden = !TransformParameters.All.Contains(parameter),
             Description = parameter.Name == WatermarkParameter
                 ? "Image file to overlay on the result, or text:TEXT for a text watermark."
                 : $"{parameter.Description} Use {parameter.Allowed}. Default: {parameter.Default}.{GetHint(parameter)}",

@@ -39,6 +39,8 @@ internal static class DialectsCommand
         Define<bool?>("allowUnsigned", "--allow-unsigned", "Accept unsigned URLs in this dialect."),
         Define<bool?>("allowSvg", "--allow-svg", "With nextjs, return sanitized SVG sources."),
         Define<bool?>("respectOrientation", "--respect-orientation", "With thumbor, apply the EXIF orientation."),
+        Define<bool?>("ignoreSmart", "--ignore-smart", "With thumbor, ignore smart, as without detectors."),
+        Define<bool?>("imagorFilters", "--imagor-filters", "With thumbor, let the filters work as in imagor."),
     ];
 
     public static Command Create() => Group(

@@ -26,7 +26,7 @@ public static class FrameSelection
 
     /// <summary>Returns the maximum number of output frames. This is 1 unless both formats support animation.</summary>
     public static int GetMaxOutputFrames(this Transform transform, ImageFormat source) =>
-        (source.SupportsAnimation() || source == ImageFormat.Png)
+        source.Info().MayBeAnimated
         && (transform.Format.IsAuto || transform.GetOutputFormat(source).SupportsAnimationFrom(source))
             ? transform.FramesMax ?? int.MaxValue
             : 1;

@@ -18,6 +18,9 @@ public enum ImageWarnings
     SvgCss = 128,
     SvgScript = 256,
     SvgAnimation = 512,
+    SvgPathLength = 1024,
+    PdfFont = 2048,
+    AvifAnimation = 4096,
 }
 
 /// <summary>
@@ -45,6 +48,12 @@ public static class WarningCodes
             "An unsupported CSS function, property or rule was ignored. Use SVG attributes with plain values."),
         (ImageWarnings.SvgScript, "svg-script", "A script or event handler was ignored."),
         (ImageWarnings.SvgAnimation, "svg-animation", "An animation was ignored."),
+        (ImageWarnings.SvgPathLength, "svg-path-length",
+            "A pathLength attribute was ignored. Give the lengths of dashes in user units."),
+        (ImageWarnings.PdfFont, "pdf-font",
+            "Some characters were omitted, because their font is neither embedded nor installed. Embed the font."),
+        (ImageWarnings.AvifAnimation, "avif-animation",
+            "Only the first frame was converted, because the animation is rotated or cropped, or dav1d is missing."),
     ];
 
     /// <summary>Returns a message for each warning, which starts with its code.</summary>

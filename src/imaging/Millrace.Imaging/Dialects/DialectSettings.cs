@@ -93,5 +93,17 @@ public sealed record DialectSettings
     /// </summary>
     public bool RespectOrientation { get; init; }
 
+    /// <summary>
+    /// Whether <c>thumbor</c> ignores <c>smart</c> and crops by the alignment, as thumbor does without detectors.
+    /// Default: false.
+    /// </summary>
+    public bool IgnoreSmart { get; init; }
+
+    /// <summary>
+    /// Whether the <c>thumbor</c> filters <c>blur</c>, <c>contrast</c>, <c>fill</c> and <c>saturation</c> work as in
+    /// imagor. Default: false.
+    /// </summary>
+    public bool ImagorFilters { get; init; }
+
     public override string ToString() => $"{Name} at {Host}{PathPrefix}/";
 }

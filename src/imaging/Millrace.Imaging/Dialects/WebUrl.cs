@@ -36,9 +36,11 @@ public static partial class WebUrl
         var path = host < 3 ? -1 : url.AsSpan(host).IndexOfAny("/?#");
         if (path < 0) return url;
         path += host;
-        return url[..path] + Unescaped().Replace(url[path..], part => Uri.EscapeDataString(part.Value));
+        return url[..path] + EscapePath(url[path..]);
     }
 
+    /// <summary>Applies <see cref="Escape"/> to a URL without a scheme and a host.</summary>
+    public static string EscapePath(string path) => Unescaped().Replace(path, part => Uri.EscapeDataString(part.Value));
     [GeneratedRegex(@"%(?![0-9A-Fa-f]{2})|[^!-\[\]-~]+")]
     private static partial Regex Unescaped();
 }

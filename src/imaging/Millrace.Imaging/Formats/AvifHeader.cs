@@ -6,10 +6,9 @@ namespace Millrace.Imaging.Formats;
 /// per level.
 /// </summary>
 /// <remarks>
-/// The frame count is always 1 because libvips reads only the primary still image. An image sequence (brand avis)
-/// without a still image is therefore unsupported. If the primary item has no dimensions, the largest dimensions in the
-/// file are used. Understating the dimensions does not bypass the limits, because libvips 8.18 configures libheif to
-/// reject a larger image.
+/// libvips reads only the primary still image, so an image sequence (brand avis) without one is unsupported. If the
+/// primary item has no dimensions, the largest dimensions in the file are used. Understating the dimensions does not
+/// bypass the limits, because libvips 8.18 configures libheif to reject a larger image.
 /// </remarks>
 internal static class AvifHeader
 {
@@ -51,29 +50,21 @@ internal static class AvifHeader
         var sides = ReadDimensions(all, FindPrimaryAssociations(bytes));
         return sides is { Width: 0, Height: 0 }
             ? ProbeOutcome.Damaged($"The {format.Title()} header does not specify a width and height.")
-            : ProbeOutcome.Create(format, sides.Width, sides.Height);
+            : ProbeOutcome.Create(
+                format, sides.Width, sides.Height, format == ImageFormat.Avif ? AvifTrack.CountFrames(bytes) : 1);
     }
 
     /// <summary>
     /// Reads the color encoding that the primary image declares with ITU-T H.273 code points. Returns null if the
     /// encoding is sRGB, unspecified, or defined by an ICC profile.
     /// </summary>
-    public static ColorDescription? ReadColor(ReadOnlySpan<byte> bytes)
-    {
-        if (!TryFind(bytes, "meta"u8, out var meta) || meta.Length < 4) return null;
-        var items = meta[4..];
-        if (!TryFind(items, "iprp"u8, out var properties) || !TryFind(properties, "ipco"u8, out var all)) return null;
-        var associations = FindPrimaryAssociations(bytes);
-        var walk = new BoxReader(all, BoxesCap);
-        ColorDescription? coding = null;
-        for (var index = 1; walk.TryReadNext(out var box); index++)
-        {
-            if (!box.Is("colr"u8) || !associations.Contains(index)) continue;
-            if (!new ByteReader(box.Body).MatchesAt(0, "nclx"u8)) return null;
-            coding = ReadCodePoints(box.Body) ?? coding;
-        }
-        return coding;
-    }
+    public static ColorDescription? ReadColor(ReadOnlySpan<byte> bytes) =>
+        ReadColorBoxes(bytes) is ({ } color, false)
+            ? ColorDescription.FromCodePoints(color.Primaries, color.Transfer)
+            : null;
+
+    /// <summary>Reads the code points of the primary image, which can accompany an ICC profile.</summary>
+    public static CodePoints? ReadCodePoints(ReadOnlySpan<byte> bytes) => ReadColorBoxes(bytes).Color;
 
     /// <summary>Applies the crop (clap box) and rotation (irot box) of the primary item, as the decoder does.</summary>
     public static ImageShape ApplyTransformations(ReadOnlySpan<byte> bytes, ImageShape shape)
@@ -102,12 +93,20 @@ internal static class AvifHeader
             : stored;
     }
 
-    private static ColorDescription? ReadCodePoints(ReadOnlySpan<byte> points)
+    private static (CodePoints? Color, bool HasProfile) ReadColorBoxes(ReadOnlySpan<byte> bytes)
     {
-        var reader = new ByteReader(points);
-        return reader.TryUInt16(4, out var primaries) && reader.TryUInt16(6, out var transfer)
-            ? ColorDescription.FromCodePoints(primaries, transfer)
-            : null;
+        TryFind(HeifItems.FindBox(bytes, "iprp"u8), "ipco"u8, out var all);
+        var associations = FindPrimaryAssociations(bytes);
+        var walk = new BoxReader(all, BoxesCap);
+        (CodePoints? Color, bool HasProfile) found = default;
+        for (var index = 1; walk.TryReadNext(out var box); index++)
+        {
+            if (!box.Is("colr"u8) || !associations.Contains(index)) continue;
+            if (box.Body.StartsWith("nclx"u8)) found.Color = CodePoints.Read(box.Body) ?? found.Color;
+            else found.HasProfile = true;
+        }
+
+        return found;
     }
 
     /// <summary>

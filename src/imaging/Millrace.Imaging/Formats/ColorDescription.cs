@@ -46,6 +46,32 @@ public sealed record ColorDescription(Chromaticities Primaries, TransferCurve Cu
     private const double ExponentTolerance = 0.1;
     private const double ChromaticityTolerance = 0.005;
 
+    public bool IsHdr => Curve is TransferCurve.Pq or TransferCurve.Hlg;
+
+    /// <summary>Reads the cicp tag of an ICC profile. Returns null unless it declares PQ or HLG.</summary>
+    public static ColorDescription? FromHdrProfile(ReadOnlySpan<byte> profile)
+    {
+        const int TableAt = 128, EntryBytes = 12, TagsMax = 100;
+        var reader = new ByteReader(profile);
+        reader.TryUInt32(TableAt, out var tags);
+        for (var i = 0; i < Math.Min(tags, TagsMax); i++)
+        {
+            var entry = TableAt + 4 + (i * EntryBytes);
+            if (reader.MatchesAt(entry, "cicp"u8) && reader.TryUInt32(entry + 4, out var at)
+                && reader.From(at + 8L) is [var primaries, var transfer, ..])
+            {
+                return FromCodePoints(primaries, transfer) is { IsHdr: true } coding ? coding : null;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns the code points of an HDR encoding.</summary>
+    public (byte Primaries, byte Transfer) GetHdrCodePoints() => (
+        (byte)Enumerable.Range(1, 12).First(code => GetPrimaries(code) == Primaries),
+        (byte)(Curve == TransferCurve.Pq ? 16 : 18));
+
     /// <summary>
     /// Creates an encoding from code points. Returns null for sRGB and for unspecified or rare values, which viewers
     /// treat as sRGB.

@@ -38,6 +38,15 @@ public sealed record FormatInfo(
 
     /// <summary>Whether the output is animated for any animated source image.</summary>
     public bool SupportsAnimation { get; init; }
+
+    /// <summary>Whether a source image can be an animation.</summary>
+    public bool MayBeAnimated { get; init; }
+
+    /// <summary>Whether the output can have an ICC profile.</summary>
+    public bool SupportsProfile { get; init; } = true;
+
+    /// <summary>Whether the output can have a grayscale ICC profile.</summary>
+    public bool SupportsGrayProfile { get; init; }
 }
 
 /// <summary>The options that an encoder supports, and their defaults.</summary>

@@ -53,6 +53,9 @@ public static class HeaderProbe
         _ => null,
     };
 
+    /// <summary>Reads the code points in the colr box of an AVIF, or returns null.</summary>
+    public static CodePoints? ReadAvifCodePoints(ReadOnlySpan<byte> bytes) => AvifHeader.ReadCodePoints(bytes);
+
     /// <summary>Returns whether a JPEG has 12-bit sample precision.</summary>
     public static bool Is12BitJpeg(ReadOnlySpan<byte> bytes) => JpegHeader.Is12Bit(bytes);
 

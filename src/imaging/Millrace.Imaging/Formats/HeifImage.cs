@@ -133,8 +133,7 @@ public sealed class HeifImage
         foreach (var (_, body) in properties.Where(one => one.Kind == "colr"))
         {
             if (body.AsSpan().StartsWith("prof"u8) || body.AsSpan().StartsWith("rICC"u8)) Profile = body[4..];
-            else if (body is [(byte)'n', _, _, (byte)'x', 0, var primaries, 0, var transfer, 0, var matrix, var flags])
-                Color = new(primaries, transfer, matrix, IsFullRange: flags >= 0x80);
+            else if (CodePoints.Read(body) is { } color) Color = color;
             else return false;
         }
         return true;
@@ -146,4 +145,11 @@ public sealed class HeifImage
 public sealed record HeifTile(byte[] Configuration, ReadOnlyMemory<byte> Data);
 
 /// <summary>A color encoding as code points of ITU-T H.273.</summary>
-public readonly record struct CodePoints(int Primaries, int Transfer, int Matrix, bool IsFullRange);
+public readonly record struct CodePoints(int Primaries, int Transfer, int Matrix, bool IsFullRange)
+{
+    /// <summary>Reads the body of a colr box. Returns null if it has no valid code points.</summary>
+    internal static CodePoints? Read(ReadOnlySpan<byte> body) =>
+        body is [(byte)'n', _, _, (byte)'x', 0, var primaries, 0, var transfer, 0, var matrix, var flags]
+            ? new(primaries, transfer, matrix, IsFullRange: flags >= 0x80)
+            : null;
+}

@@ -77,32 +77,4 @@ internal static class HevcParameterSet
         }
         return length;
     }
-
-    /// <summary>Reads bits, most significant first. Returns zeros after the end of the data.</summary>
-    private ref struct BitReader(ReadOnlySpan<byte> bytes)
-    {
-        private readonly ReadOnlySpan<byte> _bytes = bytes;
-        private int _position;
-
-        public void Skip(int count) => _position += count;
-
-        public long ReadBits(int count)
-        {
-            long value = 0;
-            for (var i = 0; i < count; i++, _position++)
-            {
-                var at = _position / 8;
-                value = (value << 1) | (uint)(at < _bytes.Length ? (_bytes[at] >> (7 - (_position % 8))) & 1 : 0);
-            }
-            return value;
-        }
-
-        /// <summary>Reads an unsigned Exp-Golomb code (section 9.2). Returns 0 if the code is too long.</summary>
-        public long ReadExpGolomb()
-        {
-            var zeros = 0;
-            while (zeros < 32 && ReadBits(1) == 0) zeros++;
-            return zeros < 32 ? (1L << zeros) - 1 + ReadBits(zeros) : 0;
-        }
-    }
 }

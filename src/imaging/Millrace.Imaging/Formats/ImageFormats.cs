@@ -11,34 +11,36 @@ public static class ImageFormats
         {
             Encoder = new(Quality: 80, Effort: 3, Progressive: true, Subsampling: true),
             Alias = "jpg", SideMax = 65_500, HasVipsLoader = true, IsUniversal = true, IsCandidate = true,
-            SupportsAlpha = false,
+            SupportsAlpha = false, SupportsGrayProfile = true,
         },
         new(ImageFormat.Png, "png", "PNG", "image/png", ["png"])
         {
             Encoder = new(Quality: null, Effort: 6, Progressive: true, AlwaysLossless: true),
-            HasVipsLoader = true, IsUniversal = true, IsCandidate = true,
+            HasVipsLoader = true, IsUniversal = true, IsCandidate = true, MayBeAnimated = true,
+            SupportsGrayProfile = true,
         },
         new(ImageFormat.Webp, "webp", "WebP", "image/webp", ["webp"])
         {
             // Efforts up to 4 use Millrace's own encoder for most images. Higher efforts use libwebp.
             Encoder = new(Quality: 79, Effort: 3, Lossless: true),
-            SideMax = 16_383, HasVipsLoader = true, IsCandidate = true, SupportsAnimation = true,
+            SideMax = 16_383, HasVipsLoader = true, IsCandidate = true, SupportsAnimation = true, MayBeAnimated = true,
         },
         new(ImageFormat.Avif, "avif", "AVIF", "image/avif", ["avif"])
         {
             // Effort 1 takes 2.5 times as long and saves 4%.
             Encoder = new(Quality: 64, Effort: 0, Lossless: true, Subsampling: true),
-            SideMax = 16_383, HasVipsLoader = true, IsCandidate = true, IsSlow = true,
+            SideMax = 16_383, HasVipsLoader = true, IsCandidate = true, IsSlow = true, MayBeAnimated = true,
         },
         new(ImageFormat.Gif, "gif", "GIF", "image/gif", ["gif"])
         {
             // At 300 pixels, effort 3 takes 78 ms (60 KB) and effort 6 takes 256 ms (56 KB).
             Encoder = new(Quality: null, Effort: 3, Progressive: true),
-            HasVipsLoader = true, IsUniversal = true, SupportsAnimation = true,
+            HasVipsLoader = true, IsUniversal = true, SupportsAnimation = true, MayBeAnimated = true,
+            SupportsProfile = false,
         },
         new(ImageFormat.Tiff, "tiff", "TIFF", "image/tiff", ["tiff", "tif"])
         {
-            Encoder = EncoderCapabilities.Plain, Alias = "tif", HasVipsLoader = true,
+            Encoder = EncoderCapabilities.Plain, Alias = "tif", HasVipsLoader = true, SupportsGrayProfile = true,
         },
         new(ImageFormat.Heic, "heic", "HEIC", "image/heic", ["heic", "heif", "hif"])
         {
@@ -52,6 +54,7 @@ public static class ImageFormats
             // At 1024 pixels, encoding takes 0.1 s, and the output is 73% of the size of a JPEG. Effort 5 takes twice
             // as long and saves 4%.
             Encoder = new(Quality: 86, Effort: 3, Lossless: true), DefaultOutput = ImageFormat.Jpeg, IsSlow = true,
+            SupportsGrayProfile = true,
         },
         new(ImageFormat.Bmp, "bmp", "BMP", "image/bmp", ["bmp", "dib"])
         {

@@ -8,7 +8,7 @@ namespace Millrace.Imaging.Formats;
 /// <param name="Format">The format detected from the magic bytes. Declared media types are ignored.</param>
 /// <param name="Width">The stored width in pixels, before orientation is applied. At least 1.</param>
 /// <param name="Height">The stored height of one frame in pixels. At least 1.</param>
-/// <param name="Frames">The number of readable frames or pages, at least 1. Always 1 for JPEG and AVIF.</param>
+/// <param name="Frames">The number of readable frames or pages, at least 1. Always 1 for JPEG.</param>
 /// <param name="Progressive">Whether a JPEG is progressive, or a PNG or the first frame of a GIF is interlaced.</param>
 /// <param name="Scans">
 /// The number of JPEG scans, each of which costs a pass over all pixels. 1 for other formats.

@@ -23,7 +23,7 @@ internal static class JxlHeader
     {
         var codestream = FindCodestream(bytes);
         if (codestream.Length < 2) return ProbeOutcome.Truncated(ImageFormat.Jxl);
-        var bits = new BitReader(codestream[2..]);
+        var bits = new LowBitReader(codestream[2..]);
         var isSmall = bits.ReadBits(1) == 1;
         var height = ReadDimension(ref bits, isSmall);
         var (across, down) = Ratios[bits.ReadBits(3)];
@@ -41,7 +41,7 @@ internal static class JxlHeader
     {
         var codestream = FindCodestream(bytes);
         if (codestream.Length < 2) return true;
-        var bits = new BitReader(codestream[2..]);
+        var bits = new LowBitReader(codestream[2..]);
         var isSmall = bits.ReadBits(1) == 1;
         ReadDimension(ref bits, isSmall);
         if (bits.ReadBits(3) == 0) ReadDimension(ref bits, isSmall);
@@ -60,7 +60,7 @@ internal static class JxlHeader
     /// <summary>Returns the orientation from 1 to 8, which the decoder applies.</summary>
     public static int ReadOrientation(ReadOnlySpan<byte> bytes)
     {
-        var bits = new BitReader(new ByteReader(FindCodestream(bytes)).From(2));
+        var bits = new LowBitReader(new ByteReader(FindCodestream(bytes)).From(2));
         var isSmall = bits.ReadBits(1) == 1;
         ReadDimension(ref bits, isSmall);
         if (bits.ReadBits(3) == 0) ReadDimension(ref bits, isSmall);
@@ -68,7 +68,7 @@ internal static class JxlHeader
         return hasExtraFields ? (int)bits.ReadBits(3) + 1 : ImageShape.Upright;
     }
 
-    private static void SkipDepth(ref BitReader bits)
+    private static void SkipDepth(ref LowBitReader bits)
     {
         var hasPoint = bits.ReadBits(1) == 1;
         if (bits.ReadBits(2) == 3) bits.ReadBits(6);
@@ -76,7 +76,7 @@ internal static class JxlHeader
         bits.ReadBits(1);
     }
 
-    private static long ReadDimension(ref BitReader bits, bool isSmall) =>
+    private static long ReadDimension(ref LowBitReader bits, bool isSmall) =>
         isSmall ? (bits.ReadBits(5) + 1) * 8 : bits.ReadBits(SideBits[(int)bits.ReadBits(2)]) + 1;
 
     /// <summary>
@@ -95,7 +95,7 @@ internal static class JxlHeader
     }
 
     /// <summary>Reads bits, least significant first. Returns zeros after the end of the data.</summary>
-    private ref struct BitReader(ReadOnlySpan<byte> bytes)
+    private ref struct LowBitReader(ReadOnlySpan<byte> bytes)
     {
         private readonly ReadOnlySpan<byte> _bytes = bytes;
         private int _position;

@@ -71,7 +71,7 @@ public readonly record struct SvgSize(double Width, double Height)
         .LastOrDefault(length => length is not null);
 
     /// <summary>Converts a length to pixels. Returns null if the value is missing, invalid or a percentage.</summary>
-    private static double? ParseLength(string text)
+    internal static double? ParseLength(string text)
     {
         var trimmed = text.Trim();
         var (unit, pixels) = Units.First(each => trimmed.EndsWith(each.Unit, StringComparison.OrdinalIgnoreCase));

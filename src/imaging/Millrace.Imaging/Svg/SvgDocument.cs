@@ -14,7 +14,7 @@ public sealed class SvgDocument
 
     internal SvgDocument(SvgElement root) => Root = root;
 
-    public SvgElement Root { get; }
+    public SvgElement Root { get; internal set; }
 
     /// <summary>The features that the steps so far have removed or found to be unsupported.</summary>
     public ImageWarnings Warnings { get; set; }

@@ -42,6 +42,15 @@ public sealed class SvgElement(string name, SvgElement? parent)
         return all;
     }
 
+    /// <summary>Appends a new child element and returns it.</summary>
+    internal SvgElement Append(string childName, params (string Name, string Value)[] attributes)
+    {
+        var child = new SvgElement(childName, this);
+        foreach (var (attribute, value) in attributes) child.Attributes[attribute] = value;
+        Children.Add(child);
+        return child;
+    }
+
     /// <summary>Adds declarations that override the existing ones in the style attribute.</summary>
     internal void AddStyle(IEnumerable<CssDeclaration> declarations) =>
         Attributes["style"] = string.Join(';', Style.Concat(declarations));

@@ -54,8 +54,11 @@ internal static class SvgFeatures
 
     public static bool IsEventHandler(string attribute) => attribute.StartsWith("on", StringComparison.Ordinal);
 
+    public static bool IsTopLeft(string transformOrigin) => DefaultOrigins.Contains(transformOrigin);
+
     private static ImageWarnings CheckAttribute(SvgElement element, string name, string value)
     {
+        if (name == "pathLength") return ImageWarnings.SvgPathLength;
         if (name == "style") return CheckCss(CssParser.Parse(value));
         if (IsEventHandler(name)) return ImageWarnings.SvgScript;
         if (SvgElement.ReferenceAttributes.Contains(name)) return CheckReference(element, value.Trim());
@@ -94,7 +97,7 @@ internal static class SvgFeatures
         // A variable is checked where its value has been substituted.
         if (declaration.IsVariable) return ImageWarnings.None;
         if (CssText.HasExternalReference(value)) return ImageWarnings.SvgExternalReference;
-        var isUnsupported = (name == "transform-origin" && !DefaultOrigins.Contains(value))
+        var isUnsupported = (name == "transform-origin" && !IsTopLeft(value))
             || CssText.FindFunctions(value).Any(function => Functions.Contains(function.Name));
         return isUnsupported ? ImageWarnings.SvgCss : ImageWarnings.None;
     }

@@ -1,106 +1,115 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Svg.Css;
-using static System.FormattableString;
 
 namespace Millrace.Imaging.Svg;
 
 /// <summary>
 /// Rewrites an SVG so that librsvg draws it like a browser, and records what will still differ. One instance rewrites a
-/// file and the SVG images embedded in it, which share the limit on CSS variables.
+/// file and the SVG images embedded in it, which share the limit on CSS.
 /// </summary>
-public sealed class SvgNormalizer
+public sealed partial class SvgNormalizer
 {
-    // The default of browsers. The default of librsvg is 12.
-    private const string FontSize = "16";
+    // Roughly the number of characters that applying style sheets and variables may compare or produce.
+    private const long CssBudget = 20_000_000;
+    private const string Baseline = "alignment-baseline";
 
-    private const string RootMark = "data-millrace-root";
+    private long _budget = CssBudget;
+    private double _rootFontSize;
+    private ImageWarnings _warnings;
 
-    // Roughly the number of characters that applying CSS variables may compare or produce.
-    private const long VariableBudget = 20_000_000;
-
-    private long _budget = VariableBudget;
-
-    /// <summary>
-    /// Modifies the document. Afterward, the root element has a viewBox, and its exact width and height in pixels.
-    /// </summary>
+    /// <summary>Modifies the document. Afterward, its root element is an <see cref="SvgFrame"/>.</summary>
     public void Normalize(SvgDocument document)
     {
         var (root, size) = (document.Root, document.Size);
-        if (!SvgVariables.Apply(root, ref _budget)) document.Warnings |= ImageWarnings.SvgCssVariable;
-        document.Warnings |= SvgFeatures.FindUnsupported(root);
-        root.Flatten().ForEach(DisableUnsupported);
-        root.Attributes[RootMark] = "";
-        root.Attributes.TryAdd("font-size", FontSize);
-        var box = SvgSize.ParseViewBox(root.Get("viewBox")) ?? [0, 0, size.Width, size.Height];
-        SetSize(root, size, box);
-        AddBackground(root, size, box);
+        _warnings = SvgVariables.Apply(root, ref _budget) ? ImageWarnings.None : ImageWarnings.SvgCssVariable;
+        _warnings |= SvgFeatures.FindUnsupported(root);
+
+        var elements = root.Flatten();
+        var rules = SvgCascade.FindRules(elements);
+        var style = new SvgCascade(rules, each => SvgFrame.Uses(each.Name) || each.Name == "font-size", ref _budget)
+            .Find(root, ref _budget);
+        _rootFontSize = SvgSize.ParseLength(
+            style.FindLast(each => each.Name == "font-size").Value ?? root.Get("font-size")) ?? SvgFrame.FontSize;
+        var baselines = new SvgCascade(rules, each => each.Name == Baseline, ref _budget);
+        foreach (var text in elements.Where(each => each.Name is "text" or "tspan")) ApplyBaseline(text, baselines);
+        if (!baselines.IsExact) _warnings |= ImageWarnings.SvgCss;
+
+        elements.ForEach(Rewrite);
+        document.Root = SvgFrame.Create(root, size, [.. Rewrite(style)]);
+        document.Warnings |= _warnings;
     }
 
-    private static void DisableUnsupported(SvgElement element)
+    // librsvg supports only dominant-baseline, which has the same effect on a single run of text.
+    private void ApplyBaseline(SvgElement text, SvgCascade cascade)
     {
+        var value = cascade.Find(text, ref _budget).LastOrDefault().Value ?? text.Get(Baseline);
+        if (value is "" or "auto" or "baseline" or "inherit") return;
+        text.AddStyle([new("dominant-baseline", value is "before-edge" or "after-edge" ? "text-" + value : value)]);
+    }
+
+    private void Rewrite(SvgElement element)
+    {
+        // Removing single attributes would take quadratic time.
+        var attributes = element.Attributes.ToList();
+        element.Attributes.Clear();
+        foreach (var (name, value) in attributes)
+        {
+            if (RewriteAttribute(element, name, value) is { } rewritten) element.Attributes[name] = rewritten;
+        }
+
         // This makes an enclosing switch element draw its fallback.
         if (element.Name == "foreignObject") element.Attributes["requiredExtensions"] = "unsupported";
-        // librsvg would load other references without the limits on embedded images. Browsers ignore them.
-        foreach (var (name, value) in element.Attributes.ToList())
-        {
-            if (name == "style") element.Attributes[name] = RemoveCssReferences(value);
-            else if (!IsLocal(element, name, value)) element.Attributes.Remove(name);
-        }
         if (element.Name != "style") return;
-        // The renderer nests the root in another element, which would match :root instead.
-        var css = RemoveCssReferences(element.Text).Replace(":root", $"[{RootMark}]", StringComparison.Ordinal);
+        var rules = CssParser.Parse(element.Text).Where(item => item.IsStyleRule).Select(RewriteRule).ToList();
         element.Children.Clear();
-        element.Children.Add(css);
+        element.Children.AddRange(rules);
     }
 
-    private static bool IsLocal(SvgElement element, string name, string value) =>
-        SvgElement.ReferenceAttributes.Contains(name)
-            ? value.AsSpan().TrimStart().StartsWith('#') || (element.IsImage && DataUrl.Matches(value))
-            : !MayHaveReference(value) || CssSanitizer.IsSafe(value);
-
-    private static string RemoveCssReferences(string css) =>
-        MayHaveReference(css) ? CssSanitizer.Sanitize(css, removed: _ => { }) : css;
-
-    // A backslash can spell any letter.
-    private static bool MayHaveReference(string css) =>
-        css.Contains("url(", StringComparison.OrdinalIgnoreCase) || css.AsSpan().ContainsAny('\\', '@');
-
-    private static void SetSize(SvgElement root, SvgSize size, double[] box)
+    // Returns null to remove the attribute.
+    private string? RewriteAttribute(SvgElement element, string name, string value) => name switch
     {
-        var (width, height) = (Invariant($"{size.Width}px"), Invariant($"{size.Height}px"));
-        root.Attributes["viewBox"] = Invariant($"{box[0]} {box[1]} {box[2]} {box[3]}");
-        // A root element ignores its position, but the renderer nests the root in another element.
-        root.Attributes.Remove("x");
-        root.Attributes.Remove("y");
-        SetFirst(root, "height", height);
-        SetFirst(root, "width", width);
-        // librsvg would otherwise prefer a size from a style sheet.
-        root.AddStyle([new("width", width, IsImportant: true), new("height", height, IsImportant: true)]);
+        // Browsers ignore this condition.
+        "requiredFeatures" => null,
+        "style" => RewriteBlock(CssParser.Parse(value)),
+        "href" or "xlink:href" when value.AsSpan().TrimStart().StartsWith('#') => Uri.UnescapeDataString(value.Trim()),
+        // librsvg would load other references without the limits on embedded images. Browsers ignore them.
+        "href" or "xlink:href" => element.IsImage && DataUrl.Matches(value) ? value : null,
+        _ => SvgAllowlist.IsText(name) ? value : RewriteValue(value),
+    };
+
+    // Style sheets from HTML pages can be enclosed in comment marks.
+    private string RewriteRule(CssItem rule) =>
+        RemoveReferences(rule.Text.Replace("<!--", "", StringComparison.Ordinal)) is { } selectors
+            ? $"{SvgFrame.Scope(selectors)}{{{RewriteBlock(rule.Block!)}}}"
+            : "";
+
+    private string RewriteBlock(List<CssItem> block) => string.Join(';', Rewrite(CssDeclaration.From(block)));
+
+    private IEnumerable<CssDeclaration> Rewrite(IEnumerable<CssDeclaration> declarations) =>
+        from declaration in declarations
+        where declaration.Name.All(CssText.IsNameCharacter)
+        let value = RewriteValue(declaration.Value)
+        where value is not null
+        select declaration with { Value = value };
+
+    private string? RewriteValue(string value) => RemoveReferences(value) is { } local
+        ? RemLength().Replace(local, match => FormattableString.Invariant(
+            $"{double.Parse(match.ValueSpan[..^3], CultureInfo.InvariantCulture) * _rootFontSize}px"))
+        : null;
+
+    // Returns null if the text may refer to another file. A backslash can spell any letter.
+    private string? RemoveReferences(string css)
+    {
+        if (!css.Contains("url(", StringComparison.OrdinalIgnoreCase) && !css.AsSpan().ContainsAny('\\', '@'))
+            return css;
+        if (CssSanitizer.SanitizeItem(css) is { } safe) return CssFragments.Decode(safe);
+        if (!CssText.HasExternalReference(css)) _warnings |= ImageWarnings.SvgCss;
+        return null;
     }
 
-    // The header probe reads only the start of a file.
-    private static void SetFirst(SvgElement root, string name, string value)
-    {
-        root.Attributes.Remove(name);
-        root.Attributes.Insert(0, name, value);
-    }
-
-    // Diagram editors set the background color in the style attribute of the root element, which librsvg ignores.
-    private static void AddBackground(SvgElement root, SvgSize size, double[] box)
-    {
-        var fills = root.Style.Where(each => each.Name is "background" or "background-color")
-            .Select(each => each with { Name = "fill" }).ToList();
-        if (fills.Count == 0) return;
-        // If the aspect ratios differ, the visible area extends beyond the viewBox on either side.
-        var scale = Math.Min(size.Width / box[2], size.Height / box[3]);
-        var (width, height) = (size.Width / scale, size.Height / scale);
-        var shape = new SvgElement("path", root);
-        shape.Attributes["d"] =
-            Invariant($"M{box[0] - width} {box[1] - height}h{3 * width}v{3 * height}h{-3 * width}z");
-        // The last fill that librsvg can parse takes effect.
-        CssDeclaration[] style = [new("fill", "none"), .. fills, new("stroke", "none")];
-        shape.AddStyle(style.Select(each => each with { IsImportant = true }));
-        root.Children.Insert(0, shape);
-    }
+    [GeneratedRegex(@"(?<=^|[\s,(])[+-]?(?>[0-9]{1,9}(?:\.[0-9]{1,20})?|\.[0-9]{1,20})rem\b")]
+    private static partial Regex RemLength();
 }

@@ -68,7 +68,7 @@ public sealed class SvgSanitizer
         if (SvgAllowlist.IsText(name)) return value;
         if (!SvgAllowlist.ValueAttributes.Contains(name))
             return Remove(SvgFeatures.IsEventHandler(name) ? ImageWarnings.SvgScript : ImageWarnings.None);
-        if (CssSanitizer.IsSafe(value)) return value;
+        if (CssSanitizer.SanitizeItem(value) is { } safe) return safe;
         ReportCss(value);
         return null;
     }

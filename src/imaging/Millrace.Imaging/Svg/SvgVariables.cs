@@ -8,62 +8,41 @@ namespace Millrace.Imaging.Svg;
 /// </summary>
 internal sealed class SvgVariables
 {
-    private const long SelectorCost = 32;
-
     private static readonly string[] InheritedPrefixes = ["fill", "stroke", "color", "font", "marker"];
 
-    private readonly List<(SvgSelector Selector, CssDeclaration[] Declarations)> _rules = [];
-    private readonly HashSet<string> _properties;
+    private readonly SvgCascade _cascade;
     private long _budget;
     private bool _isExact = true;
     private CssScope? _rootScope;
 
-    private SvgVariables(HashSet<string> properties, long budget) => (_properties, _budget) = (properties, budget);
+    private SvgVariables(SvgCascade cascade, long budget) => (_cascade, _budget) = (cascade, budget);
 
     /// <summary>Applies the variables. Returns false if the result may differ from a browser's.</summary>
     /// <param name="budget">The remaining work. It limits both the time and the growth of the document.</param>
     public static bool Apply(SvgElement root, ref long budget)
     {
         var elements = root.Flatten();
-        List<CssItem> rules =
-        [
-            .. elements.Where(element => element.Name == "style").SelectMany(element => CssParser.Parse(element.Text))
-                .Where(item => item.Block is not null && item.Text[0] != '@'),
-        ];
+        var rules = SvgCascade.FindRules(elements);
         var users = elements.Where(UsesVariable).ToList();
         var declarations = rules.SelectMany(rule => CssDeclaration.From(rule.Block!))
             .Concat(users.SelectMany(element => element.Style));
         HashSet<string> properties =
             [.. declarations.Where(each => CssScope.UsesVariable(each.Value)).Select(each => each.Name)];
         if (users.Count + properties.Count == 0) return true;
-        var variables = new SvgVariables(properties, budget);
-        rules.ForEach(variables.AddRule);
+        var cascade = new SvgCascade(rules, each => each.IsVariable || properties.Contains(each.Name), ref budget);
+        var variables = new SvgVariables(cascade, budget);
         variables.Visit(root, new CssScope([], null));
         budget = variables._budget;
-        return variables._isExact && budget >= 0;
+        return variables._isExact && cascade.IsExact && budget >= 0;
     }
 
     private static bool UsesVariable(SvgElement element) => element.Attributes.Values.Any(CssScope.UsesVariable);
 
-    private void AddRule(CssItem rule)
-    {
-        CssDeclaration[] declarations = [.. CssDeclaration.From(rule.Block!).Where(IsRelevant)];
-        // A parsed selector takes much more memory than its text.
-        if (declarations.Length == 0 || (_budget -= SelectorCost * rule.Text.Length) < 0) return;
-        foreach (var selector in rule.Text.Split(',').Select(SvgSelector.Parse))
-        {
-            if (selector is null) _isExact = false;
-            else _rules.Add((selector, declarations));
-        }
-    }
-
-    private bool IsRelevant(CssDeclaration declaration) =>
-        declaration.IsVariable || _properties.Contains(declaration.Name);
-
     private void Visit(SvgElement element, CssScope inherited)
     {
         if (_budget < 0) return;
-        var cascade = Cascade(element).ToLookup(each => each.IsVariable);
+        var cascade = Enumerable.Reverse(_cascade.Find(element, ref _budget)).DistinctBy(each => each.Name)
+            .ToLookup(each => each.IsVariable);
         var scope = cascade[true].Any()
             ? new CssScope(cascade[true].ToDictionary(each => each.Name, each => each.Value), inherited)
             : inherited;
@@ -73,21 +52,6 @@ internal sealed class SvgVariables
         SubstituteAttributes(element, scope);
         SubstituteStyle(element, cascade[false], scope);
         foreach (var child in element.Children.OfType<SvgElement>()) Visit(child, scope);
-    }
-
-    // Returns the winning declaration of each property.
-    private IEnumerable<CssDeclaration> Cascade(SvgElement element)
-    {
-        List<(int Specificity, CssDeclaration[] Declarations)> matches = [];
-        foreach (var (selector, declarations) in _rules)
-        {
-            if (!selector.Matches(element, ref _budget)) continue;
-            _budget -= declarations.Sum(each => (long)each.Name.Length + each.Value.Length);
-            matches.Add((selector.Specificity, declarations));
-        }
-        return matches.OrderBy(match => match.Specificity).SelectMany(match => match.Declarations)
-            .Concat(element.Style.Where(IsRelevant))
-            .OrderBy(each => each.IsImportant).Reverse().DistinctBy(each => each.Name);
     }
 
     private void SubstituteAttributes(SvgElement element, CssScope scope)

@@ -53,8 +53,8 @@ public static class CanonicalTransform
     }
 
     private static Transform NormalizeTrim(Transform t) =>
-        t is { Trim: null } and not { TrimColor: null, TrimEqual: TrimAxes.None, TrimAnimations: true }
-            ? t with { TrimColor = null, TrimEqual = TrimAxes.None, TrimAnimations = true }
+        t is { Trim: null } and not { TrimColor: null, TrimEqual: Axes.None, TrimAnimations: true }
+            ? t with { TrimColor = null, TrimEqual = Axes.None, TrimAnimations = true }
             : t;
 
     private static bool IsZero(Extent? extent) => extent is null or { Value: 0 };
@@ -103,7 +103,7 @@ public static class CanonicalTransform
         var isBoxAlone = t.Padding == default && (t.Width ?? t.Height) is not null && t is
         {
             Fit: Fit.Inside, Extend: false, ExtendRatio: false, Zoom: null, MinWidth: null, MinHeight: null,
-            SideLimit: null,
+            SideLimit: null, Corners: null,
         };
         var (width, height) = (t.Width * t.Density, t.Height * t.Density);
         return t.Density > 1 && isBoxAlone && IsValidDimension(width) && IsValidDimension(height)
@@ -135,17 +135,15 @@ public static class CanonicalTransform
     private static Transform NormalizeColors(Transform t)
     {
         if (t.Background is { Alpha: 0 }) t = t with { Background = null };
+        if (Placement.HasUnusedFill(t)) t = t with { Fill = null };
         if (t.Tones == Tones.None) t = t with { Tones = null };
         return t.Jpeg == JpegDetails.None ? t with { Jpeg = null } : t;
     }
 
-    private static Transform NormalizeWatermark(Transform t)
-    {
-        if (t.Watermark is not { } mark) return t;
-        var gravity = Placement.NormalizeGravity(mark.Gravity);
-        var margin = IsEdgeAnchored(gravity) ? mark.Margin : 0;
-        return t with { Watermark = mark with { Gravity = gravity, Margin = margin } };
-    }
+    private static Transform NormalizeWatermark(Transform t) => t.Watermark is null ? t : t.WithWatermarks(
+        from mark in t.GetWatermarks()
+        let gravity = Placement.NormalizeGravity(mark.Gravity)
+        select mark with { Gravity = gravity, Margin = IsEdgeAnchored(gravity) ? mark.Margin : 0 });
 
     private static Transform NormalizeEncoding(Transform t)
     {

@@ -22,9 +22,14 @@ public static class DecodeSize
     public static (ScalePlan Plan, (int Width, int Height) Sides) PlanUpright(
         Transform transform, int width, int height)
     {
-        var turned = transform.Rotate is 90 or 270;
-        var plan = turned ? Geometry.PlanScale(transform, height, width) : Geometry.PlanScale(transform, width, height);
-        return (plan, turned ? (plan.ScaledHeight, plan.ScaledWidth) : (plan.ScaledWidth, plan.ScaledHeight));
+        (width, height) = transform.Turn(width, height);
+        var tilted = transform.GetTiltedSize(width, height);
+        var plan = Geometry.PlanScale(
+            transform, ScaleFactors.RoundDimension(tilted.Width), ScaleFactors.RoundDimension(tilted.Height));
+        if (transform.Tilt == 0) return (plan, transform.Turn(plan.ScaledWidth, plan.ScaledHeight));
+        var scale = Rotation.GetScale(transform, plan, width, height);
+        (width, height) = (ScaleFactors.RoundDimension(width * scale), ScaleFactors.RoundDimension(height * scale));
+        return (plan, transform.Turn(width, height));
     }
 
     /// <summary>

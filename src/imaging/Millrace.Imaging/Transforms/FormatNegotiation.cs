@@ -43,7 +43,7 @@ public static class FormatNegotiation
 
     /// <summary>Returns whether the result has several frames if its format supports animation.</summary>
     public static bool IsAnimated(Transform transform, ImageHeader source) =>
-        source.Frames > 1 && source.Format.SupportsAnimationFrom(source.Format) && transform.FramesMax is null or > 1;
+        source.Frames > 1 && source.Format.Info().MayBeAnimated && transform.FramesMax is null or > 1;
 
     private static bool CanHold(ImageFormat format, Transform transform, ImageHeader source)
     {

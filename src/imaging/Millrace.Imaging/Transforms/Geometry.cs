@@ -88,8 +88,7 @@ public static class Geometry
     public static (long Pixels, int Width, int Height) GetResultSize(Transform t, int width, int height)
     {
         if (GetCropRegion(t, width, height) is not { } region) return (0, 0, 0);
-        var turned = t.Rotate is 90 or 270;
-        var plan = PlanScale(t, turned ? region.Height : region.Width, turned ? region.Width : region.Height);
+        var plan = DecodeSize.PlanUpright(t, region.Width, region.Height).Plan;
         var resultWidth = Saturate((long)plan.CanvasWidth + plan.Padding.Left + plan.Padding.Right);
         var resultHeight = Saturate((long)plan.CanvasHeight + plan.Padding.Top + plan.Padding.Bottom);
         return ((long)resultWidth * resultHeight, resultWidth, resultHeight);

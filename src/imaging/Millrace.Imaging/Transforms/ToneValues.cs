@@ -24,6 +24,12 @@ internal static class ToneValues
         $"OPACITY,COLOR,DIRECTION,START,STOP, where OPACITY is {FractionAllowed}; COLOR is a hex color (rrggbb); "
         + $"{FilterValues.FadesAllowed}", ReadGradient);
 
+    public static ParameterValue<ChannelOffsets> Offsets { get; } =
+        new("RED,GREEN,BLUE, each an integer from -255 to 255", ReadOffsets);
+
+    public static string? Format(ChannelOffsets value) =>
+        value == default ? null : FormattableString.Invariant($"{value.Red},{value.Green},{value.Blue}");
+
     public static string? Format(Monochrome? value) =>
         value is { } v ? $"{TransformSerializer.Factor(v.Intensity)},{TransformSerializer.Color(v.Color)}" : null;
 
@@ -40,6 +46,14 @@ internal static class ToneValues
     public static string? Format(Gradient? value) => value is { } v
         ? $"{TransformSerializer.Factor(v.Opacity)},{TransformSerializer.Color(v.Color)},{FilterValues.Format(v.Fade)}"
         : null;
+
+    private static bool ReadOffsets(string text, out ChannelOffsets value)
+    {
+        var channel = TransformValues.SignedInteger(byte.MaxValue);
+        int[] offsets = [.. text.Split(',', 4).Select(part => channel.Read(part, out var read) ? read : int.MaxValue)];
+        value = offsets is [var red, var green, var blue] ? new(red, green, blue) : default;
+        return offsets.Length == 3 && !offsets.Contains(int.MaxValue);
+    }
 
     private static bool ReadMonochrome(string text, out Monochrome value)
     {

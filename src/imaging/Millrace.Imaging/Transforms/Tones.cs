@@ -21,6 +21,15 @@ public sealed record Tones
     /// </summary>
     public decimal Saturation { get; init; } = 1;
 
+    /// <summary>The rotation of the hue, from -180 to 180 degrees. Default: 0.</summary>
+    public int Hue { get; init; }
+
+    /// <summary>The values added to the individual channels.</summary>
+    public ChannelOffsets Offsets { get; init; }
+
+    /// <summary>Whether the colors are inverted. Default: false.</summary>
+    public bool Invert { get; init; }
+
     /// <summary>The monochrome effect, or null if disabled.</summary>
     public Monochrome? Monochrome { get; init; }
 
@@ -33,6 +42,9 @@ public sealed record Tones
     /// <summary>The gradient overlay, or null if disabled.</summary>
     public Gradient? Gradient { get; init; }
 }
+
+/// <summary>A value from -255 to 255 for each color channel.</summary>
+public readonly record struct ChannelOffsets(int Red, int Green, int Blue);
 
 /// <summary>Maps brightness to a scale from black through an opaque color to white.</summary>
 /// <param name="Intensity">The strength of the effect, from 0.0001 to 1.</param>

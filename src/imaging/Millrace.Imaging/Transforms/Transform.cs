@@ -3,7 +3,7 @@ namespace Millrace.Imaging.Transforms;
 /// <summary>
 /// The operations to apply to an image. Regardless of the parameter order, operations run in this order: orient, trim,
 /// crop, rotate, flip, scale, crop to the target size, filters (see <c>Effects</c> in the kernel), extend, padding,
-/// background, watermark, color conversion, encode.
+/// background, corners, watermarks, color conversion, encode.
 /// </summary>
 /// <remarks>
 /// Two canonical transforms are equal if and only if <see cref="ToString"/> returns the same text, which is used in
@@ -58,8 +58,8 @@ public sealed record Transform
     public Zoom? Zoom { get; init; }
 
     /// <summary>
-    /// The multiplier for the output size, padding and gravity offsets, from 0.01 to 8 with up to four decimal places.
-    /// Without enlarge, the source resolution limits the effective value. Default: 1.
+    /// The multiplier for the output size, padding and gravity offsets, from 0.01 to 100 with up to four decimal
+    /// places. Without enlarge, the source resolution limits the effective value. Default: 1.
     /// </summary>
     public decimal Density { get; init; } = 1;
 
@@ -119,6 +119,9 @@ public sealed record Transform
     /// <summary>The clockwise rotation applied after auto-orientation: 0, 90, 180 or 270 degrees.</summary>
     public int Rotate { get; init; }
 
+    /// <summary>The clockwise rotation in addition to <see cref="Rotate"/>, from 0 to 89.99 degrees.</summary>
+    public decimal Tilt { get; init; }
+
     /// <summary>The mirroring applied after rotation. Default: none.</summary>
     public Flip Flip { get; init; }
 
@@ -135,7 +138,7 @@ public sealed record Transform
     public Color? TrimColor { get; init; }
 
     /// <summary>The axes on which trimming removes the same amount from opposite edges.</summary>
-    public TrimAxes TrimEqual { get; init; }
+    public Axes TrimEqual { get; init; }
 
     /// <summary>Whether animations are also trimmed. Default: true.</summary>
     public bool TrimAnimations { get; init; } = true;
@@ -149,7 +152,13 @@ public sealed record Transform
     /// </summary>
     public Color? Background { get; init; }
 
-    /// <summary>The Gaussian blur sigma in output pixels, from 0.3 to 100, or 0 to disable blurring.</summary>
+    /// <summary>What fills the extended canvas and padding, or null to use <see cref="Background"/>.</summary>
+    public CanvasFill? Fill { get; init; }
+
+    /// <summary>The rounding of the output's corners, or null for square corners.</summary>
+    public Corners? Corners { get; init; }
+
+    /// <summary>The Gaussian blur sigma in output pixels, from 0.3 to 1,000, or 0 to disable blurring.</summary>
     public decimal Blur { get; init; }
 
     /// <summary>The sharpening sigma in output pixels, from 0.3 to 10, or 0 to disable sharpening.</summary>
@@ -173,7 +182,7 @@ public sealed record Transform
     /// <summary>The color adjustments, or null if there are none.</summary>
     public Tones? Tones { get; init; }
 
-    /// <summary>The watermark to draw on the output, or null if there is none.</summary>
+    /// <summary>The first watermark to draw on the output, or null if there is none.</summary>
     public Watermark? Watermark { get; init; }
 
     /// <summary>The output format. Default: <see cref="OutputFormat.Source"/>.</summary>

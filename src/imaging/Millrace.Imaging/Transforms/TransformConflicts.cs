@@ -15,7 +15,8 @@ internal static class TransformConflicts
     [
         new("dpr", "dpr only together with width, height, padding or watermark-margin",
             d => d.Dpr != 1 && !d.HasWidthOrHeight && d.Transform is { MinWidth: null, MinHeight: null }
-                && d.Transform.Padding == default && d.Watermark is { Margin: 0, Size: null, Tiles: null }),
+                && d.Transform.Padding == default && d.Transform.Corners is null
+                && d.Watermarks.All(mark => mark is { Margin: 0, Size: null, Tiles: null })),
         new("dpr",
             $"a dpr that keeps width and height between 1 and {Transform.SideMax}, and padding and watermark-margin "
             + $"between 0 and {TransformValues.BorderMax}", d => !LengthsInRange(d.ApplyDpr())),
@@ -35,6 +36,8 @@ internal static class TransformConflicts
             d => d.Transform.ExtendRatio && !d.HasWidthAndHeight),
         new("extend-gravity", "extend-gravity only together with extend=true, extend-ratio=true or fit=contain",
             d => d.Transform.ExtendGravity is not null && !TransformPlacement.Extends(d.Transform)),
+        new("fill", "fill only together with padding, extend=true, extend-ratio=true or fit=contain, or with 'behind'",
+            d => TransformPlacement.HasUnusedFill(d.Transform)),
         new("crop-gravity", "crop-gravity only together with crop=W,H",
             d => d.Transform.CropGravity is not null && !TransformPlacement.HasGravityCrop(d.Transform)),
         new("crop-ratio", "crop-ratio only together with crop=W,H",
@@ -42,24 +45,27 @@ internal static class TransformConflicts
         new("trim-color",
             "trim-color only together with trim", d => d.Transform is { Trim: null, TrimColor: not null }),
         new("trim-equal", "trim-equal only together with trim",
-            d => d.Transform is { Trim: null, TrimEqual: not TrimAxes.None }),
+            d => d.Transform is { Trim: null, TrimEqual: not Axes.None }),
         new("trim-animations", "trim-animations=false only together with trim",
             d => d.Transform is { Trim: null, TrimAnimations: false }),
         new("gravity", "gravity only together with crop=W,H, fit=cover, fit=contain or extend=true",
             d => d.Transform.Gravity != Gravity.Center && !TransformPlacement.UsesGravity(d.Transform)),
         new("format", "format=svg only without other parameters, because the SVG is sanitized but not processed",
             d => d.Transform.Format == ImageFormat.Svg
-                && (d.Transform != CanonicalTransform.SanitizedSvg || d.Watermark.Source.Length > 0)),
+                && (d.Transform != CanonicalTransform.SanitizedSvg || d.Watermarks.Any(mark => mark.Source != ""))),
         WatermarkRule("watermark-gravity", w => w.Gravity != Gravity.Center),
         WatermarkRule("watermark-opacity", w => w.OpacityPercent != 100),
         WatermarkRule("watermark-scale", w => w.ScalePercent != 0),
         WatermarkRule("watermark-margin", w => w.Margin != 0),
         WatermarkRule("watermark-size", w => w.Size is not null),
         WatermarkRule("watermark-tiles", w => w.Tiles is not null),
+        WatermarkRule("watermark-repeat", w => w.Repeat != Axes.None),
         WatermarkRule("watermark-rotate", w => w.Rotate != 0),
         WatermarkRule("watermark-shadow", w => w.Shadow != 0),
         new("watermark-size", "watermark-size only when neither watermark-scale nor watermark-margin is set",
             d => d.Watermark is { Size: not null } and not { ScalePercent: 0, Margin: 0 }),
+        new("watermark-repeat", "either watermark-repeat or watermark-tiles, but not both",
+            d => d.Watermark is { Repeat: not Axes.None, Tiles: not null }),
         new("watermark-margin",
             "watermark-margin only when watermark-gravity is an edge or a corner, such as south-east",
             d => d.Watermark.Margin != 0 && !CanonicalTransform.IsEdgeAnchored(d.Watermark.Gravity)),
@@ -101,8 +107,16 @@ internal static class TransformConflicts
     /// <param name="given">The original values from the request, by parameter name.</param>
     public static TransformError? Find(TransformDraft draft, IReadOnlyDictionary<string, string> given)
     {
-        var broken = Array.Find(Rules, rule => rule.Broken(draft));
-        return broken is null ? null : TransformError.Create(broken.Parameter, given[broken.Parameter], broken.Allowed);
+        for (var index = 0; index < Watermark.CountMax; index++)
+        {
+            if (index > 0 && draft.Watermarks[index] == TransformDraft.Empty.Watermark) continue;
+            var swapped = draft.SwapWatermark(index);
+            if (Array.Find(Rules, rule => rule.Broken(swapped)) is not { } broken) continue;
+            var name = TransformParameters.Number(broken.Parameter, index);
+            return TransformError.Create(name, given[name], TransformParameters.Number(broken.Allowed, index));
+        }
+
+        return null;
     }
 
     private static Rule WatermarkRule(string parameter, Func<Watermark, bool> isSet) =>
@@ -122,7 +136,10 @@ internal static class TransformConflicts
         InRange(d.Transform.Width) && InRange(d.Transform.Height)
         && InRange(d.Transform.MinWidth) && InRange(d.Transform.MinHeight)
         && InRange(d.Transform.Gravity) && InRange(d.Transform.ExtendGravity ?? Gravity.Center)
-        && InRange(d.Transform.Padding) && InRange(d.Watermark);
+        && InRange(d.Transform.Padding) && d.Watermarks.All(InRange) && InRange(d.Transform.Corners);
+
+    private static bool InRange(Corners? corners) =>
+        corners is null || (InRange((int?)corners.X.Value) && InRange((int?)corners.Y.Value));
 
     private static bool InRange(Watermark mark) =>
         mark.Margin <= TransformValues.BorderMax && InRange(mark.Gravity)

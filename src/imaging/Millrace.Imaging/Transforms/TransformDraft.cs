@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Millrace.Imaging.Transforms;
 
 /// <summary>
@@ -8,8 +10,8 @@ internal sealed record TransformDraft
     public static TransformDraft Empty { get; } = new();
 
     /// <summary>
-    /// The transform, with lengths as written in the request. The watermark is stored separately in
-    /// <see cref="Watermark"/>, because its options can precede its source.
+    /// The transform, with lengths as written in the request. The watermarks are stored separately in
+    /// <see cref="Watermarks"/>, because their options can precede their sources.
     /// </summary>
     public Transform Transform { get; init; } = Transform.None;
 
@@ -22,8 +24,12 @@ internal sealed record TransformDraft
     /// <summary>Whether the request contains <c>animation=first</c>.</summary>
     public bool FirstFrame { get; init; }
 
-    /// <summary>The watermark options. The source is empty if the request has no <c>watermark</c> parameter.</summary>
-    public Watermark Watermark { get; init; } = new("");
+    /// <summary>The options of each watermark. The source is empty if the request does not set it.</summary>
+    public ImmutableArray<Watermark> Watermarks { get; init; } =
+        [.. Enumerable.Repeat(new Watermark(""), Watermark.CountMax)];
+
+    /// <summary>The first watermark, which the parameters and the conflict rules refer to.</summary>
+    public Watermark Watermark => Watermarks[0];
 
     public bool HasWidthOrHeight => Transform.Width is not null || Transform.Height is not null;
 
@@ -39,34 +45,39 @@ internal sealed record TransformDraft
             MinWidth = Transform.MinWidth is { } minWidth ? ToDevicePixels(minWidth) : null,
             MinHeight = Transform.MinHeight is { } minHeight ? ToDevicePixels(minHeight) : null,
             Padding = ToDevicePixels(Transform.Padding),
+            Corners = Transform.Corners is { } corners
+                ? corners with { X = ToDevicePixels(corners.X), Y = ToDevicePixels(corners.Y) }
+                : null,
             Gravity = ToDevicePixels(Transform.Gravity),
             // Crop offsets are in source pixels, so dpr does not apply to them.
             CropGravity = Transform.CropGravity ?? Transform.Gravity,
             ExtendGravity = Transform.ExtendGravity is { } gravity ? ToDevicePixels(gravity) : null,
         },
-        Watermark = Watermark with
-        {
-            Margin = ToDevicePixels(Watermark.Margin),
-            Gravity = ToDevicePixels(Watermark.Gravity),
-            Size = Watermark.Size is { } size
-                ? new WatermarkSize(ToDevicePixels(size.Width), ToDevicePixels(size.Height))
-                : null,
-            Tiles = Watermark.Tiles is { } gaps
-                ? new WatermarkGaps(ToDevicePixels(gaps.X), ToDevicePixels(gaps.Y))
-                : null,
-        },
+        Watermarks = [.. Watermarks.Select(ToDevicePixels)],
     };
+
+    /// <summary>Exchanges the first watermark with another.</summary>
+    public TransformDraft SwapWatermark(int index) =>
+        this with { Watermarks = Watermarks.SetItem(0, Watermarks[index]).SetItem(index, Watermark) };
 
     /// <summary>Builds the canonical transform. The draft must have no conflicting parameters.</summary>
     public Transform ToTransform()
     {
         var folded = ApplyDpr();
-        return CanonicalTransform.Normalize(folded.Transform with
-        {
-            FramesMax = FirstFrame ? 1 : Transform.FramesMax,
-            Watermark = Watermark.Source.Length > 0 ? folded.Watermark : null,
-        });
+        var transform = folded.Transform with { FramesMax = FirstFrame ? 1 : Transform.FramesMax };
+        return CanonicalTransform.Normalize(
+            transform.WithWatermarks(folded.Watermarks.Where(mark => mark.Source != "")));
     }
+
+    private Watermark ToDevicePixels(Watermark mark) => mark with
+    {
+        Margin = ToDevicePixels(mark.Margin),
+        Gravity = ToDevicePixels(mark.Gravity),
+        Size = mark.Size is { } size
+            ? new WatermarkSize(ToDevicePixels(size.Width), ToDevicePixels(size.Height))
+            : null,
+        Tiles = mark.Tiles is { } gaps ? new WatermarkGaps(ToDevicePixels(gaps.X), ToDevicePixels(gaps.Y)) : null,
+    };
 
     private Gravity ToDevicePixels(Gravity gravity) =>
         gravity with { OffsetX = ToDevicePixels(gravity.OffsetX), OffsetY = ToDevicePixels(gravity.OffsetY) };

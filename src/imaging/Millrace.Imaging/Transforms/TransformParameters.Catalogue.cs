@@ -35,7 +35,7 @@ public static partial class TransformParameters
             "Zoom factor. Multiplies the image size and the target size after the fit mode is applied. Does not affect "
             + "padding or offsets.",
             "1", "1.5,2", Set<Zoom?>((t, v) => t with { Zoom = v }), t => TransformSerializer.Zoom(t.Zoom)),
-        Create("density", Values.TenThousandths(0.01m, 8),
+        Create("density", Values.TenThousandths(0.01m, Values.DensityMax),
             "Device pixel ratio. Works like the dpr parameter, but does not scale a raster image beyond its source "
             + "resolution unless enlarge is true.",
             "1", "2", Set<decimal>((t, v) => t with { Density = v }),
@@ -92,9 +92,11 @@ public static partial class TransformParameters
             t => TransformSerializer.Name(Centerings, t.Centering, Centering.Exact)),
         Create("auto-orient", Values.Flag, "Rotates the image according to its EXIF orientation.",
             "true", "false", Set<bool>((t, v) => t with { AutoOrient = v }), t => t.AutoOrient ? null : "false"),
-        Create("rotate", Rotations.Value,
-            "Rotates the image clockwise by this many degrees, after auto-orientation and cropping.",
-            "0", "90", Set<int>((t, v) => t with { Rotate = v }), t => TransformSerializer.NumberUnlessZero(t.Rotate)),
+        Create("rotate", Values.Angle,
+            "Rotates the image clockwise by this many degrees, after auto-orientation and cropping. Width and height "
+            + "apply to the rotated image, and the background fills the corners that an oblique angle adds.",
+            "0", "90", Set<decimal>((t, v) => t.WithAngle(v)),
+            t => TransformSerializer.NumberUnlessZero(t.Rotate + t.Tilt)),
         Create("flip", Flips.Value, "Flips the image after rotation.",
             "none", "horizontal", Set<Flip>((t, v) => t with { Flip = v }),
             t => TransformSerializer.Name(Flips, t.Flip, Flip.None)),
@@ -105,14 +107,18 @@ public static partial class TransformParameters
         Create("trim-color", Values.TrimColor, "Color of the borders that trim removes.",
             "the color of the top-left pixel", "ffffff", Set<Color>((t, v) => t with { TrimColor = v }),
             t => t.TrimColor is { Alpha: 0 } ? "transparent" : TransformSerializer.Color(t.TrimColor)),
-        Create("trim-equal", Axes.Value,
+        Create("trim-equal", AxisChoices.Value,
             "Makes trim remove the same amount from the left and right edges (horizontal), from the top and bottom "
             + "edges (vertical), or both.",
-            "none", "horizontal", Set<TrimAxes>((t, v) => t with { TrimEqual = v }),
-            t => TransformSerializer.Name(Axes, t.TrimEqual, TrimAxes.None)),
+            "none", "horizontal", Set<Axes>((t, v) => t with { TrimEqual = v }),
+            t => TransformSerializer.Name(AxisChoices, t.TrimEqual, Axes.None)),
         Create("trim-animations", Values.Flag, "Whether trim also applies to animations.",
             "true", "false", Set<bool>((t, v) => t with { TrimAnimations = v }),
             t => t.TrimAnimations ? null : "false"),
+    ];
+
+    private static TransformParameter[] CreateCanvasParameters() =>
+    [
         Create("padding", Values.Padding,
             "Adds padding around the output. The values are in pixels and are multiplied by dpr. The padding is filled "
             + "with the background color.",
@@ -122,12 +128,20 @@ public static partial class TransformParameters
             "Background color for transparent pixels, the extended canvas and padding.",
             "transparent, or white if the output format does not support transparency", "ffffff",
             Set<Color?>((t, v) => t with { Background = v }), t => TransformSerializer.Color(t.Background)),
+        Create("fill", CanvasFill.Value,
+            "Fills the extended canvas and padding with a color, the average color of the image (auto) or a blurred "
+            + "copy of the image (blur). With 'behind', the fill also shows through transparent pixels of the image.",
+            "the value of background", "blur", Set<CanvasFill>((t, v) => t with { Fill = v }), t => t.Fill?.ToString()),
+        Create("corners", Corners.Value,
+            "Rounds the corners of the output. A radius in pixels is multiplied by dpr. The value 50% gives an "
+            + "ellipse, which is a circle if the output is square. The corners get COLOR or the background color.",
+            "square corners", "20", Set<Corners>((t, v) => t with { Corners = v }), t => t.Corners?.ToString()),
     ];
 
     private static TransformParameter[] CreateEffectParameters() =>
     [
-        Create("blur", Values.Sigma(0.3m, 100), "Applies a Gaussian blur. The value is the standard deviation (sigma) "
-            + "in output pixels.",
+        Create("blur", Values.Sigma(0.3m, Values.BlurMax),
+            "Applies a Gaussian blur. The value is the standard deviation (sigma) in output pixels.",
             "0", "2.5", Set<decimal>((t, v) => t with { Blur = v }), t => TransformSerializer.NumberUnlessZero(t.Blur)),
         Create("sharpen", Values.Sigma(0.3m, 10), "Sharpens the image. The value is the standard deviation (sigma) of "
             + "the filter in output pixels.",

@@ -37,6 +37,10 @@ public static partial class TransformParameters
             + "position.",
             "none", "10,down,0.5,1", Set<ProgressiveBlur>((t, v) => t with { ProgressiveBlur = v }),
             t => FilterValues.Format(t.ProgressiveBlur)),
+    ];
+
+    private static TransformParameter[] CreateToneParameters() =>
+    [
         Create("brightness", Values.SignedInteger(255),
             "Adjusts brightness by adding this value to each color channel.",
             "0", "-20", SetTone<int>((t, v) => t with { Brightness = v }),
@@ -49,6 +53,19 @@ public static partial class TransformParameters
             "Saturation multiplier. Values above 1 increase saturation, and 0 removes all color.",
             "1", "1.5", SetTone<decimal>((t, v) => t with { Saturation = v }),
             t => t.Tones is { Saturation: not 1 and var saturation } ? TransformSerializer.Factor(saturation) : null),
+        Create("hue", Values.SignedInteger(180), "Rotates the hue of every color by this many degrees.",
+            "0", "90", SetTone<int>((t, v) => t with { Hue = v }),
+            t => TransformSerializer.NumberUnlessZero(t.Tones?.Hue ?? 0)),
+        Create("rgb", ToneValues.Offsets, "Adds these values to the red, green and blue channels.",
+            "0,0,0", "40,0,-40", SetTone<ChannelOffsets>((t, v) => t with { Offsets = v }),
+            t => ToneValues.Format(t.Tones?.Offsets ?? default)),
+        Create("invert", Values.Flag, "Inverts the colors, as in a negative.",
+            "false", "true", SetTone<bool>((t, v) => t with { Invert = v }),
+            t => TransformSerializer.Switch(t.Tones?.Invert == true)),
+    ];
+
+    private static TransformParameter[] CreateTintParameters() =>
+    [
         Create("monochrome", ToneValues.Monochrome,
             "Converts the image to shades of one color, from black through COLOR to white.",
             "none", "1,b3b3b3", SetTone<Monochrome>((t, v) => t with { Monochrome = v }),
@@ -70,7 +87,9 @@ public static partial class TransformParameters
     [
         Create("watermark", WatermarkValues.Source,
             "Adds an image or text as a watermark. 'upload' uses the multipart field named watermark. 'sha256:HASH' "
-            + "uses the same field and verifies its SHA-256 checksum. 'text:TEXT' draws the text.",
+            + "uses the same field and verifies its SHA-256 checksum. 'text:TEXT' draws the text. To add more "
+            + $"watermarks, number their parameters from 2 to {Watermark.CountMax}, as in watermark2 and "
+            + "watermark2-gravity. All image watermarks of a request use the same uploaded image.",
             "none", "upload", SetWatermark<string>((w, v) => w with { Source = v }), t => t.Watermark?.Source),
         Create("watermark-gravity", Values.Position, "Position of the watermark on the output.",
             "center", "south-east", SetWatermark<Gravity>((w, v) => w with { Gravity = v }),
@@ -100,6 +119,11 @@ public static partial class TransformParameters
             "Repeats the watermark across the output, with these horizontal and vertical gaps.",
             "no tiling", "20,20", SetWatermark<WatermarkGaps>((w, v) => w with { Tiles = v }),
             t => WatermarkValues.Format(t.Watermark?.Tiles)),
+        Create("watermark-repeat", AxisChoices.Value,
+            "Repeats the watermark from edge to edge, in one row (horizontal), one column (vertical) or a grid (both). "
+            + "The copies are spaced evenly. Cannot be combined with watermark-tiles.",
+            "none", "horizontal", SetWatermark<Axes>((w, v) => w with { Repeat = v }),
+            t => TransformSerializer.Name(AxisChoices, t.Watermark?.Repeat ?? Axes.None, Axes.None)),
         Create("watermark-rotate", Values.Integer(0, 359), "Rotates the watermark clockwise by this many degrees.",
             "0", "45", SetWatermark<int>((w, v) => w with { Rotate = v }),
             t => TransformSerializer.NumberUnlessZero(t.Watermark?.Rotate ?? 0)),

@@ -10,12 +10,12 @@ namespace Millrace.Imaging.Transforms;
 /// </summary>
 public static partial class TransformParameters
 {
+    internal const string WatermarkName = "watermark";
+
     private static readonly ParameterChoice<(Fit Fit, bool ScaleDown)> Fits = new(
         ("inside", (Fit.Inside, false)), ("cover", (Fit.Cover, false)), ("contain", (Fit.Contain, false)),
         ("fill", (Fit.Fill, false)), ("stretch", (Fit.Stretch, false)), ("cover-down", (Fit.CoverDown, false)),
         ("auto", (Fit.Auto, false)), ("scale-down", (Fit.Inside, true)));
-
-    private static readonly ParameterChoice<int> Rotations = new(("0", 0), ("90", 90), ("180", 180), ("270", 270));
 
     private static readonly ParameterChoice<Flip> Flips = new(
         ("none", Flip.None), ("horizontal", Flip.Horizontal), ("vertical", Flip.Vertical), ("both", Flip.Both));
@@ -34,9 +34,9 @@ public static partial class TransformParameters
 
     private static readonly ParameterChoice<int> ColorCounts = new(("2", 2), ("4", 4), ("16", 16), ("256", 256));
 
-    private static readonly ParameterChoice<TrimAxes> Axes = new(
-        ("none", TrimAxes.None), ("horizontal", TrimAxes.Horizontal), ("vertical", TrimAxes.Vertical),
-        ("both", TrimAxes.Both));
+    private static readonly ParameterChoice<Axes> AxisChoices = new(
+        ("none", Axes.None), ("horizontal", Axes.Horizontal), ("vertical", Axes.Vertical),
+        ("both", Axes.Both));
 
     private static readonly ParameterChoice<OutputFormat> Formats = new(
     [
@@ -64,12 +64,23 @@ public static partial class TransformParameters
     public static IReadOnlyList<TransformParameter> All { get; } =
     [
         .. CreateSizeParameters(), .. CreateSourceParameters(), .. CreateGeometryParameters(),
-        .. CreateEffectParameters(), .. CreateFilterParameters(), .. CreateWatermarkParameters(),
+        .. CreateCanvasParameters(), .. CreateEffectParameters(), .. CreateFilterParameters(),
+        .. CreateToneParameters(), .. CreateTintParameters(), .. CreateWatermarkParameters(),
         .. CreateWatermarkLayoutParameters(), .. CreateOutputParameters(), .. CreateEncoderParameters(),
     ];
 
+    /// <summary><see cref="All"/>, followed by the numbered parameters of the second and later watermarks.</summary>
+    public static IReadOnlyList<TransformParameter> Accepted { get; } =
+    [
+        .. All,
+        .. from index in Enumerable.Range(1, Watermark.CountMax - 1)
+           from parameter in All
+           where parameter.Name.StartsWith(WatermarkName, StringComparison.Ordinal)
+           select ForWatermark(parameter, index),
+    ];
+
     private static readonly FrozenDictionary<string, TransformParameter> ByName =
-        All.ToFrozenDictionary(p => p.Name, StringComparer.Ordinal);
+        Accepted.ToFrozenDictionary(p => p.Name, StringComparer.Ordinal);
 
     /// <summary>Finds a parameter by its case-sensitive name. Returns null if the name is unknown.</summary>
     public static TransformParameter? Find(string name) => ByName.GetValueOrDefault(name);
@@ -91,6 +102,18 @@ public static partial class TransformParameters
         }
         return draft.Transform;
     }
+
+    /// <summary>Replaces "watermark" in a text with the name of the watermark at a zero-based index.</summary>
+    internal static string Number(string text, int index) => index == 0
+        ? text
+        : text.Replace(WatermarkName, WatermarkName + TransformSerializer.Number(index + 1), StringComparison.Ordinal);
+
+    private static TransformParameter ForWatermark(TransformParameter first, int index) => first with
+    {
+        Name = Number(first.Name, index),
+        Read = (draft, text) => first.Read(draft.SwapWatermark(index), text)?.SwapWatermark(index),
+        Write = transform => first.Write(new() { Watermark = transform.GetWatermarks().ElementAtOrDefault(index) }),
+    };
 
     private static string DescribeDefaultsByFormat(Func<EncoderCapabilities, int?> ability) =>
         string.Join(", ", ImageFormats.OutputFormats
@@ -117,5 +140,5 @@ public static partial class TransformParameters
         Set<T>((transform, value) => transform with { Jpeg = set(transform.Jpeg ?? JpegDetails.None, value) });
 
     private static Func<TransformDraft, T, TransformDraft> SetWatermark<T>(Func<Watermark, T, Watermark> set) =>
-        (draft, value) => draft with { Watermark = set(draft.Watermark, value) };
+        (draft, value) => draft with { Watermarks = draft.Watermarks.SetItem(0, set(draft.Watermark, value)) };
 }

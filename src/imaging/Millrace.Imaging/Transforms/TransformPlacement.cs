@@ -16,6 +16,10 @@ internal static class TransformPlacement
     /// <summary>Returns whether the transform can extend the canvas.</summary>
     public static bool Extends(Transform t) => t.Extend || t.ExtendRatio || t.Fit == Fit.Contain;
 
+    /// <summary>Returns whether the transform has a fill, but nothing that it could fill.</summary>
+    public static bool HasUnusedFill(Transform t) =>
+        t.Fill is { IsBehind: false } && !Extends(t) && t.Padding == default;
+
     /// <summary>
     /// Returns the transform with normalized gravity settings. Settings that have no effect are removed.
     /// </summary>
@@ -34,7 +38,7 @@ internal static class TransformPlacement
     /// <summary>Resets the centering rule if the transform positions nothing.</summary>
     public static Transform NormalizeCentering(Transform t) =>
         t.Centering == Centering.Exact || CropsToBox(t) || HasGravityCrop(t) || Extends(t)
-        || t.Watermark?.Size is not null
+        || (t.Watermark is not null && t.GetWatermarks().Any(mark => mark.Size is not null))
             ? t
             : t with { Centering = Centering.Exact };
 

@@ -19,7 +19,8 @@ public static class TransformSerializer
     public static string Write(Transform transform)
     {
         var text = new StringBuilder();
-        foreach (var parameter in TransformParameters.All)
+        var parameters = transform.Watermark?.Next is null ? TransformParameters.All : TransformParameters.Accepted;
+        foreach (var parameter in parameters)
         {
             if (parameter.Write(transform) is not { } value) continue;
             if (text.Length > 0) text.Append('&');

@@ -9,6 +9,12 @@ internal static class TransformValues
     /// <summary>The maximum padding or margin, in pixels.</summary>
     public const int BorderMax = 10_000;
 
+    /// <summary>The maximum sigma of the <c>blur</c> parameter.</summary>
+    public const int BlurMax = 1_000;
+
+    /// <summary>The maximum value of the <c>density</c> parameter.</summary>
+    public const int DensityMax = 100;
+
     /// <summary>The maximum value of the <c>frames</c> parameter.</summary>
     public const int FramesMax = 1_000;
 
@@ -59,6 +65,17 @@ internal static class TransformValues
 
     public static ParameterValue<int> Pixelate { get; } = new("0 (disabled) or an integer from 2 to 1000",
         (string text, out int value) => TryParseInteger(text, 0, 1000, out value) && value != 1);
+
+    public static ParameterValue<decimal> Angle { get; } = new(
+        "a number from -360 to 360 with at most two decimal places", (string text, out decimal value) =>
+        {
+            var read = TryDecimal(text.StartsWith('-') ? text[1..] : text, out value) && value <= 360;
+            if (text.StartsWith('-')) value = -value;
+            return read;
+        })
+    {
+        Range = new(-360, 360, IsWhole: false),
+    };
 
     public static ParameterValue<int> SignedInteger(int max) => new($"an integer from -{max} to {max}",
         (string text, out int value) =>

@@ -47,10 +47,12 @@ public static class VectorGeometry
     /// <summary>Calculates how an area is resized, and the scale factors along its axes before rotation.</summary>
     public static (ScalePlan Plan, double X, double Y) PlanScale(Transform t, VectorArea area)
     {
-        var turned = t.Rotate is 90 or 270;
-        var (width, height) = turned ? (area.Height, area.Width) : (area.Width, area.Height);
-        var (plan, factors) = ScaleFactors.CreatePlan(t with { Enlarge = true }, width, height);
-        return turned ? (plan, factors.Y, factors.X) : (plan, factors.X, factors.Y);
+        var (width, height) = t.Turn(area.Width, area.Height);
+        var tilted = t.GetTiltedSize(width, height);
+        var (plan, factors) = ScaleFactors.CreatePlan(t with { Enlarge = true }, tilted.Width, tilted.Height);
+        var scale = Rotation.GetScale(t, plan, width, height);
+        var (x, y) = t.Tilt == 0 ? t.Turn(factors.X, factors.Y) : (scale, scale);
+        return (plan, x, y);
     }
 
     /// <summary>

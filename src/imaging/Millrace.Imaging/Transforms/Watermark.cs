@@ -20,6 +20,9 @@ public sealed record Watermark(string Source)
     /// <summary>The maximum text length, in UTF-16 code units.</summary>
     public const int TextLengthMax = 300;
 
+    /// <summary>The maximum number of watermarks in a transform.</summary>
+    public const int CountMax = 4;
+
     /// <summary>Whether the watermark is text, which needs no image data.</summary>
     public bool IsText => Source.StartsWith(Text, StringComparison.Ordinal);
 
@@ -46,6 +49,12 @@ public sealed record Watermark(string Source)
 
     /// <summary>The gaps between tiles, or null if the watermark is not tiled.</summary>
     public WatermarkGaps? Tiles { get; init; }
+
+    /// <summary>The axes on which the watermark is repeated from edge to edge. Default: none.</summary>
+    public Axes Repeat { get; init; }
+
+    /// <summary>The watermark that is drawn after this one, or null.</summary>
+    public Watermark? Next { get; init; }
 
     /// <summary>The clockwise rotation, from 0 to 359 degrees. Default: 0.</summary>
     public int Rotate { get; init; }

@@ -62,6 +62,17 @@ public static class WatermarkLayout
         return new PixelRectangle(left, top, width, height);
     }
 
+    /// <summary>
+    /// Returns the number of copies and the distance between their starts, for a watermark that repeats along a side.
+    /// As in thumbor, whole copies share the remaining space, and a second copy that does not fit is cut off.
+    /// </summary>
+    public static (int Count, int Step) GetRepetition(int side, int mark)
+    {
+        const int Gap = 10;
+        var count = side / mark;
+        return count < 2 ? (2, mark + Gap) : (count, mark + (side % mark / (count - 1)));
+    }
+
     /// <summary>Converts an extent to output pixels.</summary>
     public static int ToPixels(Extent extent, int side, double density) => (int)Math.Round(
         extent.IsShare ? (double)side * extent.Value / Geometry.FullScale : extent.Value * density);

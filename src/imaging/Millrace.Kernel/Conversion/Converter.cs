@@ -54,7 +54,14 @@ internal sealed class Converter
             if (request.Transform.Format == ImageFormat.Svg) return SvgRequests.Sanitize(request, header, _limits);
             var (prepared, warnings) = SvgRequests.Prepare(request, header, _limits);
             var outcome = ConvertPrepared(prepared, header, pixels);
-            if (outcome.Image is { } image) image.Warnings = warnings;
+            if (outcome.Image is not { } image) return outcome;
+            image.Warnings |= warnings;
+            if (AnimatedAvif.IsNeeded(header, request.Workload.GetMaxOutputFrames(header.Format))
+                && !AnimatedAvif.CanDecode(GetArray(request.Source)))
+            {
+                image.Warnings |= ImageWarnings.AvifAnimation;
+            }
+
             return outcome;
         }
         catch (ImageDecodeException exception)
@@ -67,7 +74,7 @@ internal sealed class Converter
     {
         var outcome = Convert(request, header, pixels, keepsDamaged: false);
         if (outcome.Failure is ConversionFailure.Damaged or ConversionFailure.WatermarkUnreadable
-            && RemoveStrayBytes(request) is { } repaired)
+            && Repair(request) is { } repaired)
         {
             outcome = Convert(repaired, header, pixels: null, keepsDamaged: false);
         }
@@ -76,24 +83,22 @@ internal sealed class Converter
             : outcome;
     }
 
-    // Returns null if neither the source image nor the watermark is a JPEG with stray bytes before a restart marker.
-    private ConversionRequest? RemoveStrayBytes(ConversionRequest request)
+    // Returns null if no image has a fault that browsers ignore. Looking for one is slow, so this follows a failure.
+    private ConversionRequest? Repair(ConversionRequest request)
     {
-        var (source, watermark) = (Repair(request.Source), Repair(request.Watermark));
-        return source is null && watermark is null
+        List<byte[]> images = [GetArray(request.Source), .. WatermarkImages.Unpack(request.Watermark.Span)];
+        var repaired = images.ConvertAll(image => Repair(image) ?? image);
+        return repaired.SequenceEqual(images)
             ? null
-            : request with
-            {
-                Source = source ?? GetArray(request.Source),
-                Watermark = watermark ?? GetArray(request.Watermark),
-            };
-
-        byte[]? Repair(ReadOnlyMemory<byte> image) =>
-            SourceCheck.Check(image.Span, framesUsedMax: 1, _limits)
-                is { Failure: null, Header.Format: ImageFormat.Jpeg }
-                ? RestartRepair.Apply(JpegRepair.Apply(GetArray(image)))
-                : null;
+            : request with { Source = repaired[0], Watermark = WatermarkImages.Pack(repaired[1..]) };
     }
+
+    private byte[]? Repair(byte[] image) => SourceCheck.Check(image, framesUsedMax: 1, _limits) switch
+    {
+        { Failure: null, Header.Format: ImageFormat.Jpeg } => RestartRepair.Apply(JpegRepair.Apply(image)),
+        { Failure: null, Header: { Format: ImageFormat.Png } header } => PngRepair.Apply(image, header.PixelsPerFrame),
+        _ => null,
+    };
 
     private ConversionOutcome Convert(
         ConversionRequest request, ImageHeader header, DecodeCache? pixels, bool keepsDamaged)
@@ -149,7 +154,9 @@ internal sealed class Converter
         long Estimate(long result) => ConverterMemory.Estimate(source, transform, likely, result);
         using var picture = VectorScaler.Scale(
             source, transform, plan => CheckOutputSize(plan, frames: 1, likely, Estimate), out var refusal);
-        return picture is null ? refusal! : Finish(picture, request, header, keepsDamaged);
+        var outcome = picture is null ? refusal! : Finish(picture, request, header, keepsDamaged);
+        if (outcome.Image is { } image) image.Warnings = source.FindWarnings();
+        return outcome;
     }
 
     // Applies the steps that follow scaling.
@@ -161,7 +168,7 @@ internal sealed class Converter
         Effects.Apply(picture, transform);
         var format = Encoder.ChooseBackgroundFormat(picture, transform, transform.GetOutputFormat(header.Format));
         Backdrop.Apply(picture, transform, format);
-        return ApplyWatermark(picture, request, keepsDamaged)
+        return WatermarkStage.Apply(picture, request, _limits, keepsDamaged)
             ?? Encode(picture, transform, format, header, keepsDamaged);
     }
 
@@ -180,52 +187,6 @@ internal sealed class Converter
                 ConversionFailure.TransformImpossible,
                 $"Page {transform.Page} does not exist. The image has {header.Frames} page(s), numbered from 0.")
             : null;
-
-    private ConversionOutcome? ApplyWatermark(WorkingImage picture, ConversionRequest request, bool keepsDamaged)
-    {
-        if (request.Transform.Watermark is not { } watermark) return null;
-        // Decode the source image first so that any later failure can be attributed to the watermark.
-        picture.Materialize();
-        if (TiffWarnings.DamageDetected && !keepsDamaged) return VipsFailures.Damaged;
-        TiffWarnings.DamageDetected = false;
-        ImageHeader? header = null;
-        if (!watermark.IsText)
-        {
-            var check = SourceCheck.Check(request.Watermark.Span, framesUsedMax: 1, _limits);
-            if (check.Header is null || check.Failure is not null)
-            {
-                return ConversionOutcome.From(
-                    ConversionFailure.WatermarkUnreadable, "Invalid watermark. " + check.Reason);
-            }
-            header = check.Header;
-        }
-        try
-        {
-            using var overlay = WatermarkLayer.Load(
-                picture, watermark, GetArray(request.Watermark), header, request.Transform.Centering);
-            if (!TiffWarnings.DamageDetected)
-            {
-                WatermarkLayer.Apply(picture, overlay);
-                return null;
-            }
-        }
-        catch (ImageDecodeException exception)
-        {
-            return ConversionOutcome.From(
-                ConversionFailure.WatermarkUnreadable, "Invalid watermark. " + exception.Reason);
-        }
-        catch (VipsException)
-        {
-            // The failure is reported below.
-        }
-        TiffWarnings.DamageDetected = false;
-        return ConversionOutcome.From(
-            ConversionFailure.WatermarkUnreadable,
-            watermark.IsText
-                ? "The watermark text cannot be rendered. The markup may be invalid (write & as &amp;), the text may "
-                    + "be too large, or the worker may have no fonts installed."
-                : "The watermark is damaged: its pixel data is truncated or cannot be decoded.");
-    }
 
     private static ConversionOutcome Encode(
         WorkingImage picture, Transform transform, ImageFormat format, ImageHeader header, bool isDamaged)

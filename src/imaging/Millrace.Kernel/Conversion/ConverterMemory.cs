@@ -72,8 +72,11 @@ internal static class ConverterMemory
         var isEncodedAgain = !transform.OrFormats.IsEmpty || transform.AutoQuality is not null
             || transform.BytesMax is not null;
         // A watermark that can cover the whole image is composited onto a copy.
-        var isCovered = transform.Watermark is { Tiles: not null } or { Size: not null };
-        return (isEncodedAgain ? Held : 0) + (isCovered ? 2 * Held : 0);
+        var covers = transform.GetWatermarks()
+            .Count(mark =>
+                mark is { Tiles: not null } or { Size: not null } or { Repeat: not Axes.None } or { Next: not null });
+        var isCopied = transform is { Tilt: not 0 } or { Corners: not null } or { Fill.Kind: not FillKind.Color };
+        return (isEncodedAgain ? Held : 0) + (isCopied ? Held : 0) + (covers * 2 * Held);
     }
 
     // Returns the size in bytes of the cropped region of all frames.

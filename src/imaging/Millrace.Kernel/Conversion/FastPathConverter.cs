@@ -2,6 +2,7 @@ using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Planes;
+using Millrace.Kernel.Decode;
 using Millrace.Kernel.Encode;
 using Millrace.Kernel.FastPath;
 using Millrace.Kernel.Pixels;
@@ -36,6 +37,7 @@ internal sealed class FastPathConverter(ImageLimits limits)
             Centering = Centering.Exact,
             Density = 1,
             Background = null,
+            Fill = null,
             Format = OutputFormat.Source,
             Quality = null,
             BytesMax = null,
@@ -81,6 +83,7 @@ internal sealed class FastPathConverter(ImageLimits limits)
             _ when transform.Lossless || format is not (ImageFormat.Jpeg or ImageFormat.Webp or ImageFormat.Avif) =>
                 null,
             _ when ContentHeuristics.IsGraphic(bytes.Length, header) && !PlanarEncoder.SuitsGraphics(format) => null,
+            _ when AnimatedAvif.IsNeeded(header, transform.GetMaxOutputFrames(header.Format)) => null,
             ImageFormat.Png when header.Frames == 1 => PngSource.Open(bytes, header),
             ImageFormat.Avif or ImageFormat.Heic => HeifSource.Open(bytes, header),
             _ => null,

@@ -31,6 +31,20 @@ internal static class VipsFailures
             return ConversionOutcome.From(
                 ConversionFailure.KernelOutOfMemory, "The conversion exceeded the memory limit for one image.");
         }
+        if (format == ImageFormat.Svg && Mentions("exceeded more than"))
+        {
+            return ConversionOutcome.From(
+                ConversionFailure.TooManyBytes,
+                "The SVG has too many references or nested layers to be drawn. Simplify the drawing.");
+        }
+
+        if (format == ImageFormat.Tiff && TiffLayout.Read(source) is { BitsPerSample: < 8, HasExtraSamples: true })
+        {
+            return ConversionOutcome.From(
+                ConversionFailure.UnsupportedFormat,
+                "A TIFF with transparency and fewer than 8 bits per channel is not supported. Save it with 8 bits.");
+        }
+
         var library = "libvips " + Vips.GetVersion();
         if (UnsupportedPhrases.Any(Mentions))
         {

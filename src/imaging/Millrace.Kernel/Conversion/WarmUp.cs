@@ -36,7 +36,7 @@ internal static class WarmUp
         "crop=20,20&width=10&rotate=90&flip=vertical",
         "width=10&height=20&fit=contain&background=102030&blur=1&grayscale=true&padding=2",
         "pixelate=4&watermark=upload&watermark-opacity=50&metadata=copyright", "color=keep&metadata=keep",
-        "format=webp&metadata=keep",
+        "format=webp&metadata=keep", "rotate=30&padding=2&fill=blur&corners=5&hue=9&watermark2=upload",
     ];
 
     /// <summary>Runs the warm-up under the default limits, because the configured ones may reject its images.</summary>

@@ -12,10 +12,11 @@ internal sealed class AvifNormalizer
 
     private readonly HeifGeometry? _geometry;
     private readonly bool _isPremultiplied;
-
+    private readonly bool _isLimitedGray;
     /// <param name="prefersThumbnail">Whether the embedded thumbnail, which has its own geometry, is requested.</param>
     public AvifNormalizer(byte[] bytes, bool prefersThumbnail)
     {
+        (bytes, _isLimitedGray) = AvifRange.Apply(bytes);
         var extracted = prefersThumbnail && HeifItems.HasThumbnail(bytes) ? null : HeifGeometry.Extract(bytes);
         (_geometry, Bytes) = (extracted?.Geometry, extracted?.Bytes ?? bytes);
         _isPremultiplied = HeifItems.IsPremultiplied(bytes);
@@ -29,12 +30,25 @@ internal sealed class AvifNormalizer
 
     public void Apply(WorkingImage picture)
     {
+        if (_isLimitedGray) picture.Apply(ExpandRange);
         if (_isPremultiplied && picture.Image.HasAlpha()) picture.Apply(Unpremultiply);
         if (_geometry is null) return;
         if (_geometry.Crop is var (x, y, width, height)) picture.Apply(image => image.ExtractArea(x, y, width, height));
         picture.Apply(image => image.Rot(Counterclockwise[_geometry.QuarterTurns]));
         if (_geometry.Mirror is { } axis)
             picture.Apply(image => image.Flip(axis == 0 ? Enums.Direction.Vertical : Enums.Direction.Horizontal));
+    }
+
+    // Black is 16 and white is 235, in the high byte of a deeper sample. Alpha always has the full range.
+    private static Image ExpandRange(Image image)
+    {
+        var (unit, full) = image.Format == Enums.BandFormat.Uchar ? (1, byte.MaxValue) : (256, (int)ushort.MaxValue);
+        var colors = image.HasAlpha() ? image.Bands - 1 : image.Bands;
+        double[] factors =
+            [.. Enumerable.Range(0, image.Bands).Select(band => band < colors ? full / (219.0 * unit) : 1)];
+        using var expanded = image.Linear(
+            factors, [.. factors.Select((factor, band) => band < colors ? 0.5 - (16 * unit * factor) : 0)]);
+        return expanded.Cast(image.Format);
     }
 
     private static Image Unpremultiply(Image image)

@@ -88,11 +88,12 @@ internal static class ExternalCodecs
     public static (byte[] Bytes, ImageHeader Header) Open(byte[] bytes, ImageHeader header, int framesUsed)
     {
         if (header.Format is ImageFormat.Avif or ImageFormat.Heic) bytes = HeifRepair.Apply(bytes);
-        var isAnimatedPng = AnimatedPng.IsNeeded(bytes, header, framesUsed);
-        if (header.Format.Info().HasVipsLoader && !isAnimatedPng) return (bytes, header);
+        var isAnimated = AnimatedPng.IsNeeded(bytes, header, framesUsed)
+            || (AnimatedAvif.IsNeeded(header, framesUsed) && AnimatedAvif.CanDecode(bytes));
+        if (header.Format.Info().HasVipsLoader && !isAnimated) return (bytes, header);
         try
         {
-            var decoded = isAnimatedPng ? AnimatedPng.Decode(bytes, framesUsed) : Decode(bytes, header);
+            var decoded = Decode(bytes, header, framesUsed);
             return HeaderProbe.Read(decoded).Header is { } inner
                 ? (decoded, inner)
                 : throw ImageDecodeException.Damaged(header.Format.Title());
@@ -119,9 +120,11 @@ internal static class ExternalCodecs
         $"{format.Title()} input is not available on this server. The operator must install a working decoder: "
         + KernelBuild.GetDecoderInstallCommand(format) + ".");
 
-    private static byte[] Decode(byte[] bytes, ImageHeader header) => header.Format switch
+    private static byte[] Decode(byte[] bytes, ImageHeader header, int framesUsed) => header.Format switch
     {
         _ when !CanRead(header.Format) => throw CreateUnavailableError(header.Format),
+        ImageFormat.Png => AnimatedPng.Decode(bytes, framesUsed),
+        ImageFormat.Avif => AnimatedAvif.Decode(bytes, header, framesUsed),
         ImageFormat.Heic => HeicDecoder.Decode(bytes, header),
         ImageFormat.Jxl => JxlDecoder.Decode(bytes, header.PixelsPerFrame),
         ImageFormat.Bmp => BmpReader.Decode(bytes),

@@ -28,6 +28,7 @@ internal static unsafe partial class PdfLibrary
         for (var i = 0; i < fontDirectories.Count; i++) list[i] = Marshal.StringToCoTaskMemUTF8(fontDirectories[i]);
         var settings = new Settings { Version = 2, FontFolders = list };
         FPDF_InitLibraryWithConfig(in settings);
+        PdfFonts.Install();
     }
 
     /// <summary>Creates the environment without which PDFium does not draw form fields. Returns 0 on failure.</summary>

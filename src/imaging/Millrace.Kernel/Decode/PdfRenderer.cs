@@ -50,6 +50,9 @@ internal sealed unsafe class PdfRenderer : VectorRenderer
         }
     }
 
+    public override ImageWarnings FindWarnings() =>
+        PdfFonts.HasMissingLetters(_page) ? ImageWarnings.PdfFont : ImageWarnings.None;
+
     public override void Dispose()
     {
         if (_page != 0 && _form != 0) FORM_OnBeforeClosePage(_page, _form);

@@ -8,13 +8,9 @@ namespace Millrace.Kernel.Decode;
 /// factor on both axes, and librsvg then allocates every layer at that full size. Changing the drawing's own viewBox
 /// instead would change the meaning of its percentages.
 /// </summary>
-/// <param name="drawing">UTF-8 that starts with the root element, which declares the size of the bounds.</param>
+/// <param name="drawing">A normalized document in UTF-8, whose selectors cannot match the added elements.</param>
 internal sealed class SvgViewport(byte[] drawing, VectorArea bounds)
 {
-    // Keeps the drawing's style sheet from applying these properties to the added elements.
-    private const string Neutral =
-        "overflow:visible;opacity:1;filter:none;mask:none;clip-path:none;transform:none;font-size:inherit";
-
     public bool MayUseFilters { get; } =
         drawing.AsSpan().IndexOf("filter"u8) >= 0 || drawing.AsSpan().IndexOf("FILTER"u8) >= 0;
 
@@ -30,6 +26,6 @@ internal sealed class SvgViewport(byte[] drawing, VectorArea bounds)
     private static string CreateTag(int width, int height, VectorArea view) => FormattableString.Invariant(
         $"""
         <svg xmlns='http://www.w3.org/2000/svg' viewBox='{view.X:R} {view.Y:R} {view.Width:R} {view.Height:R}'
-         preserveAspectRatio='none' style='width:{width}px;height:{height}px;{Neutral}'>
+         preserveAspectRatio='none' width='{width}' height='{height}' overflow='visible'>
         """);
 }

@@ -20,6 +20,9 @@ internal abstract class VectorRenderer : IDisposable
     /// <summary>Whether the rendered image has an alpha channel.</summary>
     public abstract bool HasAlpha { get; }
 
+    /// <summary>Returns the features of the image that cannot be rendered.</summary>
+    public virtual ImageWarnings FindWarnings() => ImageWarnings.None;
+
     /// <summary>Opens a file in a format for which <see cref="ImageFormats.IsVector"/> is true.</summary>
     /// <param name="page">The zero-based page number of a PDF.</param>
     /// <exception cref="VipsException">The file cannot be read, or the page does not exist.</exception>

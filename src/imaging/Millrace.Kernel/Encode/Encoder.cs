@@ -19,6 +19,7 @@ internal static class Encoder
         WorkingImage picture, Transform transform, ImageFormat format)
     {
         picture.Apply(source => SourceMetadata.Filter(source, transform.Metadata));
+        if (picture.Frames > 1) FrameTiming.Apply(picture, format);
         if (transform.Dpi is { } dpi)
             picture.Apply(image => image.Copy(xres: dpi / MillimetresPerInch, yres: dpi / MillimetresPerInch));
         // The pixels are read several times to choose the palette and the row filters, so they must be in memory.
@@ -53,6 +54,7 @@ internal static class Encoder
     {
         var (defaultQuality, defaultEffort) =
             (format.Encoder().Quality, format.Encoder().Effort);
+        if (!CanKeepProfile(picture, transform, format)) picture.Apply(Colors.ToSrgb);
         if (format == ImageFormat.Png && picture.Frames > 1)
         {
             return AnimatedPng.Encode(
@@ -70,6 +72,13 @@ internal static class Encoder
             picture, transform, EncodingDefaults.QualityRange(format), quality.Value,
             tried => Encode(picture, transform, format, tried));
     }
+
+    // Animations are always written in RGB.
+    private static bool CanKeepProfile(WorkingImage picture, Transform transform, ImageFormat format) =>
+        transform.Color != ColorPolicy.Keep || !Colors.HasMatchingProfile(picture.Image)
+        || (picture.Image.Bands < 3
+            ? format.Info().SupportsGrayProfile && picture.Frames == 1
+            : format.Info().SupportsProfile);
 
     private static byte[] Encode(WorkingImage picture, Transform transform, ImageFormat format, int? quality)
     {

@@ -4,6 +4,7 @@ using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Planes;
 using Millrace.Kernel.Decode;
 using Millrace.Kernel.Encode;
+using Millrace.Kernel.Pixels;
 
 namespace Millrace.Kernel.FastPath;
 
@@ -69,10 +70,11 @@ internal sealed class HeifSource(byte[] bytes, ImageHeader header, HeifImage ima
         }
 
         bool Decode(HeifTile tile) => header.Format == ImageFormat.Avif
-            ? Dav1dDecoder.Decode(tile, TileOverhang * header.PixelsPerFrame, Add)
+            ? Dav1dDecoder.Decode([tile.Data], TileOverhang * header.PixelsPerFrame, Add)
             : De265Decoder.Decode(tile, skipsFilters, Add);
 
-        bool Add(DecodedTile tile) => (assembler ??= CreateAssembler(tile, plan, place, sampling))?.Add(tile) == true;
+        bool Add(DecodedTile tile) =>
+            tile.Bits == 8 && (assembler ??= CreateAssembler(tile, plan, place, sampling))?.Add(tile) == true;
     }
 
     // Checks the declared depth, so that deep images are not decoded twice.

@@ -1,5 +1,6 @@
 using Millrace.Imaging.Formats;
 using Millrace.Jpeg.Planes;
+using Millrace.Kernel.Decode;
 
 namespace Millrace.Kernel.FastPath;
 

@@ -6,21 +6,39 @@ using NetVips;
 namespace Millrace.Kernel.Operations;
 
 /// <summary>
-/// Applies the background color under transparent pixels, extends the image to the canvas, and adds padding.
+/// Applies the background under transparent pixels, fills the extended canvas and the padding, and rounds the corners.
 /// </summary>
 internal static class Backdrop
 {
-    private static readonly Color White = new(255, 255, 255);
     private static readonly Color Transparent = new(255, 255, 255, 0);
+
+    // The deviation of thumbor's blurred fill, in output pixels.
+    private const double FillSigma = 27;
 
     public static void Apply(WorkingImage picture, Transform transform, ImageFormat format)
     {
-        var fill = transform.Background ?? (format.SupportsAlpha() ? Transparent : White);
-        if (!format.SupportsAlpha()) fill = CompositeOverWhite(fill);
-        Underlay(picture, fill);
-        var plan = picture.Plan!;
-        Extend(picture, transform, plan, fill);
-        Pad(picture, plan.Padding, fill);
+        var background = ForFormat(transform.Background ?? Transparent);
+        var fill = transform.Fill;
+        if (fill is { Kind: not FillKind.Color }) picture.Materialize();
+        var color = fill is null
+            ? background
+            : ForFormat(fill.Kind == FillKind.Auto ? GetAverage(picture) : fill.Color);
+        var (area, width, height) = GetCanvas(picture, transform);
+        if (fill is { Kind: FillKind.Blur })
+        {
+            picture.ApplyToFrames(image => PlaceOnBlur(image, area, width, height, fill.IsBehind));
+            Underlay(picture, background);
+        }
+        else
+        {
+            Underlay(picture, fill is { IsBehind: true } ? color : background);
+            Embed(picture, color, area.X, area.Y, width, height);
+        }
+
+        if (transform.Corners is { } corners)
+            RoundedCorners.Apply(picture, corners, ForFormat(corners.Color ?? background));
+
+        Color ForFormat(Color each) => format.SupportsAlpha() ? each : CompositeOverWhite(each);
     }
 
     private static Color CompositeOverWhite(Color color)
@@ -47,18 +65,39 @@ internal static class Backdrop
         return Colors.ToBytes(composed);
     }
 
-    private static void Extend(WorkingImage picture, Transform transform, ScalePlan plan, Color fill)
+    // Returns the area of the image on the canvas, and the size of the canvas with its padding.
+    private static (PixelRectangle Area, int Width, int Height) GetCanvas(WorkingImage picture, Transform transform)
     {
-        var (width, height) = (plan.CanvasWidth, plan.CanvasHeight);
-        var gravity = transform.ExtendGravity ?? transform.Gravity;
+        var plan = picture.Plan!;
         var (x, y) = Geometry.GetPosition(
-            gravity, width, height, picture.Width, picture.Height, plan.Density, transform.Centering);
-        Embed(picture, fill, x, y, width, height);
+            transform.ExtendGravity ?? transform.Gravity, plan.CanvasWidth, plan.CanvasHeight, picture.Width,
+            picture.Height, plan.Density, transform.Centering);
+        var (top, right, bottom, left) = plan.Padding;
+        return (new(left + x, top + y, picture.Width, picture.Height),
+            left + plan.CanvasWidth + right, top + plan.CanvasHeight + bottom);
     }
 
-    private static void Pad(WorkingImage picture, Padding padding, Color fill) => Embed(
-        picture, fill, padding.Left, padding.Top,
-        picture.Width + padding.Left + padding.Right, picture.Height + padding.Top + padding.Bottom);
+    // Each pixel is weighted by its opacity. An animation gets the color of its first frame.
+    private static Color GetAverage(WorkingImage picture)
+    {
+        using var first = new WorkingImage(picture.Image.ExtractArea(0, 0, picture.Width, picture.Height), frames: 1);
+        first.Apply(Colors.WithAlpha);
+        first.Apply(image => image.Premultiply());
+        using var statistics = first.Image.Stats();
+        const int MeanColumn = 4;
+        double[] means = [.. Enumerable.Range(1, first.Image.Bands).Select(band => statistics[MeanColumn, band][0])];
+        byte Get(int channel) => (byte)Math.Clamp(
+            Math.Round(means[Math.Min(channel, means.Length - 2)] * byte.MaxValue / Math.Max(means[^1], 1e-9)), 0, 255);
+        return new(Get(0), Get(1), Get(2));
+    }
+
+    private static Image PlaceOnBlur(Image image, PixelRectangle area, int width, int height, bool isBehind)
+    {
+        using var blurred = Blurring.BlurCoarsely(image, FillSigma, width, height);
+        if (!isBehind || !image.HasAlpha()) return blurred.Insert(image, area.X, area.Y);
+        using var composed = blurred.Composite2(image, Enums.BlendMode.Over, x: area.X, y: area.Y);
+        return Colors.ToBytes(composed);
+    }
 
     private static void Embed(WorkingImage picture, Color fill, int x, int y, int width, int height)
     {

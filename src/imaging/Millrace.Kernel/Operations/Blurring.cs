@@ -34,6 +34,22 @@ internal static class Blurring
         return mixed;
     });
 
+    /// <summary>
+    /// Blurs a reduced copy, which is much faster for a large sigma, and scales it to the given size.
+    /// </summary>
+    public static Image BlurCoarsely(Image image, double sigma, int width, int height)
+    {
+        const double ReducedSigma = 8;
+        var scale = ReducedSigma / sigma;
+        using var picture = new WorkingImage(image.Copy(), frames: 1);
+        picture.Apply(whole => Resampling.Resize(
+            whole, (int)Math.Ceiling(whole.Width * scale), (int)Math.Ceiling(whole.Height * scale)));
+        picture.Apply(small => Effects.WithPremultipliedAlpha(small, x => x.Gaussblur(ReducedSigma)));
+        picture.Materialize();
+        picture.Apply(small => Resampling.Resize(small, width, height, Interpolation.Linear));
+        return picture.Image.Copy();
+    }
+
     private static Image Blur(Image image, List<PixelRectangle> regions, double sigma)
     {
         using var blurred = Effects.WithPremultipliedAlpha(image, x => x.Gaussblur(sigma));
@@ -53,8 +69,9 @@ internal static class Blurring
         var (width, height) = picture.SourceSize;
         var from = new Vector2((float)area.Left * width, (float)area.Top * height);
         var to = from + new Vector2((float)area.Width * width, (float)area.Height * height);
-        (from, to) = (Vector2.Transform(from, picture.FromSource), Vector2.Transform(to, picture.FromSource));
-        var (first, last) = (Vector2.Min(from, to), Vector2.Max(from, to));
+        var corners = Array.ConvertAll<Vector2, Vector2>(
+            [from, to, new(from.X, to.Y), new(to.X, from.Y)], corner => Vector2.Transform(corner, picture.FromSource));
+        var (first, last) = (corners.Aggregate(Vector2.Min), corners.Aggregate(Vector2.Max));
         var (left, right) = ToPixelRange(first.X, last.X, picture.Width);
         var (top, bottom) = ToPixelRange(first.Y, last.Y, picture.Height);
         return right > left && bottom > top ? new PixelRectangle(left, top, right - left, bottom - top) : null;

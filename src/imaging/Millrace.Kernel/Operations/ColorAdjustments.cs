@@ -25,12 +25,20 @@ internal static class ColorAdjustments
         // The remaining adjustments need an RGB image. Skip the conversion if none of them is set.
         if (tones with { Brightness = 0, Contrast = 1, Saturation = 1 } == Tones.None) return;
         picture.Apply(Colors.ToRgb);
+        ShiftColors(picture, tones);
         if (tones.Monochrome is { } monochrome)
             picture.ApplyToFrames(image => ApplyToColorBands(image, colors => Tint(colors, monochrome)));
         if (tones.Duotone is { } duotone)
             picture.ApplyToFrames(image => ApplyToColorBands(image, colors => Tint(colors, duotone)));
         if (tones.Colorize is { } colorize) picture.ApplyToFrames(image => ApplyOverlay(image, colorize));
         if (tones.Gradient is { } gradient) picture.ApplyToFrames(image => ApplyOverlay(image, gradient));
+    }
+
+    private static void ShiftColors(WorkingImage picture, Tones tones)
+    {
+        if (tones.Hue != 0) picture.Apply(image => ApplyToColorBands(image, colors => RotateHue(colors, tones.Hue)));
+        if (tones.Offsets != default || tones.Invert)
+            picture.Apply(image => ApplyToColorBands(image, colors => Shift(colors, tones.Offsets, tones.Invert)));
     }
 
     private static Image ApplyToColorBands(Image image, Func<Image, Image> step)
@@ -61,6 +69,19 @@ internal static class ColorAdjustments
         using var matrix = Image.NewFromArray(rows);
         using var saturated = colors.Recomb(matrix);
         return Colors.ToBytes(saturated);
+    }
+
+    private static Image RotateHue(Image colors, int degrees)
+    {
+        using var polar = colors.Colourspace(Enums.Interpretation.Lch);
+        using var rotated = polar.Linear([1, 1, 1], [0, 0, degrees]);
+        return rotated.Colourspace(Enums.Interpretation.Srgb);
+    }
+
+    private static Image Shift(Image colors, ChannelOffsets offsets, bool inverts)
+    {
+        using var shifted = colors.Linear([1, 1, 1], [offsets.Red, offsets.Green, offsets.Blue], uchar: true);
+        return inverts ? shifted.Invert() : shifted.Copy();
     }
 
     private static Image Tint(Image colors, Duotone tone)

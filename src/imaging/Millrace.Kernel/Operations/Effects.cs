@@ -14,6 +14,8 @@ internal static class Effects
     // filter has a larger radius than a blur with the same sigma.
     private const int SpreadReach = 3;
 
+    private const int ExactSigmaMax = 100;
+
     public static void Apply(WorkingImage picture, Transform transform)
     {
         // Collect the filters first, so that the image is copied to memory only if at least one filter applies.
@@ -42,7 +44,9 @@ internal static class Effects
             : null;
 
     private static void Blur(WorkingImage picture, double sigma) =>
-        picture.ApplyToFrames(image => WithPremultipliedAlpha(image, x => x.Gaussblur(sigma)));
+        picture.ApplyToFrames(image => sigma > ExactSigmaMax
+            ? Blurring.BlurCoarsely(image, sigma, image.Width, image.Height)
+            : WithPremultipliedAlpha(image, x => x.Gaussblur(sigma)));
 
     private static void Pixelate(WorkingImage picture, int side) =>
         picture.ApplyToFrames(image => WithPremultipliedAlpha(image, x => Pixelate(x, side)));

@@ -121,19 +121,16 @@ internal static class Scaler
     private static ConversionOutcome? RotateAndScale(
         WorkingImage picture, Transform transform, Func<ScalePlan, ConversionOutcome?> check)
     {
-        var turned = transform.Rotate is 90 or 270;
-        var plan = turned
-            ? Geometry.PlanScale(transform, picture.Height, picture.Width)
-            : Geometry.PlanScale(transform, picture.Width, picture.Height);
+        var (plan, sides) = DecodeSize.PlanUpright(transform, picture.Width, picture.Height);
         if (check(plan) is { } refusal) return refusal;
         RotateAndFlip(picture, transform);
-        if ((plan.ScaledWidth, plan.ScaledHeight) != (picture.Width, picture.Height))
+        var (width, height) = transform.Turn(sides.Width, sides.Height);
+        if ((width, height) != (picture.Width, picture.Height))
         {
-            var (x, y) = ((float)plan.ScaledWidth / picture.Width, (float)plan.ScaledHeight / picture.Height);
-            picture.FromSource *= Matrix3x2.CreateScale(x, y);
-            picture.ApplyToFrames(image => Resampling.Resize(
-                image, plan.ScaledWidth, plan.ScaledHeight, transform.Interpolation));
+            picture.FromSource *= Matrix3x2.CreateScale((float)width / picture.Width, (float)height / picture.Height);
+            picture.ApplyToFrames(image => Resampling.Resize(image, width, height, transform.Interpolation));
         }
+
         CropToBox(picture, transform, plan);
         return null;
     }
@@ -167,14 +164,16 @@ internal static class Scaler
             270 => new Matrix3x2(0, -1, 1, 0, 0, width),
             _ => Matrix3x2.Identity,
         };
-        if (transform.Rotate is 90 or 270) (width, height) = (height, width);
+        (width, height) = transform.Turn(width, height);
         if (transform.Flip is Flip.Horizontal or Flip.Both) turned *= new Matrix3x2(-1, 0, 0, 1, width, 0);
         if (transform.Flip is Flip.Vertical or Flip.Both) turned *= new Matrix3x2(1, 0, 0, -1, 0, height);
         return turned;
     }
 
-    private static void CropToBox(WorkingImage picture, Transform transform, ScalePlan plan)
+    /// <summary>Applies the tilt to a scaled and turned image, and crops the result to the target box.</summary>
+    public static void CropToBox(WorkingImage picture, Transform transform, ScalePlan plan)
     {
+        if (transform.Tilt != 0) Tilting.Apply(picture, transform, plan);
         picture.Plan = plan;
         if ((plan.CropWidth, plan.CropHeight) == (picture.Width, picture.Height)) return;
         if (transform.Gravity.Kind == GravityKind.Smart)

@@ -36,12 +36,12 @@ internal static class Trimming
     }
 
     // Trims opposite sides equally, using the smaller of the two borders.
-    private static PixelRectangle Equalize(PixelRectangle region, TrimAxes axes, int width, int height)
+    private static PixelRectangle Equalize(PixelRectangle region, Axes axes, int width, int height)
     {
         var left = Math.Min(region.X, width - region.X - region.Width);
         var top = Math.Min(region.Y, height - region.Y - region.Height);
-        if (axes.HasFlag(TrimAxes.Horizontal)) region = region with { X = left, Width = width - (2 * left) };
-        return axes.HasFlag(TrimAxes.Vertical) ? region with { Y = top, Height = height - (2 * top) } : region;
+        if (axes.HasFlag(Axes.Horizontal)) region = region with { X = left, Width = width - (2 * left) };
+        return axes.HasFlag(Axes.Vertical) ? region with { Y = top, Height = height - (2 * top) } : region;
     }
 
     private static Image PremultiplyIfAlpha(Image image) => image.HasAlpha() ? image.Premultiply() : image.Copy();

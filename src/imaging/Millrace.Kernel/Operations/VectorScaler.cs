@@ -31,10 +31,12 @@ internal static class VectorScaler
             return null;
         }
         var (plan, scaleX, scaleY) = VectorGeometry.PlanScale(transform, area);
-        // The pixels outside the target box are never rendered, so they do not count toward the limits.
-        refusal = check(plan with { ScaledWidth = plan.CropWidth, ScaledHeight = plan.CropHeight });
+        // Without a tilt, the pixels outside the target box are never rendered, so they do not count toward the limits.
+        refusal = check(
+            transform.Tilt != 0 ? plan : plan with { ScaledWidth = plan.CropWidth, ScaledHeight = plan.CropHeight });
         if (refusal is not null) return null;
         var scaled = VectorGeometry.GetWindow(source.Bounds, area, scaleX, scaleY);
+        if (transform.Tilt != 0) return Render(source, transform, plan, scaled);
         var box = GetBox(source, transform, plan, area, scaled.Region);
         var region = box with { X = scaled.Region.X + box.X, Y = scaled.Region.Y + box.Y };
         return Render(source, transform, plan, scaled with { Region = region });
@@ -44,13 +46,13 @@ internal static class VectorScaler
     {
         var picture = new WorkingImage(source.Render(window), frames: 1)
         {
-            Plan = plan,
             SourceSize = (window.FullWidth, window.FullHeight),
             FromSource = Matrix3x2.CreateTranslation(-window.Region.X, -window.Region.Y),
         };
         try
         {
             Scaler.RotateAndFlip(picture, transform);
+            Scaler.CropToBox(picture, transform, plan);
             return picture;
         }
         catch
@@ -77,9 +79,7 @@ internal static class VectorScaler
     private static PixelRectangle GetBox(
         VectorRenderer source, Transform transform, ScalePlan plan, VectorArea area, PixelRectangle scaled)
     {
-        var (width, height) = transform.Rotate is 90 or 270
-            ? (plan.CropHeight, plan.CropWidth)
-            : (plan.CropWidth, plan.CropHeight);
+        var (width, height) = transform.Turn(plan.CropWidth, plan.CropHeight);
         var (roomX, roomY) = (scaled.Width - width, scaled.Height - height);
         if ((roomX, roomY) == (0, 0)) return new PixelRectangle(0, 0, width, height);
         if (transform.Gravity.Kind == GravityKind.Smart)

@@ -56,7 +56,7 @@ internal static class VectorTrimming
         var window = VectorGeometry.GetWindow(source.Bounds, area, scale, scale);
         using var picture = new WorkingImage(source.Render(window), frames: 1);
         picture.Materialize();
-        return Trimming.Find(picture, transform with { TrimEqual = TrimAxes.None }) is { } found
+        return Trimming.Find(picture, transform with { TrimEqual = Axes.None }) is { } found
             ? window with { Region = found with { X = window.Region.X + found.X, Y = window.Region.Y + found.Y } }
             : null;
     }
@@ -68,10 +68,10 @@ internal static class VectorTrimming
         return new VectorArea(x * across, y * down, width * across, height * down);
     }
 
-    private static VectorArea Equalize(VectorArea area, TrimAxes axes, VectorArea whole)
+    private static VectorArea Equalize(VectorArea area, Axes axes, VectorArea whole)
     {
         var (left, top) = (Math.Min(area.X, whole.Width - area.Right), Math.Min(area.Y, whole.Height - area.Bottom));
-        if (axes.HasFlag(TrimAxes.Horizontal)) area = area with { X = left, Width = whole.Width - (2 * left) };
-        return axes.HasFlag(TrimAxes.Vertical) ? area with { Y = top, Height = whole.Height - (2 * top) } : area;
+        if (axes.HasFlag(Axes.Horizontal)) area = area with { X = left, Width = whole.Width - (2 * left) };
+        return axes.HasFlag(Axes.Vertical) ? area with { Y = top, Height = whole.Height - (2 * top) } : area;
     }
 }

@@ -60,6 +60,14 @@ internal static class WatermarkLayer
             overlay.Apply(image => Tile(image, gaps, picture));
             (x, y, border) = (0, 0, 0);
         }
+
+        if (watermark.Repeat != Axes.None)
+        {
+            overlay.Materialize();
+            overlay.Apply(image => Repeat(image, watermark.Repeat, picture));
+            (x, y) = (watermark.Repeat == Axes.Vertical ? x : border, watermark.Repeat == Axes.Horizontal ? y : border);
+        }
+
         return ClipToImage(picture, overlay, x - border, y - border);
     }
 
@@ -101,14 +109,15 @@ internal static class WatermarkLayer
     // A watermark with an explicit size can be much larger than the image.
     private static VectorWindow GetVisibleWindow(WorkingImage picture, Watermark watermark, int width, int height)
     {
-        if (watermark.Tiles is not null && (long)width * height > TilePixelsMax)
+        var isTiled = watermark.Tiles is not null || watermark.Repeat != Axes.None;
+        if (isTiled && (long)width * height > TilePixelsMax)
         {
             throw new ImageDecodeException(
                 ConversionFailure.OutputTooLarge,
                 FormattableString.Invariant($"A tile would have more than {TilePixelsMax:N0} pixels. ")
                 + "Request a smaller watermark.");
         }
-        if (watermark is not { Size: not null, Tiles: null }) return VectorWindow.Whole(width, height);
+        if (isTiled || watermark.Size is null) return VectorWindow.Whole(width, height);
         var visible = WatermarkLayout.GetVisibleRegion(
             watermark, (picture.Width, picture.Height), (width, height), picture.Plan?.Density ?? 1);
         // The shadow and the interpolation of a rotation both read pixels beyond the visible region.
@@ -185,6 +194,18 @@ internal static class WatermarkLayer
         return tiles.ExtractArea(
             ((across * width) - picture.Width) / 2, ((down * height) - picture.Height) / 2,
             picture.Width, picture.Height);
+    }
+
+    private static Image Repeat(Image image, Axes axes, WorkingImage picture)
+    {
+        var (columns, width) = axes == Axes.Vertical
+            ? (1, image.Width)
+            : WatermarkLayout.GetRepetition(picture.Width, image.Width);
+        var (rows, height) = axes == Axes.Horizontal
+            ? (1, image.Height)
+            : WatermarkLayout.GetRepetition(picture.Height, image.Height);
+        using var tile = image.Embed(0, 0, width, height, extend: Enums.Extend.Black);
+        return tile.Replicate(columns, rows);
     }
 
     private static int GetOddTileCount(int side, int tile) => ((side + tile - 1) / tile) | 1;

@@ -1,3 +1,4 @@
+using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 using NetVips;
 
@@ -34,6 +35,7 @@ internal static class Colors
     /// </summary>
     public static Image ToSrgb(Image image)
     {
+        if (GetHdrCoding(image) is { } coding) return ToneMapping.Apply(image, coding, Enums.Interpretation.Srgb);
         using var converted = image.IccTransform(
             SrgbProfile, intent: Enums.Intent.Relative, blackPointCompensation: true, embedded: true,
             inputProfile: image.Interpretation == Enums.Interpretation.Cmyk ? "cmyk" : null);
@@ -64,6 +66,15 @@ internal static class Colors
     /// <summary>Returns a copy of the image with the given ICC profile attached.</summary>
     public static Image WithProfile(Image image, byte[] profile) =>
         image.Mutate(mutable => mutable.Set(GValue.BlobType, ProfileField, profile));
+
+    public static Image WithoutProfile(Image image) => image.Mutate(mutable => mutable.Remove(ProfileField));
+
+    /// <summary>Returns the encoding of an RGB image whose profile declares PQ or HLG, or null.</summary>
+    public static ColorDescription? GetHdrCoding(Image image) =>
+        image is { Interpretation: Enums.Interpretation.Srgb or Enums.Interpretation.Rgb16, Bands: 3 or 4 }
+        and { Format: Enums.BandFormat.Uchar or Enums.BandFormat.Ushort }
+            ? ColorDescription.FromHdrProfile(GetProfile(image))
+            : null;
 
     /// <summary>
     /// Converts to bytes with rounding. A plain cast truncates, which can darken a value by one after
@@ -110,6 +121,6 @@ internal static class Colors
 
     public static Image WithAlpha(Image image) => image.HasAlpha() ? image : image.AddAlpha();
 
-    private static byte[]? GetProfile(Image image) =>
+    public static byte[]? GetProfile(Image image) =>
         image.Contains(ProfileField) ? image.Get(ProfileField) as byte[] : null;
 }

@@ -22,9 +22,10 @@ internal static class HighBitDepth
         && IsGeometryOnly(transform);
 
     /// <summary>Converts to 16-bit sRGB if an ICC transform is needed.</summary>
-    public static Image ToSrgb(Image image, bool needsTransform) => needsTransform
-        ? image.IccTransform(Colors.SrgbProfile, embedded: true, depth: Bits)
-        : image;
+    public static Image ToSrgb(Image image, bool needsTransform) =>
+        !needsTransform ? image
+        : Colors.GetHdrCoding(image) is { } coding ? ToneMapping.Apply(image, coding, Enums.Interpretation.Rgb16)
+        : image.IccTransform(Colors.SrgbProfile, embedded: true, depth: Bits);
 
     // Operations that analyze or add colors work only with 8-bit samples. Only the options listed here are known to
     // support 16 bits, so a new option uses 8 bits until it is added.

@@ -12,7 +12,7 @@ internal sealed class WorkingImage(Image image, int frames) : IDisposable
 {
     public Image Image { get; private set; } = image;
 
-    public int Frames { get; } = frames;
+    public int Frames { get; private set; } = frames;
 
     /// <summary>The scale, crop and canvas dimensions, or null before scaling.</summary>
     public ScalePlan? Plan { get; set; }
@@ -49,23 +49,30 @@ internal sealed class WorkingImage(Image image, int frames) : IDisposable
             Apply(step);
             return;
         }
-        Apply(image => Join(image, step));
+        Apply(image => Join(image, [.. Enumerable.Range(0, Frames)], step));
     }
 
+    /// <summary>Removes all frames but those with the given ascending indices.</summary>
+    public void KeepFrames(IReadOnlyList<int> indices)
+    {
+        if (indices.Count == Frames) return;
+        Apply(image => Join(image, indices, frame => frame));
+        Frames = indices.Count;
+    }
     /// <summary>Evaluates the image into memory so that later steps have random access.</summary>
     public void Materialize() => Apply(image => image.CopyMemory());
 
     public void Dispose() => Image.Dispose();
 
-    private Image Join(Image image, Func<Image, Image> step)
+    private Image Join(Image image, IReadOnlyList<int> indices, Func<Image, Image> step)
     {
         var height = Height;
-        var frames = new Image[Frames];
+        var frames = new Image[indices.Count];
         try
         {
             for (var i = 0; i < frames.Length; i++)
             {
-                using var frame = image.ExtractArea(0, i * height, image.Width, height);
+                using var frame = image.ExtractArea(0, indices[i] * height, image.Width, height);
                 var stepped = step(frame);
                 frames[i] = ReferenceEquals(stepped, frame) ? frame.Copy() : stepped;
             }

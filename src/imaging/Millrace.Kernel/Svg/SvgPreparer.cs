@@ -37,6 +37,8 @@ internal sealed class SvgPreparer
         var (document, failure, reason) = _reader.Read(bytes);
         if (document is null) throw new ImageDecodeException(failure!.Value, reason);
         _normalizer.Normalize(document);
+        if (SvgExpansion.Check(document) is { } excess)
+            throw new ImageDecodeException(ConversionFailure.TooManyBytes, excess);
         _warnings |= document.Warnings;
         foreach (var element in document.Root.Flatten().Where(element => element.IsImage))
         {

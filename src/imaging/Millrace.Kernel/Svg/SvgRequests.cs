@@ -1,6 +1,7 @@
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Svg;
+using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Decode;
 
 namespace Millrace.Kernel.Svg;
@@ -45,15 +46,16 @@ internal static class SvgRequests
             var source = SvgPreparer.Prepare(request.Source.ToArray(), limits);
             (request, warnings) = (request with { Source = source.Bytes }, source.Warnings);
         }
-        if (request.Transform.Watermark is not { IsText: false }
-            || HeaderProbe.DetectFormat(request.Watermark.Span) != ImageFormat.Svg)
-        {
-            return (request, warnings);
-        }
+        if (!request.Transform.HasImageWatermark()) return (request, warnings);
         try
         {
-            var watermark = SvgPreparer.Prepare(request.Watermark.ToArray(), limits);
-            return (request with { Watermark = watermark.Bytes }, warnings | watermark.Warnings);
+            var marks = WatermarkImages.Unpack(request.Watermark.Span).ConvertAll(image =>
+                HeaderProbe.DetectFormat(image) == ImageFormat.Svg
+                    ? SvgPreparer.Prepare(image, limits)
+                    : new(image, default));
+            return (
+                request with { Watermark = WatermarkImages.Pack(marks.ConvertAll(mark => mark.Bytes)) },
+                marks.Aggregate(warnings, (all, mark) => all | mark.Warnings));
         }
         catch (ImageDecodeException error)
         {

@@ -1,3 +1,4 @@
+using Millrace.Imaging.Dialects;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 using Millrace.Urls.Signing;
@@ -19,6 +20,8 @@ public sealed class CloudflareDialect : IUrlDialect
         [ImageFormat.Jpeg] = DefaultQuality,
         [ImageFormat.Webp] = DefaultQuality,
     };
+
+    private static readonly SourceFormatRules SourceFormats = new() { KeepsSvg = true };
 
     public string Name => "cloudflare";
 
@@ -45,7 +48,7 @@ public sealed class CloudflareDialect : IUrlDialect
         if (source.Contains(Prefix, StringComparison.Ordinal))
             return Reject("source", path, "the URL of the original image, because transformations cannot be nested");
         if (draft.Layout.Trims() && draft.Transform.Trim is not null) draft.Ignored.Add("trim=border");
-        return draft.FormatName == "json" ? BuildInfo(draft, source) : BuildImage(draft, source, rules);
+        return draft.FormatName == "json" ? BuildInfo(draft, source) : BuildImage(draft, path, source, rules);
     }
 
     // Cloudflare documents its error codes, but not their HTTP statuses.
@@ -85,7 +88,7 @@ public sealed class CloudflareDialect : IUrlDialect
         });
     }
 
-    private static ParsedImageUrl BuildImage(CloudflareDraft draft, string source, ImageUrlRules rules)
+    private static ParsedImageUrl BuildImage(CloudflareDraft draft, string path, string source, ImageUrlRules rules)
     {
         var negotiable = draft.FormatName != "auto" ? rules.EnforcedFormats
             : rules.AutoFormats.Count > 0 ? rules.AutoFormats
@@ -103,6 +106,8 @@ public sealed class CloudflareDialect : IUrlDialect
             Negotiable = negotiable,
             PreferredFormats = rules.PreferredFormats,
             Qualities = Qualities,
+            SourceFormats = SourceFormats,
+            ErrorRedirect = draft.RedirectsOnError ? GetRedirect(path) : null,
             Choices = rules.Choices with
             {
                 ProgressiveJpeg = draft.FormatName != "baseline-jpeg",
@@ -111,6 +116,11 @@ public sealed class CloudflareDialect : IUrlDialect
             IgnoredOptions = draft.Ignored,
         });
     }
+
+    // A path stays on the request's host, so that the base URL is not revealed. It must not start with two slashes.
+    private static string GetRedirect(string path) => PathSource.Resolve(path, baseUrl: "") is { } absolute
+        ? WebUrl.Escape(absolute)
+        : WebUrl.EscapePath("/" + path.TrimStart('/'));
 
     private static InvalidUrl Reject(string option, string value, string allowed) =>
         new(ImageUrlError.Create(option, value, allowed));

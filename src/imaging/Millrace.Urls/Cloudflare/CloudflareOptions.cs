@@ -11,6 +11,7 @@ internal static class CloudflareOptions
     private const int DesktopWidth = 1_200;
     private const int DprMax = 2;
     private const int DefaultTrimThreshold = 10;
+    private const string LengthAllowed = "a non-negative number of pixels";
 
     private static readonly Dictionary<string, (Fit Fit, bool Enlarge)> Fits = new(StringComparer.Ordinal)
     {
@@ -26,15 +27,16 @@ internal static class CloudflareOptions
 
     private static readonly Dictionary<string, Option> Options = new(StringComparer.Ordinal)
     {
-        ["width"] = new($"auto or an integer from 1 to {Transform.SideMax}", ReadWidth),
-        ["height"] = Integer(1, Transform.SideMax, (d, v) => d.Transform = d.Transform with { Height = v }),
+        ["width"] = new("auto or " + LengthAllowed, ReadWidth),
+        ["height"] = Length((d, v) => d.Transform = d.Transform with { Height = v > 0 ? v : null }),
         ["dpr"] = Number(0.01m, 10, SetDpr),
         ["fit"] = new(string.Join(", ", Fits.Keys), ReadFit),
         ["gravity"] = new("auto, face, center, left, right, top, bottom or XxY with values from 0 to 1", ReadGravity),
         ["quality"] = new("high, medium-high, medium-low, low or an integer from 1 to 100", ReadQuality),
         ["format"] = Choice(
-            ["auto", "avif", "webp", "jpeg", "jpg", "baseline-jpeg", "png", "png-force", "gif", "json"],
+            ["auto", "avif", "webp", "jpeg", "jpg", "baseline-jpeg", "png", "png-force", "gif", "svg", "json"],
             (d, v) => d.FormatName = v),
+        ["onerror"] = new("redirect", ReadOnError),
         ["anim"] = Choice(
             ["true", "false"], (d, v) => d.Transform = d.Transform with { FramesMax = v == "true" ? null : 1 }),
         ["metadata"] = Choice(["copyright", "keep", "none"], SetMetadata),
@@ -42,7 +44,7 @@ internal static class CloudflareOptions
         ["rotate"] = Choice(["0", "90", "180", "270", "360"],
             (d, v) => d.Transform = d.Transform with { Rotate = UrlNumbers.ParseInteger(v, 0, 270) ?? 0 }),
         ["background"] = CssValue((d, v) => d.Transform = d.Transform with { Background = v }),
-        ["blur"] = Number(0, 250, (d, v) => d.Transform = d.Transform with { Blur = UrlNumbers.ToSigma(v / 2, 100) }),
+        ["blur"] = Number(0, 250, (d, v) => d.Transform = d.Transform with { Blur = UrlNumbers.ToSigma(v / 2, 125) }),
         ["sharpen"] = Number(0, 10, (d, v) => d.Transform = d.Transform with { Sharpen = UrlNumbers.ToSigma(v, 10) }),
         ["brightness"] = Number(0, 10, (d, v) => d.Brightness = v == 0 ? 1 : v),
         ["contrast"] = Number(0, 10, (d, v) => d.Contrast = v == 0 ? 1 : v),
@@ -106,7 +108,10 @@ internal static class CloudflareOptions
         Create("a color name, a hex color such as %23ff0000, rgb() or hsl()", CssColor.Parse, set);
 
     private static Option Trim(Func<CloudflareLayout, int, CloudflareLayout> set) =>
-        Integer(0, Transform.SideMax, (draft, value) => draft.Layout = set(draft.Layout, value));
+        Length((draft, value) => draft.Layout = set(draft.Layout, value));
+
+    private static Option Length(Action<CloudflareDraft, int> set) =>
+        Create(LengthAllowed, UrlNumbers.ParseLength, set);
 
     private static Option Choice(string[] names, Action<CloudflareDraft, string> set) =>
         new(string.Join(", ", names), (text, draft) =>
@@ -121,10 +126,16 @@ internal static class CloudflareOptions
     {
         var isAuto = (CloudflareOptionList.FindSetting(text, "mode", "m") ?? text) == "auto";
         var pixels = isAuto ? CloudflareOptionList.FindSetting(text, "desktop", "dt") : text;
-        if ((pixels is null ? DesktopWidth : UrlNumbers.ParseInteger(pixels, 1, Transform.SideMax)) is not { } width)
-            return false;
+        if ((pixels is null ? DesktopWidth : UrlNumbers.ParseLength(pixels)) is not { } width) return false;
         if (isAuto) draft.Ignored.Add("width=auto");
-        draft.Transform = draft.Transform with { Width = width };
+        draft.Transform = draft.Transform with { Width = width > 0 ? width : null };
+        return true;
+    }
+
+    private static bool ReadOnError(string text, CloudflareDraft draft)
+    {
+        draft.RedirectsOnError = text == "redirect";
+        if (!draft.RedirectsOnError) draft.Ignored.Add("onerror=" + text);
         return true;
     }
 
@@ -204,7 +215,7 @@ internal static class CloudflareOptions
             draft.Transform = TrimBorder(draft.Transform);
             return true;
         }
-        int?[] sides = [.. text.Split(';', 5).Select(side => UrlNumbers.ParseInteger(side, 0, Transform.SideMax))];
+        int?[] sides = [.. text.Split(';', 5).Select(UrlNumbers.ParseLength)];
         if (sides is not [{ } top, { } right, { } bottom, { } left]) return false;
         draft.Layout = draft.Layout with { Trim = new(top, right, bottom, left) };
         return true;

@@ -95,7 +95,7 @@ public static class ImageUrlReader
             CacheTags = draft.CacheTags ?? ImageUrl.NoTags,
             SkipFormats = draft.SkipFormats ?? ImageUrl.NoFormats,
             FallbackSource = draft.FallbackSource,
-            WatermarkSource = draft.Watermark.Url,
+            WatermarkSources = draft.Watermark.Url is { } watermark ? [watermark] : null,
             Hash = draft.Hash,
             Limits = new(draft.SourceBytesMax, (long)draft.PixelsMax, (long)draft.FramePixelsMax),
             Choices = draft.Choices,

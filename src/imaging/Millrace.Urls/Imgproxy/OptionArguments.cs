@@ -47,6 +47,25 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
         return true;
     }
 
+    /// <summary>Reads a length in pixels. A longer one than any image can have is read as the maximum.</summary>
+    public bool ReadLength(ref int value)
+    {
+        var taken = ReadNext();
+        if (taken.IsEmpty) return true;
+        var read = long.TryParse(taken, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number);
+        if (!read || number < 0) return false;
+        value = (int)Math.Min(number, Transform.SideMax);
+        return true;
+    }
+
+    /// <summary>Reads a finite number. A number above the maximum is read as the maximum.</summary>
+    public bool ReadCapped(ref double value, double min, double max)
+    {
+        if (!ReadNumber(ref value, min, double.MaxValue)) return false;
+        value = Math.Min(value, max);
+        return true;
+    }
+
     public bool ReadNumber(ref double value, double min, double max)
     {
         var taken = ReadNext();
@@ -61,12 +80,13 @@ internal ref struct OptionArguments(ReadOnlySpan<char> text)
     }
 
     /// <summary>
-    /// Reads a sigma value, rounded to two decimal places. A value below <see cref="SigmaMin"/> is read as 0.
+    /// Reads a sigma value, rounded to two decimal places. A value below <see cref="SigmaMin"/> is read as 0, and a
+    /// value above the maximum as the maximum.
     /// </summary>
     public bool ReadSigma(ref decimal value, double max)
     {
         var number = (double)value;
-        if (!ReadNumber(ref number, 0, max)) return false;
+        if (!ReadCapped(ref number, 0, max)) return false;
         value = decimal.Round((decimal)number, 2);
         if (value < SigmaMin) value = 0;
         return true;

@@ -27,6 +27,15 @@ internal static class TransformSetters
     public static ReadOption SetOptionalInteger(int max, Func<Transform, int?, Transform> set) =>
         SetInteger(0, max, (transform, value) => set(transform, UrlTransformBuilder.NullIfZero(value)));
 
+    /// <summary>Creates a parser for a length in pixels, where 0 is stored as null.</summary>
+    public static ReadOption SetOptionalLength(Func<Transform, int?, Transform> set) => (ref draft, ref arguments) =>
+    {
+        var value = 0;
+        if (!arguments.ReadLength(ref value)) return false;
+        draft.Transform = set(draft.Transform, UrlTransformBuilder.NullIfZero(value));
+        return true;
+    };
+
     /// <summary>Creates a parser for a sigma from 0 (disabled) to <paramref name="max"/>.</summary>
     public static ReadOption SetSigma(double max, Func<Transform, decimal, Transform> set) =>
         (ref draft, ref arguments) =>

@@ -7,7 +7,7 @@ namespace Millrace.Urls.Imgproxy;
 
 public static partial class UrlOptionCatalogue
 {
-    private const string PixelSyntax = "an integer from 0 to 65535";
+    private const string PixelSyntax = "an integer of 0 or more (values above 65535 count as 65535)";
     private const string BooleanSyntax = "1, t or true to enable (any other value disables)";
     private const string GravitySyntax =
         "a position (no, so, ea, we, noea, nowe, soea, sowe or ce) with optional offsets :X:Y (values of 1 or more are "
@@ -37,29 +37,29 @@ public static partial class UrlOptionCatalogue
             "Resampling algorithm used for resizing. Default: lanczos3.", ReadResizingAlgorithm),
         Create("width", ["w"], PixelSyntax,
             "Output width in pixels. If 0 (the default), the width is calculated from the height and the aspect ratio.",
-            (ref d, ref a) => a.ReadInteger(ref d.Width, 0, Transform.SideMax)),
+            (ref d, ref a) => a.ReadLength(ref d.Width)),
         Create("height", ["h"], PixelSyntax,
             "Output height in pixels. If 0 (the default), the height is calculated from the width and the "
             + "aspect ratio.",
-            (ref d, ref a) => a.ReadInteger(ref d.Height, 0, Transform.SideMax)),
+            (ref d, ref a) => a.ReadLength(ref d.Height)),
         Create("min-width", ["mw"], PixelSyntax,
             "Minimum width in pixels. The image is scaled up to this width if necessary, and any part that exceeds the "
             + "requested size is cropped. Default: 0 (no minimum).",
-            SetOptionalInteger(Transform.SideMax, (t, v) => t with { MinWidth = v })),
+            SetOptionalLength((t, v) => t with { MinWidth = v })),
         Create("min-height", ["mh"], PixelSyntax,
             "Minimum height in pixels. Works like min-width. Default: 0 (no minimum).",
-            SetOptionalInteger(Transform.SideMax, (t, v) => t with { MinHeight = v })),
+            SetOptionalLength((t, v) => t with { MinHeight = v })),
         Create("max_result_dimension", ["mrd"], PixelSyntax,
             "Maximum width and height of the output, in pixels. A larger result is scaled down proportionally, "
             + "including its padding. Default: 0 (no limit).",
-            SetOptionalInteger(Transform.SideMax, (t, v) => t with { SideLimit = v }),
+            SetOptionalLength((t, v) => t with { SideLimit = v }),
             "This option is always allowed in URLs. It cannot raise the server's size limits."),
         Create("zoom", ["z"], "a number from 0.01 to 100, or two such numbers as X:Y",
             "Multiplies the image dimensions after resizing. Does not affect padding or offsets. Default: 1.", ReadZoom,
             "Rounded to four decimal places."),
-        Create("dpr", [], "a number from 0.01 to 8",
+        Create("dpr", [], "a number from 0.01 to 100",
             "Device pixel ratio. Multiplies the size, padding and offsets. Default: 1.",
-            (ref d, ref a) => a.ReadNumber(ref d.Dpr, 0.01, 8), "The maximum is 8."),
+            (ref d, ref a) => a.ReadNumber(ref d.Dpr, 0.01, TransformValues.DensityMax)),
         Create("enlarge", ["el"], BooleanSyntax,
             "Enlarges an image that is smaller than the requested size. Default: false.",
             (ref d, ref a) => a.ReadBoolean(ref d.Enlarge)),
@@ -72,10 +72,10 @@ public static partial class UrlOptionCatalogue
 
     private static UrlOption[] CreateEffectOptions() =>
     [
-        Create("blur", ["bl"], "a number from 0 to 100",
+        Create("blur", ["bl"], "a non-negative number (values above 1000 count as 1000)",
             "Applies a Gaussian blur with this sigma, in output pixels. Default: 0 (disabled).",
-            SetSigma(100, (t, v) => t with { Blur = v })),
-        Create("sharpen", ["sh"], "a number from 0 to 10",
+            SetSigma(TransformValues.BlurMax, (t, v) => t with { Blur = v })),
+        Create("sharpen", ["sh"], "a non-negative number (values above 10 count as 10)",
             "Sharpens the image with this sigma, in output pixels. Default: 0 (disabled).",
             SetSigma(10, (t, v) => t with { Sharpen = v })),
         Create("pixelate", ["pix"], "an integer from 0 to 1000",
@@ -155,8 +155,8 @@ public static partial class UrlOptionCatalogue
     }
 
     private static bool ReadSize(ref UrlDraft draft, ref OptionArguments arguments) =>
-        arguments.ReadInteger(ref draft.Width, 0, Transform.SideMax)
-        && arguments.ReadInteger(ref draft.Height, 0, Transform.SideMax)
+        arguments.ReadLength(ref draft.Width)
+        && arguments.ReadLength(ref draft.Height)
         && arguments.ReadBoolean(ref draft.Enlarge)
         && ReadExtend(ref draft, ref arguments);
 

@@ -48,8 +48,8 @@ public static partial class UrlOptionCatalogue
         Create("auto_rotate", ["ar"], BooleanSyntax,
             "Rotates the image according to its EXIF orientation. Default: true.",
             SetBoolean((t, v) => t with { AutoOrient = v })),
-        Create("rotate", ["rot"], "a multiple of 90", "Rotates the image clockwise by this many degrees. Default: 0.",
-            ReadRotate),
+        Create("rotate", ["rot"], "an angle in degrees", "Rotates the image clockwise. Default: 0.",
+            ReadRotate, "The angle does not have to be a multiple of 90."),
         Create("flip", ["fl"], "HORIZONTAL:VERTICAL, each 1 or 0",
             "Flips the image horizontally, vertically or both. Default: 0:0.",
             (ref d, ref a) => a.ReadBoolean(ref d.FlipHorizontal) && a.ReadBoolean(ref d.FlipVertical)),
@@ -64,9 +64,9 @@ public static partial class UrlOptionCatalogue
 
     private static bool ReadRotate(ref UrlDraft draft, ref OptionArguments arguments)
     {
-        var degrees = 0;
-        if (!arguments.ReadInteger(ref degrees, -36_000, 36_000) || degrees % 90 != 0) return false;
-        draft.Transform = draft.Transform with { Rotate = ((degrees % 360) + 360) % 360 };
+        var degrees = 0d;
+        if (!arguments.ReadNumber(ref degrees, -36_000, 36_000)) return false;
+        draft.Transform = draft.Transform.WithAngle((decimal)degrees);
         return true;
     }
 
@@ -81,8 +81,8 @@ public static partial class UrlOptionCatalogue
     private static bool ReadCrop(ref UrlDraft draft, ref OptionArguments arguments)
     {
         var (width, height) = (0d, 0d);
-        if (!arguments.ReadNumber(ref width, 0, Transform.SideMax)) return false;
-        if (!arguments.ReadNumber(ref height, 0, Transform.SideMax)) return false;
+        if (!arguments.ReadCapped(ref width, 0, Transform.SideMax)) return false;
+        if (!arguments.ReadCapped(ref height, 0, Transform.SideMax)) return false;
         var crop = width == 0 && height == 0 ? null : new Crop(null, null, ToCropExtent(width), ToCropExtent(height));
         var (hasGravity, gravity) = (!arguments.IsAtEnd, draft.Gravity);
         if (hasGravity && !arguments.ReadGravity(ref gravity)) return false;
@@ -97,7 +97,7 @@ public static partial class UrlOptionCatalogue
     private static bool ReadTrim(ref UrlDraft draft, ref OptionArguments arguments)
     {
         var (threshold, color) = ((double)(draft.Transform.Trim ?? -1), draft.Transform.TrimColor);
-        if (!arguments.ReadNumber(ref threshold, 0, byte.MaxValue)) return false;
+        if (!arguments.ReadCapped(ref threshold, 0, byte.MaxValue)) return false;
         var digits = arguments.ReadNext();
         if (!digits.IsEmpty && !OptionArguments.TryParseHexColor(digits, ref color)) return false;
         draft.Transform = draft.Transform with
@@ -111,12 +111,12 @@ public static partial class UrlOptionCatalogue
         return true;
     }
 
-    private static TrimAxes ReadTrimAxes(TrimAxes current, ref OptionArguments arguments)
+    private static Axes ReadTrimAxes(Axes current, ref OptionArguments arguments)
     {
-        var (horizontal, vertical) = (current.HasFlag(TrimAxes.Horizontal), current.HasFlag(TrimAxes.Vertical));
+        var (horizontal, vertical) = (current.HasFlag(Axes.Horizontal), current.HasFlag(Axes.Vertical));
         arguments.ReadBoolean(ref horizontal);
         arguments.ReadBoolean(ref vertical);
-        return (horizontal ? TrimAxes.Horizontal : 0) | (vertical ? TrimAxes.Vertical : 0);
+        return (horizontal ? Axes.Horizontal : 0) | (vertical ? Axes.Vertical : 0);
     }
 
     private static Extent ToCropExtent(double length) => length switch

@@ -23,7 +23,7 @@ public static partial class UrlOptionCatalogue
         Create("cachebuster", ["cb"], "any text",
             "Changes the URL without affecting the result, so that no cache returns an older copy.",
             ReadCacheBuster, mayBeEmpty: true),
-        Create("expires", ["exp"], "a Unix timestamp in seconds",
+        Create("expires", ["exp"], "a Unix timestamp in seconds, or 0 for no expiration",
             "Expiration time of the URL. Requests for an expired URL return 404.", ReadExpires),
         Create("filename", ["fn"], $"a percent-encoded name, or NAME:1 with NAME in {Base64}",
             "File name for the Content-Disposition header, without the extension. Default: the source file name.",
@@ -129,7 +129,7 @@ public static partial class UrlOptionCatalogue
         var read = long.TryParse(
             arguments.ReadNext(), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds);
         if (!read || seconds > DateTimeOffset.MaxValue.ToUnixTimeSeconds()) return false;
-        draft.ExpiresAt = DateTimeOffset.FromUnixTimeSeconds(seconds);
+        draft.ExpiresAt = seconds == 0 ? null : DateTimeOffset.FromUnixTimeSeconds(seconds);
         return true;
     }
 

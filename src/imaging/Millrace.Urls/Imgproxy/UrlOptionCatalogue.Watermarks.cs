@@ -27,8 +27,8 @@ public static partial class UrlOptionCatalogue
         Create("watermark_size", ["wms"], "WIDTH:HEIGHT, each an integer from 0 to 65535",
             "Scales the watermark to fit within this size in pixels. Applies only if SCALE is 0. A dimension of 0 is "
             + "calculated from the aspect ratio.",
-            (ref d, ref a) => a.ReadInteger(ref d.Watermark.Width, 0, Transform.SideMax)
-                && a.ReadInteger(ref d.Watermark.Height, 0, Transform.SideMax)),
+            (ref d, ref a) => a.ReadLength(ref d.Watermark.Width)
+                && a.ReadLength(ref d.Watermark.Height)),
         Create("watermark_rotate", ["wmr", "wm_rot"], "an integer angle in degrees",
             "Rotates the watermark clockwise. Default: 0.",
             (ref d, ref a) => a.ReadInteger(ref d.Watermark.Rotate, -36_000, 36_000)),

@@ -112,9 +112,9 @@ internal static class UrlOptionSyntax
     private static string FormatTrim(string threshold, Transform t)
     {
         var color = t.TrimColor switch { null => "", { Alpha: 0 } => "ff00ff", { } opaque => Format(opaque) };
-        var axes = t.TrimEqual == TrimAxes.None
+        var axes = t.TrimEqual == Axes.None
             ? ""
-            : $"{Format(t.TrimEqual.HasFlag(TrimAxes.Horizontal))}:{Format(t.TrimEqual.HasFlag(TrimAxes.Vertical))}";
+            : $"{Format(t.TrimEqual.HasFlag(Axes.Horizontal))}:{Format(t.TrimEqual.HasFlag(Axes.Vertical))}";
         return $"t:{threshold}:{color}:{axes}".TrimEnd(':');
     }
 

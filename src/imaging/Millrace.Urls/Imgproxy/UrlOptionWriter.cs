@@ -70,7 +70,7 @@ public static class UrlOptionWriter
             .Select(format => (CanonicalTransform.WithFormat(expected, format), url.GetTransformFor(format))).ToList();
         return
         [
-            .. TransformParameters.All
+            .. TransformParameters.Accepted
                 .Where(parameter => pairs.Exists(pair => parameter.Write(pair.Item1) != parameter.Write(pair.Item2)))
                 .Select(parameter => parameter.Name),
         ];

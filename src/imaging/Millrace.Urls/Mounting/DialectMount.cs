@@ -86,6 +86,8 @@ public sealed class DialectMount
         MountOptions = Settings.Options.Count == 0 ? null : new(Settings.Options),
         AllowsSvg = Settings.AllowSvg,
         RespectsOrientation = Settings.RespectOrientation,
+        IgnoresSmart = Settings.IgnoreSmart,
+        FollowsImagor = Settings.ImagorFilters,
         AutoFormats = Settings.AutoFormats.Count == 0
             ? rules.AutoFormats
             : [.. Settings.AutoFormats.Select(name => ImageFormats.Parse(name)!.Value)],

@@ -8,7 +8,8 @@ internal static partial class PlainSourceCheck
 {
     public static ImageUrlError? Check(UrlParseResult parsed) => parsed switch
     {
-        ParsedImageUrl { Url: var url } => Check(url.Source) ?? Check(url.WatermarkSource) ?? Check(url.FallbackSource),
+        ParsedImageUrl { Url: var url } => Check(url.Source) ?? Check(url.FallbackSource)
+            ?? url.WatermarkSources?.Select(Check).FirstOrDefault(error => error is not null),
         ParsedInfoUrl info => Check(info.Url.Source),
         _ => null,
     };

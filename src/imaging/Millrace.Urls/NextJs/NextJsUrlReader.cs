@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Millrace.Imaging.Dialects;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
@@ -88,11 +89,14 @@ internal static class NextJsUrlReader
     }
 
     // Next.js finds a public file only if its path is either fully encoded or not encoded at all. A path with a space
-    // must be encoded for HTTP, so characters such as '+' must then be encoded too.
+    // must be encoded for HTTP, so characters such as '+' must then be encoded too, exactly as encodeURIComponent does.
     private static string EncodeFileName(string url) =>
         url.AsSpan().ContainsAnyExceptInRange('!', '~') && !url.AsSpan().ContainsAny("%?#") && !url.Any(char.IsControl)
-            ? string.Join('/', url.Split('/').Select(Uri.EscapeDataString))
+            ? string.Concat(url.EnumerateRunes().Select(Escape))
             : url;
+
+    private static string Escape(Rune letter) =>
+        letter.Value is '/' or '!' or '\'' or '(' or ')' or '*' ? $"{letter}" : Uri.EscapeDataString($"{letter}");
 
     private static bool IsAbsolute(string url) =>
         WebUrl.IsWeb(url) && !url.Any(char.IsControl) && Uri.TryCreate(url, UriKind.Absolute, out _);

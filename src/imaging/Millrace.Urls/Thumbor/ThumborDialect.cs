@@ -32,9 +32,14 @@ public sealed class ThumborDialect : IUrlDialect
         if (Split(target) is not var (signature, path)) return Reject("path", target, "/SIGNATURE/OPTIONS/SOURCE");
         if (!ThumborSignature.IsAuthorized(signature, path, signing)) return new InvalidSignature();
 
-        var draft = new ThumborDraft { Transform = new() { AutoOrient = rules.RespectsOrientation } };
+        var draft = new ThumborDraft
+        {
+            Transform = new() { AutoOrient = rules.RespectsOrientation },
+            IsImagor = rules.FollowsImagor,
+        };
         if (ThumborPathReader.Read(path, draft, rules.MountOptions) is { } error) return new InvalidUrl(error);
         if (ResolveSource(draft.Source, rules) is not { } source) return Reject("source", draft.Source, SourceAllowed);
+        if (rules.IgnoresSmart) draft.Layout = draft.Layout with { IsSmart = false };
         RemoveUnsupported(draft);
         return draft.IsMeta ? BuildMeta(draft, source, rules) : BuildImage(draft, source, rules);
     }
@@ -63,6 +68,8 @@ public sealed class ThumborDialect : IUrlDialect
     // with its host name.
     private static string? ResolveSource(string text, ImageUrlRules rules)
     {
+        // imagor also accepts a source in Base64.
+        if (text.StartsWith("b64:", StringComparison.Ordinal)) text = SourceDecoder.FromBase64(text.AsSpan(4)) ?? "";
         var baseUrl = rules.BaseUrl.Length > 0 ? rules.BaseUrl : "https://";
         var source = PathSource.Resolve(text, baseUrl);
         return source is not null && WebUrl.IsWeb(source) && SourceDecoder.Unescape(text) is { } decoded
@@ -79,7 +86,7 @@ public sealed class ThumborDialect : IUrlDialect
             draft.Ignored.Add("trim");
         }
         // imagor applies padding only as a part of the fill filter.
-        if (draft.Layout.Padding != default && !draft.Layout.Fills)
+        if (draft.Layout.Padding != default && !draft.Layout.Fills && !draft.HasPaddingFilter)
         {
             draft.Layout = draft.Layout with { Padding = default };
             draft.Ignored.Add("padding without fill()");
@@ -97,9 +104,9 @@ public sealed class ThumborDialect : IUrlDialect
 
     private static UrlParseResult BuildImage(ThumborDraft draft, string source, ImageUrlRules rules)
     {
-        string? watermark = null;
-        if (draft.WatermarkSource is { } text && (watermark = ResolveSource(text, rules)) is null)
-            return Reject("watermark", text, SourceAllowed);
+        var watermarks = draft.WatermarkSources.ConvertAll(text => ResolveSource(text, rules) ?? "");
+        if (watermarks.IndexOf("") is >= 0 and var invalid)
+            return Reject("watermark", draft.WatermarkSources[invalid], SourceAllowed);
         var layout = draft.Layout;
         var negotiable = draft.Format is null ? rules.AutoFormats : rules.EnforcedFormats;
         var transform = layout.Approximate(draft.Transform) with
@@ -115,7 +122,7 @@ public sealed class ThumborDialect : IUrlDialect
             Negotiable = negotiable,
             PreferredFormats = rules.PreferredFormats,
             Choices = rules.Choices with { ProgressiveJpeg = true },
-            WatermarkSource = watermark,
+            WatermarkSources = watermarks.Count > 0 ? watermarks : null,
             MaxAge = draft.MaxAge,
             ExpiresAt = draft.ExpiresAt,
             IgnoredOptions = draft.Ignored,

@@ -6,6 +6,9 @@ namespace Millrace.Urls.Thumbor;
 /// <summary>The values collected while parsing a thumbor URL.</summary>
 internal sealed class ThumborDraft
 {
+    /// <summary>Whether the filters that differ between thumbor and imagor work as in imagor.</summary>
+    public bool IsImagor { get; init; }
+
     public ThumborLayout Layout { get; set; } = new();
 
     /// <summary>The options that do not affect the geometry, and the trim threshold.</summary>
@@ -16,6 +19,9 @@ internal sealed class ThumborDraft
         get => Transform.Tones ?? Tones.None;
         set => Transform = Transform with { Tones = value };
     }
+
+    /// <summary>Whether the layout's padding comes from the <c>padding</c> filter, which needs no fill.</summary>
+    public bool HasPaddingFilter { get; set; }
 
     public bool IsMeta { get; set; }
 
@@ -28,8 +34,8 @@ internal sealed class ThumborDraft
     /// <summary>The source as written in the URL.</summary>
     public string Source { get; set; } = "";
 
-    /// <summary>The watermark's source as written in the URL, or null if there is no watermark.</summary>
-    public string? WatermarkSource { get; set; }
+    /// <summary>The sources of the image watermarks, as written in the URL.</summary>
+    public List<string> WatermarkSources { get; } = [];
 
     public List<string> Ignored { get; } = [];
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Numerics;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 
@@ -10,35 +11,48 @@ namespace Millrace.Urls.Thumbor;
 internal static class ThumborFilters
 {
     private const string Expire = "expire";
-    private const int BlurRadiusMax = 150;
-    private const int CoordinateMax = 1_000_000;
 
     // A filter returns false if it was skipped, or if a part of it has no effect.
     private static readonly Dictionary<string, Func<string[], ThumborDraft, bool>> Filters = new(StringComparer.Ordinal)
     {
+        ["autojpg"] = (_, draft) => SetFormat(["jpeg"], draft),
         ["background_color"] = SetBackground,
-        ["blur"] = Blur,
-        ["brightness"] = Integer(-100, 100, (draft, percent) => draft.Tones = draft.Tones with
-        {
-            Brightness = Math.Clamp(draft.Tones.Brightness + (255 * percent / 100), -255, 255),
-        }),
-        ["contrast"] = Integer(-100, 100, SetContrast),
+        ["bitdepth"] = Integer(1, 8, (draft, bits) =>
+            draft.Transform = draft.Transform with { Colors = 1 << (int)BitOperations.RoundUpToPowerOf2((uint)bits) }),
+        ["blur"] = ThumborEffects.Blur,
+        ["brightness"] = Integer(-100, 100, ThumborEffects.AddBrightness),
+        ["contrast"] = Integer(-100, 100, ThumborEffects.SetContrast),
         ["cover"] = Change(transform => transform with { FramesMax = 1 }),
         [Expire] = SetExpiration,
-        ["fill"] = Fill,
-        ["focal"] = AddFocalBox,
+        ["fill"] = ThumborGeometry.Fill,
+        ["focal"] = ThumborGeometry.AddFocalBox,
         ["format"] = SetFormat,
         ["grayscale"] = Change(transform => transform with { Grayscale = true }),
+        ["hue"] = Integer(-3_600, 3_600, ThumborEffects.RotateHue),
+        ["invert"] =
+            Change(transform => transform with { Tones = (transform.Tones ?? Tones.None) with { Invert = true } }),
+        ["label"] = ThumborWatermark.ReadLabel,
+        ["lossless"] = Change(transform => transform with { Lossless = true }),
         ["max_age"] = Integer(0, int.MaxValue, (draft, seconds) => draft.MaxAge = TimeSpan.FromSeconds(seconds)),
         ["max_bytes"] = Integer(1, TransformValues.IntegerMax,
             (draft, bytes) => draft.Transform = draft.Transform with { BytesMax = bytes }),
+        ["max_frames"] = Integer(1, int.MaxValue, (draft, frames) =>
+            draft.Transform = draft.Transform with { FramesMax = Math.Min(frames, TransformValues.FramesMax) }),
+        ["modulate"] = ThumborEffects.Modulate,
         ["no_upscale"] = ChangeLayout(layout => layout with { LimitsToSource = true }),
-        ["proportion"] = SetProportion,
+        ["padding"] = ThumborGeometry.Pad,
+        ["page"] = Integer(1, 100_000,
+            (draft, page) => draft.Transform = draft.Transform with { Page = page - 1, FramesMax = 1 }),
+        ["palette"] = Change(transform => transform with { Palette = PaletteUse.Always }),
+        ["pixelate"] = ThumborEffects.Pixelate,
+        ["proportion"] = ThumborGeometry.SetProportion,
         ["quality"] = Integer(0, 100,
             (draft, quality) => draft.Transform = draft.Transform with { Quality = Math.Max(1, quality) }),
-        ["rotate"] = Rotate,
-        ["saturation"] = SetSaturation,
-        ["sharpen"] = Sharpen,
+        ["rgb"] = ThumborEffects.AddToChannels,
+        ["rotate"] = ThumborGeometry.Rotate,
+        ["round_corner"] = ThumborGeometry.RoundCorners,
+        ["saturation"] = ThumborEffects.SetSaturation,
+        ["sharpen"] = ThumborEffects.Sharpen,
         ["stretch"] = ChangeLayout(
             layout => layout.Mode == ThumborFit.Crop ? layout with { Mode = ThumborFit.Stretch } : layout),
         ["strip_exif"] = Change(transform => transform with { Metadata = MetadataPolicy.Strip }),
@@ -109,98 +123,6 @@ internal static class ThumborFilters
         if (arguments is not [var text, ..] || CssColor.Parse(SourceDecoder.Unescape(text) ?? "") is not { } color)
             return false;
         draft.Transform = draft.Transform with { Background = color };
-        return true;
-    }
-
-    // The canvas is extended even if the color is not supported (auto and blur), so that the size is right.
-    private static bool Fill(string[] arguments, ThumborDraft draft)
-    {
-        if (arguments.Length == 0) return false;
-        draft.Layout = draft.Layout with { Fills = true };
-        return arguments[0] == "none" || SetBackground(arguments, draft);
-    }
-
-    private static bool AddFocalBox(string[] arguments, ThumborDraft draft)
-    {
-        if (arguments is not [var text]) return false;
-        int?[] edges = [.. text.Split(['x', ':'], 5).Select(edge => UrlNumbers.ParseInteger(edge, 0, CoordinateMax))];
-        if (edges is not [{ } left, { } top, { } right, { } bottom] || left >= right || top >= bottom) return false;
-        var boxes = draft.Layout.Focals.Boxes;
-        draft.Layout = draft.Layout with { Focals = new([.. boxes, new(left, top, right, bottom)]) };
-        return true;
-    }
-
-    private static bool SetProportion(string[] arguments, ThumborDraft draft)
-    {
-        if (arguments is not [var text] || UrlNumbers.ParseDecimal(text, 0, 1) is not (> 0 and { } value)) return false;
-        draft.Layout = draft.Layout with { Proportion = draft.Layout.Proportion * value };
-        return true;
-    }
-
-    // thumbor rotates counterclockwise.
-    private static bool Rotate(string[] arguments, ThumborDraft draft)
-    {
-        if (arguments is not [var text] || UrlNumbers.ParseInteger(text, -CoordinateMax, CoordinateMax) is not { } angle
-            || angle % 90 != 0)
-        {
-            return false;
-        }
-        draft.Layout = draft.Layout with { Rotate = (draft.Layout.Rotate - (angle % 360) + 360) % 360 };
-        return true;
-    }
-
-    // The kernel adds the brightness last, so an earlier brightness filter is scaled too.
-    private static void SetContrast(ThumborDraft draft, int percent)
-    {
-        var factor = (percent + 100) * (percent + 100) / 10_000m;
-        draft.Tones = draft.Tones with
-        {
-            Contrast = Math.Min(decimal.Round(draft.Tones.Contrast * factor, 4), 10),
-            Brightness = (int)Math.Clamp(draft.Tones.Brightness * factor, -255, 255),
-        };
-    }
-
-    private static bool SetSaturation(string[] arguments, ThumborDraft draft)
-    {
-        if (arguments is not [var text] || UrlNumbers.ParseDecimal(text, 0, 10) is not { } factor) return false;
-        draft.Tones = draft.Tones with { Saturation = decimal.Round(factor, 4) };
-        return true;
-    }
-
-    private static bool Blur(string[] arguments, ThumborDraft draft)
-    {
-        if (arguments.Length is not (1 or 2)
-            || UrlNumbers.ParseDecimal(arguments[0], 0, CoordinateMax) is not { } radius
-            || UrlNumbers.ParseDecimal(arguments[^1], 0, CoordinateMax) is not { } sigma)
-        {
-            return false;
-        }
-        var deviation = GetDeviation((int)Math.Min(Math.Ceiling(radius), BlurRadiusMax), sigma > 0 ? sigma : radius);
-        draft.Transform = draft.Transform with { Blur = UrlNumbers.ToSigma(deviation, 100) };
-        return true;
-    }
-
-    // thumbor cuts the Gaussian off at the radius, which weakens the blur. Returns the deviation of what remains.
-    private static decimal GetDeviation(int radius, decimal sigma)
-    {
-        var (weights, squares) = (1.0, 0.0);
-        for (var x = 1; x <= radius; x++)
-        {
-            var weight = 2 * Math.Exp(-0.5 * Math.Pow(x / (double)sigma, 2));
-            (weights, squares) = (weights + weight, squares + (weight * x * x));
-        }
-        return (decimal)Math.Sqrt(squares / weights);
-    }
-
-    // thumbor's arguments are the amount, the radius and a flag. imagor has only a sigma.
-    private static bool Sharpen(string[] arguments, ThumborDraft draft)
-    {
-        if (arguments.Length == 0 || UrlNumbers.ParseDecimal(arguments[0], 0, 100) is not { } amount
-            || UrlNumbers.ParseDecimal(arguments[Math.Min(1, arguments.Length - 1)], 0, 100) is not { } radius)
-        {
-            return false;
-        }
-        draft.Transform = draft.Transform with { Sharpen = amount == 0 ? 0 : UrlNumbers.ToSigma(radius, 10) };
         return true;
     }
 }

@@ -19,7 +19,12 @@ internal enum ThumborFit
 
 /// <summary>A rectangle in source pixels. The right and bottom edges are exclusive.</summary>
 /// <remarks>In a manual crop, values below 1 and a right or bottom edge of 1.0 can be fractions of the image.</remarks>
-internal readonly record struct ThumborBox(decimal Left, decimal Top, decimal Right, decimal Bottom);
+internal readonly record struct ThumborBox(decimal Left, decimal Top, decimal Right, decimal Bottom)
+{
+    /// <summary>Whether a focal box is given in fractions of the image, as imagor allows.</summary>
+    internal bool HasFractions =>
+        Math.Max(Right, Bottom) <= 1 && (Left % 1) + (Top % 1) + (Right % 1) + (Bottom % 1) > 0;
+}
 
 /// <summary>The boxes of the <c>focal</c> filters.</summary>
 internal sealed record FocalBoxes(IReadOnlyList<ThumborBox> Boxes)
@@ -75,8 +80,9 @@ internal sealed record ThumborLayout : ISourceLayout
     /// <summary>The <c>fill</c> filter, which extends the canvas to the box.</summary>
     public bool Fills { get; init; }
 
-    public Padding Padding { get; init; }
+    public CanvasFill? Fill { get; init; }
 
+    public Padding Padding { get; init; }
     public decimal Proportion { get; init; } = 1;
 
     /// <summary>The clockwise rotation after resizing, in degrees.</summary>
@@ -110,6 +116,7 @@ internal sealed record ThumborLayout : ISourceLayout
             Gravity = GetGravity(),
             ExtendGravity = Gravity.Center,
             Padding = Turn(Padding),
+            Fill = Fill,
         };
     }
 
@@ -131,6 +138,7 @@ internal sealed record ThumborLayout : ISourceLayout
             Fit = Fit.Fill,
             Enlarge = size.Width > source.Width || size.Height > source.Height,
             Padding = Turn(border),
+            Fill = Fill,
         };
         return plan.Window is { } window ? CropToWindow(resized, plan, window, size)
             : plan.ManualCrop is null ? resized

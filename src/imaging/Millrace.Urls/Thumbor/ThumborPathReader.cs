@@ -83,7 +83,7 @@ internal static partial class ThumborPathReader
     private static ImageUrlError? ReadSize(GroupCollection groups, ThumborDraft draft)
     {
         if ((ParseSide(groups["width"].Value), ParseSide(groups["height"].Value)) is not ({ } width, { } height))
-            return ImageUrlError.Create("size", groups["size"].Value, $"a width and height up to {Transform.SideMax}");
+            return ImageUrlError.Create("size", groups["size"].Value, "a width and height in pixels");
         draft.Layout = draft.Layout with
         {
             Width = width,
@@ -98,7 +98,7 @@ internal static partial class ThumborPathReader
     {
         "" => 0,
         "orig" => ThumborLayout.Original,
-        _ => UrlNumbers.ParseInteger(text, 0, Transform.SideMax),
+        _ => UrlNumbers.ParseLength(text),
     };
 
     // The values are LEFTxTOP or LEFTxTOP:RIGHTxBOTTOM.

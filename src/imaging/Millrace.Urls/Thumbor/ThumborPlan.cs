@@ -32,7 +32,7 @@ internal sealed record ThumborPlan(PixelRectangle? ManualCrop, PixelSize Image, 
     {
         var crop = GetManualCrop(layout, width, height);
         var image = crop is { } area ? new PixelSize(area.Width, area.Height) : new(width, height);
-        var plan = new ThumborPlan(crop, image, GetFocalPoints(layout, crop));
+        var plan = new ThumborPlan(crop, image, GetFocalPoints(layout, crop, width, height));
         var box = new PixelSize(
             GetSide(layout, layout.Width, width, image.Width), GetSide(layout, layout.Height, height, image.Height));
         var target = Complete(box, image);
@@ -89,11 +89,16 @@ internal sealed record ThumborPlan(PixelRectangle? ManualCrop, PixelSize Image, 
             layout.IsCropRelative ? Math.Round(value * side, MidpointRounding.AwayFromZero) : value, side);
     }
 
-    private static List<FocalPoint> GetFocalPoints(ThumborLayout layout, PixelRectangle? crop)
+    private static List<FocalPoint> GetFocalPoints(ThumborLayout layout, PixelRectangle? crop, int width, int height)
     {
-        var points = layout.Focals.Boxes.Select(box => new FocalPoint(
-            (int)((box.Left + box.Right) / 2), (int)((box.Top + box.Bottom) / 2), (int)(box.Right - box.Left),
-            (int)(box.Bottom - box.Top)));
+        var points =
+            from written in layout.Focals.Boxes
+            let box = written.HasFractions
+                ? new(written.Left * width, written.Top * height, written.Right * width, written.Bottom * height)
+                : written
+            select new FocalPoint(
+                (int)((box.Left + box.Right) / 2), (int)((box.Top + box.Bottom) / 2),
+                (int)Math.Max(1, box.Right - box.Left), (int)Math.Max(1, box.Bottom - box.Top));
         if (crop is not { } area) return [.. points];
         return
         [

@@ -1,58 +1,87 @@
+using System.Security;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Urls.Thumbor;
 
-/// <summary>Parses the filter <c>watermark(SOURCE,X,Y,TRANSPARENCY[,WIDTH_PERCENT[,HEIGHT_PERCENT]])</c>.</summary>
+/// <summary>The filters that add a watermark. They return false if they are invalid or exceed the limit.</summary>
 internal static class ThumborWatermark
 {
     private const string Repeat = "repeat";
 
-    /// <summary>Returns false if the arguments are invalid, or if the URL already has a watermark.</summary>
-    public static bool Read(string[] arguments, ThumborDraft draft)
+    /// <summary>Reads <c>watermark(SOURCE[,X,Y[,TRANSPARENCY[,WIDTH_PERCENT[,HEIGHT_PERCENT]]]])</c>.</summary>
+    public static bool Read(string[] arguments, ThumborDraft draft) =>
+        arguments.Length > 0 && ParseSize(arguments[Math.Min(4, arguments.Length)..]) is { } size
+        && Add(new(Watermark.Upload) { Size = size }, arguments, transparencyAt: 3, draft);
+
+    /// <summary>Reads imagor's <c>label(TEXT[,X,Y[,HEIGHT[,COLOR[,TRANSPARENCY[,FONT]]]]])</c>.</summary>
+    public static bool ReadLabel(string[] arguments, ThumborDraft draft)
     {
-        if (draft.WatermarkSource is not null || arguments is not [var source, var x, var y, var alpha, .. var ratios])
-            return false;
-        if ((ParsePosition(x, y), UrlNumbers.ParseDecimal(alpha, 0, 100), ParseSize(ratios))
-            is not ({ } position, { } transparency, { } size))
+        var written = Get(arguments, 0, "");
+        var text = written.StartsWith("b64:", StringComparison.Ordinal)
+            ? SourceDecoder.FromBase64(written.AsSpan(4))
+            : SourceDecoder.Unescape(written.Replace('+', ' '));
+        if (string.IsNullOrWhiteSpace(text)
+            || UrlNumbers.ParseInteger(Get(arguments, 3, "20"), 1, Transform.SideMax) is not { } height
+            || CssColor.Parse(Get(arguments, 4, "black")) is not { } color)
         {
             return false;
         }
+
+        var markup = $"<span color='#{TransformSerializer.Color(color)}'>{SecurityElement.Escape(text)}</span>";
+        var label = new Watermark(Watermark.Text + markup) { Size = new(default, new(height)) };
+        // The font is not supported.
+        return WatermarkValues.IsDrawable(markup) && Add(label, arguments, transparencyAt: 5, draft)
+            && arguments.Length < 7;
+    }
+
+    private static bool Add(Watermark mark, string[] arguments, int transparencyAt, ThumborDraft draft)
+    {
+        var (x, y) = (Get(arguments, 1, "0"), Get(arguments, 2, "0"));
+        List<Watermark> marks = [.. draft.Transform.GetWatermarks()];
+        if (marks.Count == Watermark.CountMax || ParsePosition(x, y) is not { } position
+            || UrlNumbers.ParseDecimal(Get(arguments, transparencyAt, "0"), 0, 100) is not { } transparency)
+        {
+            return false;
+        }
+
         var opacity = decimal.Round(100 - transparency, 2);
         if (opacity == 0) return true;
-        // A single row or column of tiles is not supported, so the watermark covers the whole image.
-        var isTiled = x == Repeat || y == Repeat;
-        draft.WatermarkSource = source;
-        draft.Transform = draft.Transform with
-        {
-            Watermark = new(Watermark.Upload)
-            {
-                OpacityPercent = opacity,
-                Gravity = isTiled ? Gravity.Center : position,
-                Tiles = isTiled ? default(WatermarkGaps) : null,
-                Size = size,
-            },
-        };
-        return !isTiled || x == y;
+        if (!mark.IsText) draft.WatermarkSources.Add(arguments[0]);
+        var repeat = (x == Repeat ? Axes.Horizontal : 0) | (y == Repeat ? Axes.Vertical : 0);
+        draft.Transform = draft.Transform.WithWatermarks(
+            [.. marks, mark with { OpacityPercent = opacity, Gravity = position, Repeat = repeat }]);
+        return true;
     }
+
+    private static string Get(string[] arguments, int index, string fallback) =>
+        index < arguments.Length ? arguments[index] : fallback;
 
     private static Gravity? ParsePosition(string x, string y) =>
         (ParseAxis(x), ParseAxis(y)) is ({ } across, { } down)
             ? new(GravityKind.Point, across.Anchor, down.Anchor) { OffsetX = across.Offset, OffsetY = down.Offset }
             : null;
 
-    // A negative number, including -0, is a distance from the right or bottom edge. imagor also has names.
+    // A negative number, including -0, is a distance from the right or bottom edge. imagor also has names,
+    // and right-20 moves the watermark beyond that edge.
     private static (int Anchor, Extent Offset)? ParseAxis(string text) => text switch
     {
         "left" or "top" or Repeat => (0, default),
         "center" => (Geometry.FullScale / 2, default),
         "right" or "bottom" => (Geometry.FullScale, default),
+        _ when text.Split('-')
+            is [("left" or "l" or "top" or "t" or "right" or "r" or "bottom" or "b") and var edge, var beyond] =>
+            ParseOffset(beyond) is { } outward
+                ? (edge[0] is 'l' or 't' ? 0 : Geometry.FullScale, outward with { Value = -outward.Value })
+                : null,
         ['-', .. var distance] => ParseOffset(distance) is { } offset ? (Geometry.FullScale, offset) : null,
         _ => ParseOffset(text) is { } offset ? (0, offset) : null,
     };
 
     private static Extent? ParseOffset(string text) => text.EndsWith('p')
         ? ParsePercent(text[..^1], 100)
-        : UrlNumbers.ParseInteger(text, 0, Transform.SideMax) is { } pixels ? new Extent(pixels) : null;
+        : UrlNumbers.ParseInteger(text, 0, Transform.SideMax) is { } pixels ? new Extent(pixels)
+        : UrlNumbers.ParseDecimal(text, 0, 1) is { } fraction ? ToShare(fraction * 100)
+        : null;
 
     private static WatermarkSize? ParseSize(string[] ratios) =>
         ratios.Length <= 2 && (ParseRatio(ratios, 0), ParseRatio(ratios, 1)) is ({ } width, { } height)
@@ -63,5 +92,7 @@ internal static class ThumborWatermark
         index >= ratios.Length || ratios[index] == "none" ? default(Extent) : ParsePercent(ratios[index], 1_000);
 
     private static Extent? ParsePercent(string text, int max) =>
-        UrlNumbers.ParseDecimal(text, 0, max) * 100 is { } share ? new Extent((int)share, IsShare: share >= 1) : null;
+        UrlNumbers.ParseDecimal(text, 0, max) is { } percent ? ToShare(percent) : null;
+
+    private static Extent ToShare(decimal percent) => new((int)(percent * 100), IsShare: percent >= 0.01m);
 }

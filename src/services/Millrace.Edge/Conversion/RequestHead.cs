@@ -77,7 +77,7 @@ internal sealed class RequestHead(ImageLimits limits, ImageUrlRules rules)
 
     // A raw body cannot contain a watermark image, so the request can be rejected without reading the body.
     private static Problem? CheckWatermark(Transform transform, MediaKind media) =>
-        transform.Watermark is { IsText: false } && media == MediaKind.Raw
+        transform.HasImageWatermark() && media == MediaKind.Raw
             ? WithConnectionClose(Problem.Create(ProblemKinds.WatermarkMismatch,
                 "An image watermark requires a multipart/form-data request."))
             : null;

@@ -12,8 +12,6 @@ namespace Millrace.Edge.Conversion;
 /// </summary>
 internal static class SourceResolution
 {
-    private const string HashPrefix = "sha256:";
-
     /// <summary>Validates the upload and resolves the transform.</summary>
     /// <param name="accept">The Accept header, which selects the output format for <c>format=auto</c>.</param>
     /// <returns>The context with everything that was found, and an error if the image cannot be converted.</returns>
@@ -38,22 +36,23 @@ internal static class SourceResolution
 
     private static (ConversionContext, Problem?) ResolveWatermark(ConversionContext call, Upload upload)
     {
-        if (call.Transform.Watermark is not { IsText: false } mark)
+        if (!call.Transform.HasImageWatermark())
         {
             return (call, upload.WatermarkHash is null ? null : Mismatch(
                 "The request includes a watermark image, but the transform does not use one."));
         }
         if (upload.WatermarkHash is null)
             return (call, Mismatch("The transform requires a watermark image, but none was uploaded."));
-        var name = HashPrefix + System.Convert.ToHexStringLower(upload.WatermarkHash);
-        if (mark.Source != Watermark.Upload && mark.Source != name)
+        var name = Watermark.Sha256 + System.Convert.ToHexStringLower(upload.WatermarkHash);
+        if (call.Transform.GetWatermarks().Any(
+            mark => mark is { IsText: false, Source: not Watermark.Upload } && mark.Source != name))
         {
             return (call, Mismatch(
                 $"The checksum of the uploaded watermark is {name}, which differs from the watermark parameter."));
         }
         var verdict = SourceCheck.Check(upload.Watermark.Span, 1, call.Limits);
         return (
-            call with { Transform = call.Transform with { Watermark = mark with { Source = name } } },
+            call with { Transform = call.Transform.WithWatermarkHashes(_ => upload.WatermarkHash) },
             verdict.Failure is null ? null : Problem.Create(ProblemKinds.WatermarkUnreadable, verdict.Reason));
     }
 

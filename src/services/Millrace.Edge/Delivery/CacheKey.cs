@@ -25,6 +25,7 @@ internal static class CacheKey
             IsAttachment = false,
             ExpiresAt = null,
             FallbackSource = null,
+            ErrorRedirect = null,
             DependsOnSettings = false,
             Bound = SizeBound.NeedsKernel(request.Url.Transform) ? request.Url.Bound : null,
         };

@@ -40,7 +40,12 @@ internal sealed class ImageProcessor(
         var request = work.Request;
         if (PlanErrors.CheckBudget(request.Owner.Caller, time) is { } exceeded) return new(null, exceeded);
         var call = request.WithSource(request.CreateContext(work.Identity), header, upload.Source.Length);
-        upload.AttachWatermark(request.Watermark?.Bytes, request.Watermark?.Hash);
+        if (request.Watermarks is [var first, ..])
+        {
+            var images = WatermarkImages.Pack([.. request.Watermarks.Select(mark => mark.Bytes)]);
+            upload.AttachWatermark(images, first.Hash);
+        }
+
         using var turn = await admission.EnterAsync(
             request.Owner.Caller, LaneSelector.SelectLane(header, call.Workload), upload.Source.Length,
             options.Value.RequestTimeout, abandoned);
@@ -63,8 +68,7 @@ internal sealed class ImageProcessor(
     }
 
     private static Problem? CheckWatermark(ImageRequest request, ImageLimits limits) =>
-        request.Watermark is { } watermark
-            && SourceCheck.Check(watermark.Bytes, 1, limits) is { Failure: not null } check
-            ? Problem.Create(ProblemKinds.WatermarkUnreadable, check.Reason)
-            : null;
+        request.Watermarks.Select(mark => SourceCheck.Check(mark.Bytes, 1, limits))
+            .Where(check => check.Failure is not null)
+            .Select(check => Problem.Create(ProblemKinds.WatermarkUnreadable, check.Reason)).FirstOrDefault();
 }

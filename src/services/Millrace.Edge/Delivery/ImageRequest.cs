@@ -16,8 +16,8 @@ internal sealed record ImageRequest(OwnerPolicy Owner, ImageUrl Url, string Acce
     /// <summary>The requested metadata, or null if the request is for an image.</summary>
     public InfoUrl? Info { get; init; }
 
-    /// <summary>The watermark image, or null if there is none or it has not been loaded yet.</summary>
-    public CachedWatermark? Watermark { get; init; }
+    /// <summary>The image of each image watermark. Empty until the images have been loaded.</summary>
+    public IReadOnlyList<CachedWatermark> Watermarks { get; init; } = [];
 
     /// <summary>The version of the source, or null if it is not a stored original or has not been resolved.</summary>
     public ResolvedOriginal? Original { get; init; }

@@ -7,6 +7,7 @@ using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Health;
+using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Delivery;
 
@@ -70,8 +71,10 @@ internal sealed class ImageUrlHandler(
             return ImageUrlProblems.AdaptForImageUrl(SourceProblems.NotAllowed());
         if (await ServeAsync(context, usage, parsed) is not { } problem) return null;
         problem = ImageUrlProblems.AdaptForImageUrl(problem);
-        if (!ImageUrlProblems.AllowsFallback(problem) || parsed.Request.GetFallback() is not { } fallback)
-            return problem;
+        if (!ImageUrlProblems.AllowsFallback(problem)) return problem;
+        if (parsed.Request.Url.ErrorRedirect is { } location && problem.Kind.Code != ProblemKinds.SourceRefused.Code)
+            return ImageUrlProblems.Redirect(problem, location);
+        if (parsed.Request.GetFallback() is not { } fallback) return problem;
         var status = options.Value.FallbackStatus == 0 ? problem.Kind.Status : options.Value.FallbackStatus;
         if (fallback.Owner.Sources.IsServer) fallback = fallback with { Status = status };
         return await ServeAsync(context, usage, new(fallback, CacheKey.Compute(fallback))) is null ? null : problem;
@@ -84,7 +87,7 @@ internal sealed class ImageUrlHandler(
         var (request, problem) = await ResolveAsync(parsed.Request, context.RequestAborted);
         if (problem is not null) return problem;
 
-        var key = request is { Watermark: null, Original: null } ? parsed.Key : CacheKey.Compute(request);
+        var key = request is { Watermarks: [], Original: null } ? parsed.Key : CacheKey.Compute(request);
         var conditions = request.Status == StatusCodes.Status200OK
             ? Preconditions.From(context.Request.Headers, request)
             : default;

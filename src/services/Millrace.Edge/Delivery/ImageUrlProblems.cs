@@ -57,6 +57,12 @@ internal static class ImageUrlProblems
     public static UrlFailure ToFailure(Problem problem) =>
         new(FailureKinds.GetValueOrDefault(problem.Kind.Code), problem.Kind.Status, problem.Detail);
 
+    public static Problem Redirect(Problem problem, string location) => problem with
+    {
+        Kind = problem.Kind with { Status = StatusCodes.Status307TemporaryRedirect },
+        Location = location,
+    };
+
     public static Problem ForExpiredUrl(DateTimeOffset at) =>
         Problem.Create(Expired, $"The URL expired at {at.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss'Z'}.");
 

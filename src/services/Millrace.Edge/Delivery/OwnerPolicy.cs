@@ -26,12 +26,13 @@ internal sealed record OwnerPolicy(
 
     /// <summary>Returns whether the mount has no list of sources, and a URL names one outside its base URL.</summary>
     public bool LeavesBaseUrl(ImageUrl url) => Sources.Restriction is null
-        && (LeavesBaseUrl(url.Source) || LeavesBaseUrl(url.WatermarkSource) || LeavesBaseUrl(url.FallbackSource));
+        && (LeavesBaseUrl(url.Source) || LeavesBaseUrl(url.FallbackSource)
+            || url.WatermarkSources?.Any(LeavesBaseUrl) == true);
 
     /// <summary>Returns an error in the format of the dialect, or null if the dialect uses problem details.</summary>
     public TextProblem? Format(Problem problem) =>
         Mount.Dialect.FormatError(ImageUrlProblems.ToFailure(problem)) is { } error
-            ? new(error.Status, error.Text, error.Headers)
+            ? new(problem.Location is null ? error.Status : problem.Kind.Status, error.Text, error.Headers)
             : null;
 
     private bool LeavesBaseUrl(string? source) => MountBoundary.LeavesBaseUrl(Mount, Signing, source);

@@ -23,7 +23,7 @@ internal readonly record struct Preconditions(StringValues IfNoneMatch, DateTime
     /// can change while the source stays the same, for example because a preset or a watermark has changed.
     /// </summary>
     public static bool HasModificationTime(ImageRequest request) =>
-        !request.Url.DependsOnSettings && request.Watermark is null && !request.IsFallback;
+        !request.Url.DependsOnSettings && request.Watermarks is [] && !request.IsFallback;
 
     /// <summary>Returns the ETag of the client's copy of the representation, or null if it has sent none.</summary>
     public string? FindTag(Representation representation) =>

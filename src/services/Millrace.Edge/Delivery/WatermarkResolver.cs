@@ -30,23 +30,25 @@ internal sealed partial class WatermarkResolver(
 
     private bool _hasLoggedMissing;
 
-    /// <summary>Returns the request with its watermark image and with that image's hash in its transform.</summary>
+    /// <summary>Returns the request with its watermark images, and with their hashes in its transform.</summary>
     public async ValueTask<(ImageRequest Request, Problem? Problem)> ResolveAsync(
         ImageRequest request, CancellationToken cancellationToken)
     {
         var url = request.Url;
-        if (url.IsRaw || url.Transform.Watermark is not { IsText: false } placement) return (request, null);
-        var (watermark, problem) = GetSource(request) is { } source
-            ? await FindAsync(request.Owner.Caller, source, url.CacheBuster ?? "", cancellationToken)
-            : new Outcome(_configured.Value, null);
-        if (problem is not null) return (request, problem);
-        if (watermark is null) return (RemoveWatermark(request), null);
-        var resolved = placement with { Source = Watermark.Sha256 + Convert.ToHexStringLower(watermark.Hash) };
-        return (request with
+        if (url.IsRaw || !url.Transform.HasImageWatermark()) return (request, null);
+        List<CachedWatermark> images = [];
+        foreach (var named in url.WatermarkSources ?? (IEnumerable<string?>)[null])
         {
-            Url = url with { Transform = url.Transform with { Watermark = resolved } },
-            Watermark = watermark
-        }, null);
+            var (watermark, problem) = GetSource(request.Owner, named) is { } source
+                ? await FindAsync(request.Owner.Caller, source, url.CacheBuster ?? "", cancellationToken)
+                : new Outcome(_configured.Value, null);
+            if (problem is not null) return (request, problem);
+            if (watermark is null) return (RemoveWatermark(request), null);
+            images.Add(watermark);
+        }
+
+        var transform = url.Transform.WithWatermarkHashes(index => images[index].Hash);
+        return (request with { Url = url with { Transform = transform }, Watermarks = images }, null);
     }
 
     // As in imgproxy, the watermark option has no effect on a server without a watermark.
@@ -70,9 +72,9 @@ internal sealed partial class WatermarkResolver(
     }
 
     // The operator chose the default watermark, so the server's source policy applies to it.
-    private SourceRequest? GetSource(ImageRequest request) =>
-        request.Url.WatermarkSource is { } source ? request.Owner.CreateSourceRequest(source)
-        : options.Value.Source.Length > 0 ? new(request.Owner.Caller.Tenant, options.Value.Source, SourcePolicy.Server)
+    private SourceRequest? GetSource(OwnerPolicy owner, string? named) =>
+        named is not null ? owner.CreateSourceRequest(named)
+        : options.Value.Source.Length > 0 ? new(owner.Caller.Tenant, options.Value.Source, SourcePolicy.Server)
         : null;
 
     private async Task<Outcome> FindAsync(

@@ -58,6 +58,12 @@ internal sealed record DialectForm
     [Description("Whether thumbor applies the EXIF orientation, which other dialects always do.")]
     public bool? RespectOrientation { get; init; }
 
+    [Description("Whether thumbor ignores smart and crops by the alignment, as it does without detectors.")]
+    public bool? IgnoreSmart { get; init; }
+
+    [Description("Whether thumbor's filters blur, contrast, fill and saturation work as in imagor.")]
+    public bool? ImagorFilters { get; init; }
+
     public static DialectForm From(DialectSettings settings) => new()
     {
         Name = settings.Name,
@@ -74,6 +80,8 @@ internal sealed record DialectForm
         AllowUnsigned = settings.AllowUnsigned,
         AllowSvg = settings.AllowSvg,
         RespectOrientation = settings.RespectOrientation,
+        IgnoreSmart = settings.IgnoreSmart,
+        ImagorFilters = settings.ImagorFilters,
     };
 
     public DialectSettings ToSettings() => new()
@@ -92,5 +100,7 @@ internal sealed record DialectForm
         AllowUnsigned = AllowUnsigned ?? false,
         AllowSvg = AllowSvg ?? false,
         RespectOrientation = RespectOrientation ?? false,
+        IgnoreSmart = IgnoreSmart == true,
+        ImagorFilters = ImagorFilters == true,
     };
 }

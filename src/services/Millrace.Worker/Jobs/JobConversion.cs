@@ -90,7 +90,7 @@ internal sealed class JobConversion(
     private KernelWork CreateWork(JobAttempt job, Sources sources, Transform?[] left, int number, int[] shared)
     {
         var (transform, further) = (left[number]!, shared.Select(other => left[other]!).ToList());
-        var watermark = transform.Watermark is { IsText: false } ? sources.Watermark?.Bytes ?? default : default;
+        var watermark = transform.HasImageWatermark() ? sources.Watermark?.Bytes ?? default : default;
         var request = new ConversionRequest(sources.Source.Bytes, transform, watermark) { Further = further };
         return new KernelWork(request, CreateSuspect(job, number), job.StartAsync)
         {

@@ -24,7 +24,8 @@ SIZES = {
     "crop_aspect_ratio|crop_ar|car:1/c:100:50": (50, 50), "car:1:1/c:100:50": (100, 100),
     "padding|pd:1:2:3:4": (326, 204), "pd:10": (340, 220), "pd:10/dpr:2/w:80": (200, 140),
     "rotate|rot:90": (200, 320), "rot:180": (320, 200), "preset|pr:thumb": (30, 20), "pr:api": (40, 40),
-    "pr:thumb/w:10": (10, 20),
+    "pr:thumb/w:10": (10, 20), "w:65536": (320, 200), "dpr:9/w:10": (90, 56), "bl:101": (320, 200),
+    "rot:45": (368, 368),
 }
 EFFECTS = [
     "resizing_algorithm|ra:nearest", "ra:linear", "ra:cubic", "ra:lanczos2", "flip|fl:1:0", "fl:0:1", "blur|bl:2",
@@ -58,8 +59,9 @@ NO_EFFECT = [
     *(f"hs:{name}:{hashlib.new(name, PHOTO).hexdigest()}" for name in ("md5", "sha1", "sha256", "sha512")),
 ]
 # Release 0.2 also rejected f:svg with 404, which was a missing feature. The option now returns a sanitized SVG.
+# It rejected w:65536, dpr:9, bl:101 and rot:45 too. Their results are in SIZES.
 REJECTED = [
-    "nothing:1", "w:-1", "w:65536", "dpr:9", "bl:101", "q:101", "rot:45", "rt:round", "pr:none", "exp:1",
+    "nothing:1", "w:-1", "q:101", "rt:round", "pr:none", "exp:1",
     "style|st:YQ", "color_profile|cp|icc:srgb", "blur_detections|bd:1", "draw_detections|dd:1",
     "objects_position|obj_pos|op:0.5:0.5", "crop_objects|c_obj:1", "video_thumbnail_second|vts:1",
     "video_thumbnail_keyframes|vtk:1", "video_thumbnail_tile|vtt:1", "video_thumbnail_animation|vta:1",

@@ -5,7 +5,11 @@ namespace Millrace.Imaging.Svg.Css;
 /// <summary>A declaration, a statement such as <c>@import</c>, or a rule with a block.</summary>
 /// <param name="Text">The text without comments. For a rule, the text before the block.</param>
 /// <param name="Block">The content of a rule's block, or null if the item has no block.</param>
-internal sealed record CssItem(string Text, List<CssItem>? Block = null);
+internal sealed record CssItem(string Text, List<CssItem>? Block = null)
+{
+    /// <summary>Whether the item is a list of selectors with a block.</summary>
+    public bool IsStyleRule => Block is not null && Text[0] != '@';
+}
 
 /// <summary>
 /// Splits a style sheet or a style attribute into items in one pass. Items with an unterminated string or parenthesis

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace Millrace.Imaging.Svg.Css;
 
@@ -7,7 +8,7 @@ namespace Millrace.Imaging.Svg.Css;
 /// Each item is checked as plain text and written with a delimiter after it. Safety therefore does not depend on a
 /// browser splitting the text in the same way as <see cref="CssParser"/>.
 /// </summary>
-internal static class CssSanitizer
+internal static partial class CssSanitizer
 {
     // image(), image-set(), src() and attr() are absent because they can turn a string into a URL.
     private static readonly HashSet<string> Functions = CssText.CreateSet(
@@ -25,15 +26,6 @@ internal static class CssSanitizer
     private static readonly HashSet<string> AtRules =
         CssText.CreateSet("media supports font-face keyframes -webkit-keyframes layer property container");
 
-    // No browser parses these types as a document.
-    private static readonly string[] DataPrefixes =
-    [
-        "data:image/png;", "data:image/jpeg;", "data:image/gif;", "data:image/webp;", "data:image/avif;",
-        "data:font/woff;", "data:font/woff2;", "data:font/ttf;", "data:font/otf;", "data:font/truetype;",
-        "data:font/opentype;", "data:application/font-woff;", "data:application/font-woff2;",
-        "data:application/x-font-woff;", "data:application/x-font-ttf;", "data:application/octet-stream;",
-    ];
-
     /// <summary>Returns a style sheet or style attribute without its unsafe items.</summary>
     /// <param name="removed">Called with the text of each item that is removed.</param>
     public static string Sanitize(string css, Action<string> removed)
@@ -43,20 +35,22 @@ internal static class CssSanitizer
         return output.ToString();
     }
 
-    /// <summary>Returns whether a declaration, a selector or an attribute value cannot load another file.</summary>
-    public static bool IsSafe(string text)
+    /// <summary>Returns a declaration, a selector or an attribute value, or null if it may load a file.</summary>
+    public static string? SanitizeItem(string text) =>
+        CssFragments.Encode(text) is var safe && IsSafe(safe) ? safe : null;
+
+    private static bool IsSafe(string text)
     {
         if (!text.AsSpan().ContainsAny('(', '@')) return true;
         // An escape could disguise a name, as in \75rl(…).
-        return !text.Contains('\\')
+        return !DisguisingEscape().IsMatch(text)
             && CssText.FindFunctions(text).All(each => each.Name.Length == 0 || Functions.Contains(each.Name))
             && CssText.FindAtRules(text).All(AtRules.Contains)
             && CssText.FindUrls(text).All(IsSafeUrl);
     }
 
     private static bool IsSafeUrl(ReadOnlyMemory<char> url) =>
-        url.Span.StartsWith('#')
-        || DataPrefixes.Any(prefix => url.Span.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
+        url.Span.StartsWith('#') || InertData().IsMatch(url.Span);
 
     private static void Write(List<CssItem> items, StringBuilder output, Action<string> removed)
     {
@@ -64,12 +58,12 @@ internal static class CssSanitizer
         {
             // These statements load nothing, and removing them rarely changes a drawing.
             if (IsAtRule(text, "@charset") || IsAtRule(text, "@namespace")) continue;
-            if (!IsSafe(text))
+            if (SanitizeItem(text) is not { } safe)
             {
                 removed(text);
                 continue;
             }
-            output.Append(text).Append(block is null ? ';' : '{');
+            output.Append(safe).Append(block is null ? ';' : '{');
             if (block is null) continue;
             Write(block, output, removed);
             output.Append('}');
@@ -77,4 +71,21 @@ internal static class CssSanitizer
     }
 
     private static bool IsAtRule(string text, string name) => text.StartsWith(name, StringComparison.OrdinalIgnoreCase);
+
+    // Escaped punctuation, as in the class name sm\:w-1\/2, cannot spell a function or an at-rule.
+    [GeneratedRegex(@"\\(?![:/.\[\]%!+,#])")]
+    private static partial Regex DisguisingEscape();
+
+    // No browser parses these types as a document. Tools give fonts many types, or none.
+    [GeneratedRegex(
+        """
+        ^data:(?:
+            image/(?:png|jpe?g|gif|webp|avif)
+          | (?:font/|application/(?:x-)?font|application/(?:x-)?woff)[a-z0-9-]{0,32}
+          | application/vnd\.ms-(?:opentype|fontobject)
+          | (?:application|binary)/octet-stream
+        )?;
+        """,
+        RegexOptions.IgnorePatternWhitespace | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex InertData();
 }

@@ -42,6 +42,23 @@ internal static class CssText
         let rest = text.AsMemory(function.Arguments).TrimStart(Whitespace)
         select rest.Span is ['"' or '\'', ..] ? rest[1..] : rest;
 
+    /// <summary>Splits a list of selectors at the commas that are not inside brackets or parentheses.</summary>
+    public static IEnumerable<string> SplitSelectors(string text)
+    {
+        var (start, depth) = (0, 0);
+        for (var at = 0; at < text.Length; at++)
+        {
+            depth += text[at] switch { '(' or '[' => 1, ')' or ']' => -1, _ => 0 };
+            var isEscape = text[at] == '\\';
+            if (isEscape) at++;
+            if (isEscape || text[at] != ',' || depth != 0) continue;
+            yield return text[start..at];
+            start = at + 1;
+        }
+
+        yield return text[start..];
+    }
+
     /// <summary>Returns whether the text imports a style sheet or has a URL that points outside the document.</summary>
     public static bool HasExternalReference(string text) =>
         text.StartsWith("@import", StringComparison.OrdinalIgnoreCase)

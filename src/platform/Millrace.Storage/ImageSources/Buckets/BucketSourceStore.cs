@@ -28,7 +28,11 @@ public abstract class BucketSourceStore(IReadOnlyList<string> buckets, bool hasR
         if (BucketObject.Parse(path, Buckets, hasRevisions) is not { } target) return null;
         try
         {
-            return await GetAsync(target, knownVersion, cancellationToken);
+            // The question mark can also be a part of the key.
+            return await GetAsync(target, knownVersion, cancellationToken)
+                ?? (target.Revision is not null && BucketObject.Parse(path, Buckets, hasRevisions: false) is { } whole
+                    ? await GetAsync(whole, knownVersion, cancellationToken)
+                    : null);
         }
         catch (Exception exception) when (exception is not ObjectStoreException)
         {

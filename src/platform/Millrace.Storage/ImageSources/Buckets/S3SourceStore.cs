@@ -57,7 +57,9 @@ public sealed class S3SourceStore(BucketSourceOptions options, AWSCredentials? c
             return SourceFile.NotModified(knownVersion, response?.GetHeaderValue("Cache-Control"));
         }
         catch (AmazonS3Exception exception) when (
-            exception.StatusCode == HttpStatusCode.NotFound || NotFoundCodes.Contains(exception.ErrorCode))
+            exception.StatusCode == HttpStatusCode.NotFound || NotFoundCodes.Contains(exception.ErrorCode)
+            // A store without versioning has no versions.
+            || (exception.StatusCode == HttpStatusCode.NotImplemented && target.Revision is not null))
         {
             return null;
         }

@@ -27,7 +27,7 @@ internal sealed record JobRequest(
     public const string WatermarkField = "watermarkSource";
 
     private static readonly string[] Parameters =
-        [WebhookField, KeepField, PresetParser.Parameter, .. TransformParameters.All.Select(each => each.Name)];
+        [WebhookField, KeepField, PresetParser.Parameter, .. TransformParameters.Accepted.Select(each => each.Name)];
 
     /// <summary>The stored original that the transforms use as their watermark image, or null for none.</summary>
     public string? WatermarkSource { get; init; }

@@ -34,14 +34,8 @@ internal sealed class Upload : IDisposable
     /// <summary>The SHA-256 hash of <see cref="Watermark"/>, or null if there is no watermark.</summary>
     public byte[]? WatermarkHash { get; private set; }
 
-    /// <summary>
-    /// Attaches a watermark that was loaded separately, without taking ownership of it. Does nothing if
-    /// <paramref name="bytes"/> is null.
-    /// </summary>
-    public void AttachWatermark(byte[]? bytes, byte[]? hash)
-    {
-        if (bytes is not null) (_attachedWatermark, WatermarkHash) = (bytes, hash);
-    }
+    /// <summary>Attaches watermark images that were loaded separately, without taking ownership of them.</summary>
+    public void AttachWatermark(byte[] bytes, byte[] hash) => (_attachedWatermark, WatermarkHash) = (bytes, hash);
 
     /// <summary>Overwrites the location in the source image's metadata, and updates the hash.</summary>
     public void RemoveLocation()

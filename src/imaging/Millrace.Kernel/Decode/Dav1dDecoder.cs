@@ -1,8 +1,7 @@
 using System.Runtime.InteropServices;
 using Millrace.Imaging.Formats;
-using Millrace.Kernel.Decode;
 
-namespace Millrace.Kernel.FastPath;
+namespace Millrace.Kernel.Decode;
 
 /// <summary>Decodes AV1 pictures with the system's dav1d, version 1.x (dav1d.h).</summary>
 internal static unsafe class Dav1dDecoder
@@ -29,8 +28,8 @@ internal static unsafe class Dav1dDecoder
         SystemLibrary.CheckVersion(Version, new(1, 0), new(2, 0));
     }
 
-    /// <summary>Decodes a tile. Returns false if it is corrupt, too large, deeper than 8 bits or rejected.</summary>
-    public static bool Decode(HeifTile tile, long pixelsMax, TileConsumer consumer)
+    /// <summary>Decodes consecutive frames. Returns false if one is corrupt, too large or rejected.</summary>
+    public static bool Decode(IEnumerable<ReadOnlyMemory<byte>> frames, long pixelsMax, TileConsumer consumer)
     {
         var memory = stackalloc long[3 * StructureWords];
         var settings = (Settings*)memory;
@@ -43,9 +42,15 @@ internal static unsafe class Dav1dDecoder
         if (((delegate* unmanaged<nint*, Settings*, int>)Find("dav1d_open"))(&context, settings) != 0) return false;
         try
         {
-            return Send(context, data, tile.Data.Span)
-                && ((delegate* unmanaged<nint, Picture*, int>)Find("dav1d_get_picture"))(context, picture) == 0
-                && picture->Bits == 8 && consumer(Describe(picture));
+            foreach (var frame in frames)
+            {
+                if (!Send(context, data, frame.Span) || !Receive(context, picture) || !consumer(Describe(picture)))
+                    return false;
+                ((delegate* unmanaged<Picture*, void>)Find("dav1d_picture_unref"))(picture);
+                ((delegate* unmanaged<long*, void>)Find("dav1d_data_unref"))(data);
+            }
+
+            return true;
         }
         finally
         {
@@ -54,6 +59,9 @@ internal static unsafe class Dav1dDecoder
             ((delegate* unmanaged<nint*, void>)Find("dav1d_close"))(&context);
         }
     }
+
+    private static bool Receive(nint context, Picture* picture) =>
+        ((delegate* unmanaged<nint, Picture*, int>)Find("dav1d_get_picture"))(context, picture) == 0;
 
     private static bool Send(nint context, long* data, ReadOnlySpan<byte> bytes)
     {
@@ -68,7 +76,8 @@ internal static unsafe class Dav1dDecoder
         [(picture->Y, picture->LumaStride), (picture->Cb, picture->ChromaStride), (picture->Cr, picture->ChromaStride)],
         new CodePoints(
             picture->Sequence->Primaries, picture->Sequence->Transfer, picture->Sequence->Matrix,
-            (Version < NarrowFieldsSince ? picture->Sequence->WideRange : picture->Sequence->NarrowRange) != 0));
+            (Version < NarrowFieldsSince ? picture->Sequence->WideRange : picture->Sequence->NarrowRange) != 0),
+        picture->Bits);
 
     private static nint Find(string name) => NativeLibrary.GetExport(Library, name);
 

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Numerics;
 using Millrace.Imaging.Formats;
 
-namespace Millrace.Kernel.Decode;
+namespace Millrace.Kernel.Pixels;
 
 /// <summary>
 /// Builds an ICC profile (ICC.1:2001) with three colorants and one tone curve from a <see cref="ColorDescription"/>.
@@ -32,9 +32,23 @@ internal static class IccProfileBuilder
             ("bXYZ", BuildXyzTag(colorants[2])),
             ("rTRC", curve), ("gTRC", curve), ("bTRC", curve),
         ];
-        return Write(tags);
+        if (!coding.IsHdr) return Write(tags);
+        // Viewers that do not read this tag use the curves, which contain an approximate tone mapping.
+        var (primaries, transfer) = coding.GetHdrCodePoints();
+        return Write([.. tags, ("cicp", [.. "cicp"u8, 0, 0, 0, 0, primaries, transfer, 0, 1])]);
     }
 
+    /// <summary>Returns the matrix that converts linear light with standard primaries to linear sRGB.</summary>
+    public static double[,] GetMatrixToSrgb(Chromaticities primaries)
+    {
+        var srgb = ComputeColorants(Chromaticities.Srgb)!;
+        Matrix4x4.Invert(
+            Matrix4x4.Create(new(srgb[0], 0), new(srgb[1], 0), new(srgb[2], 0), Vector4.UnitW), out var fromXyz);
+        var columns = Array.ConvertAll(ComputeColorants(primaries)!, colorant => Vector3.Transform(colorant, fromXyz));
+        var matrix = new double[3, 3];
+        for (var at = 0; at < 9; at++) matrix[at / 3, at % 3] = columns[at % 3][at / 3];
+        return matrix;
+    }
     private static Vector3[]? ComputeColorants(Chromaticities places)
     {
         var white = ToXyz(places.WhiteX, places.WhiteY);

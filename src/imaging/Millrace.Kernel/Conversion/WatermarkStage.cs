@@ -1,0 +1,61 @@
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Decode;
+using Millrace.Kernel.Operations;
+using Millrace.Kernel.Pixels;
+using NetVips;
+
+namespace Millrace.Kernel.Conversion;
+
+/// <summary>Draws the watermarks of a request, and tells their failures from those of the source image.</summary>
+internal static class WatermarkStage
+{
+    /// <summary>Returns the failure, or null.</summary>
+    public static ConversionOutcome? Apply(
+        WorkingImage picture, ConversionRequest request, ImageLimits limits, bool keepsDamaged)
+    {
+        if (request.Transform.Watermark is null) return null;
+        // Decode the source image first so that any later failure can be attributed to a watermark.
+        picture.Materialize();
+        if (TiffWarnings.DamageDetected && !keepsDamaged) return VipsFailures.Damaged;
+
+        var (images, index) = (WatermarkImages.Unpack(request.Watermark.Span), 0);
+        foreach (var watermark in request.Transform.GetWatermarks())
+        {
+            TiffWarnings.DamageDetected = false;
+            var bytes = watermark.IsText ? [] : images[Math.Min(index++, images.Count - 1)];
+            if (Draw(picture, watermark, bytes, request.Transform.Centering, limits) is not { } reason) continue;
+            TiffWarnings.DamageDetected = false;
+            return ConversionOutcome.From(ConversionFailure.WatermarkUnreadable, reason);
+        }
+
+        return null;
+    }
+
+    // Returns the reason for a failure, or null.
+    private static string? Draw(
+        WorkingImage picture, Watermark watermark, byte[] bytes, Centering centering, ImageLimits limits)
+    {
+        var check = SourceCheck.Check(bytes, framesUsedMax: 1, limits);
+        if (!watermark.IsText && check.Failure is not null) return "Invalid watermark. " + check.Reason;
+        try
+        {
+            using var overlay = WatermarkLayer.Load(picture, watermark, bytes, check.Header, centering);
+            if (TiffWarnings.DamageDetected) return DescribeFailure(watermark);
+            WatermarkLayer.Apply(picture, overlay);
+            return null;
+        }
+        catch (VipsException exception)
+        {
+            return exception is ImageDecodeException known
+                ? "Invalid watermark. " + known.Reason
+                : DescribeFailure(watermark);
+        }
+    }
+
+    private static string DescribeFailure(Watermark watermark) => watermark.IsText
+        ? "The watermark text cannot be rendered. The markup may be invalid (write & as &amp;), the text may be too "
+            + "large, or the worker may have no fonts installed."
+        : "The watermark is damaged: its pixel data is truncated or cannot be decoded.";
+}

@@ -1,0 +1,59 @@
+using Millrace.Imaging.Formats;
+using Millrace.Kernel.Pixels;
+using NetVips;
+
+namespace Millrace.Kernel.Decode;
+
+/// <summary>Collects the RGBA frames of an animation that libvips cannot read, and writes a file that it can.</summary>
+internal sealed class AnimationFile
+{
+    public const int Rgba = 4;
+
+    private readonly int _width;
+    private readonly int _height;
+    private readonly byte[] _pixels;
+
+    public AnimationFile(int width, int height, int frames)
+    {
+        var bytes = (long)width * height * Rgba * frames;
+        if (bytes > Array.MaxLength || (frames > 1 && Math.Max(width, height) > ImageFormat.Webp.SideMax()))
+        {
+            throw ImageDecodeException.Unsupported(
+                "The animation is too large to decode. Request only its first frame.");
+        }
+
+        (_width, _height, _pixels) = (width, height, new byte[bytes]);
+    }
+
+    /// <summary>Returns the profile of a source's still image. A grayscale profile does not apply to RGBA.</summary>
+    public static byte[]? ReadProfile(byte[] bytes, ImageFormat format)
+    {
+        if (HeaderProbe.ReadColor(bytes, format) is { } coding) return IccProfileBuilder.Build(coding);
+        using var still = Image.NewFromBuffer(bytes, access: Enums.Access.Sequential);
+        return still.Bands >= 3 ? Colors.GetProfile(still) : null;
+    }
+
+    public Span<byte> GetFrame(int index) => _pixels.AsSpan(index * _width * _height * Rgba, _width * _height * Rgba);
+
+    /// <summary>
+    /// Returns one frame as an uncompressed PNG, and several as a lossless WebP, in which identical consecutive frames
+    /// are merged and their delays are added.
+    /// </summary>
+    /// <param name="durations">The duration of each frame, in milliseconds.</param>
+    /// <param name="plays">The number of times that the animation plays, or 0 for an endless loop.</param>
+    public byte[] Write(IReadOnlyList<double> durations, int plays, byte[]? profile)
+    {
+        if (durations.Count == 1) return UncompressedPngWriter.Write(_pixels, _width, _height, Rgba, profile);
+        using var image = Image.NewFromMemory(_pixels, _width, _height * durations.Count, Rgba, Enums.BandFormat.Uchar);
+        using var animated = image.Mutate(mutable =>
+        {
+            mutable.Set(GValue.GIntType, "page-height", _height);
+            mutable.Set(
+                GValue.ArrayIntType, FrameTiming.DelayField,
+                FrameTiming.ToDelays(durations.Select(FrameTiming.AsShown)));
+            mutable.Set(GValue.GIntType, "loop", plays);
+            if (profile is not null) mutable.Set(GValue.BlobType, "icc-profile-data", profile);
+        });
+        return animated.WebpsaveBuffer(lossless: true, effort: 0);
+    }
+}

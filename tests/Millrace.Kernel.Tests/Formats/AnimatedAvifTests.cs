@@ -1,0 +1,45 @@
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Tests.Samples;
+
+namespace Millrace.Kernel.Tests.Formats;
+
+public sealed class AnimatedAvifTests(Kernels kernels)
+{
+    private static readonly Color[] Colors = [new(200, 60, 50), new(40, 170, 90), new(30, 70, 210)];
+
+    [Theory]
+    [InlineData("--yuv 420 --range limited", 255)]
+    [InlineData("--yuv 422 --depth 10 --cicp 1/13/1", 255)]
+    [InlineData("--yuv 444 --depth 12 --cicp 1/13/9", 128)]
+    [InlineData("--yuv 444 --cicp 1/13/0 --premultiply", 128)]
+    public async Task Convert_KeepsEveryFrame(string options, byte alpha)
+    {
+        var avif = Create(options, alpha);
+
+        var frames = Raster.Frames((await kernels.ConvertAsync(avif, "width=20&format=webp&lossless=true")).Bytes);
+
+        Assert.Equal((3, 3), (HeaderProbe.Read(avif).Header!.Frames, frames.Count));
+        Assert.All(frames, (frame, i) => ColorAssert.Near(Colors[i] with { Alpha = alpha }, frame[19, 5], 4));
+    }
+
+    [Theory]
+    [InlineData("", "format=gif&frames=2", 2, ImageWarnings.None)]
+    [InlineData("", "format=jpeg", 1, ImageWarnings.None)]
+    [InlineData(" --irot 1", "format=gif", 1, ImageWarnings.AvifAnimation)]
+    public async Task Convert_WarnsOnlyIfRequestedFramesAreLost(
+        string options, string query, int frames, ImageWarnings warnings)
+    {
+        using var image = (await kernels.TryAsync(Create("--yuv 444" + options, 255), query)).Image;
+
+        Assert.Equal((frames, warnings), (image!.Frames, image.Warnings));
+    }
+
+    [Fact]
+    public async Task Convert_WithTruncatedFrames_ReportsDamage() => Assert.Equal(
+        ConversionFailure.Damaged, (await kernels.TryAsync(Create("--yuv 420", 255)[..^9], "format=webp")).Failure);
+
+    private static byte[] Create(string options, byte alpha) => Encoders.Avif(
+        [.. Colors.Select(color => Raster.Paint(41, 23, (_, _) => color with { Alpha = alpha }))], options);
+}

@@ -1,0 +1,60 @@
+using ImageMagick;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Tests.Samples;
+
+namespace Millrace.Kernel.Tests.Formats;
+
+/// <summary>Files that other viewers display must give their image, a warning or the true cause.</summary>
+public sealed class UnusualFileTests(Kernels kernels)
+{
+    [Theory]
+    [InlineData("Arial")]
+    [InlineData("Arial-BoldMT")]
+    [InlineData("TimesNewRoman,Italic")]
+    [InlineData("Courier")]
+    public async Task Pdf_WithCyrillicInAStandardFont_DrawsTheLetters(string font)
+    {
+        using var image = (await kernels.TryAsync(PdfFile.WithGlyphs(font, "/afii10024/afii10049"), "")).Image;
+
+        Assert.Equal(ImageWarnings.None, image!.Warnings);
+        Assert.InRange(Raster.From(image.Bytes.ToArray()).Mean(), 200, 250);
+    }
+
+    [Fact]
+    public async Task Pdf_WithCyrillicInAMissingFont_GivesAWarning()
+    {
+        using var image = (await kernels.TryAsync(PdfFile.WithGlyphs("Absent", "/afii10024/afii10049"), "")).Image;
+
+        Assert.Equal(ImageWarnings.PdfFont, image!.Warnings);
+    }
+
+    [Fact]
+    public async Task Tiff_With4BitGrayAndAlpha_IsUnsupported()
+    {
+        using var image = Raster.Paint(16, 16, (x, y) => new Color(17, 17, 17, (byte)(17 * ((x + y) % 16)))).ToMagick();
+        (image.ColorType, image.Depth) = (ColorType.GrayscaleAlpha, 4);
+
+        var outcome = await kernels.TryAsync(image.ToByteArray(MagickFormat.Tiff), "format=png");
+
+        Assert.Equal(ConversionFailure.UnsupportedFormat, outcome.Failure);
+    }
+
+    // The file ends with the checksums of the compressed data and of its chunk, and with an empty chunk.
+    [Theory]
+    [InlineData(13, "format=png", null)]
+    [InlineData(13, "width=20&format=jpeg", null)]
+    [InlineData(17, "format=png", ConversionFailure.Damaged)]
+    [InlineData(400, "format=png", ConversionFailure.Damaged)]
+    public async Task Png_WithWrongChunkChecksum_IsAcceptedIfThePixelsAreIntact(
+        int fromEnd, string query, ConversionFailure? failure)
+    {
+        var png = PngFile.With(Raster.Noise(40, 30));
+        png[^fromEnd] ^= 1;
+
+        var outcome = await kernels.TryAsync(png, query);
+
+        using var image = outcome.Image;
+        Assert.Equal(failure, outcome.Failure);
+    }
+}
