@@ -97,8 +97,15 @@ public sealed class IsolationTests
     {
         foreach (var id in ids)
         {
-            using var process = Process.GetProcessById(id);
-            process.Kill();
+            try
+            {
+                using var process = Process.GetProcessById(id);
+                process.Kill();
+            }
+            catch (ArgumentException)
+            {
+                // The kernel was killed earlier, and the pool has reaped it since the list was made.
+            }
         }
     }
 }
