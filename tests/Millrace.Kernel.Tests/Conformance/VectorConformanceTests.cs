@@ -16,8 +16,11 @@ public sealed class VectorConformanceTests(Kernels kernels)
     private const int CellSide = 256;
     private const int Columns = 6;
 
-    // poppler's antialiasing is coarse, so its image is drawn larger and then averaged.
-    private const int Oversampling = 4;
+    // The other renderers draw larger, and their images are then averaged. poppler's antialiasing is coarse, and
+    // Chromium dithers gradients, approximates curves and moves glyphs to quarter pixels.
+    private const int PopplerOversampling = 4;
+    private const int ChromiumOversampling = 2;
+    private const int OversampledSide = CellSide * ChromiumOversampling;
 
     private static readonly ExternalTool Poppler = new("pdftoppm", "poppler-utils");
     private static readonly int[] Cases = [.. Enumerable.Range(0, VectorCase.All.Count)];
@@ -33,10 +36,8 @@ public sealed class VectorConformanceTests(Kernels kernels)
         return ConformanceTable.RunAsync("svg-chromium", Cases, GetName, (index, seed) =>
         {
             if (sheet?.Seed != seed) sheet = (seed, TakeScreenshot(seed));
-            var region = VectorCase.All[index].Region;
-            var drawn = sheet.Value.Image.Crop(
-                index % Columns * CellSide, index / Columns * CellSide, region.Width, region.Height);
-            return FindMismatchAsync(CreateScene(index, seed).ToSvg(), VectorCase.All[index], drawn);
+            return FindMismatchAsync(
+                CreateScene(index, seed).ToSvg(), VectorCase.All[index], GetCell(sheet.Value.Image, index));
         });
     }
 
@@ -64,6 +65,7 @@ public sealed class VectorConformanceTests(Kernels kernels)
     private static Raster TakeScreenshot(int seed)
     {
         var page = new StringBuilder("<!DOCTYPE html><style>div,img{position:absolute;transform-origin:0 0}</style>");
+        page.Append(CultureInfo.InvariantCulture, $"<div style='left:0;top:0;scale:{ChromiumOversampling}'>");
         foreach (var (index, each) in VectorCase.All.Index())
         {
             var (x, y, width, height) = each.Region;
@@ -78,7 +80,17 @@ public sealed class VectorConformanceTests(Kernels kernels)
                 """);
         }
         // The spare row makes up for the part of the window that is not the page.
-        return Browser.TakeScreenshot(page.ToString(), Columns * CellSide, ((Cases.Length / Columns) + 2) * CellSide);
+        return Browser.TakeScreenshot(
+            page.ToString(), Columns * OversampledSide, ((Cases.Length / Columns) + 1) * OversampledSide);
+    }
+
+    private static Raster GetCell(Raster screenshot, int index)
+    {
+        var region = VectorCase.All[index].Region;
+        using var cell = screenshot.Crop(
+            index % Columns * OversampledSide, index / Columns * OversampledSide,
+            region.Width * ChromiumOversampling, region.Height * ChromiumOversampling).ToMagick();
+        return Average(cell, region.Width, region.Height);
     }
 
     private static Raster DrawWithPoppler(byte[] pdf, VectorCase each)
@@ -86,13 +98,18 @@ public sealed class VectorConformanceTests(Kernels kernels)
         var (x, y, width, height) = each.Region;
         var (across, down) = GetScale(each);
         // pdftoppm swaps two different resolutions on a rotated page, so the page is stretched afterward instead.
-        var scale = Oversampling * (across == down ? across : Math.Ceiling(Math.Max(across, down)));
+        var scale = PopplerOversampling * (across == down ? across : Math.Ceiling(Math.Max(across, down)));
         (string Name, double Value)[] options =
             [("-r", 72), ("-x", x / across), ("-y", y / down), ("-W", width / across), ("-H", height / down)];
         var numbers = options.SelectMany(option =>
             (string[])[option.Name, Math.Round(option.Value * scale).ToString(CultureInfo.InvariantCulture)]);
         using var image = new MagickImage(
             Poppler.Run(pdf, "page.pdf", "page.ppm", [.. numbers, "-cropbox", "-singlefile", "page.pdf", "page"]));
+        return Average(image, width, height);
+    }
+
+    private static Raster Average(MagickImage image, int width, int height)
+    {
         image.Scale(new MagickGeometry((uint)width, (uint)height) { IgnoreAspectRatio = true });
         return Raster.From(image);
     }
