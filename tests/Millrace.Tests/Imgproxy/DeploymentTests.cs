@@ -80,6 +80,21 @@ public sealed class DeploymentTests
         Assert.DoesNotContain(log, entry => entry.GetProperty("EventId").GetInt32() == 1090);
     }
 
+    [Fact]
+    public async Task Dokploy_ServesMoreConnectionsThanMaxClients()
+    {
+        await using var server = await ImgproxyProcess.StartAsync("PORT=0\nIMGPROXY_MAX_CLIENTS=10");
+
+        // Each client keeps its own connection open.
+        var clients = Enumerable.Range(0, 20)
+            .Select(_ => new HttpClient(new SocketsHttpHandler { UseProxy = false })).ToList();
+        var bodies = await Task.WhenAll(clients.Select(client =>
+            client.GetStringAsync(new Uri(server.Address, "/health"), TestContext.Current.CancellationToken)));
+        clients.ForEach(client => client.Dispose());
+
+        Assert.All(bodies, Assert.NotEmpty);
+    }
+
     // The chart lists every switch, and Kubernetes adds variables for the chart's service.
     private static string CreateHelmEnvironment(string volume, string metrics) => $"""
         PORT=0

@@ -15,6 +15,8 @@ internal sealed class ImgproxyProcess : IAsyncDisposable
 
     public MillraceProcess Process { get; }
 
+    public Uri Address => _client.BaseAddress!;
+
     /// <summary>The entries that the server has created in its temporary directory.</summary>
     public string[] TemporaryEntries => Directory.GetDirectories(_temporary.Path, "millrace-*");
 
