@@ -76,6 +76,7 @@ public sealed record ImageUrlRules
 
     /// <summary>Whether the filters that differ between thumbor and imagor work as in imagor.</summary>
     public bool FollowsImagor { get; init; }
+
     /// <summary>The multiplier for the opacity of every watermark, from 0 to 1. Default: 1.</summary>
     public double WatermarkOpacity { get; init; } = 1;
 

@@ -41,6 +41,7 @@ public static partial class WebUrl
 
     /// <summary>Applies <see cref="Escape"/> to a URL without a scheme and a host.</summary>
     public static string EscapePath(string path) => Unescaped().Replace(path, part => Uri.EscapeDataString(part.Value));
+
     [GeneratedRegex(@"%(?![0-9A-Fa-f]{2})|[^!-\[\]-~]+")]
     private static partial Regex Unescaped();
 }

@@ -13,6 +13,7 @@ internal sealed class AvifNormalizer
     private readonly HeifGeometry? _geometry;
     private readonly bool _isPremultiplied;
     private readonly bool _isLimitedGray;
+
     /// <param name="prefersThumbnail">Whether the embedded thumbnail, which has its own geometry, is requested.</param>
     public AvifNormalizer(byte[] bytes, bool prefersThumbnail)
     {

@@ -49,6 +49,7 @@ internal static class IccProfileBuilder
         for (var at = 0; at < 9; at++) matrix[at / 3, at % 3] = columns[at % 3][at / 3];
         return matrix;
     }
+
     private static Vector3[]? ComputeColorants(Chromaticities places)
     {
         var white = ToXyz(places.WhiteX, places.WhiteY);

@@ -59,6 +59,7 @@ internal sealed class WorkingImage(Image image, int frames) : IDisposable
         Apply(image => Join(image, indices, frame => frame));
         Frames = indices.Count;
     }
+
     /// <summary>Evaluates the image into memory so that later steps have random access.</summary>
     public void Materialize() => Apply(image => image.CopyMemory());
 
