@@ -12,6 +12,7 @@ public sealed record EngineHost(string Name, string Address, string? Namespace)
 {
     private const string NsenterPath = "/usr/bin/nsenter";
     private const string SetsidPath = "/usr/bin/setsid";
+    private const string SessionNicePath = "/proc/self/autogroup";
 
     /// <summary>The local machine at 127.0.0.1.</summary>
     public static EngineHost Loopback { get; } = new("localhost", "127.0.0.1", null);
@@ -28,6 +29,9 @@ public sealed record EngineHost(string Name, string Address, string? Namespace)
     /// </summary>
     public bool StartsSessions { get; init; } = Namespace is not null;
 
+    /// <summary>The nice value of each session. Ten sessions at 10 weigh about as much as one at 0.</summary>
+    public int SessionNice { get; init; }
+
     /// <summary>A separate disk for durable data, or null to use the engine's own directory.</summary>
     public string? DiskFolder { get; init; }
 
@@ -43,6 +47,12 @@ public sealed record EngineHost(string Name, string Address, string? Namespace)
         ArgumentNullException.ThrowIfNull(start);
         List<string> wrapper = Namespace is null ? [] : [NsenterPath, $"--net=/run/netns/{Namespace}", "--"];
         if (StartsSessions) wrapper.Add(SetsidPath);
+        if (StartsSessions && SessionNice > 0 && File.Exists(SessionNicePath))
+        {
+            // Without root privileges, Linux accepts only ten such changes per second.
+            var script = $"until echo {SessionNice} > {SessionNicePath}; do sleep 0.1; done; exec \"$@\"";
+            wrapper.AddRange(["/bin/sh", "-c", script, "sh"]);
+        }
         if (wrapper.Count == 0) return start;
         var there = new ProcessStartInfo(wrapper[0], [.. wrapper[1..], start.FileName, .. start.ArgumentList])
         {

@@ -71,13 +71,7 @@ internal sealed class FleetRoles(RunningRegion region, StandInKernel kernel) : I
             "--internal-urls", inside, "--management", region.Management!.Addresses,
             "--identity", Path.Combine(region.Folder, name, "identity"),
         ];
-        return CreateRole("edge", name, arguments, ReadSettings("edge", name)) with
-        {
-            InternalAddress = new(inside),
-            // A garbage collection stops the edge until one thread has finished. If that thread competed equally with
-            // every thread of ten workers, it would take seconds.
-            Host = EngineHost.Loopback with { StartsSessions = true },
-        };
+        return CreateRole("edge", name, arguments, ReadSettings("edge", name)) with { InternalAddress = new(inside) };
     }
 
     private RoleStart CreateWorker(int number)
@@ -88,6 +82,9 @@ internal sealed class FleetRoles(RunningRegion region, StandInKernel kernel) : I
             ReadSettings("worker", name));
         return start with
         {
+            // Together, the workers are entitled to half of the CPU time, however many edges are in use. Their many
+            // threads therefore cannot starve a broker or an edge's garbage collector.
+            Host = EngineHost.Loopback with { StartsSessions = true, SessionNice = 10 },
             Environment = new Dictionary<string, string>(start.Environment)
             {
                 ["Worker__Pool__KernelPath"] = kernel.Program,

@@ -21,10 +21,14 @@ internal sealed class FleetScenario(FleetRoles roles, FleetClient client, FleetM
     /// <summary>An edge's cost per request falls with its concurrency, so calibration uses one edge's share.</summary>
     private const int CalibrationClientsPerCore = CpuBoundClientsPerCore / FleetRoles.EdgeCount;
 
-    /// <summary>On a shared machine, two equal periods can differ by more than the plan's tolerance.</summary>
-    private const int PlanRounds = 2;
+    /// <summary>
+    /// Two equal periods can differ by more than the plan's tolerance, because the machine is shared and usage is
+    /// shipped in bursts. Many short periods spread both effects over the calibration and the measured limit.
+    /// </summary>
+    private const int PlanRounds = 4;
 
-    private static readonly TimeSpan Window = TimeSpan.FromSeconds(12);
+    private static readonly TimeSpan ShortWindow = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan LongWindow = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan ShortSettle = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan WarmUpRamp = TimeSpan.FromSeconds(20);
 
@@ -52,13 +56,13 @@ internal sealed class FleetScenario(FleetRoles roles, FleetClient client, FleetM
         Console.Out.WriteLine("occupying all kernels through one edge, three edges, and two after a kill");
         UseEdges(1);
         await using var load = new FleetLoad(client, SaturatingClients, LongSleep, ramp: LongSleep);
-        var oneEdge = await SettleAndMeasureAsync(LongSettle, cancellationToken);
+        var oneEdge = await SettleAndMeasureAsync(LongSettle, LongWindow, cancellationToken);
         UseEdges(FleetRoles.EdgeCount);
-        var steady = await SettleAndMeasureAsync(LongSettle, cancellationToken);
+        var steady = await SettleAndMeasureAsync(LongSettle, LongWindow, cancellationToken);
         var killedAt = Interval.Now;
         UseEdges(FleetRoles.EdgeCount - 1);
         await roles.Edges[^1].KillAsync();
-        var afterKill = await SettleAndMeasureAsync(LongSettle, cancellationToken);
+        var afterKill = await SettleAndMeasureAsync(LongSettle, LongWindow, cancellationToken);
         await load.DrainAsync(cancellationToken);
         return new FleetSamples(light, calibration, cpuBound, oneEdge, steady, killedAt, afterKill);
     }
@@ -76,15 +80,16 @@ internal sealed class FleetScenario(FleetRoles roles, FleetClient client, FleetM
         UseEdges(edges);
         var clients = Math.Min(clientsPerCore * Environment.ProcessorCount, SaturatingClients);
         await using var load = new FleetLoad(client, clients, ShortSleep, ramp: ShortSettle / 2);
-        var sample = await SettleAndMeasureAsync(ShortSettle, cancellationToken);
+        var sample = await SettleAndMeasureAsync(ShortSettle, ShortWindow, cancellationToken);
         await load.DrainAsync(cancellationToken);
         return sample;
     }
 
-    private async Task<FleetSample> SettleAndMeasureAsync(TimeSpan settle, CancellationToken cancellationToken)
+    private async Task<FleetSample> SettleAndMeasureAsync(
+        TimeSpan settle, TimeSpan window, CancellationToken cancellationToken)
     {
         await Task.Delay(settle, TimeProvider.System, cancellationToken);
-        return await meter.MeasureAsync(Window, cancellationToken);
+        return await meter.MeasureAsync(window, cancellationToken);
     }
 
     private void UseEdges(int count) => client.Edges = [.. roles.Edges.Take(count).Select(edge => edge.Start.Address)];
