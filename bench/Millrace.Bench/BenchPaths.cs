@@ -19,6 +19,9 @@ internal sealed record BenchPaths(string Root)
 
     public string Corpus => Path.Combine(Root, "tests", "corpus");
 
+    /// <summary>The directory of the images that the servers read by URL.</summary>
+    public string Images { get => field ?? Path.GetFullPath(Corpus); init; }
+
     private string Published(params string[] parts) => Existing(Path.Combine([Root, "artifacts", "bench", .. parts]));
 
     private static string Existing(string path) => File.Exists(path)

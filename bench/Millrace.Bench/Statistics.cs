@@ -5,6 +5,8 @@ internal static class Statistics
 {
     public static double Median(IEnumerable<double> values) => Quantile(values, 0.5);
 
+    public static double GeometricMean(IEnumerable<double> values) => Math.Exp(values.Average(Math.Log));
+
     /// <summary>Returns the quantile of the values, using the nearest-rank method.</summary>
     public static double Quantile(IEnumerable<double> values, double part)
     {

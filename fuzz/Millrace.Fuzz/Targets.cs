@@ -62,7 +62,7 @@ internal static class Targets
         if (HeaderProbe.Read(bytes).Header is not { PixelsPerFrame: < pixelsMax }) return;
         if (JpegResizer.Open(bytes) is not { } picture) return;
         var plan = Geometry.PlanScale(new Transform { Width = 9, Enlarge = true }, picture.Width, picture.Height);
-        using var planes = picture.Resize(plan, (0, 0), sampling: 2);
+        using var planes = picture.Resize(new(plan, (0, 0), Sampling: 2));
         if (planes is null) return;
         var resized = PlanesEncoder.Encode(planes, quality: 80, optimised: true);
         Require(
@@ -118,6 +118,9 @@ internal static class Targets
     private static void Probe(byte[] bytes)
     {
         LocationEraser.Erase([.. bytes]);
+        var notice = ExifCopyright.Read(bytes).Write();
+        Require(notice is null or { Length: < 65_000 }, "the copyright notice does not fit in a JPEG segment");
+        Require(LossyWebp.Read(bytes) is not { Frame.IsEmpty: true }, "a WebP without a frame was accepted");
         var outcome = HeaderProbe.Read(bytes);
         if (outcome.Header?.Format is ImageFormat.Heic or ImageFormat.Avif)
         {
@@ -132,6 +135,7 @@ internal static class Targets
             Require(header.Width > 0 && header.Height > 0, "the width or height is less than 1");
             Require(header.Frames is > 0 and <= HeaderProbe.FramesCap, "the frame count is out of range");
             Require(header.Scans is > 0 and <= HeaderProbe.ScansCap, "the scan count is out of range");
+            Require(!(BareImage.Extract(bytes, header.Format)?.Length > bytes.Length), "removing metadata added bytes");
             var shape = ShapeProbe.AddShape(header, bytes).Shape;
             Require(
                 shape is null or { Width: > 0, Height: > 0, Orientation: > 0 and < 9 },

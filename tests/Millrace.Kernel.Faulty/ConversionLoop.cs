@@ -20,9 +20,8 @@ internal static class ConversionLoop
     /// <param name="text">The transform, as a query string.</param>
     public static int Run(string times, string path, string text)
     {
-        var limits = new ImageLimits();
-        var converter = new Converter(limits, new FastPathConverter(limits).Convert);
-        if (text.Contains("avif", StringComparison.Ordinal) || Path.GetExtension(path) is ".avif" or ".heic")
+        var converter = new Converter(new ImageLimits());
+        if (text.Contains("avif", StringComparison.Ordinal) || Path.GetExtension(path) is ".avif" or ".heic" or ".webp")
             LoadSystemCodecs();
         var transform = TransformParser.Parse(text).Transform
             ?? throw new ArgumentException($"'{text}' is not a valid transform.");
@@ -41,6 +40,6 @@ internal static class ConversionLoop
     {
         ExternalCodecs.Load();
         OptionalCodecs.Load(OptionalCodec.HeicInput, announce: _ => { }, HeifLibrary.Load);
-        Accelerators.Load(WarmUp.CreateSample(ImageFormat.Avif), announce: _ => { });
+        Accelerators.Load(WarmUp.CreateSample, announce: _ => { });
     }
 }

@@ -1,6 +1,7 @@
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Info;
+using Millrace.Imaging.Routes;
 using Millrace.Kernel.Tests.Samples;
 using Millrace.Testing;
 using Millrace.Worker.Pool;
@@ -30,7 +31,10 @@ public sealed class Kernels : IAsyncLifetime
         var outcome = await TryAsync(source, transform, watermark);
         using var image = outcome.Image;
         Assert.True(image is not null, $"{transform}: {outcome.Failure}: {outcome.Reason}");
-        return new Result(image.Bytes.ToArray(), image.Format, image.Width, image.Height, image.Frames);
+        return new Result(image.Bytes.ToArray(), image.Format, image.Width, image.Height, image.Frames)
+        {
+            Route = image.Route.GetValueOrDefault(),
+        };
     }
 
     /// <summary>Converts an image and decodes the first frame of the result.</summary>
@@ -52,4 +56,7 @@ public sealed class Kernels : IAsyncLifetime
 }
 
 /// <summary>The output of a conversion and the properties that the kernel reported for it.</summary>
-internal sealed record Result(byte[] Bytes, ImageFormat Format, int Width, int Height, int Frames);
+internal sealed record Result(byte[] Bytes, ImageFormat Format, int Width, int Height, int Frames)
+{
+    public Route Route { get; init; }
+}

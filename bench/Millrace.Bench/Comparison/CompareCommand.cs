@@ -8,9 +8,9 @@ namespace Millrace.Bench.Comparison;
 /// </summary>
 internal static class CompareCommand
 {
-    private const int WholeRounds = 5;
-    private const int BriefRounds = 1;
-    private const int WholeSeconds = 2;
+    private const int WholeRounds = 11;
+    private const int BriefRounds = 3;
+    private const int WholeSeconds = 1;
     private const int BriefSeconds = 1;
     private const double Megabyte = 1e6;
 
@@ -21,7 +21,7 @@ internal static class CompareCommand
         BenchOptions.CreateCountOption("--rounds", "Number of rounds per server", WholeRounds, BriefRounds);
 
     private static readonly Option<int?> Seconds = BenchOptions.CreateCountOption(
-        "--seconds", "Approximate duration of one round for Millrace", WholeSeconds, BriefSeconds);
+        "--seconds", "Approximate duration of one round for each server", WholeSeconds, BriefSeconds);
 
     private static readonly Option<string[]> Jobs = new("--job")
     {
@@ -50,41 +50,40 @@ internal static class CompareCommand
         var wanted = parsed.GetValue(Jobs) is { Length: > 0 } parts ? parts : [""];
         BenchOptions.PrintTitle("Compare", $"compare --rounds {rounds} --seconds {seconds}");
         using var load = new LoadGenerator(TimeProvider.System);
-        var jobs = await CreateJobsAsync(paths, load, cancellationToken);
+        using var sources = new CompareSources(paths);
+        var jobs = CompareJob.CreateAll(sources);
+        paths = paths with { Images = sources.Folder };
         await using var millrace = await RunningServer.MillraceAsync(paths, "", cancellationToken);
         var settings = new SharpSettings(Processes: 2, Threads: 1, Fast: true);
         await using var sharp = await RunningServer.SharpAsync(paths, optimise: true, settings, cancellationToken);
-        await MeasureMemoryAsync([millrace, sharp], jobs[0], load, cancellationToken);
         await using var baseline = parsed.GetValue(Baseline) is { } program
             ? await RunningServer.MillraceAsync(paths, "", cancellationToken, program: Path.GetFullPath(program))
             : null;
-        if (baseline is not null) await MeasureMemoryAsync([baseline], jobs[0], load, cancellationToken);
-        var table = new Table([.. JobComparison.Columns, .. baseline is null ? [] : JobComparison.BaselineColumns]);
-        table.PrintHeader();
+        var servers = new Servers(millrace, sharp, baseline);
+        await MeasureMemoryAsync(servers, jobs[0], load, cancellationToken);
+        new Table([.. JobComparison.Columns, .. baseline is null ? [] : JobComparison.BaselineColumns]).PrintHeader();
+        var speedups = new List<double>();
         foreach (var job in jobs.Where(job => wanted.Any(part => job.Name.Contains(part, StringComparison.Ordinal))))
         {
-            var comparison = new JobComparison(job, new(millrace, sharp, baseline), load);
+            var comparison = new JobComparison(job, servers, load);
             Table.PrintRow(await comparison.RunAsync(rounds, seconds, cancellationToken));
+            if (comparison.Speedup is { } speedup) speedups.Add(speedup);
         }
-    }
-
-    // A separate server prepares the sources, so that large conversions do not affect the memory measurement.
-    private static async Task<IReadOnlyList<CompareJob>> CreateJobsAsync(
-        BenchPaths paths, LoadGenerator load, CancellationToken cancellationToken)
-    {
-        await using var server = await RunningServer.MillraceAsync(paths, "", cancellationToken);
-        return await CompareJob.CreateAllAsync(
-            paths, (photo, query) => load.SendAsync(new(server.Address, "?" + query), photo, cancellationToken));
+        if (speedups.Count == 0) return;
+        var (mean, worst) = (Statistics.GeometricMean(speedups), speedups.Min());
+        Console.Out.WriteLine(
+            FormattableString.Invariant($"\nSpeed vs. sharp: geometric mean {mean:0.00}, worst row {worst:0.00}"));
     }
 
     // The load also serves as the warm-up. Memory is read immediately, before an idle server releases any.
     private static async Task MeasureMemoryAsync(
-        RunningServer[] servers, CompareJob job, LoadGenerator load, CancellationToken cancellationToken)
+        Servers servers, CompareJob job, LoadGenerator load, CancellationToken cancellationToken)
     {
         var table = new Table("Server under JPEG load", "Processes", "RSS, MB", "PSS, MB");
-        foreach (var server in servers)
+        foreach (var server in new[] { servers.Millrace, servers.Sharp, servers.Baseline }.OfType<RunningServer>())
         {
-            await new Contender(server, job, load).RunAsync(WarmUpPasses, concurrency: 8, cancellationToken);
+            var contender = new Contender(server, job, load) { IsSharp = server == servers.Sharp };
+            await contender.RunAsync(WarmUpPasses, concurrency: 8, cancellationToken);
             var tree = ProcessStats.Tree(server.ProcessId);
             table.Add(
                 server.Name, tree.Count, tree.Sum(process => process.ResidentBytes) / Megabyte,

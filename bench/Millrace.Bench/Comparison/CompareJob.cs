@@ -1,80 +1,60 @@
-using NetVips;
-
 namespace Millrace.Bench.Comparison;
 
 /// <summary>A workload: a set of images and the conversion that every server applies to them.</summary>
+/// <param name="Photos">The images, each of which is a file in the directory that the servers read.</param>
 /// <param name="Format">The output format, by a name that all servers accept.</param>
 internal sealed record CompareJob(string Name, IReadOnlyList<Photo> Photos, int Width, string Format)
 {
-    // These photos were not used to tune the encoders. All are wider than 1,600 pixels.
-    private static readonly string[] Untuned = ["p02", "p04", "p05", "p06", "p08", "p11", "p14", "p17"];
-
     /// <summary>
     /// The images in a format that the benchmark can decode. They differ from <see cref="Photos"/> only for HEIC, which
     /// sharp cannot read either.
     /// </summary>
     public IReadOnlyList<Photo> Originals { get; init; } = Photos;
 
+    /// <summary>Further options: in imgproxy's URL syntax for Millrace, and as query parameters for sharp.</summary>
+    public (string Millrace, string Sharp) Options { get; init; } = ("", "");
+
+    /// <summary>
+    /// Whether the result is more than a scaled source. Each server is then scored against its own PNG result.
+    /// </summary>
+    public bool IsEdited { get; init; }
+
+    public bool IsLossless => Format == "png";
+
     /// <summary>The qualities at which sizes and scores are measured.</summary>
     public int[] Qualities => Format == "avif" ? [45, 58, 72] : [62, 76, 86];
 
-    /// <summary>The effort on sharp's scale that equals Millrace's default, or null if the format has none.</summary>
+    /// <summary>The effort on sharp's scale that equals Millrace's default, or null for sharp's default.</summary>
     public int? SharpEffort => Format switch { "webp" => 2, "avif" => 0, _ => null };
 
-    /// <param name="convert">Converts an image with Millrace, which creates the HEIC source and its decoded
-    /// copy.</param>
-    public static async Task<IReadOnlyList<CompareJob>> CreateAllAsync(
-        BenchPaths paths, Func<Photo, string, Task<byte[]>> convert)
-    {
-        var all = Photo.Jpegs(paths);
-        var photos = all.Where(photo => Untuned.Contains(photo.Name[..3])).ToList();
-        var reduced = photos.Where((_, i) => i % 2 == 0).ToList();
-        var large = CreateMosaic(all);
-        var heic = new Photo("HEIC", await convert(large, "format=heic&quality=50"));
-        Photo[] graphics = [Graphics.Text, Graphics.Screenshot, Graphics.RedOnBlue, Graphics.Gradient];
-        return
-        [
-            new("JPEG to JPEG", photos, 300, "jpeg"),
-            new("JPEG to JPEG", photos, 800, "jpeg"),
-            new("JPEG to JPEG", reduced, 1600, "jpeg"),
-            new("12 MP JPEG to JPEG", [large], 300, "jpeg"),
-            new("JPEG to WebP", photos, 1024, "webp"),
-            new("JPEG to WebP", reduced, 1600, "webp"),
-            new("JPEG to AVIF", reduced, 1024, "avif"),
-            new("PNG to WebP", Recode(reduced, image => image.WriteToBuffer(".png[keep=none]")), 800, "webp"),
-            new("Transparent PNG to WebP", Recode(reduced.Take(2), SaveTransparent), 800, "webp"),
-            new("AVIF to JPEG", Recode(reduced, image => image.WriteToBuffer(".avif[Q=60,effort=0]")), 300, "jpeg"),
-            new("12 MP HEIC to JPEG", [heic], 800, "jpeg")
-            {
-                Originals = [heic with { Bytes = await convert(heic, "format=png&effort=0&palette=false") }],
-            },
-            .. ((string[])["JPEG", "WebP", "AVIF"]).Select(format =>
-                new CompareJob("Graphics to " + format, graphics, 803, format.ToLowerInvariant())),
-        ];
-    }
+    public static IReadOnlyList<CompareJob> CreateAll(CompareSources sources) =>
+    [
+        new("JPEG to JPEG", sources.Photos, 300, "jpeg"),
+        new("JPEG to JPEG", sources.Photos, 800, "jpeg"),
+        new("JPEG to JPEG", sources.Few, 1600, "jpeg"),
+        new("JPEG to WebP", sources.Photos, 800, "webp"),
+        new("JPEG to AVIF", sources.Few, 1024, "avif"),
+        new("12 MP JPEG to JPEG", [sources.Mosaic], 300, "jpeg"),
+        new("JPEG with an Artist tag to JPEG", sources.Credited, 300, "jpeg"),
+        new("JPEG with an Artist tag to WebP", sources.Credited, 800, "webp"),
+        new("JPEG to progressive JPEG", sources.Photos, 400, "jpeg") { Options = ("/jpgo:1", "&progressive") },
+        Edit("Display P3 JPEG to JPEG", sources.DisplayP3, 800, ("", "")),
+        Edit("Sharpen", sources.Photos, 800, ("/sh:1", "&sharpen=1")),
+        Edit("Crop", sources.Photos, 400, ("/c:1201:901:nowe:203:101", "&crop=203,101,1201,901")),
+        Edit("Padding", sources.Photos, 400, ("/pd:15/bg:ffffff", "&padding=15")),
+        Edit("Smart crop", sources.Photos, 400, ("/h:400/rt:fill/g:sm", "&smart=400")),
+        new("No reduction", sources.Small, 800, "jpeg"),
+        new("PNG to WebP", sources.Png, 800, "webp"),
+        new("Transparent PNG to WebP", sources.Transparent, 800, "webp"),
+        new("Transparent PNG to PNG", sources.Transparent, 800, "png"),
+        new("Animated GIF to WebP", [sources.Animation], 240, "webp") { Options = ("", "&animated") },
+        new("WebP to WebP", sources.Webp, 800, "webp"),
+        new("AVIF to JPEG", sources.Avif, 300, "jpeg"),
+        new("12 MP HEIC to JPEG", [sources.Heic.File], 800, "jpeg") { Originals = [sources.Heic.Decoded] },
+        .. ((string[])["JPEG", "WebP", "AVIF"]).Select(format =>
+            new CompareJob("Graphics to " + format, sources.Drawings, 803, format.ToLowerInvariant())),
+    ];
 
-    // Twelve photos at their full resolution have the detail of a camera image, which an enlarged photo lacks.
-    private static Photo CreateMosaic(IEnumerable<Photo> photos)
-    {
-        const int side = 1000;
-        var tiles = photos.Where(photo => photo.Name[0] == 'p').Select(photo => Image.NewFromBuffer(photo.Bytes))
-            .Where(image => Math.Min(image.Width, image.Height) >= side).Take(12)
-            .Select(image => image.Crop((image.Width - side) / 2, (image.Height - side) / 2, side, side));
-        using var mosaic = Image.Arrayjoin([.. tiles], across: 4);
-        return new("mosaic", mosaic.JpegsaveBuffer(q: 89, keep: Enums.ForeignKeep.None));
-    }
-
-    private static List<Photo> Recode(IEnumerable<Photo> photos, Func<Image, byte[]> save) => [.. photos.Select(photo =>
-    {
-        using var small = Image.ThumbnailBuffer(photo.Bytes, 1600, height: 10_000);
-        using var pixels = small.CopyMemory();
-        return photo with { Bytes = save(pixels) };
-    })];
-
-    private static byte[] SaveTransparent(Image image)
-    {
-        using var mask = Image.Black(image.Width, image.Height).Mutate(canvas =>
-            canvas.DrawCircle([255], image.Width / 2, image.Height / 2, image.Height * 9 / 20, fill: true));
-        return image.Bandjoin(mask.Gaussblur(2)).PngsaveBuffer();
-    }
+    private static CompareJob Edit(string name, IReadOnlyList<Photo> photos, int width, (string, string) options) =>
+        new(name, photos, width, "jpeg") { Options = options, IsEdited = true };
 }

@@ -8,16 +8,18 @@ internal static class Graphics
 {
     private const string Sentence = "Sphinx of black quartz, judge my vow: 1,234.56 units in 78 boxes. ";
 
-    public static Photo Text => Render("text", "<rect width='100%' height='100%' fill='white'/>" + Lines("black", 40));
+    public static IEnumerable<Photo> All => [Text, Screenshot, RedOnBlue, Gradient];
 
-    public static Photo RedOnBlue => Render("red on blue",
+    private static Photo Text => Render("text", "<rect width='100%' height='100%' fill='white'/>" + Lines("black", 40));
+
+    private static Photo RedOnBlue => Render("red on blue",
         """
         <rect width='100%' height='100%' fill='#1428c8'/>
         <g fill='#e6141e' font-weight='bold'><text x='60' y='260' font-size='210'>Winter sale</text>
         <text x='60' y='440' font-size='84'>Everything must go by Friday</text><circle cx='300' cy='760' r='180'/></g>
         """);
 
-    public static Photo Gradient => Render("gradient",
+    private static Photo Gradient => Render("gradient",
         """
         <linearGradient id='a' y2='1'><stop stop-color='#104070'/><stop offset='1' stop-color='#f0c080'/>
         </linearGradient><radialGradient id='b'><stop stop-color='#fff' stop-opacity='.6'/>
@@ -25,7 +27,7 @@ internal static class Graphics
         <rect width='100%' height='100%' fill='url(#a)'/><rect width='100%' height='100%' fill='url(#b)'/>
         """);
 
-    public static Photo Screenshot => Render("screenshot",
+    private static Photo Screenshot => Render("screenshot",
         "<rect width='100%' height='100%' fill='#f6f7fa'/>" + Lines("#282c3c", 150)
         + "<rect width='100%' height='96' fill='#1e3c8c'/><rect x='900' y='180' width='660' height='440' fill='white'/>"
         + "<polyline points='930,580 1050,420 1170,480 1290,260 1410,330 1530,210' fill='none' stroke='#e33' "

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Millrace.Bench.SideBySide;
 
 namespace Millrace.Bench.Comparison;
@@ -11,80 +12,84 @@ internal sealed class JobComparison(CompareJob job, Servers servers, LoadGenerat
 {
     public static readonly string[] Columns =
     [
-        "Conversion", "Width", "Requests/s", "Speed vs. sharp's default", "Speed vs. same effort and score",
-        "Bytes vs. sharp's default at equal score", "Score", "sharp's score",
+        "Request", "Width", "CPU time, ms", "Speed vs. sharp", "Score", "Bytes at equal score", "Bytes at equal PSNR",
+        "Blockiness, and sharp's",
     ];
 
-    public static readonly string[] BaselineColumns =
-        ["CPU time vs. baseline", "Bytes vs. baseline at equal score", "Worst score difference at equal bytes"];
+    public static readonly string[] BaselineColumns = ["CPU time vs. baseline", "Bytes vs. baseline at equal score"];
 
     private const string Absent = "-";
     private const int Concurrency = 8;
 
     private readonly QualityMeter _meter = new(job);
     private readonly Contender _ours = new(servers.Millrace, job, load);
-    private readonly Contender _sharp = new(servers.Sharp, job, load);
-    private readonly Contender _matched = new(
-        servers.Sharp, job, load, job.SharpEffort is { } effort ? $"&effort={effort}" : "");
-
+    private readonly Contender _sharp = new(servers.Sharp, job, load) { IsSharp = true, Effort = job.SharpEffort };
     private readonly Contender? _baseline = servers.Baseline is null ? null : new(servers.Baseline, job, load);
+
+    /// <summary>The median ratio of the request rates, or null if sharp cannot read the images.</summary>
+    public double? Speedup => CanSharpRead ? Statistics.Ratio(_ours.PerSecond, _sharp.PerSecond) : null;
 
     private bool CanSharpRead => ReferenceEquals(job.Photos, job.Originals);
 
     /// <summary>Returns the workload's row of the table.</summary>
     public async Task<object[]> RunAsync(int rounds, int seconds, CancellationToken cancellationToken)
     {
-        var defaults = await _meter.MeasureDefaultsAsync(_ours, cancellationToken);
-        var curves = await _meter.MeasureCurvesAsync(_ours, cancellationToken);
-        var (bytes, score) = CanSharpRead ? await CompareWithSharpAsync(defaults, curves, cancellationToken) : default;
+        var ours = await _meter.MeasureDefaultsAsync(_ours, cancellationToken);
+        var results = CanSharpRead ? await CompareWithSharpAsync(ours, cancellationToken) : [Absent, Absent, Absent];
         var baseline = _baseline is null ? null : await _meter.MeasureCurvesAsync(_baseline, cancellationToken);
         await RunRoundsAsync(rounds, seconds, cancellationToken);
         return
         [
-            job.Name, job.Width, Statistics.Median(_ours.PerSecond), GetSpeedup(_sharp), GetSpeedup(_matched),
-            bytes ?? Absent, defaults.Average(point => point.Score), score ?? Absent,
-            .. baseline is null ? [] : CompareWithBaseline(defaults, curves, baseline),
+            job.Name, job.Width, Statistics.Median(_ours.Cpu), (object?)Speedup ?? Absent,
+            ours.Average(point => point.Score), .. results,
+            .. baseline is null ? [] : (object[])
+                [Statistics.Ratio(_ours.Cpu, _baseline!.Cpu), CompareSizes(ours, baseline, point => point.Score)],
         ];
     }
 
-    private static double GetMeanRatio(IEnumerable<double> ratios) => Math.Exp(ratios.Average(Math.Log));
-
-    private object GetSpeedup(Contender other) =>
-        other.PerSecond.Count == 0 ? Absent : Statistics.Ratio(_ours.PerSecond, other.PerSecond);
+    private static double CompareSizes(QualityPoint[] ours, QualityCurve[] theirs, Func<QualityPoint, double> equal) =>
+        1 / Statistics.GeometricMean(ours.Zip(theirs, (point, curve) => curve.GetSizeRatio(equal, point)));
 
     // Also gives sharp, for each image, the quality at which it reaches the score of Millrace's default.
-    private async Task<(object Bytes, object Score)> CompareWithSharpAsync(
-        QualityPoint[] defaults, QualityCurve[] curves, CancellationToken cancellationToken)
+    private async Task<object[]> CompareWithSharpAsync(QualityPoint[] ours, CancellationToken cancellationToken)
     {
-        var theirs = await _meter.MeasureDefaultsAsync(_sharp, cancellationToken);
-        var matched = await _meter.MeasureCurvesAsync(_matched, cancellationToken);
-        for (var photo = 0; photo < matched.Length; photo++)
-            _matched.SetQuality(photo, Math.Min(matched[photo].GetQuality(defaults[photo].Score), job.Qualities[^1]));
-        return (GetMeanRatio(theirs.Zip(curves, (point, curve) => curve.GetBytes(point.Score) / point.Bytes)),
-            theirs.Average(point => point.Score));
+        if (job.IsLossless)
+        {
+            var results = await _meter.MeasureDefaultsAsync(_sharp, cancellationToken);
+            return [Statistics.GeometricMean(ours.Zip(results, (our, their) => our.Bytes / their.Bytes)), Absent,
+                Absent];
+        }
+        var theirs = await _meter.MeasureCurvesAsync(_sharp, cancellationToken);
+        for (var photo = 0; photo < theirs.Length; photo++)
+        {
+            var quality = theirs[photo].Get(point => point.Quality, point => point.Score, ours[photo]);
+            _sharp.SetQuality(photo, Math.Min(quality, job.Qualities[^1]));
+        }
+        var blocks =
+            ours.Zip(theirs, (our, curve) => curve.Get(point => point.Blockiness, point => point.LogBytes, our));
+        return
+        [
+            CompareSizes(ours, theirs, point => point.Score), CompareSizes(ours, theirs, point => point.Psnr),
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"{ours.Average(point => point.Blockiness):0.00}, {blocks.Average():0.00}"),
+        ];
     }
 
-    private object[] CompareWithBaseline(QualityPoint[] defaults, QualityCurve[] curves, QualityCurve[] baseline) =>
-    [
-        Statistics.Ratio(_ours.Cpu, _baseline!.Cpu),
-        GetMeanRatio(defaults.Zip(baseline, (point, curve) => point.Bytes / curve.GetBytes(point.Score))),
-        curves.Zip(baseline, (ours, theirs) => ours.Points[1].Score - theirs.GetScore(ours.Points[1].Bytes)).Min(),
-    ];
-
-    // sharp's default AVIF effort takes seconds per image, so its speed is not measured.
+    // Many short rounds spread changes in the machine's speed evenly over the servers.
     private async Task RunRoundsAsync(int rounds, int seconds, CancellationToken cancellationToken)
     {
-        Contender?[] contenders =
-            [_ours, CanSharpRead && job.Format != "avif" ? _sharp : null, CanSharpRead ? _matched : null, _baseline];
-        var least = (Concurrency + job.Photos.Count - 1) / job.Photos.Count;
-        await _ours.RunAsync(least, Concurrency, cancellationToken);
-        var passes = Math.Max(least, (int)(_ours.PerSecond[0] * seconds / job.Photos.Count));
-        _ours.PerSecond.Clear();
-        _ours.Cpu.Clear();
+        var contenders = new[] { _ours, CanSharpRead ? _sharp : null, _baseline }.OfType<Contender>().ToList();
+        var least = ((2 * Concurrency) + job.Photos.Count - 1) / job.Photos.Count;
+        foreach (var contender in contenders) await contender.RunAsync(least, Concurrency, cancellationToken);
+        var passes =
+            contenders.ConvertAll(one => Math.Max(least, (int)(one.PerSecond[0] * seconds / job.Photos.Count)));
+        contenders.ForEach(one => one.PerSecond.Clear());
+        contenders.ForEach(one => one.Cpu.Clear());
         for (var round = 0; round < rounds; round++)
         {
-            foreach (var contender in contenders.OfType<Contender>())
-                await contender.RunAsync(passes, Concurrency, cancellationToken);
+            foreach (var (one, count) in contenders.Zip(passes))
+                await one.RunAsync(count, Concurrency, cancellationToken);
         }
     }
 }

@@ -34,9 +34,14 @@ internal sealed class QualityMeter(CompareJob job)
     private async Task<QualityPoint> MeasureAsync(
         Contender contender, int photo, int quality, CancellationToken cancellationToken)
     {
-        var result = await contender.ConvertAsync(photo, quality, cancellationToken);
-        var reference = _references.GetOrAdd(
-            (photo, PixelSize.From(result)), key => LinearImage.Reduce(job.Originals[key.Photo].Bytes, key.Size));
-        return new(quality, Ssimulacra2.Score(reference, LinearImage.Decode(result)), result.Length);
+        var result = await contender.ConvertAsync(photo, quality, format: null, cancellationToken);
+        var reference = job.IsEdited
+            ? LinearImage.Decode(await contender.ConvertAsync(photo, 0, "png", cancellationToken))
+            : _references.GetOrAdd(
+                (photo, PixelSize.From(result)), key => LinearImage.Reduce(job.Originals[key.Photo].Bytes, key.Size));
+        var image = LinearImage.Decode(result);
+        return new(
+            quality, result.Length, Ssimulacra2.Score(reference, image), LumaMetrics.GetPsnr(reference, image),
+            LumaMetrics.GetBlockiness(image));
     }
 }

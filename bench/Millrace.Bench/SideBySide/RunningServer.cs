@@ -43,7 +43,9 @@ internal sealed class RunningServer : IAsyncDisposable
 
     public int ProcessId => _process.Id;
 
-    /// <summary>Starts Millrace, with the corpus available through <c>local:///</c> URLs.</summary>
+    /// <summary>
+    /// Starts Millrace, with <see cref="BenchPaths.Images"/> available through <c>local:///</c> URLs.
+    /// </summary>
     /// <param name="query">The transform, as a query string.</param>
     /// <param name="processors">The CPU list to pass to taskset.</param>
     /// <param name="program">Another build of millrace, or null for the published one.</param>
@@ -58,7 +60,7 @@ internal sealed class RunningServer : IAsyncDisposable
             [
                 "--cpu-list", processors, program ?? paths.Service, "serve", "--open",
                 "--urls", $"http://127.0.0.1:{port}", "--data", folder.FullName,
-                "--images", Path.GetFullPath(paths.Corpus),
+                "--images", paths.Images,
             ],
             "/v1/images:convert?" + query, folder, cancellationToken);
     }
@@ -76,7 +78,7 @@ internal sealed class RunningServer : IAsyncDisposable
             port =>
             [
                 paths.SharpServer, $"{port}", FormatBool(optimise), $"{settings.Processes}", $"{settings.Threads}",
-                FormatBool(settings.Fast),
+                FormatBool(settings.Fast), paths.Images,
             ],
             "/", Directory.CreateTempSubdirectory("millrace-bench-"), cancellationToken);
 

@@ -55,7 +55,7 @@ public static class KernelHost
         InstalledFonts.Open();
         var channel = new FrameChannel();
         ParentWatch.Start();
-        var converter = new Converter(settings.Limits, new FastPathConverter(settings.Limits).Convert);
+        var converter = new Converter(settings.Limits);
         WarmUp.Run(channel.Announce);
         FontAccess.Redirect(hasPdfium: ExternalCodecs.CanRead(ImageFormat.Pdf));
         missing.AddRange(KernelSandbox.Enable());

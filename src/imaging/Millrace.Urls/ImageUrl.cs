@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 using Millrace.Urls.Signing;
@@ -124,7 +125,8 @@ public sealed record ImageUrl
         if (IsSkippedSvg(source)) return CanonicalTransform.SanitizedSvg;
         var resolved = Layout is null ? this : this with { Transform = Layout.Resolve(Transform, source) };
         var transform = resolved.ResolveFormat(accept, source);
-        return Bound?.Apply(transform, source) ?? transform;
+        transform = Bound?.Apply(transform, source) ?? transform;
+        return MayKeepFormat(transform, source.Format) ? UnchangedSource.Allow(transform, source) : transform;
     }
 
     /// <summary>Returns an error if the result for a source would exceed <see cref="Bound"/>.</summary>
@@ -139,6 +141,11 @@ public sealed record ImageUrl
             .Append(ImageFormat.Png).Aggregate(default(FormatSet), (set, format) => set.With(format));
         return GetTransformFor(ImageFormat.Jpeg) with { OrFormats = others.Without(ImageFormat.Jpeg) };
     }
+
+    // A server that prefers other formats never sends the source's format.
+    private bool MayKeepFormat(Transform resolved, ImageFormat source) =>
+        Format is null && (Negotiable.Count > 0 || IsBest || resolved.Format == source)
+        && PreferredFormats?.Contains(source) != false;
 
     private IEnumerable<ImageFormat> GetAccepted(string? accept) =>
         Negotiable.Count == 0 ? Negotiable : Negotiable.Where(AcceptHeader.Parse(accept).Lists);

@@ -3,7 +3,8 @@ namespace Millrace.Webp;
 /// <summary>Writes the frame header and the modes of all macroblocks (RFC 6386, sections 19.2 and 19.3).</summary>
 internal static class FirstPartition
 {
-    private const int FilterSharpness = 6;
+    // A higher value would leave the blocks in skin and other slightly textured areas unfiltered.
+    private const int FilterSharpness = 0;
 
     /// <summary>Writes the partition, and returns the probability of each slot of <see cref="TokenTree"/>.</summary>
     public static byte[] Write(BoolEncoder writer, SegmentMap map, FrameModes frame, ReadOnlySpan<ushort> decisions)

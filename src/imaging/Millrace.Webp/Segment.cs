@@ -9,6 +9,8 @@ internal sealed class Segment
     public const int Count = 4;
     public const int IndexMax = 127;
 
+    private const int FilterLevelMax = 63;
+
     // The format limits the step of chroma DC coefficients.
     private const int ChromaDcIndexMax = 117;
 
@@ -32,8 +34,8 @@ internal sealed class Segment
             (DcRounding, ChromaAcRounding));
         Lambda = Math.Max(1, step * step / 10);
         ModeLambda = Math.Max(1, step * step / 8);
-        // A weaker filter scores higher, but leaves visible blocks in smooth areas.
-        FilterLevel = step * 3 / 16;
+        // A weaker filter scores higher, but leaves more visible blocks than libwebp does.
+        FilterLevel = Math.Min(FilterLevelMax, step / 2);
     }
 
     /// <summary>

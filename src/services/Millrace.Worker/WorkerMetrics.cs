@@ -3,6 +3,7 @@ using Millrace.Core.Poison;
 using Millrace.Core.Telemetry;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Routes;
 using Millrace.Worker.Kernels;
 
 namespace Millrace.Worker;
@@ -14,6 +15,7 @@ public sealed class WorkerMetrics
     private readonly Histogram<double> _queueWait;
     private readonly Histogram<double> _conversion;
     private readonly Histogram<double> _start;
+    private readonly Counter<long> _routes;
     private readonly Counter<long> _deaths;
     private readonly Counter<long> _strikes;
     private readonly Counter<long> _acquittals;
@@ -26,6 +28,9 @@ public sealed class WorkerMetrics
         _conversion = _meter.CreateHistogram<double>(
             "millrace.worker.conversion.duration", "s",
             "Time spent converting images, by source format, output format and outcome.");
+        _routes = _meter.CreateCounter<long>(
+            "millrace.worker.routes", "{image}",
+            "Number of converted images, by route and by reason for using libvips.");
         _start = _meter.CreateHistogram<double>(
             "millrace.worker.kernel.start", "s", "Time taken to start and warm up a kernel.");
         _deaths = _meter.CreateCounter<long>(
@@ -77,11 +82,16 @@ public sealed class WorkerMetrics
     internal void RecordTermination(KernelTerminationCause cause) =>
         _deaths.Add(1, new KeyValuePair<string, object?>("cause", ToTagValue(cause)));
 
-    internal void RecordConversion(ConversionOutcome outcome) => _conversion.Record(
-        outcome.Timing.Converted.TotalSeconds,
-        new KeyValuePair<string, object?>("source", outcome.Image?.Source.Format.Name() ?? "none"),
-        new KeyValuePair<string, object?>("result", outcome.Image?.Format.Name() ?? "none"),
-        new KeyValuePair<string, object?>("outcome", outcome.Failure?.ToString() ?? "Converted"));
+    internal void RecordConversion(ConversionOutcome outcome)
+    {
+        _conversion.Record(
+            outcome.Timing.Converted.TotalSeconds,
+            new("source", outcome.Image?.Source.Format.Name() ?? "none"),
+            new("result", outcome.Image?.Format.Name() ?? "none"),
+            new("outcome", outcome.Failure?.ToString() ?? "Converted"));
+        if (outcome.Image?.Route is { } route)
+            _routes.Add(1, new("route", route.Name), new("reason", route.Reason.Name()));
+    }
 
     private static string ToTagValue(KernelTerminationCause cause) => cause switch
     {

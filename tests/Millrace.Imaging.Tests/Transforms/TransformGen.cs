@@ -98,6 +98,7 @@ internal static class TransformGen
         ["watermark-shadow"] = Gen.OneOf("0", "0.3", "2.50"),
         ["format"] = Gen.OneOf("jpeg", "jpg", "png", "webp", "avif", "gif", "tiff", "tif", "bmp", "ico", "auto"),
         ["or-format"] = Gen.OneOf("jpeg", "webp,png", "png,jpg,avif,webp"),
+        ["or-source"] = Gen.OneOf("true", "false"),
         ["quality"] = Integer(1, 100),
         ["auto-quality"] = Gen.OneOf("dssim,0.02", "dssim,0.0200,70,80,0.005", "dssim,0.5,,,0.001", "size,10000,,80"),
         ["max-bytes"] = Integer(1, 99_999),

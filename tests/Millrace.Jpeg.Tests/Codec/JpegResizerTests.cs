@@ -211,7 +211,7 @@ public sealed class JpegResizerTests
     {
         if (JpegResizer.Open(source) is not { } picture) return null;
         var plan = Geometry.PlanScale(new Transform { Width = width, Enlarge = true }, picture.Width, picture.Height);
-        using var planes = picture.Resize(plan, (0, 0), sampling: 2);
+        using var planes = picture.Resize(new(plan, (0, 0), Sampling: 2));
         return planes is null ? null : PlanesEncoder.Encode(planes, quality: 80, optimised: true);
     }
 

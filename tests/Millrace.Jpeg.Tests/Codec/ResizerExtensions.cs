@@ -9,7 +9,7 @@ internal static class ResizerExtensions
     public static byte[]? ToPixels(this JpegResizer jpeg, ScalePlan plan, (int X, int Y) place, bool halvesColors =
         false)
     {
-        using var planes = jpeg.Resize(plan, place, halvesColors ? 2 : 1);
+        using var planes = jpeg.Resize(new(plan, place, halvesColors ? 2 : 1));
         return planes?.ToPixels();
     }
 }

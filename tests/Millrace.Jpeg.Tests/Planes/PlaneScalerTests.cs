@@ -116,6 +116,6 @@ public sealed class PlaneScalerTests
         public int Padded(int side) => (Source + (Blocks * side) - 1) / (Blocks * side) * Blocks * side;
 
         public FilterTaps Taps(int side) =>
-            new(Source, side, IsReversed ? Source : 0, (IsReversed ? -1.0 : 1.0) * Source / Length, Length);
+            new(..Source, side, IsReversed ? Source : 0, (IsReversed ? -1.0 : 1.0) * Source / Length, Length);
     }
 }

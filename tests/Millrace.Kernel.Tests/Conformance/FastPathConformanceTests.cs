@@ -14,8 +14,8 @@ public sealed class FastPathConformanceTests(Kernels kernels)
 {
     private const int BlockSide = 8;
 
-    // A crop takes the libvips pipeline and decodes at full size, even if it covers the whole image.
-    private const string GeneralPath = "&crop=9999,9999";
+    // libvips scales an image whose depth is kept. With a crop, it decodes at full size.
+    private const string GeneralPath = "&depth=keep&crop=9999,9999";
 
     private static readonly Tolerance Limit = new(1.5, 4, 4);
 

@@ -35,6 +35,7 @@ public sealed class ParameterEffectTests(Kernels kernels)
         ("quality=100&format=jpeg", ["max-bytes", "auto-quality"]),
         (Downscale + "&progressive=true", ["optimize-scans"]),
         ("width=200&format=webp", ["lossless", "near-lossless"]),
+        ("format=bmp", ["or-source"]),
         ("format=png", ["effort", "palette", "depth", "colors"]),
         ("watermark=upload&watermark-gravity=south-east", ["watermark-margin"]),
     }.SelectMany(row => row.Names, (row, name) => KeyValuePair.Create(name, row.Context)).ToDictionary();
@@ -77,6 +78,7 @@ public sealed class ParameterEffectTests(Kernels kernels)
     {
         "page" or "pages" or "animation" or "frames" or "trim-animations" or "palette" or "or-format" => [Animation],
         "metadata" or "color" => [CreateJpeg(withMetadata: true)],
+        "or-source" => [Jpeg],
         "auto-orient" => [Oriented.Jpeg(Bordered, 6)],
         "on-damage" => [Jpeg[..(Jpeg.Length / 2)]],
         "depth" => [PngFile.Rgb16(Bordered)],

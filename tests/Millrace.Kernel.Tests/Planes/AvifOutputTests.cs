@@ -8,7 +8,7 @@ namespace Millrace.Kernel.Tests.Planes;
 /// <summary>Tests the AVIF files that Millrace assembles from libaom's output, with libavif's strict decoder.</summary>
 public sealed class AvifOutputTests(Kernels kernels)
 {
-    // Only libvips writes metadata.
+    // Only libvips keeps all metadata.
     private const string ThroughLibvips = "&metadata=keep";
 
     private static readonly ExternalTool Avifdec = new("avifdec", "libavif-bin");
@@ -28,6 +28,31 @@ public sealed class AvifOutputTests(Kernels kernels)
 
         var found = Raster.From(Avifdec.Run(avif.Bytes, "a.avif", "a.png", "-u", "nearest", "a.avif", "a.png"));
         Assert.Null(ImageComparison.FindMismatch(source, found, new Tolerance(1.5, 4, 4)));
+    }
+
+    [Fact]
+    public async Task Grayscale_IsMonochrome()
+    {
+        var source = Raster.Paint(133, 71, (x, y) => new Color((byte)(x + y), (byte)(x + y), (byte)(x + y)));
+
+        var avif = await kernels.ConvertAsync(source.Encode(MagickFormat.Bmp3), "format=avif&grayscale=true");
+
+        Assert.True(avif.Route.EncodesPlanes);
+        var png = Avifdec.Run(avif.Bytes, "a.avif", "a.png", "a.avif", "a.png");
+        Assert.Null(ImageComparison.FindMismatch(source, Raster.From(png), new Tolerance(1.5, 4, 4)));
+    }
+
+    [Fact]
+    public async Task ColoredText_KeepsItsColorAndIsSmallerThanWebp()
+    {
+        var png = Raster.Paint(403, 301, (x, y) => y % 20 < 12 && (x * 7 / (5 + (y / 20))) % 5 == 0
+            ? ColorAssert.Red
+            : ColorAssert.White).Encode(MagickFormat.Png24);
+
+        var avif = (await kernels.ConvertAsync(png, "format=avif")).Bytes;
+
+        Assert.InRange(Raster.From(png).Error(Raster.From(avif)), 0, 3.5);
+        Assert.InRange(avif.Length, 1, (await kernels.ConvertAsync(png, "format=webp")).Bytes.Length);
     }
 
     [Theory]

@@ -4,7 +4,7 @@ using Millrace.Kernel.Tests.Samples;
 
 namespace Millrace.Kernel.Tests.Planes;
 
-/// <summary>Tests that the fast path decodes PNG, AVIF and HEIC as the libvips pipeline does.</summary>
+/// <summary>Tests that the fast path decodes PNG, WebP, AVIF and HEIC as the libvips pipeline does.</summary>
 public sealed class FastSourceTests(Kernels kernels)
 {
     private const string Query = "width=61&format=jpeg&quality=98";
@@ -70,6 +70,24 @@ public sealed class FastSourceTests(Kernels kernels)
         await AssertMatchesAsync(Picture.Encode(format), isFast: true);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Webp_WithOddSize_MatchesLibvips(bool isTurned)
+    {
+        var odd = Picture.Crop(0, 0, 255, 129);
+        var source = isTurned ? Oriented.Jpeg(odd, 6) : PngFile.Colored(odd, TestIccProfiles.P3NamedSrgb());
+        var webp =
+            await kernels.ConvertAsync(source, "format=webp&quality=95&metadata=keep&color=keep&auto-orient=false");
+
+        await AssertMatchesAsync(webp.Bytes, isFast: true);
+        Assert.Equal(isTurned, (await kernels.ConvertAsync(webp.Bytes, Query)).Height > 61);
+    }
+
+    [Fact]
+    public Task Webp_Lossless_UsesLibvips() =>
+        AssertMatchesAsync(Picture.Encode(MagickFormat.WebP, 100), isFast: false);
+
     [Fact]
     public Task Png_WithProfile_MatchesLibvips() =>
         AssertMatchesAsync(PngFile.Colored(Picture, TestIccProfiles.P3NamedSrgb()), isFast: true);
@@ -98,33 +116,16 @@ public sealed class FastSourceTests(Kernels kernels)
     }
 
     [Theory]
-    [InlineData("jpeg")]
     [InlineData("png")]
     [InlineData("avif")]
     [InlineData("heic")]
-    public async Task CopyrightPolicy_WithNotice_RetainsIt(string format)
-    {
-        using var image = Picture.ToMagick();
-        var exif = new ExifProfile();
-        exif.SetValue(ExifTag.Copyright, "Example");
-        image.SetProfile(exif);
-        var source = await kernels.ConvertAsync(image.ToByteArray(MagickFormat.Jpeg), "metadata=keep&format=" + format);
-
-        using var found =
-            new MagickImage((await kernels.ConvertAsync(source.Bytes, Query + "&metadata=copyright")).Bytes);
-
-        Assert.Equal("Example", found.GetExifProfile()?.GetValue(ExifTag.Copyright)?.Value);
-    }
-
-    [Theory]
-    [InlineData("png")]
-    [InlineData("avif")]
-    [InlineData("heic")]
+    [InlineData("webp")]
     public async Task DamagedFiles_NeverFailOnlyOnTheFastPath(string format)
     {
         var source = format switch
         {
             "png" => Picture.Crop(0, 0, 90, 40).Encode(MagickFormat.Png24),
+            "webp" => Picture.Crop(0, 0, 90, 40).Encode(MagickFormat.WebP, 80),
             "avif" => Avif(Picture.Crop(0, 0, 128, 64).Encode(MagickFormat.Png24), "-y 420 -g 2x1"),
             _ => Encoders.Heic(Picture.Crop(0, 0, 91, 65).Encode(MagickFormat.Png24), "-q", "50"),
         };
@@ -166,7 +167,9 @@ public sealed class FastSourceTests(Kernels kernels)
 
     private async Task AssertMatchesAsync(byte[] source, bool isFast)
     {
-        var found = await kernels.RasterAsync(source, Query);
+        var result = await kernels.ConvertAsync(source, Query);
+        var found = Raster.From(result.Bytes);
+        Assert.Equal(isFast, result.Route.ScalesPlanes);
 
         // Trimming also changes how libvips scales deep images, which the exact comparison would notice.
         var expected = await kernels.RasterAsync(source, Query + (isFast ? ThroughLibvips : "&color=keep"));

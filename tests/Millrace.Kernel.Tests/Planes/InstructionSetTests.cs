@@ -20,7 +20,8 @@ public sealed class InstructionSetTests(Kernels kernels)
         foreach (var photo in TestFiles.Photos.Select(TestFiles.Photo))
         {
             foreach (var transform in (string[])
-                ["width=300", "width=701&quality=95", "width=90&format=png", "width=250&format=webp"])
+                ["width=300", "width=701&quality=95", "width=90&format=png", "width=250&format=webp",
+                    "crop=3,5,301,203&width=99&sharpen=1&padding=1&progressive=true"])
             {
                 var outcome = await other.Pool.ConvertAsync(
                     TestKernel.Request(photo, transform), TestContext.Current.CancellationToken);

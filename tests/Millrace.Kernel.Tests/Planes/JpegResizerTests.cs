@@ -1,6 +1,5 @@
 using CsCheck;
 using ImageMagick;
-using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
 using Millrace.Kernel.Tests.Samples;
 
@@ -44,7 +43,7 @@ public sealed class JpegResizerTests
         Assert.True(picture is not null || !mustDecode, "The fast path did not accept the file.");
         if (picture is null) return false;
         var (width, height) = (picture.Width, picture.Height);
-        using var planes = picture.Resize(new ScalePlan(width, height, width, height, width, height), (0, 0), 1);
+        using var planes = picture.Resize(new(new(width, height, width, height, width, height), (0, 0), 1));
         var pixels = planes?.ToPixels();
         Assert.True(pixels is not null || !mustDecode, "The fast path could not decode the file.");
         if (pixels is null) return false;

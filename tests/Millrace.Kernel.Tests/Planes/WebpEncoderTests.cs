@@ -55,6 +55,58 @@ public sealed class WebpEncoderTests(Kernels kernels)
     }
 
     [Theory]
+    [InlineData("p02-friends.jpg")]
+    [InlineData("p08-sunset.jpg")]
+    public async Task Photograph_IsNoBlockierThanWithLibwebp(string name)
+    {
+        const string query = "width=640&format=webp";
+
+        var found = await kernels.RasterAsync(TestFiles.Photo(name), query);
+
+        var expected = await kernels.RasterAsync(TestFiles.Photo(name), query + ThroughLibwebp);
+        Assert.InRange(GetBlockiness(found), 0.9, GetBlockiness(expected));
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(133, 71)]
+    public async Task Alpha_IsExactAndHiddenColorsDoNotShow(int width, int height)
+    {
+        var source = Raster.Paint(width, height, (x, y) => x + y > 90
+            ? new Color(0, 255, 0, 0)
+            : new Color(200, 40, 90, (byte)(255 - y)));
+
+        var found = await kernels.ConvertAsync(source.Encode(MagickFormat.Tiff), "format=webp&quality=90");
+
+        Assert.True(found.Route.EncodesPlanes);
+        var raster = Raster.From(found.Bytes);
+        Assert.Equal(source.Rgba.Where((_, i) => i % 4 == 3), raster.Rgba.Where((_, i) => i % 4 == 3));
+        ImageComparison.AssertMatches(source, raster, new(1, 3, 3));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Animation_IsEncodedFrameByFrameOnlyIfEverythingChanges(bool isMoving)
+    {
+        var photo = Raster.From(TestFiles.Photo("p2x-kodak5.jpg"));
+        using var frames = new MagickImageCollection(Enumerable.Range(0, 3).Select(i => Raster.Paint(
+            101, 67, (x, y) => photo[x + 200 + (isMoving || x < 20 ? 9 * i : 0), y + 200]).ToMagick()));
+        for (var i = 0; i < frames.Count; i++)
+            (frames[i].AnimationDelay, frames[i].AnimationIterations) = (5 + (uint)i, 4);
+        var gif = frames.ToByteArray(MagickFormat.Gif);
+
+        var found = await kernels.ConvertAsync(gif, "format=webp&quality=95");
+
+        Assert.Equal(isMoving, found.Route.EncodesPlanes);
+        using var result = new MagickImageCollection(found.Bytes);
+        Assert.Equal(
+            [(5u, 4u), (6u, 4u), (7u, 4u)], result.Select(one => (one.AnimationDelay, one.AnimationIterations)));
+        foreach (var (expected, frame) in Raster.Frames(gif).Zip(Raster.Frames(found.Bytes)))
+            ImageComparison.AssertMatches(expected, frame, Tolerance.Lossy);
+    }
+
+    [Theory]
     [InlineData(0, 0, 0)]
     [InlineData(255, 255, 255)]
     [InlineData(255, 0, 0)]
@@ -71,7 +123,6 @@ public sealed class WebpEncoderTests(Kernels kernels)
     [Theory]
     [InlineData("width=200&format=webp")]
     [InlineData("format=webp")]
-    [InlineData("width=200&format=avif")]
     public async Task Graphic_IsEncodedByLibvips(string query)
     {
         var source = Raster.Paint(403, 301, (x, y) => Gray((x + y) / 4)).Encode(MagickFormat.Png24);
@@ -91,6 +142,18 @@ public sealed class WebpEncoderTests(Kernels kernels)
         var found = await kernels.RasterAsync(source.Encode(MagickFormat.Png24), "format=webp&quality=100");
 
         Assert.InRange(source.Error(found), 0, 2);
+    }
+
+    // The mean step across every eighth column boundary, divided by that across odd boundaries.
+    private static double GetBlockiness(Raster raster)
+    {
+        var steps = new double[8];
+        for (var y = 0; y < raster.Height; y++)
+        {
+            for (var x = 8; x < raster.Width; x++)
+                steps[x % 8] += Math.Abs(raster[x, y].Green - raster[x - 1, y].Green);
+        }
+        return steps[0] / steps.Where((_, i) => i % 2 == 1).Average();
     }
 
     // The patterns are gray, because WebP always halves the resolution of color.

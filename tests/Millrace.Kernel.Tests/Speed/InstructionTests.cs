@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using ImageMagick;
 using Millrace.Engines;
+using Millrace.Kernel.Tests.Samples;
 using Millrace.Testing;
 
 namespace Millrace.Kernel.Tests.Speed;
@@ -14,6 +16,9 @@ public sealed partial class InstructionTests(Kernels kernels)
 {
     private const double DifferenceMax = 0.03;
 
+    // libvips both scales and encodes with these options.
+    private const string ThroughLibvips = "&metadata=keep&resampling=lanczos2";
+
     // Both runs include the one-time setup cost, so the setup cancels out in their difference.
     private const int Once = 1;
     private const int More = 2;
@@ -23,6 +28,11 @@ public sealed partial class InstructionTests(Kernels kernels)
     [Theory]
     [InlineData("p10-wine.jpg", "width=300", 40.8)]
     [InlineData("p01-aitzgorri.jpg", "width=400&format=webp", 49.2)]
+    [InlineData("p01-aitzgorri.jpg", "width=100", 13.6)]
+    [InlineData("p01-aitzgorri.jpg", "width=400&progressive=true&metadata=copyright&sharpen=1", 37.2)]
+    [InlineData("p01-aitzgorri.jpg", "crop=203,101,901,601&width=300&padding=15", 36.8)]
+    [InlineData("p01-aitzgorri.jpg", "width=200&height=200&fit=cover&gravity=smart", 69.8)]
+    [InlineData("p2x-kodak23.jpg", "", 48.5)]
     [InlineData("other/kodak23.png", "width=400&format=webp", 77.3)]
     public async Task Conversion_ExecutesExpectedInstructionCount(
         string photo, string transform, double millions)
@@ -35,22 +45,26 @@ public sealed partial class InstructionTests(Kernels kernels)
             + string.Create(CultureInfo.InvariantCulture, $"expected {millions:0.0} million on x64 with AVX2."));
     }
 
-    // The counts of the system's codecs depend on their versions, so they are compared with the libvips pipeline.
+    // These counts depend on the versions of the system's codecs, or on a generated file. They are compared with the
+    // libvips pipeline.
     [Theory]
     [Trait("Length", "long")]
     [InlineData("avif", "width=150&format=jpeg", 0.5)]
     [InlineData("heic", "width=150&format=jpeg", 0.8)]
     [InlineData("jpeg", "width=300&format=avif", 0.9)]
-    public async Task SystemCodec_ExecutesFewerInstructionsThanLibvips(string format, string transform, double ratioMax)
+    [InlineData("webp", "width=300", 0.6)]
+    [InlineData("p3", "width=300", 0.4)]
+    [InlineData("transparent", "width=150&format=webp", 0.85)]
+    [InlineData("animated", "width=150&format=webp", 0.95)]
+    public async Task Source_ExecutesFewerInstructionsThanLibvips(string kind, string transform, double ratioMax)
     {
         var directory = Directory.CreateTempSubdirectory("millrace-instructions-");
         try
         {
-            var path = Path.Combine(directory.FullName, "source." + format);
-            var source = await kernels.ConvertAsync(TestFiles.Photo("p2x-kodak5.jpg"), "format=" + format);
-            await File.WriteAllBytesAsync(path, source.Bytes, TestContext.Current.CancellationToken);
+            var path = Path.Combine(directory.FullName, "source." + kind);
+            await File.WriteAllBytesAsync(path, await CreateSourceAsync(kind), TestContext.Current.CancellationToken);
 
-            var ratio = await MeasureAsync(path, transform) / await MeasureAsync(path, transform + "&metadata=keep");
+            var ratio = await MeasureAsync(path, transform) / await MeasureAsync(path, transform + ThroughLibvips);
 
             Assert.InRange(ratio, 0.01, ratioMax);
         }
@@ -58,6 +72,21 @@ public sealed partial class InstructionTests(Kernels kernels)
         {
             directory.Delete(recursive: true);
         }
+    }
+
+    private async Task<byte[]> CreateSourceAsync(string kind)
+    {
+        var jpeg = TestFiles.Photo("p2x-kodak5.jpg");
+        if (kind is not ("p3" or "transparent" or "animated"))
+            return (await kernels.ConvertAsync(jpeg, "format=" + kind)).Bytes;
+        var photo = Raster.From(jpeg);
+        if (kind == "transparent")
+            return Raster.Paint(300, 200, (x, y) => photo[x, y] with { Alpha = (byte)Math.Min(x, 255) }).Png();
+        using var frames = new MagickImageCollection(
+            Enumerable.Range(0, 3).Select(i => photo.Crop(20 * i, 0, 500, 300).ToMagick()));
+        if (kind == "animated") return frames.ToByteArray(MagickFormat.Gif);
+        frames[0].SetProfile(new ColorProfile(TestIccProfiles.P3NamedSrgb()));
+        return frames[0].ToByteArray(MagickFormat.Jpeg);
     }
 
     // Returns the millions of instructions for one conversion.

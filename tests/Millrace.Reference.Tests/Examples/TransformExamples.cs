@@ -147,6 +147,7 @@ internal static class TransformExamples
         ["color"] = "color=keep",
         ["palette"] = "format=png&palette=false",
         ["or-format"] = "format=jpeg&or-format=png,webp",
+        ["or-source"] = "format=webp&or-source=true",
         ["depth"] = "format=png&depth=keep",
         ["near-lossless"] = "format=webp&near-lossless=true",
         ["subsampling"] = "format=jpeg&subsampling=off",

@@ -31,6 +31,7 @@ internal static class MetricsPage
         ["millrace.queue.released"] = ["lane"],
         ["millrace.storage.duration"] = ["operation", "outcome"],
         ["millrace.webhooks.try.duration"] = ["result"],
+        ["millrace.worker.routes"] = ["route", "reason"],
         ["millrace.worker.conversion.duration"] = ["source", "result", "outcome"],
     };
 

@@ -31,6 +31,19 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
         Assert.True(found.Compare(expected, ErrorMetric.MeanAbsolute) < 0.03);
     }
 
+    [Fact]
+    public async Task Metrics_CountTheRouteAndItsReason()
+    {
+        await _service.ConvertToBytesAsync(Photo, "width=30&format=tiff");
+
+        await Wait.UntilAsync(
+            async () => (await _service.Client.GetStringAsync("/metrics", Cancel)).Split('\n').Any(line =>
+                line.StartsWith("millrace_worker_routes_total{", StringComparison.Ordinal)
+                && line.Contains("route=\"fast_scaler\"", StringComparison.Ordinal)
+                && line.Contains("reason=\"output_format\"", StringComparison.Ordinal)),
+            "the conversion is counted");
+    }
+
     // A file watcher on the working directory could end up watching every stored object below it.
     [Fact]
     public async Task Serve_WatchesNoDirectories()

@@ -14,7 +14,8 @@ public sealed class UrlCommandTests
     private static readonly string[] Parts =
     [
         "signature, valid", "resize: ", "gravity: ", "http://example.com/images/curiosity.jpg", "png",
-        "width=300&height=400&fit=cover&gravity=smart",
+        "width=300&height=400&fit=cover&gravity=smart", "fast_scaler for an opaque JPEG photo",
+        "libvips encodes because Millrace's encoders write only JPEG, WebP and AVIF",
     ];
 
     [Theory]

@@ -46,7 +46,7 @@ public sealed class CloudflareDialectTests
     }
 
     [Theory]
-    [InlineData("f=auto", "image/webp", "format=webp&quality=85")]
+    [InlineData("f=auto", "image/webp", "format=webp&quality=85&or-source=true")]
     [InlineData("f=auto", "*/*", "format=jpeg&quality=85&progressive=true")]
     [InlineData("q=low", "image/webp", "format=jpeg&quality=50&progressive=true")]
     [InlineData("f=baseline-jpeg", "", "format=jpeg&quality=85")]

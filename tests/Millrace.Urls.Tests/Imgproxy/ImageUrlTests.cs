@@ -91,8 +91,21 @@ public sealed class ImageUrlTests
 
         var transform = url.ResolveTransform(accept, new ImageHeader(ImageFormat.Gif, 10, 10, frames));
 
-        Assert.Equal(TransformParser.Parse(query + "&metadata=copyright").Transform, transform);
+        Assert.Equal(TransformParser.Parse(query + "&metadata=copyright&or-source=true").Transform, transform);
         Assert.True(ImageUrlReader.Read($"/s{Photo}@best", rules).Url!.IsBest);
+    }
+
+    [Theory]
+    [InlineData("w:10", ImageFormat.Png, true)]
+    [InlineData("w:9", ImageFormat.Png, false)]
+    [InlineData("f:webp", ImageFormat.Png, false)]
+    [InlineData("bl:1", ImageFormat.Png, false)]
+    [InlineData("w:10", ImageFormat.Avif, false)]
+    public void ResolveTransform_AllowsTheSourceOnlyIfItCanStandIn(string options, ImageFormat source, bool isAllowed)
+    {
+        var url = ImageUrlReader.Read($"/s/{options}{Photo}", new() { AutoFormats = [ImageFormat.Webp] }).Url!;
+
+        Assert.Equal(isAllowed, url.ResolveTransform("image/webp", new ImageHeader(source, 10, 10)).OrSource);
     }
 
     [Fact]

@@ -40,8 +40,8 @@ public sealed class UrlOptionWriterTests
             example => UrlOptionWriter.Write(example.Transform).Unsupported);
 
         Assert.Equal(
-            "corners effort fill frames hue invert lossless on-damage or-format palette rgb subsampling "
-            + "watermark-gravity watermark-repeat watermark2 watermark2-rotate",
+            "corners effort fill frames hue invert lossless on-damage or-format or-source palette rgb "
+            + "subsampling watermark-gravity watermark-repeat watermark2 watermark2-rotate",
             string.Join(" ", unsupported.Distinct().Order(StringComparer.Ordinal)));
     }
 

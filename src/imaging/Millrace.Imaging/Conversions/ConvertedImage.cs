@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Routes;
 
 namespace Millrace.Imaging.Conversions;
 
@@ -36,6 +37,9 @@ public sealed class ConvertedImage(
 
     /// <summary>The features of the source image that are missing from the result.</summary>
     public ImageWarnings Warnings { get; set; }
+
+    /// <summary>The code that converted the image, or null if no pixels were encoded.</summary>
+    public Route? Route { get; init; }
 
     /// <summary>
     /// Creates another reference to the same bytes. The buffer is released when all references have been disposed. Must

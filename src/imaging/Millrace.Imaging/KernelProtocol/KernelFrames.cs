@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Routes;
 
 namespace Millrace.Imaging.KernelProtocol;
 
@@ -93,6 +94,13 @@ public readonly record struct KernelReplyHeader(
     // Releases without warnings write zeros to these two bytes and do not read them.
     private const int WarningsOffset = 62;
 
+    // Each byte is a reason plus one, or 0 without a route.
+    private const int ScalingOffset = 43;
+    private const int EncodingOffset = 61;
+
+    /// <inheritdoc cref="ConvertedImage.Route"/>
+    public Route? Route { get; init; }
+
     /// <summary>Whether the source image had missing or corrupt pixel data.</summary>
     public bool IsDamaged { get; init; }
 
@@ -114,6 +122,8 @@ public readonly record struct KernelReplyHeader(
         BinaryPrimitives.WriteInt32LittleEndian(target[36..], Frames);
         target[DamagedFlagOffset] = IsDamaged ? (byte)1 : (byte)0;
         BinaryPrimitives.WriteUInt16LittleEndian(target[WarningsOffset..], (ushort)Warnings);
+        if (Route is { } route)
+            (target[ScalingOffset], target[EncodingOffset]) = ((byte)(route.Scaling + 1), (byte)(route.Encoding + 1));
         if (Source is null) return;
         target[40] = 1;
         target[41] = (byte)Source.Format;
@@ -142,9 +152,13 @@ public readonly record struct KernelReplyHeader(
             ReadSource(source))
         {
             IsDamaged = source[DamagedFlagOffset] != 0,
+            Route = source[ScalingOffset] == 0
+                ? null
+                : new((RouteReason)(source[ScalingOffset] - 1), (RouteReason)(source[EncodingOffset] - 1)),
             Warnings = (ImageWarnings)BinaryPrimitives.ReadUInt16LittleEndian(source[WarningsOffset..]),
         };
-        return IsValid(header, imageBytesMax) ? header : null;
+        var (scaling, encoding) = header.Route.GetValueOrDefault();
+        return IsValid(header, imageBytesMax) && Enum.IsDefined(scaling) && Enum.IsDefined(encoding) ? header : null;
     }
 
     private static ImageHeader? ReadSource(ReadOnlySpan<byte> source) => source[40] == 0

@@ -34,8 +34,14 @@ public sealed record OptionalCodec(string Name, string Library, ImageFormat Form
     public static OptionalCodec FastHeicInput { get; } =
         new("Fast HEIC input", "libde265", ImageFormat.Heic, false) { IsAccelerator = true };
 
+    public static OptionalCodec FastWebpInput { get; } =
+        new("Fast WebP input", "libwebp", ImageFormat.Webp, false) { IsAccelerator = true };
+
     public static IReadOnlyList<OptionalCodec> All { get; } =
-        [HeicInput, HeicOutput, JxlInput, JxlOutput, PdfInput, FastAvifInput, FastAvifOutput, FastHeicInput];
+    [
+        HeicInput, HeicOutput, JxlInput, JxlOutput, PdfInput, FastAvifInput, FastAvifOutput, FastHeicInput,
+        FastWebpInput,
+    ];
 
     /// <summary>Whether the format also works without this codec, but more slowly.</summary>
     public bool IsAccelerator { get; private init; }

@@ -194,6 +194,12 @@ public sealed record Transform
     public FormatSet OrFormats { get; init; }
 
     /// <summary>
+    /// Whether the source image, without its metadata, is returned if no pixel changes and the result in
+    /// <see cref="Format"/> would be larger. Default: false.
+    /// </summary>
+    public bool OrSource { get; init; }
+
+    /// <summary>
     /// The encoder quality from 1 to 100, or null for the format's default in <see cref="EncodingDefaults"/>.
     /// </summary>
     public int? Quality { get; init; }

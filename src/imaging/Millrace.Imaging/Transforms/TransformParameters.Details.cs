@@ -139,6 +139,10 @@ public static partial class TransformParameters
         Create("or-format", FormatSet.Value, "Additional output formats to try. The smallest result is returned.",
             "none", "png,webp", Set<FormatSet>((t, v) => t with { OrFormats = v }),
             t => t.OrFormats.IsEmpty ? null : t.OrFormats.ToString()),
+        Create("or-source", Values.Flag,
+            "Returns the source image without its metadata if no pixel changes and the requested format would be "
+            + "larger. This always happens if no format is requested, or if the format is negotiated.",
+            "false", "true", Set<bool>((t, v) => t with { OrSource = v }), t => TransformSerializer.Switch(t.OrSource)),
         Create("depth", Depths.Value,
             "Bit depth per channel. The value 'keep' preserves a source depth above 8 bits in PNG, TIFF or AVIF "
             + "output, unless the transform uses filters, trim, padding, extend, background or watermark.",

@@ -1,4 +1,3 @@
-using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Planes;
 
 namespace Millrace.Jpeg.Codec;
@@ -54,21 +53,13 @@ public sealed class JpegResizer
     }
 
     /// <summary>Downscales the image. The caller must dispose the result.</summary>
-    /// <param name="plan">The scaled and cropped dimensions, after orientation is applied.</param>
-    /// <param name="place">The top-left corner of the crop in the scaled image.</param>
-    /// <param name="sampling">The chroma subsampling factor of the result in each direction: 1 or 2.</param>
     /// <returns>Null if the image is corrupt or needs too much memory. The caller then falls back to libvips.</returns>
-    public PlanarImage? Resize(ScalePlan plan, (int X, int Y) place, int sampling)
+    public PlanarImage? Resize(Framing framing)
     {
-        var (across, down) = ScaleAxis.Create((_frame.Width, _frame.Height), Orientation, plan, place);
-        return DecodePlanes(across, down, sampling) is { } planes ? new PlanarImage(planes, sampling) : null;
-    }
-
-    private Plane[]? DecodePlanes(ScaleAxis across, ScaleAxis down, int sampling)
-    {
+        var (across, down, isTransposed) = ScaleAxis.Create((_frame.Width, _frame.Height), Orientation, framing);
         // Cb and Cr have the same sampling factors.
         var luma = CreateScaling(0, across, down, 1);
-        var color = IsGray ? luma : CreateScaling(1, across, down, sampling);
+        var color = IsGray ? luma : CreateScaling(1, across, down, framing.Sampling);
         if (!PlaneScaler.FitsInMemory(luma) || !PlaneScaler.FitsInMemory(color)) return null;
         ScaledComponent[] components =
             [.. _frame.Sampling.Select(
@@ -76,7 +67,7 @@ public sealed class JpegResizer
         try
         {
             if (!_frame.Decode(components)) return null;
-            return [.. components.Select(component => component.Scaler.TakeResult(IsTransposed))];
+            return new([.. components.Select(each => each.Scaler.TakeResult(isTransposed))], framing.Sampling);
         }
         finally
         {
@@ -101,6 +92,13 @@ public sealed class JpegResizer
     // Returns the smallest decoded block size that leaves enough samples for resampling.
     private int ChooseBlockSize(int component, ScaleAxis across, ScaleAxis down, int sampling)
     {
+        // The low frequencies alone would blend the pixels outside a crop into its edge.
+        var (blocksAcross, blocksDown) = GetDensity(component, 1);
+        if (across.CutsBlock((int)(1 / blocksAcross), _frame.Width)
+            || down.CutsBlock((int)(1 / blocksDown), _frame.Height))
+        {
+            return Component.BlockSide;
+        }
         var side = 1;
         while (side < Component.BlockSide)
         {

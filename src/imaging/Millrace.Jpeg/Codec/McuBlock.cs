@@ -6,12 +6,13 @@ namespace Millrace.Jpeg.Codec;
 /// One block position in the MCUs of a sequential scan, with its coefficients for eight MCUs. The blocks form a
 /// circular list that the entropy decoder follows.
 /// </summary>
-internal sealed class McuBlock(int component, int x, int y, CoefficientLookup codes)
+internal sealed class McuBlock(int component, int x, int y, CoefficientLookup codes, SkipLookup? skips)
 {
     private const int IndexMask = BlockGroup.Length - 1;
     private const int LastCoefficientIndex = BlockGroup.Length - BlockGroup.Mcus;
 
     private readonly CoefficientLookup _codes = codes;
+    private readonly SkipLookup? _skips = skips;
     private McuBlock? _next;
     private int _mcusToNext;
     private BlockGroup _group;
@@ -75,6 +76,57 @@ internal sealed class McuBlock(int component, int x, int y, CoefficientLookup co
                 if ((at & ~DecodeStep.EndOfBlock) > IndexMask) return false;
                 if (at >= LastCoefficientIndex) break;
                 step = ref table.PeekAc(bits);
+            }
+        }
+        source = bits;
+        return true;
+    }
+
+    /// <summary>Like <see cref="ReadMcus"/>, but only validates the AC coefficients.</summary>
+    public bool ReadDcOfMcus(ref UnstuffedBitReader source, ReadOnlySpan<byte> data, int mcu, int end)
+    {
+        const int last = LastCoefficientIndex / BlockGroup.Mcus;
+        var bits = source;
+        for (var block = this; mcu < end; mcu += block._mcusToNext, block = block._next!)
+        {
+            ref readonly var first = ref block._codes.PeekDc(bits);
+            var (table, at) = (block._skips!, (first.ToLast / BlockGroup.Mcus) - 1);
+            bits.Fill(data);
+            bits.Skip(first.Bits);
+            block._group[mcu & IndexMask] = first.First;
+            if (first.Bits == 0)
+            {
+                var slow = block._codes.DecodeSymbol(bits.Lookahead, isDc: true);
+                if (slow.Bits == 0) return false;
+                bits.Skip(slow.Bits);
+                (block._group[mcu & IndexMask], at) = (slow.First, 0);
+            }
+            while (at < last)
+            {
+                ref readonly var step = ref table.Peek(bits);
+                bits.Fill(data);
+                if (at + step.Distance < last)
+                {
+                    at += step.Distance;
+                    bits.Skip(step.Bits);
+                    step = ref table.Peek(bits);
+                    if (at + step.Distance < last)
+                    {
+                        at += step.Distance;
+                        bits.Skip(step.Bits);
+                        continue;
+                    }
+                }
+                if ((uint)(at + step.Distance - SkipStep.EndOfBlock) < last)
+                {
+                    bits.Skip(step.Bits);
+                    break;
+                }
+                bits.Fill(data);
+                var one = block._codes.DecodeSymbol(bits.Lookahead, isDc: false);
+                bits.Skip(one.Bits);
+                at += one.ToLast / BlockGroup.Mcus;
+                if ((at & ~SkipStep.EndOfBlock) > last) return false;
             }
         }
         source = bits;

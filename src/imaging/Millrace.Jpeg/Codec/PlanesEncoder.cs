@@ -2,118 +2,114 @@ using Millrace.Jpeg.Planes;
 
 namespace Millrace.Jpeg.Codec;
 
-/// <summary>Encodes sample planes as a baseline JPEG.</summary>
-public sealed class PlanesEncoder
+/// <summary>Encodes sample planes as a baseline or progressive JPEG.</summary>
+public sealed class PlanesEncoder : IDisposable
 {
     private const int Side = Component.BlockSide;
-    private const int Overhead = 1024;
+    private const int Last = Component.BlockSize - 1;
 
-    /// <summary>An upper bound on the encoded bytes per pixel, at quality 100 without chroma subsampling.</summary>
-    private const int PixelBytesMax = 12;
+    // A progressive file shows the luma coefficients up to this one, and then the colors, before the remaining detail.
+    private const int CoarseLast = 2;
 
-    private static readonly HuffmanCodes[] StandardCodes =
-    [
-        StandardHuffmanCodes.Luminance.DcCodes, StandardHuffmanCodes.Luminance.AcCodes,
-        StandardHuffmanCodes.Chrominance.DcCodes, StandardHuffmanCodes.Chrominance.AcCodes,
-    ];
-
-    private readonly Plane[] _planes;
-    private readonly int _sampling;
-    private readonly BlockQuantizer[] _quantizers;
-    private readonly int[] _predicted;
+    private readonly PlanarImage _image;
+    private readonly (int Across, int Down) _mcus;
     private readonly byte[][] _steps;
+    private readonly BlockQuantizer[] _quantizers;
     private readonly short[] _coefficients = new short[Component.BlockSize];
+    private readonly List<OutputScan> _scans = [];
 
     private PlanesEncoder(PlanarImage image, int quality)
     {
-        (_planes, _sampling) = ([.. image.Planes], image.Sampling);
-        var tables = Enumerable.Range(0, Math.Min(2, _planes.Length));
-        _steps = [.. tables.Select(i => QuantizationTables.Create(i > 0, quality))];
+        _image = image;
+        _mcus = (CountBlocks(image.Width, image.Sampling), CountBlocks(image.Height, image.Sampling));
+        _steps = [.. Enumerable.Range(0, image.IsGray ? 1 : 2).Select(i => QuantizationTables.Create(i > 0, quality))];
         _quantizers = [.. _steps.Select(steps => new BlockQuantizer(steps))];
-        _predicted = new int[_planes.Length];
+        foreach (var plane in image.Planes) plane.RepeatEdges();
     }
 
     /// <summary>Encodes the planes and returns the JPEG file.</summary>
     /// <param name="quality">The quality on the libjpeg scale, 1 to 100.</param>
-    /// <param name="optimised">Whether to compute optimal Huffman tables, which saves about 4%.</param>
-    public static byte[] Encode(PlanarImage image, int quality, bool optimised)
+    /// <param name="optimised">
+    /// Whether to compute optimal Huffman tables, which saves about 4%. Progressive files always have them.
+    /// </param>
+    public static byte[] Encode(PlanarImage image, int quality, bool optimised, bool isProgressive = false)
     {
-        var encoder = new PlanesEncoder(image, quality);
-        var (width, height) = (image.Width, image.Height);
-        using var tokens = new BlockTokens(CountBlocks(width) * CountBlocks(height) * 2);
-        encoder.Quantize(tokens);
-        // The padding of the last blocks is encoded too.
-        var padded = (width + (2L * Side)) * (height + (2 * Side));
-        var bytesMax = Math.Min((padded * PixelBytesMax) + (64 * Overhead), Array.MaxLength);
-        var writer = new SequentialWriter(Overhead + (width * height / 2), (int)bytesMax);
-        var codes = Enumerable.Range(0, 2 * encoder._steps.Length)
-            .Select(i => optimised ? OptimalCodes.Build(tokens.GetFrequencies(i)) : StandardCodes[i]).ToArray();
-        var isWritten = writer.Append(encoder.BuildHeaders(codes)) && tokens.Write(codes, writer) && writer.EndScan()
-            && writer.Append([0xFF, 0xD9]);
-        if (!isWritten) throw new InvalidOperationException("The encoded JPEG exceeded its maximum possible size.");
-        return writer.ToArray();
+        using var encoder = new PlanesEncoder(image, quality);
+        if (isProgressive) encoder.QuantizeProgressive();
+        else encoder.AddInterleavedScan(Last, encoder.Quantize);
+        return JpegFileWriter.Write(image, encoder._steps, encoder._scans, optimised || isProgressive);
     }
 
-    private static int CountBlocks(int length) => Component.DivideRoundingUp(length, Side);
+    public void Dispose() => _scans.ForEach(scan => scan.Tokens.Dispose());
 
-    private void Quantize(BlockTokens tokens)
+    private static int CountBlocks(int length, int perMcu = 1) => Component.DivideRoundingUp(length, Side * perMcu);
+
+    private int GetBlocksPerMcu(int component) => component == 0 ? _image.Sampling : 1;
+
+    private OutputScan AddScan(int[] components, int first, int last)
     {
-        foreach (var plane in _planes) plane.RepeatEdges();
-        var mcu = Side * _sampling;
-        var (across, down) =
-            (Component.DivideRoundingUp(_planes[0].Width, mcu), Component.DivideRoundingUp(_planes[0].Height, mcu));
-        for (var row = 0; row < down; row++)
+        var blocks = components.Sum(i => _mcus.Across * _mcus.Down * GetBlocksPerMcu(i) * GetBlocksPerMcu(i));
+        _scans.Add(new(components, (first, last), new BlockTokens(last > CoarseLast ? blocks : blocks / 4)));
+        return _scans[^1];
+    }
+
+    // Leaves the block's coefficients in _coefficients.
+    private (int Dc, ulong NonZero) Quantize(int component, int x, int y)
+    {
+        var plane = _image.Planes[component];
+        var nonZero = _quantizers[component == 0 ? 0 : 1].Quantize(
+            plane.RowAt(y * Side)[(x * Side)..], plane.Stride, _coefficients);
+        return (_coefficients[0], nonZero);
+    }
+
+    // Adds a scan of all components, which contains either whole blocks or only their DC coefficients.
+    private void AddInterleavedScan(int last, Func<int, int, int, (int Dc, ulong NonZero)> getBlock)
+    {
+        var predicted = new int[_image.Planes.Count];
+        var tokens = AddScan([.. Enumerable.Range(0, predicted.Length)], 0, last).Tokens;
+        for (var mcu = 0; mcu < _mcus.Across * _mcus.Down; mcu++)
         {
-            for (var column = 0; column < across; column++)
+            var (row, column) = Math.DivRem(mcu, _mcus.Across);
+            for (var i = 0; i < predicted.Length; i++)
             {
-                for (var i = 0; i < _planes.Length; i++) QuantizeMcu(i, row, column, tokens);
+                for (int side = GetBlocksPerMcu(i), block = 0; block < side * side; block++)
+                {
+                    var (dc, nonZero) = getBlock(i, (column * side) + (block & 1), (row * side) + (block >> 1));
+                    tokens.AddDc(i > 0, dc - predicted[i]);
+                    if (last > 0) tokens.AddAc(i > 0, _coefficients, nonZero);
+                    predicted[i] = dc;
+                }
             }
         }
     }
 
-    private void QuantizeMcu(int index, int row, int column, BlockTokens tokens)
+    // Uses only spectral selection. Successive approximation would need another pass over the coefficients.
+    private void QuantizeProgressive()
     {
-        var blocks = index == 0 ? _sampling : 1;
-        var (plane, coefficients) = (_planes[index], _coefficients);
-        for (var y = row * blocks; y < (row + 1) * blocks; y++)
+        var coarse = AddScan([0], 1, CoarseLast);
+        var colors = Enumerable.Range(1, _image.Planes.Count - 1).Select(i => AddScan([i], 1, Last)).ToList();
+        var fine = AddScan([0], CoarseLast + 1, Last);
+        short[][] dc = [QuantizeBands(0, coarse, fine), .. colors.Select((scan, i) => QuantizeBands(i + 1, scan))];
+        AddInterleavedScan(0, (i, x, y) => (dc[i][(y * _mcus.Across * GetBlocksPerMcu(i)) + x], 0));
+        _scans.Insert(0, _scans[^1]);
+        _scans.RemoveAt(_scans.Count - 1);
+    }
+
+    // Returns the DC coefficients. A scan of one component omits the blocks that only fill up an MCU.
+    private short[] QuantizeBands(int component, params OutputScan[] scans)
+    {
+        var (plane, side) = (_image.Planes[component], GetBlocksPerMcu(component));
+        var (across, down, stride) = (CountBlocks(plane.Width), CountBlocks(plane.Height), _mcus.Across * side);
+        var dc = new short[stride * _mcus.Down * side];
+        for (var block = 0; block < dc.Length; block++)
         {
-            for (var x = column * blocks; x < (column + 1) * blocks; x++)
-            {
-                var pixels = plane.RowAt(y * Side)[(x * Side)..];
-                var nonZero = _quantizers[index == 0 ? 0 : 1].Quantize(pixels, plane.Stride, coefficients);
-                tokens.Add(index > 0, coefficients[0] - _predicted[index], coefficients, nonZero);
-                _predicted[index] = coefficients[0];
-            }
+            var (y, x) = Math.DivRem(block, stride);
+            var nonZero = Quantize(component, x, y).NonZero;
+            dc[block] = _coefficients[0];
+            if (x >= across || y >= down) continue;
+            foreach (var scan in scans) scan.Tokens.AddBand(component > 0, _coefficients, nonZero, scan.Band);
         }
+        foreach (var scan in scans) scan.Tokens.EndRun(component > 0);
+        return dc;
     }
-
-    private byte[] BuildHeaders(HuffmanCodes[] codes)
-    {
-        var (width, height) = (_planes[0].Width, _planes[0].Height);
-        var count = (byte)_planes.Length;
-        var sampling = (byte)((_sampling << 4) | _sampling);
-        byte[] steps =
-            [.. _steps.SelectMany((one, i) => Zigzag.NaturalOrder.Select(place => one[place]).Prepend((byte)i))];
-        byte[] tables = [.. codes.SelectMany((one, i) => one.Table.Prepend((byte)(((i & 1) << 4) | (i >> 1))))];
-        var frame = _planes.SelectMany(
-            (_, i) => new[] { (byte)(i + 1), i == 0 ? sampling : (byte)0x11, GetTableSelector(i, 1) });
-        var scan = _planes.SelectMany((_, i) => new[] { (byte)(i + 1), GetTableSelector(i, 0x11) });
-        return
-        [
-            0xFF, 0xD8,
-            .. BuildSegment(0xDB, steps),
-            .. BuildSegment(0xC0,
-            [
-                8, (byte)(height >> 8), (byte)height, (byte)(width >> 8), (byte)width, count,
-                .. frame,
-            ]),
-            .. BuildSegment(0xC4, tables),
-            .. BuildSegment(0xDA, [count, .. scan, 0, Component.BlockSize - 1, 0]),
-        ];
-    }
-
-    private static byte GetTableSelector(int component, byte color) => component == 0 ? (byte)0 : color;
-
-    private static byte[] BuildSegment(byte code, byte[] body) =>
-        [0xFF, code, (byte)((body.Length + 2) >> 8), (byte)(body.Length + 2), .. body];
 }

@@ -56,8 +56,14 @@ internal sealed class ScaledComponent : IDisposable
     /// <param name="y">The block's row within its MCU.</param>
     public void Dequantize(ref BlockGroup blocks, int firstMcu, int x, int y)
     {
+        var vector = firstMcu / BlockGroup.Mcus * _mcuWidth;
+        if (!Scaler.Needs(vector))
+        {
+            blocks = default;
+            return;
+        }
         var source = MemoryMarshal.Cast<short, Vector128<short>>((Span<short>)blocks);
-        var target = Scaler.Input[((firstMcu / BlockGroup.Mcus * _mcuWidth) + (((y * Scaler.Stride) + x) * _side))..];
+        var target = Scaler.Input[(vector + (((y * Scaler.Stride) + x) * _side))..];
         if ((firstMcu == _paddedGroup || _row == _paddedRow) && TryDequantizePadded(ref blocks, firstMcu, x, y, target))
             return;
         foreach (var (number, offset, step) in _used)

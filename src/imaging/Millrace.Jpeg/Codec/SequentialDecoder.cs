@@ -7,21 +7,23 @@ internal sealed class SequentialDecoder
     private readonly McuBlock[] _blocks;
     private readonly int[] _predicted;
     private readonly int _intervalMcus;
+    private readonly bool _usesOnlyDc;
     private UnstuffedBitReader _bits;
     private int _interval = -1;
     private int _mcusLeft;
     private long _bitsEnd;
 
-    private SequentialDecoder(SequentialFrame frame, UnstuffedScan coded)
+    private SequentialDecoder(SequentialFrame frame, UnstuffedScan coded, bool usesOnlyDc)
     {
-        (_coded, _predicted) = (coded, new int[frame.Components.Length]);
+        (_coded, _predicted, _usesOnlyDc) = (coded, new int[frame.Components.Length], usesOnlyDc);
         _intervalMcus = frame.RestartInterval == 0 ? int.MaxValue : frame.RestartInterval;
         var codes = frame.Components.Select(one => (one.Dc, one.Ac)).Distinct()
             .ToDictionary(tables => tables, tables => new CoefficientLookup(tables.Dc!, tables.Ac!));
+        var skips = codes.ToDictionary(pair => pair.Key, pair => usesOnlyDc ? new SkipLookup(pair.Value) : null);
         _blocks =
         [
-            .. frame.Components.SelectMany((one, index) => Enumerable.Range(0, one.Across * one.Down)
-                .Select(i => new McuBlock(index, i % one.Across, i / one.Across, codes[(one.Dc, one.Ac)]))),
+            .. frame.Components.SelectMany((one, index) => Enumerable.Range(0, one.Across * one.Down).Select(i =>
+                new McuBlock(index, i % one.Across, i / one.Across, codes[(one.Dc, one.Ac)], skips[(one.Dc, one.Ac)]))),
         ];
         McuBlock.Link(_blocks);
     }
@@ -34,7 +36,7 @@ internal sealed class SequentialDecoder
     {
         using var coded = UnstuffedScan.Read(frame.ScanData.Span, frame.RestartInterval > 0);
         if (coded is null) return false;
-        var scan = new SequentialDecoder(frame, coded);
+        var scan = new SequentialDecoder(frame, coded, targets.All(target => target.Used == 1));
         var (across, down) = PlanarFrames.CountMcus(frame);
         for (var row = 0; row < down; row++)
         {
@@ -47,8 +49,9 @@ internal sealed class SequentialDecoder
     {
         for (var first = 0; first < mcus; first += BlockGroup.Mcus)
         {
-            if (isLast || first + BlockGroup.Mcus >= mcus) ClearGroups();
-            if (!DecodeGroup(Math.Min(BlockGroup.Mcus, mcus - first))) return false;
+            var isAtEdge = isLast || first + BlockGroup.Mcus >= mcus;
+            if (isAtEdge) ClearGroups();
+            if (!DecodeGroup(Math.Min(BlockGroup.Mcus, mcus - first), _usesOnlyDc && !isAtEdge)) return false;
             foreach (var block in _blocks)
             {
                 targets[block.Component].Dequantize(
@@ -65,14 +68,16 @@ internal sealed class SequentialDecoder
         foreach (var block in _blocks) block.Group = default;
     }
 
-    private bool DecodeGroup(int mcus)
+    private bool DecodeGroup(int mcus, bool skipsAc)
     {
         for (var mcu = 0; mcu < mcus;)
         {
             if (_mcusLeft == 0 && !Restart()) return false;
             var end = mcu + Math.Min(mcus - mcu, _mcusLeft);
-            if (!_blocks[0].ReadMcus(ref _bits, _coded.Bytes, mcu, end)) return false;
-            if (_bits.BitPosition > _bitsEnd || !SumDifferences(mcu, end)) return false;
+            var isValid = skipsAc
+                ? _blocks[0].ReadDcOfMcus(ref _bits, _coded.Bytes, mcu, end)
+                : _blocks[0].ReadMcus(ref _bits, _coded.Bytes, mcu, end);
+            if (!isValid || _bits.BitPosition > _bitsEnd || !SumDifferences(mcu, end)) return false;
             _mcusLeft -= end - mcu;
             mcu = end;
         }

@@ -24,26 +24,28 @@ internal sealed class FilterTaps
     private readonly float[] _weights;
     private readonly int _stride;
 
-    /// <param name="source">The number of samples that the decoded source would have, at least 1.</param>
+    /// <param name="source">The samples of the decoded source that may be used, at least one.</param>
     /// <param name="side">The number of samples and coefficients per block on this axis, 1 to 8.</param>
     /// <param name="origin">The start of the first output sample, in source samples.</param>
     /// <param name="step">The number of source samples per output sample. A negative value reverses the axis.</param>
     /// <param name="length">The number of output samples.</param>
-    public FilterTaps(int source, int side, double origin, double step, int length)
+    public FilterTaps(Range source, int side, double origin, double step, int length)
     {
-        var scale = Math.Max(1, Math.Abs(step));
+        var (scale, first, last) = (Math.Max(1, Math.Abs(step)), source.Start.Value, source.End.Value - 1);
+        // Without scaling and shifting, every weight except the central one is 0.
+        var reach = Math.Abs(step) == 1 && double.IsInteger(origin) ? 0 : Lobes * scale;
         var window = new float[(int)Math.Ceiling(2 * Lobes * scale) + 1];
         IsReversed = step < 0;
-        _stride = Math.Min(source, window.Length) + (2 * (side - 1));
+        _stride = Math.Min(last - first + 1, window.Length) + (2 * (side - 1));
         (_ranges, _weights) = (new (int, int)[length], new float[(length * _stride) + SideMax]);
         for (var i = 0; i < length; i++)
         {
             var center = origin + (((IsReversed ? length - 1 - i : i) + 0.5) * step) - 0.5;
-            var (start, end) = ((int)Math.Ceiling(center - (Lobes * scale)), (int)Math.Floor(center + (Lobes * scale)));
+            var (start, end) = ((int)Math.Ceiling(center - reach), (int)Math.Floor(center + reach));
             var samples = window.AsSpan(0, end - start + 1);
             var sum = ComputeWeights(Table, samples, (float)((start - center) / scale), (float)(1 / scale));
-            samples = FoldEdges(samples, -start, end - (source - 1));
-            Transform(i, samples, Math.Clamp(start, 0, source - 1), 1 / sum, Cosines[side - 1]);
+            samples = FoldEdges(samples, first - start, end - last);
+            Transform(i, samples, Math.Clamp(start, first, last), 1 / sum, Cosines[side - 1]);
         }
     }
 

@@ -7,7 +7,8 @@ namespace Millrace.Jpeg.Planes;
 public static class PlaneBuilder
 {
     /// <summary>Converts RGB or grayscale pixels. The caller must dispose the result.</summary>
-    /// <param name="pixels">The pixels in row-major order, with three bytes per pixel, or one for grayscale.</param>
+    /// <param name="pixels">The pixels in row-major order, with one, three or four bytes each. The fourth is
+    /// ignored.</param>
     /// <param name="sampling">The chroma subsampling factor in each direction: 1 or 2.</param>
     public static PlanarImage FromPixels(ReadOnlySpan<byte> pixels, int width, int height, int sampling)
     {
@@ -17,6 +18,7 @@ public static class PlaneBuilder
             for (var y = 0; y < height; y++) pixels.Slice(y * width, width).CopyTo(luma.Row(y));
             return new([luma], sampling);
         }
+        var pixelBytes = pixels.Length / (width * height);
         var (colorWidth, colorHeight) = ((width + sampling - 1) / sampling, (height + sampling - 1) / sampling);
         Plane[] planes = [luma, new(colorWidth, colorHeight), new(colorWidth, colorHeight)];
         // One row for each component, and then the same for the next row of pixels.
@@ -26,7 +28,7 @@ public static class PlaneBuilder
         {
             var (source, first) = (Math.Min(y, height - 1), y % sampling * 3);
             YCbCrRows.Convert(
-                pixels.Slice(source * width * 3, width * 3), 3,
+                pixels.Slice(source * width * pixelBytes, width * pixelBytes), pixelBytes,
                 ToVectors(rows[first]), ToVectors(rows[first + 1]), ToVectors(rows[first + 2]));
             Write(rows[first], luma, source);
             for (var i = 1; i < planes.Length && y % sampling == sampling - 1; i++)

@@ -30,10 +30,10 @@ internal sealed record Scaling(int Side, McuLayout Layout, FilterTaps Across, Fi
 /// </summary>
 internal sealed class PlaneScaler : IDisposable
 {
-    private const int Side = FloatSquare.Side;
+    /// <summary>Scaling a large image to a very wide, short output can exceed this limit.</summary>
+    public const int BufferBytesMax = 16 << 20;
 
-    // Scaling a large image to a very wide, short output can exceed this limit.
-    private const int BufferBytesMax = 16 << 20;
+    private const int Side = FloatSquare.Side;
 
     private readonly FilterTaps _across;
     private readonly FilterTaps _down;
@@ -41,6 +41,9 @@ internal sealed class PlaneScaler : IDisposable
     private readonly int _ringRows;
     private readonly RunBuffer _ring;
     private readonly RunBuffer _columns;
+
+    // The vectors of a row that contain the columns in use.
+    private readonly (int First, int End) _vectors;
     private Plane? _transposed;
     private int _inputStart;
     private int _rowsIn;
@@ -51,6 +54,9 @@ internal sealed class PlaneScaler : IDisposable
         var (_, layout, across, down) = scaling;
         (_layout, _across, _down, _ringRows) = (layout, across, down, ComputeRingRows(layout, down));
         Stride = layout.Runs * FloatRun.Vectors;
+        var group = Side * layout.Width;
+        _vectors = (across.First(0) / group * layout.Width,
+            (across.End(across.Length - 1) + group - 1) / group * layout.Width);
         _ring = new RunBuffer(_ringRows * layout.Runs);
         _columns = new RunBuffer(layout.Vectors * Side);
         _transposed = new Plane(down.Length, across.Length);
@@ -67,6 +73,10 @@ internal sealed class PlaneScaler : IDisposable
         * scaling.Layout.Runs * FloatRun.Length * sizeof(float);
 
     public static bool FitsInMemory(Scaling scaling) => GetBufferSize(scaling) <= BufferBytesMax;
+
+    /// <summary>Returns whether the result depends on a vector of the next MCU row.</summary>
+    public bool Needs(int vector) => vector >= _vectors.First && vector < _vectors.End
+        && _rowsOut < _down.Length && _rowsIn + _layout.Height > _down.First(0);
 
     /// <summary>
     /// Consumes the MCU row in <see cref="Input"/> and computes every output row whose input is complete.
@@ -118,13 +128,13 @@ internal sealed class PlaneScaler : IDisposable
 
     private void FilterVertically(int rows)
     {
-        var (runs, vectors) = (_layout.Runs, _layout.Vectors);
+        var runs = _layout.Runs;
         var ring = _ring.Runs;
         Span<int> starts = stackalloc int[Side];
         Span<FloatRun> sums = stackalloc FloatRun[Side];
         FloatSquare square = default, turned = default;
         for (var y = 0; y < rows; y++) starts[y] = _down.First(_rowsOut + y) % _ringRows * runs;
-        for (var vector = 0; vector < vectors; vector++)
+        for (var vector = _vectors.First & -FloatRun.Vectors; vector < _vectors.End; vector++)
         {
             var (run, part) = Math.DivRem(vector, FloatRun.Vectors);
             for (var y = 0; part == 0 && y < rows; y++)

@@ -1,5 +1,4 @@
 using System.Runtime.Intrinsics;
-using Millrace.Imaging.Transforms;
 
 namespace Millrace.Jpeg.Planes;
 
@@ -28,30 +27,29 @@ public sealed record SampleLayout(int Width, int Height)
 /// <summary>Downscales 8-bit samples as a decoder delivers them, so that only a few rows are in memory.</summary>
 public sealed class SampleResizer : IDisposable
 {
-    private const int Side = FloatSquare.Side;
+    /// <summary>The filter weights need memory in proportion to the length of a side.</summary>
+    internal const int SourceSideMax = 65_535;
 
-    // The filter weights need memory in proportion to the length of a side.
-    private const int SourceSideMax = 65_535;
+    private const int Side = FloatSquare.Side;
 
     private readonly SampleLayout _source;
     private readonly PlaneScaler[] _scalers;
     private readonly int _sampling;
+    private readonly bool _isTransposed;
 
-    private SampleResizer(SampleLayout source, PlaneScaler[] scalers, int sampling) =>
-        (_source, _scalers, _sampling) = (source, scalers, sampling);
+    private SampleResizer(SampleLayout source, PlaneScaler[] scalers, int sampling, bool isTransposed) =>
+        (_source, _scalers, _sampling, _isTransposed) = (source, scalers, sampling, isTransposed);
 
-    /// <param name="plan">The scaled and cropped dimensions, after orientation is applied.</param>
-    /// <param name="place">The top-left corner of the crop in the scaled image.</param>
-    /// <param name="sampling">The chroma subsampling factor of the result in each direction: 1 or 2.</param>
     /// <returns>Null if scaling needs too much memory.</returns>
-    public static SampleResizer? Create(SampleLayout source, ScalePlan plan, (int X, int Y) place, int sampling)
+    public static SampleResizer? Create(SampleLayout source, Framing framing)
     {
         if (Math.Max(source.Width, source.Height) > SourceSideMax) return null;
-        var (across, down) = ScaleAxis.Create((source.Width, source.Height), source.Orientation, plan, place);
+        var (across, down, isTransposed) = ScaleAxis.Create((source.Width, source.Height), source.Orientation, framing);
         var luma = CreateScaling((1, 1), 1);
-        var color = source.IsGray ? luma : CreateScaling(source.Sampling, sampling);
+        var color = source.IsGray ? luma : CreateScaling(source.Sampling, framing.Sampling);
         if (!PlaneScaler.FitsInMemory(luma) || !PlaneScaler.FitsInMemory(color)) return null;
-        return new(source, source.IsGray ? [new(luma)] : [new(luma), new(color), new(color)], sampling);
+        PlaneScaler[] scalers = source.IsGray ? [new(luma)] : [new(luma), new(color), new(color)];
+        return new(source, scalers, framing.Sampling, isTransposed);
 
         // A sample is a block with a single coefficient.
         Scaling CreateScaling((int Across, int Down) stored, int wanted) => new(
@@ -87,8 +85,7 @@ public sealed class SampleResizer : IDisposable
     }
 
     /// <summary>Returns the result after the last row. The caller must dispose it.</summary>
-    public PlanarImage Finish() =>
-        new([.. _scalers.Select(scaler => scaler.TakeResult(ScaleAxis.IsTransposed(_source.Orientation)))], _sampling);
+    public PlanarImage Finish() => new([.. _scalers.Select(scaler => scaler.TakeResult(_isTransposed))], _sampling);
 
     public void Dispose()
     {

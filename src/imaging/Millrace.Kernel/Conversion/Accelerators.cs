@@ -14,29 +14,35 @@ internal static class Accelerators
     private const int Side = 16;
 
     /// <summary>Loads and tests each installed library. Must be called before the sandbox is enabled.</summary>
-    /// <param name="avif">An AVIF file that libvips has written.</param>
-    public static void Load(byte[] avif, Action<OptionalCodec?> announce)
+    /// <param name="getSample">Returns a small file in the given format.</param>
+    public static void Load(Func<ImageFormat, byte[]> getSample, Action<OptionalCodec?> announce)
     {
-        OptionalCodecs.Load(OptionalCodec.FastAvifInput, announce, () =>
-        {
-            Dav1dDecoder.Load();
-            if (Dav1dDecoder.Version is not null) Confirm(OptionalCodec.FastAvifInput, CanDecode(avif));
-        });
-        OptionalCodecs.Load(OptionalCodec.FastHeicInput, announce, () =>
-        {
-            De265Decoder.Load();
-            if (De265Decoder.Version is not null) Confirm(OptionalCodec.FastHeicInput, CanDecode(CodecSamples.Heic));
-        });
+        LoadDecoder(OptionalCodec.FastAvifInput, Dav1dDecoder.Load, () => Dav1dDecoder.Version, HeifSource.Open);
+        LoadDecoder(OptionalCodec.FastHeicInput, De265Decoder.Load, () => De265Decoder.Version, HeifSource.Open);
+        LoadDecoder(OptionalCodec.FastWebpInput, WebpSource.Load, () => WebpSource.Version, WebpSource.Open);
         OptionalCodecs.Load(OptionalCodec.FastAvifOutput, announce, () =>
         {
             AomEncoder.Load();
             if (AomEncoder.Version is not null) Confirm(OptionalCodec.FastAvifOutput, CanEncode());
         });
+
+        void LoadDecoder(
+            OptionalCodec codec, Action load, Func<Version?> version, Func<byte[], ImageHeader, IPlanarSource?> open) =>
+            OptionalCodecs.Load(codec, announce, () =>
+            {
+                load();
+                if (version() is null) return;
+                var sample = codec.Format == ImageFormat.Heic ? CodecSamples.Heic : getSample(codec.Format);
+                using var planes = open(sample, HeaderProbe.Read(sample).Header!)
+                    ?.Resize(new(new ScalePlan(Side, Side, Side, Side, Side, Side), (0, 0), Sampling: 2));
+                Confirm(codec, planes is not null);
+            });
     }
 
     /// <summary>Describes the working libraries for <see cref="KernelHello.Build"/>.</summary>
     public static string DescribeBuild() => Describe(OptionalCodec.FastAvifInput, Dav1dDecoder.Version)
         + Describe(OptionalCodec.FastHeicInput, De265Decoder.Version)
+        + Describe(OptionalCodec.FastWebpInput, WebpSource.Version)
         + Describe(OptionalCodec.FastAvifOutput, AomEncoder.Version);
 
     private static string Describe(OptionalCodec codec, Version? version) =>
@@ -48,16 +54,9 @@ internal static class Accelerators
         OptionalCodecs.Confirm(codec);
     }
 
-    private static bool CanDecode(byte[] sample)
-    {
-        var source = HeifSource.Parse(sample, HeaderProbe.Read(sample).Header!);
-        using var planes = source?.Resize(new ScalePlan(Side, Side, Side, Side, Side, Side), (0, 0), sampling: 2);
-        return planes is not null;
-    }
-
     private static bool CanEncode()
     {
         using var planes = PlaneBuilder.FromPixels(new byte[Side * Side * 3], Side, Side, sampling: 2);
-        return PlanarEncoder.Encode(planes, Transform.None, ImageFormat.Avif, quality: 50) is not null;
+        return AomEncoder.Encode(planes, quality: 50, effort: 0, isGraphic: false) is not null;
     }
 }

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
+using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
 using Millrace.Kernel.Decode;
@@ -14,27 +15,16 @@ using NetVips;
 namespace Millrace.Kernel.Conversion;
 
 /// <summary>
-/// Converts an image on the fast path, bypassing libvips. Returns null if the image needs the libvips pipeline.
-/// </summary>
-/// <param name="bytes">The encoded image.</param>
-/// <param name="pixels">
-/// The decode cache shared by all results of this source image, or null for a single result.
-/// </param>
-internal delegate ConvertedImage? ConvertPlanes(
-    byte[] bytes, ImageHeader header, Transform transform, DecodeCache? pixels);
-
-/// <summary>
 /// Converts one image in the current process. Limits are checked against the header before any pixels are decoded.
 /// Expected failures are returned, not thrown.
 /// </summary>
 internal sealed class Converter
 {
     private readonly ImageLimits _limits;
-    private readonly ConvertPlanes _convertPlanes;
 
-    public Converter(ImageLimits limits, ConvertPlanes convertPlanes)
+    public Converter(ImageLimits limits)
     {
-        (_limits, _convertPlanes) = (limits, convertPlanes);
+        _limits = limits;
         Vips.Initialize();
         TiffWarnings.Listen();
     }
@@ -127,15 +117,40 @@ internal sealed class Converter
     {
         var transform = request.Transform;
         if (CheckTransform(transform, header) is { } impossible) return impossible;
-        if (header.Format.IsVector()) return RenderVector(request, header, keepsDamaged);
-        var bytes = GetArray(request.Source);
-        if (!keepsDamaged && _convertPlanes(bytes, header, transform, pixels) is { } resized)
-            return ConversionOutcome.From(resized, default);
-        var frames = Math.Min(header.Frames, transform.GetMaxOutputFrames(header.Format));
-        var likely = transform.GetOutputFormat(header.Format);
+        var (bytes, likely) = (GetArray(request.Source), transform.GetOutputFormat(header.Format));
+        var facts = new RouteFacts(ShapeProbe.AddShape(header, bytes), likely)
+        {
+            IsGraphic = ContentHeuristics.IsGraphic(bytes.Length, header),
+            IsRejected = keepsDamaged,
+            Frames = Math.Min(header.Frames, transform.GetMaxOutputFrames(header.Format)),
+            HasDecoder = OptionalCodecs.Accelerators.Any(codec => !codec.IsEncoder && codec.Format == header.Format),
+            HasAvifEncoder = OptionalCodecs.IsWorking(OptionalCodec.FastAvifOutput),
+            AvifQualityMax = AomEncoder.QualityMax,
+        };
+        if (header.Format.IsVector()) return RenderVector(request, facts, keepsDamaged);
+        if (Route.Choose(transform, facts).ScalesPlanes)
+        {
+            using var planes = ScalePlanes(bytes, transform, facts, pixels);
+            if (planes is not null) return Finish(planes, request, facts, keepsDamaged);
+        }
+        return ScaleWithLibvips(bytes, request, facts with { IsRejected = true }, pixels, keepsDamaged);
+    }
+
+    private WorkingImage? ScalePlanes(byte[] bytes, Transform transform, RouteFacts facts, DecodeCache? pixels)
+    {
+        if (PlanarScaler.Open(bytes, facts.Source, pixels) is not { } source) return null;
+        long Estimate(long result) => ConverterMemory.Estimate(source, transform, facts.Format, result);
+        return PlanarScaler.Scale(
+            source, transform, facts, plan => CheckOutputSize(plan, frames: 1, facts.Format, Estimate) is null);
+    }
+
+    private ConversionOutcome ScaleWithLibvips(
+        byte[] bytes, ConversionRequest request, RouteFacts facts, DecodeCache? pixels, bool keepsDamaged)
+    {
+        var (transform, header, likely) = (request.Transform, facts.Source, facts.Format);
         var decoder = ConverterMemory.EstimateDecoder(header);
         if (CheckMemory(decoder, ConversionFailure.TooManyPixels) is { } tooLarge) return tooLarge;
-        using var source = SourceImage.Open(bytes, header, transform, frames, pixels, keepsDamaged);
+        using var source = SourceImage.Open(bytes, header, transform, facts.Frames, pixels, keepsDamaged);
         var held = ConverterMemory.Estimate(source, transform, likely, resultPixels: 0);
         var refused = CheckSourceSize(source) ?? CheckMemory(held, ConversionFailure.TooManyPixels);
         if (refused is not null) return refused;
@@ -143,33 +158,39 @@ internal sealed class Converter
         long Estimate(long result) => ConverterMemory.Estimate(source, transform, likely, result);
         using var picture = Scaler.Scale(
             source, transform, plan => CheckOutputSize(plan, source.Frames, likely, Estimate), out var refusal);
-        return picture is null ? refusal! : Finish(picture, request, header, keepsDamaged);
+        return picture is null ? refusal! : Finish(picture, request, facts, keepsDamaged);
     }
 
-    private ConversionOutcome RenderVector(ConversionRequest request, ImageHeader header, bool keepsDamaged)
+    private ConversionOutcome RenderVector(ConversionRequest request, RouteFacts facts, bool keepsDamaged)
     {
-        var transform = request.Transform;
-        var likely = transform.GetOutputFormat(header.Format);
-        using var source = VectorRenderer.Open(GetArray(request.Source), header.Format, transform.Page);
+        var (transform, likely) = (request.Transform, facts.Format);
+        using var source = VectorRenderer.Open(GetArray(request.Source), facts.Source.Format, transform.Page);
         long Estimate(long result) => ConverterMemory.Estimate(source, transform, likely, result);
         using var picture = VectorScaler.Scale(
             source, transform, plan => CheckOutputSize(plan, frames: 1, likely, Estimate), out var refusal);
-        var outcome = picture is null ? refusal! : Finish(picture, request, header, keepsDamaged);
+        var outcome = picture is null ? refusal! : Finish(picture, request, facts, keepsDamaged);
         if (outcome.Image is { } image) image.Warnings = source.FindWarnings();
         return outcome;
     }
 
     // Applies the steps that follow scaling.
     private ConversionOutcome Finish(
-        WorkingImage picture, ConversionRequest request, ImageHeader header, bool keepsDamaged)
+        WorkingImage picture, ConversionRequest request, RouteFacts facts, bool keepsDamaged)
     {
         var transform = request.Transform;
-        picture.IsGraphic = ContentHeuristics.IsGraphic(request.Source.Length, header);
         Effects.Apply(picture, transform);
-        var format = Encoder.ChooseBackgroundFormat(picture, transform, transform.GetOutputFormat(header.Format));
+        var format = Encoder.ChooseBackgroundFormat(picture, transform, facts.Format);
         Backdrop.Apply(picture, transform, format);
-        return WatermarkStage.Apply(picture, request, _limits, keepsDamaged)
-            ?? Encode(picture, transform, format, header, keepsDamaged);
+        if (WatermarkStage.Apply(picture, request, _limits, keepsDamaged) is { } failure) return failure;
+        var made = Encoder.Encode(picture, transform, facts with { Format = format });
+        if (!keepsDamaged) made = SourceReuse.Choose(made, picture, request, facts.Source);
+        var image = new ConvertedImage(
+            made.Bytes, made.Format, picture.Width, picture.Height, picture.Frames, facts.Source, release: null)
+        {
+            IsDamaged = keepsDamaged,
+            Route = made.Route,
+        };
+        return ConversionOutcome.From(image, default);
     }
 
     private static ConversionOutcome? CheckTransform(Transform transform, ImageHeader header) =>
@@ -187,18 +208,6 @@ internal sealed class Converter
                 ConversionFailure.TransformImpossible,
                 $"Page {transform.Page} does not exist. The image has {header.Frames} page(s), numbered from 0.")
             : null;
-
-    private static ConversionOutcome Encode(
-        WorkingImage picture, Transform transform, ImageFormat format, ImageHeader header, bool isDamaged)
-    {
-        var (width, height) = (picture.Width, picture.Height);
-        var (bytes, made) = Encoder.Encode(picture, transform, format);
-        var image = new ConvertedImage(bytes, made, width, height, picture.Frames, header, null)
-        {
-            IsDamaged = isDamaged,
-        };
-        return ConversionOutcome.From(image, default);
-    }
 
     private ConversionOutcome? CheckSourceSize(SourceImage source)
     {

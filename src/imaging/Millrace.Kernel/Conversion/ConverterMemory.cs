@@ -2,6 +2,7 @@ using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Decode;
+using Millrace.Kernel.FastPath;
 using Millrace.Kernel.Sandbox;
 
 namespace Millrace.Kernel.Conversion;
@@ -56,6 +57,11 @@ internal static class ConverterMemory
         var depth = source.IsHighBitDepth ? 2 * Held : 0;
         return held + (resultPixels * (GetResultBytesPerPixel(transform, format, source.HasAlpha) + depth));
     }
+
+    /// <summary>Estimates the peak memory for an image that is scaled as planes.</summary>
+    public static long Estimate(IPlanarSource source, Transform transform, ImageFormat format, long resultPixels) =>
+        ((long)source.Size.Width * source.Size.Height * source.PixelBytes)
+        + (resultPixels * Math.Max(Avif, GetResultBytesPerPixel(transform, format, hasAlpha: false) + Held));
 
     /// <summary>Estimates the peak memory for a vector image, which is rendered at the output size.</summary>
     public static long Estimate(VectorRenderer source, Transform transform, ImageFormat format, long resultPixels) =>

@@ -43,15 +43,14 @@ internal static class WarmUp
     /// <param name="announce">Tells the worker which optional codec is being loaded.</param>
     public static void Run(Action<OptionalCodec?> announce)
     {
-        var limits = new ImageLimits();
-        var converter = new Converter(limits, new FastPathConverter(limits).Convert);
+        var converter = new Converter(new ImageLimits());
         Fonts.Load();
         ExternalCodecs.Load();
         var samples = ImageFormats.OutputFormats.Except([ImageFormat.Heic, ImageFormat.Jxl]).ToDictionary(
             format => format, CreateSample);
         foreach (var (format, sample) in samples) Decode(converter, format, sample);
         LoadOptionalCodecs(converter, announce);
-        Accelerators.Load(samples[ImageFormat.Avif], announce);
+        Accelerators.Load(format => samples[format], announce);
         Convert(converter, SvgSamples.CreateCompressed(), [], "format=png");
         if (RuntimeFeature.IsDynamicCodeCompiled) LoadManagedCode(converter, samples);
         ConverterMemory.Release();
@@ -64,7 +63,7 @@ internal static class WarmUp
         {
             Convert(converter, samples[ImageFormat.Jpeg], mark, text);
         }
-        if (CopyrightNotices.FilterXmp(Notice) is null)
+        if (CopyrightNotices.Read([], Notice, []).Xmp is null)
             throw new InvalidOperationException("Warm-up failed: the sample XMP copyright notice was not recognized.");
         Execute(converter, ConversionRequest.CreateInspection(mark, ImageInspector.FullRequest));
         Convert(converter, SvgSamples.CreateCompressed(), mark, "format=svg");
@@ -140,6 +139,6 @@ internal static class WarmUp
         using var rgb = noise.Bandjoin(noise, noise);
         using var typed = rgb.Copy(interpretation: Enums.Interpretation.Srgb);
         using var picture = new WorkingImage(typed.Cast(Enums.BandFormat.Uchar), frames: 1);
-        return Encoder.Encode(picture, Transform.None, format).Bytes;
+        return VipsEncoder.Encode(picture, Transform.None, format);
     }
 }

@@ -10,7 +10,10 @@ internal static class OptionalCodecs
     private const int ReasonLengthMax = 200;
 
     private static readonly List<(OptionalCodec Codec, string Reason)> Faults = [];
-    private static readonly List<OptionalCodec> Accelerators = [];
+    private static readonly List<OptionalCodec> Confirmed = [];
+
+    /// <summary>The accelerators that are installed and have passed their tests.</summary>
+    public static IReadOnlyList<OptionalCodec> Accelerators => Confirmed;
 
     /// <summary>One sentence for the operator about each disabled codec.</summary>
     public static IReadOnlyList<string> Problems =>
@@ -22,10 +25,10 @@ internal static class OptionalCodecs
             fault.Codec.Format == format && !fault.Codec.IsAccelerator && (isEncoder || !fault.Codec.IsEncoder));
 
     /// <summary>Returns whether an accelerator is installed and has passed its test.</summary>
-    public static bool IsWorking(OptionalCodec accelerator) => Accelerators.Contains(accelerator);
+    public static bool IsWorking(OptionalCodec accelerator) => Confirmed.Contains(accelerator);
 
     /// <summary>Records that an accelerator has passed its test.</summary>
-    public static void Confirm(OptionalCodec accelerator) => Accelerators.Add(accelerator);
+    public static void Confirm(OptionalCodec accelerator) => Confirmed.Add(accelerator);
 
     /// <summary>Loads and tests a codec, and disables it if that fails now or has crashed an earlier kernel.</summary>
     /// <param name="announce">Tells the worker which codec is responsible if the process crashes.</param>

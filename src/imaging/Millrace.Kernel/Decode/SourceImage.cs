@@ -45,6 +45,9 @@ internal sealed class SourceImage : IDisposable
     /// <summary>The header from the header probe.</summary>
     public ImageHeader Header => _header;
 
+    /// <summary>The file that libvips reads, or null if the pixels come from the decode cache.</summary>
+    public byte[]? File => _pixels is null ? _prepared.Bytes : null;
+
     /// <summary>Whether the image has an alpha channel.</summary>
     public bool HasAlpha { get; }
 

@@ -26,12 +26,18 @@ internal static unsafe class AomEncoder
 
     private static readonly Version ImageTuningSince = new(3, 13);
 
+    // Without the tuning, graphics reach the score of photographs at a level that is this much coarser.
+    private const int GraphicLevels = 11;
+    private const int LevelMax = 63;
+
     // The quantizer levels at which a quality has the same SSIMULACRA 2 score as with the encoder in libvips. Without
-    // the tuning, higher qualities would need more bytes than they do with libvips.
+    // the tuning, quality 50 has the score of sharp's default, and qualities above the table need more bytes than they
+    // do with libvips.
     private static readonly (int Quality, int Level)[] TunedLevels =
         [(1, 63), (30, 51), (50, 36), (63, 27), (80, 15), (100, 1)];
 
-    private static readonly (int Quality, int Level)[] UntunedLevels = [(1, 63), (30, 45), (50, 27), (63, 15), (75, 7)];
+    private static readonly (int Quality, int Level)[] UntunedLevels =
+        [(1, 63), (30, 45), (50, 27), (64, 20), (75, 11)];
 
     private static nint Library;
 
@@ -53,13 +59,14 @@ internal static unsafe class AomEncoder
     public static int QualityMax => (Version >= ImageTuningSince ? TunedLevels : UntunedLevels)[^1].Quality;
 
     /// <summary>Returns the AV1 data, or null if the library fails.</summary>
-    public static byte[]? Encode(PlanarImage image, int quality, int effort)
+    /// <param name="isGraphic">Whether the image consists of text and flat colors.</param>
+    public static byte[]? Encode(PlanarImage image, int quality, int effort, bool isGraphic)
     {
         var context = stackalloc long[StructureWords];
         if (!Initialize(context, image)) return null;
         try
         {
-            foreach (var (name, value) in GetOptions(quality, effort))
+            foreach (var (name, value) in GetOptions(quality, effort, isGraphic))
             {
                 if (!SetOption(context, name, value)) return null;
             }
@@ -75,19 +82,23 @@ internal static unsafe class AomEncoder
     }
 
     // Newer versions have a tuning for still images. For older ones, these options come closest to it.
-    private static (string Name, object Value)[] GetOptions(int quality, int effort)
+    private static (string Name, object Value)[] GetOptions(int quality, int effort, bool isGraphic)
     {
         (string, object)[] common =
         [
             ("cpu-used", EncodingDefaults.EffortMax - effort), ("color-primaries", AvifWriter.Primaries),
             ("transfer-characteristics", AvifWriter.Transfer), ("matrix-coefficients", AvifWriter.Matrix),
+            .. isGraphic ? [("tune-content", "screen"), ("enable-palette", 1)] : Array.Empty<(string, object)>(),
         ];
         if (Version >= ImageTuningSince)
-            return [.. common, ("tune", "iq"), ("cq-level", GetLevel(TunedLevels, quality))];
+            return [("tune", "iq"), .. common, ("cq-level", GetLevel(TunedLevels, quality))];
+        // Steep matrices save bytes at a low quality. At a higher one, they only add blocks and blur.
+        var flatness = Math.Clamp((quality - 30) / 5, 0, 4);
         return
         [
-            .. common, ("enable-qm", 1), ("qm-min", 2), ("qm-max", 10), ("enable-chroma-deltaq", 1), ("sharpness", 7),
-            ("cq-level", GetLevel(UntunedLevels, quality)),
+            .. common, ("enable-qm", 1), ("qm-min", 2 + flatness), ("qm-max", 10 + (flatness / 2)),
+            ("enable-chroma-deltaq", 1), ("sharpness", 7),
+            ("cq-level", Math.Min(LevelMax, GetLevel(UntunedLevels, quality) + (isGraphic ? GraphicLevels : 0))),
         ];
     }
 
@@ -107,7 +118,8 @@ internal static unsafe class AomEncoder
         var getDefaults = (delegate* unmanaged<nint, Settings*, uint, int>)Find("aom_codec_enc_config_default");
         if (getDefaults(codec, settings, AllIntra) != 0) return false;
         (settings->Width, settings->Height, settings->Profile) =
-            (image.Width, image.Height, image.Sampling == 1 ? 1 : 0);
+            (image.Width, image.Height, HasFullChroma(image) ? 1 : 0);
+        settings->IsGray = image.IsGray ? 1 : 0;
         (settings->Threads, settings->Frames, settings->Lookahead, settings->RateMode) = (1, 1, 0, ConstantQuality);
         var initialize = (delegate* unmanaged<long*, nint, Settings*, long, int, int>)Find("aom_codec_enc_init_ver");
         var outcome = AbiMismatch;
@@ -132,11 +144,12 @@ internal static unsafe class AomEncoder
         var picture = (Picture*)memory;
         var wrap = (delegate* unmanaged<Picture*, int, int, int, int, byte*, nint>)Find("aom_img_wrap");
         var encode = (delegate* unmanaged<long*, Picture*, long, ulong, long, int>)Find("aom_codec_encode");
-        var planes = image.Planes;
+        // A monochrome picture has the layout of 4:2:0, and its chroma samples are ignored.
+        var planes = image.IsGray ? [image.Planes[0], image.Planes[0], image.Planes[0]] : image.Planes;
         foreach (var plane in planes) plane.RepeatEdges();
         fixed (byte* y = planes[0].RowAt(0), cb = planes[1].RowAt(0), cr = planes[2].RowAt(0))
         {
-            if (wrap(picture, image.Sampling == 1 ? Planar444 : Planar420, image.Width, image.Height, 1, y) == 0)
+            if (wrap(picture, HasFullChroma(image) ? Planar444 : Planar420, image.Width, image.Height, 1, y) == 0)
                 return false;
             (picture->Cb, picture->Cr, picture->IsFullRange) = ((nint)cb, (nint)cr, 1);
             (picture->YStride, picture->CbStride, picture->CrStride) =
@@ -157,6 +170,8 @@ internal static unsafe class AomEncoder
         return null;
     }
 
+    private static bool HasFullChroma(PlanarImage image) => image is { Sampling: 1, IsGray: false };
+
     private static nint Find(string name) => NativeLibrary.GetExport(Library, name);
 
     [StructLayout(LayoutKind.Explicit)]
@@ -169,6 +184,7 @@ internal static unsafe class AomEncoder
         [FieldOffset(20)] public int Frames;
         [FieldOffset(56)] public int Lookahead;
         [FieldOffset(96)] public int RateMode;
+        [FieldOffset(208)] public int IsGray;
     }
 
     [StructLayout(LayoutKind.Explicit)]

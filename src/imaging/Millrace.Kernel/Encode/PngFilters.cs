@@ -15,7 +15,7 @@ internal static class PngFilters
     // A sample lacks the repetitions between distant rows, which favor unfiltered data. Filters must win clearly.
     private const double SampleRatioMax = 0.93;
 
-    // Photographs do not compress this well.
+    // Photographs do not compress this well. Alpha is not counted, because it is mostly flat.
     private const double GraphicBytesPerSampleMax = 0.25;
 
     /// <summary>Encodes an image with the filter setting that is expected to give the smaller file.</summary>
@@ -30,8 +30,8 @@ internal static class PngFilters
         if (isSampled && !FiltersShrinkSample()) return encode(image, Enums.ForeignPngFilter.None, keep);
         var filtered = encode(image, Enums.ForeignPngFilter.All, keep);
         // A sample is reliable only for a photograph. Graphics are encoded both ways, so that they never grow.
-        if (isSampled && filtered.Length > GraphicBytesPerSampleMax * image.Width * image.Height * image.Bands)
-            return filtered;
+        var samples = (double)image.Width * image.Height * (image.Bands - (image.HasAlpha() ? 1 : 0));
+        if (isSampled && filtered.Length > GraphicBytesPerSampleMax * samples) return filtered;
         var plain = encode(image, Enums.ForeignPngFilter.None, keep);
         return filtered.Length < plain.Length ? filtered : plain;
 

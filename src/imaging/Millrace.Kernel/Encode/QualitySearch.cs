@@ -13,8 +13,9 @@ internal static class QualitySearch
     /// <param name="range">The default quality range, used if the transform does not specify one.</param>
     /// <param name="quality">The initial quality if automatic quality is not requested.</param>
     /// <param name="encode">Encodes the image at a given quality.</param>
-    public static byte[] Encode(
-        WorkingImage picture, Transform transform, (int Min, int Max) range, int quality, Func<int, byte[]> encode)
+    public static EncodedImage Encode(
+        WorkingImage picture, Transform transform, (int Min, int Max) range, int quality,
+        Func<int, EncodedImage> encode)
     {
         var best = transform.AutoQuality switch
         {
@@ -22,10 +23,11 @@ internal static class QualitySearch
             { Measure: QualityMeasure.Size } auto => SearchBySize(encode, auto, range),
             { } auto => SearchBySimilarity(encode, auto, range, picture),
         };
-        return transform.BytesMax is { } bytesMax ? FitToSize(encode, 1, best, bytesMax).Bytes : best.Bytes;
+        return transform.BytesMax is { } bytesMax ? FitToSize(encode, 1, best, bytesMax).Image : best.Image;
     }
 
-    private static EncodedCandidate SearchBySize(Func<int, byte[]> encode, AutoQuality wanted, (int Min, int Max) range)
+    private static EncodedCandidate SearchBySize(
+        Func<int, EncodedImage> encode, AutoQuality wanted, (int Min, int Max) range)
     {
         var high = wanted.Max ?? Math.Max(range.Max, wanted.Min ?? 1);
         var low = wanted.Min ?? Math.Min(range.Min, high);
@@ -33,17 +35,18 @@ internal static class QualitySearch
     }
 
     // Finds the highest quality that fits the size limit. Falls back to the lowest quality.
-    private static EncodedCandidate FitToSize(Func<int, byte[]> encode, int min, EncodedCandidate highest, int bytesMax)
+    private static EncodedCandidate FitToSize(
+        Func<int, EncodedImage> encode, int min, EncodedCandidate highest, int bytesMax)
     {
         var last = highest;
-        if (last.Bytes.Length <= bytesMax) return last;
+        if (last.Image.Bytes.Length <= bytesMax) return last;
         EncodedCandidate? fitting = null;
         var (low, high) = (min, highest.Quality - 1);
         while (low <= high)
         {
             var middle = (low + high) / 2;
             last = new EncodedCandidate(middle, encode(middle));
-            if (last.Bytes.Length <= bytesMax) (fitting, low) = (last, middle + 1);
+            if (last.Image.Bytes.Length <= bytesMax) (fitting, low) = (last, middle + 1);
             else high = middle - 1;
         }
         return fitting ?? last;
@@ -51,7 +54,7 @@ internal static class QualitySearch
 
     // Finds the lowest quality that meets the DSSIM target, stopping early at a result within the tolerance.
     private static EncodedCandidate SearchBySimilarity(
-        Func<int, byte[]> encode, AutoQuality wanted, (int Min, int Max) range, WorkingImage picture)
+        Func<int, EncodedImage> encode, AutoQuality wanted, (int Min, int Max) range, WorkingImage picture)
     {
         using var original = Similarity.ExtractLuminance(picture.Image, picture.Height);
         var high = wanted.Max ?? Math.Max(range.Max, wanted.Min ?? 1);
@@ -61,7 +64,7 @@ internal static class QualitySearch
         {
             var middle = (low + high) / 2;
             var last = new EncodedCandidate(middle, encode(middle));
-            var unlike = Similarity.ComputeDssim(original, last.Bytes, picture.Height);
+            var unlike = Similarity.ComputeDssim(original, last.Image.Bytes, picture.Height);
             if (Math.Abs(unlike - (double)wanted.Target) <= (double)wanted.Error) return last;
             if (unlike < (double)wanted.Target) (alike, high) = (last, middle - 1);
             else if (middle == high) return alike ?? last;
@@ -70,5 +73,5 @@ internal static class QualitySearch
         return alike!.Value;
     }
 
-    private readonly record struct EncodedCandidate(int Quality, byte[] Bytes);
+    private readonly record struct EncodedCandidate(int Quality, EncodedImage Image);
 }

@@ -1,9 +1,6 @@
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.KernelProtocol;
-using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Planes;
 using Millrace.Kernel.Decode;
-using Millrace.Kernel.Encode;
 using Millrace.Kernel.Pixels;
 
 namespace Millrace.Kernel.FastPath;
@@ -32,32 +29,18 @@ internal sealed class HeifSource(byte[] bytes, ImageHeader header, HeifImage ima
 
     public static HeifSource? Open(byte[] bytes, ImageHeader header)
     {
-        var isAvailable = header.Format == ImageFormat.Avif
-            ? OptionalCodecs.IsWorking(OptionalCodec.FastAvifInput)
-            : OptionalCodecs.IsWorking(OptionalCodec.FastHeicInput) && ExternalCodecs.CanRead(ImageFormat.Heic);
-        return isAvailable ? Parse(bytes, header) : null;
-    }
-
-    /// <summary>Opens an image without checking that its decoder is available.</summary>
-    public static HeifSource? Parse(byte[] bytes, ImageHeader header)
-    {
         if (HeifImage.Read(bytes, header) is not { } image || !image.Tiles.All(tile => Has8Bits(header, tile)))
             return null;
         return image.Color is not { } color || IsSupported(color) ? new(bytes, header, image) : null;
     }
 
-    public bool MayHaveCopyright()
-    {
-        var (exif, xmp) = (image.FindItems(bytes, "Exif"u8), image.FindItems(bytes, "mime"u8));
-        return exif.Count + xmp.Count > IPlanarSource.MetadataBlocksMax
-            || exif.Exists(item => BoxedExif.Read(item.ToArray()) is not { } tiff || ExifCopyright.MayBePresent(tiff))
-            || xmp.Exists(item => CopyrightNotices.FilterXmp(item.Span) is not null);
-    }
+    public CopyrightNotices ReadNotices() => CopyrightNotices.Read(
+        BoxedExif.Read(image.FindItems(bytes, "Exif"u8).FirstOrDefault().ToArray()),
+        image.FindItems(bytes, "mime"u8).Find(item => item.Span.IndexOf("RDF"u8) >= 0).Span, []);
 
-    public PlanarImage? Resize(ScalePlan plan, (int X, int Y) place, int sampling)
+    public PlanarImage? Resize(Framing framing)
     {
-        var skipsFilters = Size.Width >= UnfilteredReductionMin * plan.ScaledWidth
-            && Size.Height >= UnfilteredReductionMin * plan.ScaledHeight
+        var skipsFilters = framing.GetReduction(Size) >= UnfilteredReductionMin
             && header.PixelsPerFrame <= UnfilteredPixelsPerByteMax * image.Tiles.Sum(tile => (long)tile.Data.Length);
         TileAssembler? assembler = null;
         try
@@ -74,7 +57,7 @@ internal sealed class HeifSource(byte[] bytes, ImageHeader header, HeifImage ima
             : De265Decoder.Decode(tile, skipsFilters, Add);
 
         bool Add(DecodedTile tile) =>
-            tile.Bits == 8 && (assembler ??= CreateAssembler(tile, plan, place, sampling))?.Add(tile) == true;
+            tile.Bits == 8 && (assembler ??= CreateAssembler(tile, framing))?.Add(tile) == true;
     }
 
     // Checks the declared depth, so that deep images are not decoded twice.
@@ -86,7 +69,7 @@ internal sealed class HeifSource(byte[] bytes, ImageHeader header, HeifImage ima
     private static bool IsSupported(CodePoints color) => color.Matrix is 2 or 5 or 6
         && ColorDescription.FromCodePoints(color.Primaries, color.Transfer) is null or { Curve: TransferCurve.Srgb };
 
-    private TileAssembler? CreateAssembler(DecodedTile first, ScalePlan plan, (int X, int Y) place, int sampling)
+    private TileAssembler? CreateAssembler(DecodedTile first, Framing framing)
     {
         var color = image.Color ?? first.Color;
         if (!IsSupported(color) || !TileAssembler.Fits(image, first)) return null;
@@ -99,6 +82,6 @@ internal sealed class HeifSource(byte[] bytes, ImageHeader header, HeifImage ima
             Sampling = first.GetSampling(1),
             IsLimitedRange = !color.IsFullRange,
         };
-        return SampleResizer.Create(layout, plan, place, sampling) is { } resizer ? new(image, first, resizer) : null;
+        return SampleResizer.Create(layout, framing) is { } resizer ? new(image, first, resizer) : null;
     }
 }

@@ -1,8 +1,6 @@
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
 using Millrace.Jpeg.Planes;
-using Millrace.Kernel.Encode;
 using Millrace.Kernel.Pixels;
 
 namespace Millrace.Kernel.FastPath;
@@ -23,18 +21,21 @@ internal sealed class JpegSource(JpegResizer jpeg) : IPlanarSource
         return JpegResizer.Open(bytes) is { } jpeg ? new(jpeg) : null;
     }
 
-    public bool MayHaveCopyright() => jpeg.Metadata.Count > IPlanarSource.MetadataBlocksMax
-        || jpeg.Metadata.Any(segment => MayHaveCopyright(segment.Span));
-
-    public PlanarImage? Resize(ScalePlan plan, (int X, int Y) place, int sampling) =>
-        jpeg.Resize(plan, place, sampling);
-
-    // Each segment starts with an identifier and a null byte. Exif has a second null byte.
-    private static bool MayHaveCopyright(ReadOnlySpan<byte> segment)
+    public CopyrightNotices ReadNotices()
     {
-        if (segment.StartsWith("Exif\0\0"u8)) return ExifCopyright.MayBePresent(segment[6..]);
-        return segment.StartsWith("http://ns.adobe.com/xap/"u8)
-            ? CopyrightNotices.FilterXmp(segment[(segment.IndexOf((byte)0) + 1)..]) is not null
-            : CopyrightNotices.FilterIptc(segment) is not null;
+        var xmp = Find("http://ns.adobe.com/xap/"u8);
+        return CopyrightNotices.Read(Find("Exif\0"u8), xmp[(xmp.IndexOf((byte)0) + 1)..], Find("Photo"u8));
+    }
+
+    public PlanarImage? Resize(Framing framing) => jpeg.Resize(framing);
+
+    // Each segment starts with an identifier and a null byte.
+    private ReadOnlySpan<byte> Find(ReadOnlySpan<byte> identifier)
+    {
+        foreach (var segment in jpeg.Metadata)
+        {
+            if (segment.Span.StartsWith(identifier)) return segment.Span;
+        }
+        return [];
     }
 }

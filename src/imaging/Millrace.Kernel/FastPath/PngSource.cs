@@ -1,15 +1,14 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
 using System.IO.Hashing;
-using System.Runtime.InteropServices;
 using System.Text;
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Planes;
+using Millrace.Kernel.Pixels;
 
 namespace Millrace.Kernel.FastPath;
 
-/// <summary>An 8-bit RGB or RGBA PNG without interlacing or transparent pixels, which is scaled row by row.</summary>
+/// <summary>An 8-bit RGB or RGBA PNG without interlacing, which is decoded row by row.</summary>
 internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes) : IPlanarSource
 {
     private const int FirstChunk = 8;
@@ -20,7 +19,7 @@ internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes
         ["IHDR", "IEND", "gAMA", "cHRM", "sRGB", "cICP", "pHYs", "tIME", "bKGD", "sBIT", "iDOT"];
 
     private readonly List<Range> _data = [];
-    private bool _hasMetadata;
+    private bool _hasXmp;
 
     public (int Width, int Height) Size => (header.Width, header.Height);
 
@@ -36,38 +35,43 @@ internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes
         return HeaderProbe.ReadColor(bytes, ImageFormat.Png) is null && source.ReadChunks() ? source : null;
     }
 
-    public bool MayHaveCopyright() => _hasMetadata;
-
-    public PlanarImage? Resize(ScalePlan plan, (int X, int Y) place, int sampling)
+    // Only XMP can be present. libvips reads it from the header, wherever and however it is stored.
+    public CopyrightNotices ReadNotices()
     {
-        using var resizer = SampleResizer.Create(new(header.Width, header.Height), plan, place, sampling);
-        if (resizer is null) return null;
+        if (!_hasXmp) return CopyrightNotices.None;
+        using var image = NetVips.Image.NewFromBuffer(bytes);
+        return SourceMetadata.ReadNotices(image);
+    }
+
+    public PlanarImage? Resize(Framing framing)
+    {
+        using var resizer = SampleResizer.Create(new(header.Width, header.Height), framing);
+        return resizer is not null && ReadRows(row =>
+        {
+            if (pixelBytes == 4 && !Transparency.IsOpaque(row)) return false;
+            resizer.AddPixels(row, pixelBytes);
+            return true;
+        }) ? resizer.Finish() : null;
+    }
+
+    /// <summary>Decodes all rows. Returns false if the data is corrupt or the consumer rejects a row.</summary>
+    public bool ReadRows(Func<ReadOnlySpan<byte>, bool> consumer)
+    {
         try
         {
-            using var rows = new ZLibStream(new ChunkStream(bytes, _data), CompressionMode.Decompress);
-            return ReadRows(rows, resizer) && rows.ReadByte() < 0 ? resizer.Finish() : null;
+            using var inflated = new ZLibStream(new ChunkStream(bytes, _data), CompressionMode.Decompress);
+            var rows = new PngRows(inflated, header.Width * pixelBytes, pixelBytes);
+            for (var y = 0; y < header.Height; y++)
+            {
+                if (!consumer(rows.Read())) return false;
+            }
+            return inflated.ReadByte() < 0;
         }
         catch (Exception exception) when (exception is InvalidDataException or IOException)
         {
-            return null;
+            return false;
         }
     }
-
-    private bool ReadRows(Stream inflated, SampleResizer resizer)
-    {
-        var rows = new PngRows(inflated, header.Width * pixelBytes, pixelBytes);
-        for (var y = 0; y < header.Height; y++)
-        {
-            var row = rows.Read();
-            if (pixelBytes == 4 && !IsOpaque(row)) return false;
-            resizer.AddPixels(row, pixelBytes);
-        }
-        return true;
-    }
-
-    // As a little-endian integer, a pixel has its alpha in the highest byte.
-    private static bool IsOpaque(ReadOnlySpan<byte> row) =>
-        !MemoryMarshal.Cast<byte, uint>(row).ContainsAnyInRange(0u, 0xFEFF_FFFF);
 
     private bool ReadChunks()
     {
@@ -92,7 +96,7 @@ internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes
         if (kind is "tEXt" or "zTXt" or "iTXt")
         {
             // libvips reads XMP from these chunks, and other programs store Exif in a "Raw profile".
-            _hasMetadata |= bytes.AsSpan(body).StartsWith("XML:"u8);
+            _hasXmp |= bytes.AsSpan(body).StartsWith("XML:"u8);
             return !bytes.AsSpan(body).StartsWith("Raw profile"u8);
         }
         if (kind != "IDAT") return IgnoredChunks.Contains(kind);

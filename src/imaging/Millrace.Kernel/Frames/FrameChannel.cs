@@ -35,6 +35,7 @@ internal sealed class FrameChannel
         {
             IsDamaged = image.IsDamaged,
             Warnings = image.Warnings,
+            Route = image.Route,
         };
         Send(header, image.Bytes.Span);
     }

@@ -1,5 +1,6 @@
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
+using Millrace.Jpeg.Planes;
 using Millrace.Kernel.Pixels;
 using NetVips;
 
@@ -18,12 +19,12 @@ internal static class Backdrop
     public static void Apply(WorkingImage picture, Transform transform, ImageFormat format)
     {
         var background = ForFormat(transform.Background ?? Transparent);
-        var fill = transform.Fill;
+        var (area, width, height) = GetCanvas(picture, transform);
+        var fill = GetVisibleFill(picture, transform, width, height);
         if (fill is { Kind: not FillKind.Color }) picture.Materialize();
         var color = fill is null
             ? background
             : ForFormat(fill.Kind == FillKind.Auto ? GetAverage(picture) : fill.Color);
-        var (area, width, height) = GetCanvas(picture, transform);
         if (fill is { Kind: FillKind.Blur })
         {
             picture.ApplyToFrames(image => PlaceOnBlur(image, area, width, height, fill.IsBehind));
@@ -41,6 +42,10 @@ internal static class Backdrop
         Color ForFormat(Color each) => format.SupportsAlpha() ? each : CompositeOverWhite(each);
     }
 
+    // An opaque image that covers the canvas hides any fill.
+    private static CanvasFill? GetVisibleFill(WorkingImage picture, Transform transform, int width, int height) =>
+        picture.HasAlpha || (width, height) != (picture.Width, picture.Height) ? transform.Fill : null;
+
     private static Color CompositeOverWhite(Color color)
     {
         return new Color(Over(color.Red), Over(color.Green), Over(color.Blue));
@@ -51,7 +56,7 @@ internal static class Backdrop
     // Must run before extending and padding. Otherwise, a translucent fill would be applied twice to the added border.
     private static void Underlay(WorkingImage picture, Color fill)
     {
-        if (fill.Alpha == 0 || !picture.Image.HasAlpha()) return;
+        if (fill.Alpha == 0 || !picture.HasAlpha) return;
         picture.Apply(image => Colors.PromoteForColor(image, fill));
         picture.Apply(image => fill.Alpha == byte.MaxValue
             ? image.Flatten(background: Colors.ToBandValues(fill, image.Bands - 1))
@@ -102,6 +107,11 @@ internal static class Backdrop
     private static void Embed(WorkingImage picture, Color fill, int x, int y, int width, int height)
     {
         if ((width, height) == (picture.Width, picture.Height)) return;
+        if (picture.Planes is { Planes.Count: 3, Sampling: 1 } planes && fill.Alpha == byte.MaxValue)
+        {
+            picture.Replace(planes.Place(new(x, y, width, height), fill));
+            return;
+        }
         if (picture.Frames > 1) picture.Materialize();
         picture.Apply(image => Colors.PromoteForColor(image, fill));
         if (fill.Alpha < byte.MaxValue) picture.Apply(Colors.WithAlpha);

@@ -1,4 +1,5 @@
 using Millrace.Imaging.Transforms;
+using Millrace.Jpeg.Planes;
 using Millrace.Kernel.Pixels;
 using NetVips;
 
@@ -24,6 +25,12 @@ internal static class Effects
         picture.Materialize();
         foreach (var filter in filters) filter();
     }
+
+    /// <summary>
+    /// Returns whether the transform has a filter other than sharpening, which changes only the luma.
+    /// </summary>
+    public static bool ChangesColors(Transform transform) => transform is not
+    { Grayscale: false, BlurAreas: null, Blur: 0, ProgressiveBlur: null, Unsharp: null, Tones: null, Pixelate: 0 };
 
     private static IEnumerable<Action> GetFilters(WorkingImage picture, Transform transform)
     {
@@ -51,8 +58,11 @@ internal static class Effects
     private static void Pixelate(WorkingImage picture, int side) =>
         picture.ApplyToFrames(image => WithPremultipliedAlpha(image, x => Pixelate(x, side)));
 
-    private static void Sharpen(WorkingImage picture, double sigma) =>
-        picture.ApplyToFrames(image => Sharpen(image, sigma, colors => SharpenOpaque(colors, sigma)));
+    private static void Sharpen(WorkingImage picture, double sigma)
+    {
+        if (picture.Planes is { } planes) LumaSharpener.Apply(planes.Planes[0], sigma);
+        else picture.ApplyToFrames(image => Sharpen(image, sigma, colors => SharpenOpaque(colors, sigma)));
+    }
 
     private static void Sharpen(WorkingImage picture, Unsharp mask) =>
         picture.ApplyToFrames(image => Sharpen(image, 1, colors => SharpenOpaque(colors, mask)));

@@ -1,4 +1,7 @@
+using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;
+using Millrace.Jpeg.Planes;
+using Millrace.Kernel.FastPath;
 using NetVips;
 
 namespace Millrace.Kernel.Operations;
@@ -6,13 +9,24 @@ namespace Millrace.Kernel.Operations;
 /// <summary>Resizes images of any sample format.</summary>
 internal static class Resampling
 {
+    // Smaller than the threshold of the large object heap.
+    private const int BatchBytes = 80_000;
+
     /// <summary>Resizes an image. Returns the same instance if it already has the given dimensions.</summary>
+    /// <param name="png">The file of an unchanged image, if Millrace's faster PNG decoder can read it.</param>
     public static Image Resize(
-        Image image, int width, int height, Interpolation interpolation = Interpolation.Lanczos3)
+        Image image, int width, int height, Interpolation interpolation = Interpolation.Lanczos3, PngSource? png = null)
     {
         var kernel = ToVipsKernel(interpolation);
         if ((width, height) == (image.Width, image.Height)) return image;
         if (!image.HasAlpha()) return Scale(image, width, height, kernel);
+
+        if (image is { Bands: RgbaScaler.PixelBytes, Format: Enums.BandFormat.Uchar } && kernel == Enums.Kernel.Lanczos3
+            && (long)width * height <= Route.PixelsMax
+            && RgbaScaler.Supports((image.Width, image.Height), (width, height)))
+        {
+            return ReduceRgba(image, width, height, png);
+        }
 
         // Premultiply so that the color of transparent pixels does not bleed into their neighbors.
         using var premultiplied = image.Premultiply();
@@ -21,6 +35,36 @@ internal static class Resampling
         if (image.Format is Enums.BandFormat.Float or Enums.BandFormat.Double) return straight.Copy();
         using var rounded = straight.Rint();
         return rounded.Cast(image.Format);
+    }
+
+    // libvips needs several passes over floating-point pixels for this, which takes eight times as long.
+    private static Image ReduceRgba(Image image, int width, int height, PngSource? png)
+    {
+        using var scaler = new RgbaScaler((image.Width, image.Height), (width, height));
+        if (png is null) ReadRows(image, scaler);
+        else if (!png.ReadRows(Add)) return ReduceRgba(image, width, height, png: null);
+        using var pixels = Image.NewFromMemoryCopy(scaler.Pixels, width, height, image.Bands, image.Format);
+        // The result gets the metadata of the source image, whose pixels are covered and therefore not read again.
+        using var header = image.ExtractArea(0, 0, width, height);
+        return header.Insert(pixels, 0, 0);
+
+        bool Add(ReadOnlySpan<byte> row)
+        {
+            scaler.AddRow(row);
+            return true;
+        }
+    }
+
+    private static void ReadRows(Image image, RgbaScaler scaler)
+    {
+        using var region = Region.New(image);
+        var rowBytes = image.Width * RgbaScaler.PixelBytes;
+        var batch = Math.Max(1, BatchBytes / rowBytes);
+        for (var top = 0; top < image.Height; top += batch)
+        {
+            var rows = region.Fetch(0, top, image.Width, Math.Min(batch, image.Height - top));
+            for (var at = 0; at < rows.Length; at += rowBytes) scaler.AddRow(rows.AsSpan(at, rowBytes));
+        }
     }
 
     private static Image Scale(Image image, int width, int height, Enums.Kernel kernel)

@@ -1,7 +1,9 @@
 using System.Numerics;
 using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Decode;
+using Millrace.Kernel.FastPath;
 using Millrace.Kernel.Pixels;
 using NetVips;
 
@@ -71,6 +73,7 @@ internal static class Scaler
     {
         var image = randomAccess || source.IsOriented ? source.ReadWhole() : source.Read(source.Width, source.Height);
         var picture = new WorkingImage(image, source.Frames) { SourceSize = (source.Width, source.Height) };
+        picture.HasSourceColors = !source.NeedsTransform;
         if (source.IsOriented) picture.Apply(image => image.Autorot());
         picture.Apply(image => ConvertColors(image, source));
         return picture;
@@ -90,7 +93,8 @@ internal static class Scaler
         };
         var (across, down) = source.IsTransposed ? (height, width) : (width, height);
         // Frames are stacked vertically and decoded in order. Resize each one separately so that they do not blend.
-        if (source.Frames == 1) picture.Apply(image => Resampling.Resize(image, across, down, interpolation));
+        if (source.Frames == 1)
+            picture.Apply(image => Resampling.Resize(image, across, down, interpolation, OpenRgbaPng(source)));
         else picture.ApplyToFrames(frame => ResizeToMemory(frame, across, down, interpolation));
         picture.Apply(image => ConvertColors(image, source));
         if (!source.IsOriented) return picture;
@@ -98,6 +102,10 @@ internal static class Scaler
         picture.Apply(image => image.Autorot());
         return picture;
     }
+
+    private static PngSource? OpenRgbaPng(SourceImage source) =>
+        source is { Header.Format: ImageFormat.Png, HasAlpha: true, File: { } file }
+        && PngSource.Open(file, source.Header) is { PixelBytes: 4 } png ? png : null;
 
     private static Image ResizeToMemory(Image frame, int width, int height, Interpolation interpolation)
     {

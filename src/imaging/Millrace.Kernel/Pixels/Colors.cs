@@ -1,5 +1,6 @@
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
+using Millrace.Jpeg.Planes;
 using NetVips;
 
 namespace Millrace.Kernel.Pixels;
@@ -26,7 +27,7 @@ internal static class Colors
 
         // A color profile no longer applies after conversion to grayscale.
         var keeps = transform is { Color: ColorPolicy.Keep, Grayscale: false };
-        return !keeps && HasMatchingProfile(image) && !SrgbProfiles.IsEquivalent(GetProfile(image)!, image.Bands < 3);
+        return !keeps && HasMatchingProfile(image) && !ProfileAnalysis.Get(GetProfile(image), image.Bands < 3).IsSrgb;
     }
 
     /// <summary>
@@ -40,6 +41,24 @@ internal static class Colors
             SrgbProfile, intent: Enums.Intent.Relative, blackPointCompensation: true, embedded: true,
             inputProfile: image.Interpretation == Enums.Interpretation.Cmyk ? "cmyk" : null);
         return converted.Format == Enums.BandFormat.Uchar ? converted.Copy() : ToEightBits(converted);
+    }
+
+    /// <summary>Converts planes to sRGB. A profile that is empty or does not match their channels is ignored.</summary>
+    public static void ToSrgb(WorkingImage picture, ReadOnlyMemory<byte> profile)
+    {
+        var planes = picture.Planes!;
+        var analysis = Matches(profile.Span, planes.IsGray) ? ProfileAnalysis.Get(profile.Span, planes.IsGray) : null;
+        picture.HasSourceColors = analysis is not { IsSrgb: false };
+        if (analysis is not { IsSrgb: false }) return;
+        if (analysis.Matrix is { } matrix)
+        {
+            var pixels = planes.ToPixels();
+            matrix.Apply(pixels);
+            picture.Replace(PlaneBuilder.FromPixels(pixels, planes.Width, planes.Height, planes.Sampling));
+            return;
+        }
+        picture.Apply(image => WithProfile(image, analysis.Profile));
+        picture.Apply(ToSrgb);
     }
 
     /// <summary>Converts any libvips sample format to 8-bit sRGB or grayscale without using an ICC profile.</summary>
@@ -88,13 +107,7 @@ internal static class Colors
     }
 
     /// <summary>Returns whether the color space of the embedded profile matches the image's current bands.</summary>
-    public static bool HasMatchingProfile(Image image)
-    {
-        var space = GetProfile(image).AsSpan() is { Length: > ProfileSpaceAt + 4 } profile
-            ? profile[ProfileSpaceAt..]
-            : [];
-        return space.StartsWith(image.Bands < 3 ? "GRAY"u8 : "RGB "u8);
-    }
+    public static bool HasMatchingProfile(Image image) => Matches(GetProfile(image), image.Bands < 3);
 
     /// <summary>Converts a color to the libvips value array for an image with the given number of bands.</summary>
     public static double[] ToBandValues(Color color, int bands) => bands switch
@@ -123,4 +136,7 @@ internal static class Colors
 
     public static byte[]? GetProfile(Image image) =>
         image.Contains(ProfileField) ? image.Get(ProfileField) as byte[] : null;
+
+    private static bool Matches(ReadOnlySpan<byte> profile, bool isGray) =>
+        profile.Length > ProfileSpaceAt + 4 && profile[ProfileSpaceAt..].StartsWith(isGray ? "GRAY"u8 : "RGB "u8);
 }

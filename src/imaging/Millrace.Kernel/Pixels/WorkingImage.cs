@@ -1,18 +1,44 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Numerics;
 using Millrace.Imaging.Transforms;
+using Millrace.Jpeg.Planes;
 using NetVips;
 
 namespace Millrace.Kernel.Pixels;
 
 /// <summary>
-/// The image being processed by the pipeline: one libvips image with animation frames stacked vertically. Each step
-/// replaces the image and disposes the previous one. libvips holds its own references to inputs it still needs.
+/// The image being processed by the pipeline: either YCbCr planes, or one libvips image with animation frames stacked
+/// vertically. Each step replaces the image and disposes the previous one. libvips holds its own references to inputs
+/// it still needs.
 /// </summary>
-internal sealed class WorkingImage(Image image, int frames) : IDisposable
+internal sealed class WorkingImage : IDisposable
 {
-    public Image Image { get; private set; } = image;
+    private Image? _image;
 
-    public int Frames { get; private set; } = frames;
+    public WorkingImage(Image image, int frames) => (_image, Frames) = (image, frames);
+
+    public WorkingImage(PlanarImage planes) => (Planes, Frames) = (planes, 1);
+
+    /// <summary>The planes, or null after any step has used <see cref="Image"/>.</summary>
+    public PlanarImage? Planes { get; private set; }
+
+    /// <summary>The libvips image. Planes are converted to RGB when it is first used.</summary>
+    public Image Image
+    {
+        get
+        {
+            LeavePlanes();
+            return _image;
+        }
+    }
+
+    public int Frames { get; private set; }
+
+    /// <summary>Whether the source image is known to be in sRGB, so that its colors have not been converted.</summary>
+    public bool HasSourceColors { get; set; }
+
+    /// <summary>The notices to write, or null if they have not been read or are not wanted.</summary>
+    public CopyrightNotices? Notices { get; set; }
 
     /// <summary>The scale, crop and canvas dimensions, or null before scaling.</summary>
     public ScalePlan? Plan { get; set; }
@@ -26,19 +52,34 @@ internal sealed class WorkingImage(Image image, int frames) : IDisposable
     /// <summary>The dimensions of the source image after orientation is applied.</summary>
     public (int Width, int Height) SourceSize { get; init; }
 
-    /// <summary>Whether the source image is a graphic instead of a photograph, which affects the encoder.</summary>
-    public bool IsGraphic { get; set; }
+    public int Width => Planes?.Width ?? Image.Width;
 
-    public int Width => Image.Width;
+    public int Height => Planes?.Height ?? (Image.Height / Frames);
 
-    public int Height => Image.Height / Frames;
+    public bool HasAlpha => Planes is null && Image.HasAlpha();
 
     public void Apply(Func<Image, Image> step)
     {
         var next = step(Image);
         if (ReferenceEquals(next, Image)) return;
         Image.Dispose();
-        Image = next;
+        _image = next;
+    }
+
+    /// <summary>Replaces the planes with new ones.</summary>
+    public void Replace(PlanarImage planes)
+    {
+        Planes!.Dispose();
+        Planes = planes;
+    }
+
+    /// <summary>Converts planes to RGB, so that later steps do not round colors to YCbCr.</summary>
+    [MemberNotNull(nameof(_image))]
+    public void LeavePlanes()
+    {
+        _image ??= PlaneConversion.ToImage(Planes!);
+        Planes?.Dispose();
+        Planes = null;
     }
 
     /// <summary>Applies a step to each frame separately. The step must return the same size for every frame.</summary>
@@ -52,6 +93,13 @@ internal sealed class WorkingImage(Image image, int frames) : IDisposable
         Apply(image => Join(image, [.. Enumerable.Range(0, Frames)], step));
     }
 
+    /// <summary>Returns the samples of one frame of an 8-bit image in memory.</summary>
+    public byte[] ReadFrame(int index)
+    {
+        using var region = Region.New(Image);
+        return region.Fetch(0, index * Height, Width, Height);
+    }
+
     /// <summary>Removes all frames but those with the given ascending indices.</summary>
     public void KeepFrames(IReadOnlyList<int> indices)
     {
@@ -61,9 +109,16 @@ internal sealed class WorkingImage(Image image, int frames) : IDisposable
     }
 
     /// <summary>Evaluates the image into memory so that later steps have random access.</summary>
-    public void Materialize() => Apply(image => image.CopyMemory());
+    public void Materialize()
+    {
+        if (Planes is null) Apply(image => image.CopyMemory());
+    }
 
-    public void Dispose() => Image.Dispose();
+    public void Dispose()
+    {
+        Planes?.Dispose();
+        _image?.Dispose();
+    }
 
     private Image Join(Image image, IReadOnlyList<int> indices, Func<Image, Image> step)
     {

@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Routes;
 
 namespace Millrace.Urls.Inspection;
 
@@ -36,10 +37,27 @@ internal static class RequestExplanation
             .. url.Qualities.Where(_ => url.Transform.Quality is null && transform.Quality is null)
                 .Select(each => new UrlPart("quality", $"{each.Value} for {each.Key.Name()}")),
             .. url.IsRaw ? Array.Empty<UrlPart>() : [new("as POST", $"/v1/images:convert?{transform}")],
+            .. url.IsRaw ? [] : ExplainRoute(url),
             .. url.Layout is null
                 ? Array.Empty<UrlPart>()
                 : [new("geometry", "approximate above; the exact size and crop area depend on the source image")],
         ];
+    }
+
+    // The source is not fetched, so the route is that of a typical photo with the source's file extension.
+    private static IEnumerable<UrlPart> ExplainRoute(ImageUrl url)
+    {
+        var extension = Path.GetExtension(url.Source.Split('?')[0]).TrimStart('.');
+        var source = new ImageHeader(ImageFormats.FromExtension(extension) ?? ImageFormat.Jpeg, 2000, 1500);
+        var transform = url.ResolveTransform(string.Join(',', url.Negotiable.Select(ImageFormats.MediaType)), source);
+        if (transform.Format.Explicit is not ({ } format and not ImageFormat.Svg)) yield break;
+        var route = Route.Choose(transform, new(source, format));
+        var scaling = route.ScalesPlanes ? "" : $"; libvips scales because {route.Scaling.Explain()}";
+        var encoding = route.EncodesPlanes ? "" : $"; libvips encodes because {route.Encoding.Explain()}";
+        yield return new(
+            "route",
+            $"{route.Name} for an opaque {source.Format.Title()} photo of {source.Width} × {source.Height} pixels"
+            + scaling + encoding);
     }
 
     private static string DescribeFormat(ImageUrl url)

@@ -24,9 +24,10 @@ internal static class SourceResolution
         var source = first.Header!;
         if (call.Transform.Format.IsAuto)
         {
-            var format = FormatNegotiation.Choose(
-                AcceptHeader.Parse(accept), call.Transform, ContentHeuristics.Complete(source, upload.Source.Span));
-            call = call with { Transform = CanonicalTransform.WithFormat(call.Transform, format) };
+            var complete = ContentHeuristics.Complete(source, upload.Source.Span);
+            var format = FormatNegotiation.Choose(AcceptHeader.Parse(accept), call.Transform, complete);
+            var resolved = CanonicalTransform.WithFormat(call.Transform, format);
+            call = call with { Transform = UnchangedSource.Allow(resolved, complete) };
         }
 
         // The limits on the total of all frames apply only if the output has more than one frame.

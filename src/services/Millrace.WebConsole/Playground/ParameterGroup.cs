@@ -15,6 +15,7 @@ public sealed record ParameterGroup(string Title, IReadOnlyList<string> Names)
         ["watermark"] = "Watermark",
         ["format"] = "Output",
         ["or-format"] = "Encoder",
+        ["or-source"] = "Encoder",
     };
 
     /// <summary>The parameters that are always visible.</summary>

@@ -273,7 +273,7 @@ internal sealed class KernelProcess : IAsyncDisposable
                 new ConvertedImage(
                     buffer.AsMemory(0, header.ImageBytes), header.Format, header.Width, header.Height, header.Frames,
                     header.Source!, () => ArrayPool<byte>.Shared.Return(buffer))
-                { IsDamaged = header.IsDamaged, Warnings = header.Warnings },
+                { IsDamaged = header.IsDamaged, Warnings = header.Warnings, Route = header.Route },
                 default);
         }
         ArrayPool<byte>.Shared.Return(buffer);

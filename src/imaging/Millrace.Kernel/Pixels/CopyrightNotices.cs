@@ -2,13 +2,13 @@ using System.Buffers.Binary;
 using System.Text;
 using System.Xml;
 using System.Xml.Linq;
+using Millrace.Imaging.Formats;
 
-namespace Millrace.Kernel.Encode;
+namespace Millrace.Kernel.Pixels;
 
-/// <summary>
-/// Extracts the authorship and rights fields from IPTC and XMP metadata and discards all other fields.
-/// </summary>
-internal static class CopyrightNotices
+/// <summary>The authorship and rights fields of an image's metadata, without any other fields.</summary>
+/// <param name="Iptc">A block of Photoshop image resources, or of bare records if the source had those.</param>
+internal sealed record CopyrightNotices(ExifCopyright Exif, byte[]? Xmp, byte[]? Iptc)
 {
     private const int BytesMax = 1 << 20;
     private const int DepthMax = 64;
@@ -33,25 +33,32 @@ internal static class CopyrightNotices
 
     private static ReadOnlySpan<byte> Block => "8BIM"u8;
 
-    /// <summary>
-    /// Returns an IPTC block with only the copyright fields, in the same container format, or null if there are none.
-    /// </summary>
-    public static byte[]? FilterIptc(ReadOnlySpan<byte> block)
+    public static CopyrightNotices None { get; } = new(new(null, null), null, null);
+
+    /// <summary>Extracts the notices from blocks of metadata, each of which may be empty or invalid.</summary>
+    public static CopyrightNotices Read(ReadOnlySpan<byte> exif, ReadOnlySpan<byte> xmp, ReadOnlySpan<byte> iptc) =>
+        new(ExifCopyright.Read(exif), FilterXmp(xmp), FilterIptc(iptc));
+
+    /// <summary>Returns the IPTC records as the body of a JPEG segment, or null if there are none.</summary>
+    public byte[]? GetPhotoshopBlock() => Iptc is null || Iptc.StartsWith(Photoshop3) ? Iptc : Wrap(Iptc);
+
+    private static byte[]? FilterIptc(ReadOnlySpan<byte> block)
     {
         var isWrapped = block.StartsWith(Photoshop3);
         var kept = FilterRecords(isWrapped ? FindIptcResource(block) : block);
-        if (kept is null || !isWrapped) return kept;
+        return kept is null || !isWrapped ? kept : Wrap(kept);
+    }
+
+    private static byte[] Wrap(byte[] kept)
+    {
         byte[] head = [.. Photoshop3, .. Block, Resource >> 8, Resource & 0xFF, 0, 0, 0, 0, 0, 0];
         BinaryPrimitives.WriteInt32BigEndian(head.AsSpan(head.Length - 4), kept.Length);
         return [.. head, .. kept, .. new byte[kept.Length & 1]];
     }
 
-    /// <summary>
-    /// Returns an XMP packet with only the copyright fields, or null if there are none or the packet is invalid.
-    /// </summary>
-    public static byte[]? FilterXmp(ReadOnlySpan<byte> packet)
+    private static byte[]? FilterXmp(ReadOnlySpan<byte> packet)
     {
-        if (packet.Length > BytesMax) return null;
+        if (packet.Length is 0 or > BytesMax) return null;
         try
         {
             var settings = new XmlReaderSettings { DtdProcessing = DtdProcessing.Prohibit, XmlResolver = null };

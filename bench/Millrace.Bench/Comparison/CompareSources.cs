@@ -1,0 +1,130 @@
+using System.Diagnostics;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Privacy;
+using NetVips;
+
+namespace Millrace.Bench.Comparison;
+
+/// <summary>Creates the source images of the comparison in a temporary directory.</summary>
+internal sealed class CompareSources : IDisposable
+{
+    // These photos were not used to tune the encoders. All are wider than 1,600 pixels.
+    private static readonly string[] Untuned = ["p02", "p04", "p05", "p06", "p08", "p11", "p14", "p17"];
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("millrace-sources-");
+
+    public CompareSources(BenchPaths paths)
+    {
+        var all = Photo.Jpegs(paths);
+        Photos = [.. all.Where(photo => Untuned.Contains(photo.Name[..3])).Select(one => Save(one.Name, one.Bytes))];
+        Few = [.. Photos.Where((_, i) => i % 2 == 0)];
+        Mosaic = Save("mosaic.jpg", CreateMosaic(all));
+        Credited = [.. Photos.Select(photo => Save("artist-" + photo.Name, AddArtist(photo.Bytes)))];
+        DisplayP3 = Recode(Few, "p3.jpg", 4000, image => image.IccTransform("p3").JpegsaveBuffer(q: 88));
+        Small = Recode(Few, "small.jpg", 800, image => image.WriteToBuffer(".jpg[Q=92,subsample_mode=on,keep=none]"));
+        Png = Recode(Few, "opaque.png", 1600, image => image.WriteToBuffer(".png[keep=none]"));
+        Transparent = Recode(Few.Take(2), "transparent.png", 1600, SaveTransparent);
+        Webp = Recode(Few, "photo.webp", 1600, image => image.WriteToBuffer(".webp[Q=80,effort=2,keep=none]"));
+        Avif = Recode(Few, "photo.avif", 1600, image => image.WriteToBuffer(".avif[Q=60,effort=0]"));
+        Animation = Recode(Few.Take(1), "pan.gif", 640, SavePan)[0];
+        Drawings = [.. Graphics.All.Select(drawing => Save(drawing.Name.Replace(' ', '-') + ".png", drawing.Bytes))];
+        var heic = Convert(paths, Mosaic, "mosaic.heic", "--quality", "50");
+        Heic = (heic, Convert(paths, heic, "mosaic.png", "--effort", "0", "--palette", "false"));
+    }
+
+    public string Folder => _folder.FullName;
+
+    public IReadOnlyList<Photo> Photos { get; }
+
+    /// <summary>Half of the photos, for slow conversions.</summary>
+    public IReadOnlyList<Photo> Few { get; }
+
+    public Photo Mosaic { get; }
+
+    public IReadOnlyList<Photo> Credited { get; }
+
+    public IReadOnlyList<Photo> DisplayP3 { get; }
+
+    public IReadOnlyList<Photo> Small { get; }
+
+    public IReadOnlyList<Photo> Png { get; }
+
+    public IReadOnlyList<Photo> Transparent { get; }
+
+    public IReadOnlyList<Photo> Webp { get; }
+
+    public IReadOnlyList<Photo> Avif { get; }
+
+    public Photo Animation { get; }
+
+    public IReadOnlyList<Photo> Drawings { get; }
+
+    public (Photo File, Photo Decoded) Heic { get; }
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    // Twelve photos at their full resolution have the detail of a camera image, which an enlarged photo lacks.
+    private static byte[] CreateMosaic(IEnumerable<Photo> photos)
+    {
+        const int side = 1000;
+        var tiles = photos.Where(photo => photo.Name[0] == 'p').Select(photo => Image.NewFromBuffer(photo.Bytes))
+            .Where(image => Math.Min(image.Width, image.Height) >= side).Take(12)
+            .Select(image => image.Crop((image.Width - side) / 2, (image.Height - side) / 2, side, side));
+        using var mosaic = Image.Arrayjoin([.. tiles], across: 4);
+        return mosaic.JpegsaveBuffer(q: 89, keep: Enums.ForeignKeep.None);
+    }
+
+    // The pixel data stays the same, so that the tag is the only difference from the plain photo.
+    private static byte[] AddArtist(byte[] jpeg)
+    {
+        byte[] exif = [.. "Exif\0\0"u8, .. new ExifCopyright("Example Photographer", null).Write()!];
+        var bare = BareImage.Extract(jpeg, ImageFormat.Jpeg)!;
+        return [0xFF, 0xD8, 0xFF, 0xE1, 0, (byte)(exif.Length + 2), .. exif, .. bare.AsSpan(2)];
+    }
+
+    private static byte[] SaveTransparent(Image image)
+    {
+        using var mask = Image.Black(image.Width, image.Height).Mutate(canvas =>
+            canvas.DrawCircle([255], image.Width / 2, image.Height / 2, image.Height * 9 / 20, fill: true));
+        return image.Bandjoin(mask.Gaussblur(2)).PngsaveBuffer();
+    }
+
+    // Twelve frames of a camera that moves across the photo.
+    private static byte[] SavePan(Image image)
+    {
+        const int width = 480, height = 270;
+        using var frames = Image.Arrayjoin(
+            [.. Enumerable.Range(0, 12).Select(frame => image.Crop(13 * frame, 5 * frame, width, height))], across: 1);
+        return frames.GifsaveBuffer(pageHeight: height, effort: 1);
+    }
+
+    private Photo Save(string name, byte[] bytes)
+    {
+        File.WriteAllBytes(Path.Combine(Folder, name), bytes);
+        return new(name, bytes);
+    }
+
+    private List<Photo> Recode(IEnumerable<Photo> photos, string suffix, int widthMax, Func<Image, byte[]> save) =>
+    [
+        .. photos.Select(photo =>
+        {
+            using var small = Image.ThumbnailBuffer(photo.Bytes, widthMax, height: 10_000, size: Enums.Size.Down);
+            using var pixels = small.CopyMemory();
+            return Save($"{photo.Name[..3]}-{suffix}", save(pixels));
+        }),
+    ];
+
+    // The bundled libvips cannot read or write HEIC.
+    private Photo Convert(BenchPaths paths, Photo source, string name, params string[] options)
+    {
+        var target = Path.Combine(Folder, name);
+        var start = new ProcessStartInfo(
+            paths.Service, ["convert", Path.Combine(Folder, source.Name), target, .. options])
+        {
+            RedirectStandardOutput = true,
+        };
+        using var process = Process.Start(start)!;
+        process.WaitForExit();
+        return new(name, File.ReadAllBytes(target));
+    }
+}

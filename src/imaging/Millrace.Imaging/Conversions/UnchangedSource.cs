@@ -1,0 +1,56 @@
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+
+namespace Millrace.Imaging.Conversions;
+
+/// <summary>Decides whether a source image can stand in for a result that is larger.</summary>
+public static class UnchangedSource
+{
+    /// <summary>Sets <see cref="Transform.OrSource"/> on a transform whose format the client did not choose.</summary>
+    /// <param name="source">A header from <see cref="ContentHeuristics.Complete"/>.</param>
+    public static Transform Allow(Transform transform, ImageHeader source) =>
+        (source.Format.Info().IsUniversal || transform.Format == source.Format) && ChangesNothing(transform, source)
+            ? transform with { OrSource = true }
+            : transform;
+
+    /// <summary>Returns whether the source image has the pixels of the result and an acceptable format.</summary>
+    /// <param name="source">A header from <see cref="ContentHeuristics.Complete"/>.</param>
+    public static bool IsAcceptable(Transform transform, ImageHeader source) => ChangesNothing(transform, source)
+        && (transform.OrSource || transform.Format.Explicit is null
+            || (transform.Format == source.Format && transform.Progressive == source.Progressive));
+
+    // This is an allowlist, so a new option prevents the replacement unless it is added here.
+    private static bool ChangesNothing(Transform transform, ImageHeader source)
+    {
+        var (width, height) = (source.Width, source.Height);
+        var plan = Geometry.PlanScale(transform, width, height) with { Density = 1 };
+        var rest = source.IsOpaque ? transform with { Background = null, Fill = null } : transform;
+        return source.Shape is null && plan == new ScalePlan(width, height, width, height, width, height)
+            && transform.GetMaxOutputFrames(source.Format) >= source.Frames && transform.Metadata != MetadataPolicy.Keep
+            && (source.Progressive || !transform.Progressive) && Transform.None == rest with
+            {
+                Width = null,
+                Height = null,
+                Fit = Fit.Inside,
+                MinWidth = null,
+                MinHeight = null,
+                SideLimit = null,
+                Density = 1,
+                Enlarge = false,
+                Gravity = Gravity.Center,
+                Centering = Centering.Exact,
+                AutoOrient = true,
+                Format = OutputFormat.Source,
+                OrFormats = default,
+                OrSource = false,
+                Quality = null,
+                BytesMax = null,
+                AutoQuality = null,
+                Progressive = false,
+                Effort = null,
+                Metadata = MetadataPolicy.Strip,
+                FramesMax = null,
+                KeepsDamaged = false,
+            };
+    }
+}

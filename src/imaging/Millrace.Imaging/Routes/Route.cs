@@ -1,0 +1,126 @@
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+
+namespace Millrace.Imaging.Routes;
+
+/// <summary>
+/// The code that converts an image. Scaling and encoding are each done either on YCbCr planes or by libvips, and the
+/// steps between them accept both kinds of image.
+/// </summary>
+/// <param name="Scaling">Why libvips decodes and scales the image.</param>
+/// <param name="Encoding">Why libvips encodes the result.</param>
+public readonly record struct Route(RouteReason Scaling, RouteReason Encoding)
+{
+    /// <summary>The most pixels in planes. This keeps the planes and the encoder below 120 MB in total.</summary>
+    public const long PixelsMax = 4_000_000;
+
+    // All frames of an animation are in memory while they are compared and encoded.
+    private const long AnimationPixelsMax = 16_000_000;
+
+    /// <summary>The highest effort for Millrace's WebP encoder. Higher efforts select libwebp.</summary>
+    private const int WebpEffortMax = 4;
+
+    public bool ScalesPlanes => Scaling == RouteReason.None;
+
+    public bool EncodesPlanes => Encoding == RouteReason.None;
+
+    /// <summary>The name in metrics and explanations.</summary>
+    public string Name => (ScalesPlanes, EncodesPlanes) switch
+    {
+        (true, true) => "fast",
+        (true, false) => "fast_scaler",
+        (false, true) => "fast_encoder",
+        _ => "general",
+    };
+
+    /// <summary>The first reason for using libvips.</summary>
+    public RouteReason Reason => ScalesPlanes ? Encoding : Scaling;
+
+    /// <summary>Chooses the route of a conversion. No other code decides between the planes and libvips.</summary>
+    public static Route Choose(Transform transform, RouteFacts facts)
+    {
+        var size = facts.Source.GetOrientedSize(transform.AutoOrient);
+        var area = Geometry.GetCropRegion(transform, size.Width, size.Height) ?? new(0, 0, size.Width, size.Height);
+        var plan = DecodeSize.PlanUpright(transform, area.Width, area.Height).Plan;
+        var result = facts.Result ?? new(Geometry.GetResultSize(transform, size.Width, size.Height).Pixels);
+        var scaling = CheckSource(facts) ?? CheckSteps(transform)
+            ?? CheckScale(transform, facts, plan, transform.Turn(area.Width, area.Height))
+            ?? (facts.IsRejected ? RouteReason.SourceFile : RouteReason.None);
+        return new(
+            scaling, CheckResult(transform, facts, result) ?? CheckEncoder(transform, facts) ?? RouteReason.None);
+    }
+
+    private static RouteReason? CheckSource(RouteFacts facts) => facts.Source.Format switch
+    {
+        _ when facts.Frames > 1 => RouteReason.Animation,
+        ImageFormat.Png or ImageFormat.Webp when facts.Source.Frames > 1 => RouteReason.Animation,
+        ImageFormat.Jpeg or ImageFormat.Png => null,
+        ImageFormat.Webp or ImageFormat.Avif or ImageFormat.Heic =>
+            facts.HasDecoder ? null : RouteReason.MissingLibrary,
+        _ => RouteReason.SourceFormat,
+    };
+
+    // These options act before or during scaling. Every later step can fall back to libvips by itself.
+    private static RouteReason? CheckSteps(Transform transform) => transform switch
+    {
+        not { Page: 0, Pages: 1, Thumbnail: false } => RouteReason.Animation,
+        not { Trim: null, Tilt: 0, AutoOrient: true, Interpolation: Interpolation.Lanczos3 } => RouteReason.Geometry,
+        { Crop.X: null } when (transform.CropGravity ?? transform.Gravity).Kind == GravityKind.Smart =>
+            RouteReason.Geometry,
+        { Metadata: MetadataPolicy.Keep } or { Color: ColorPolicy.Keep } or { KeepsDepth: true } =>
+            RouteReason.Metadata,
+        _ => null,
+    };
+
+    // Rounding to YCbCr changes colors by up to two levels, which is negligible only if the source or the output is
+    // lossy. Only JPEG sources are known to be lossy.
+    private static RouteReason? CheckScale(
+        Transform transform, RouteFacts facts, ScalePlan plan, (int Width, int Height) size)
+    {
+        var isJpeg = facts.Source.Format == ImageFormat.Jpeg;
+        var isLossy = IsLossy(transform, facts.Format);
+        var isReduced = plan.ScaledWidth < size.Width && plan.ScaledHeight < size.Height;
+        var isEnlarged = plan.ScaledWidth > size.Width || plan.ScaledHeight > size.Height;
+        if (isEnlarged || !(isReduced || (isJpeg && isLossy))) return RouteReason.NotReduced;
+        if ((long)plan.ScaledWidth * plan.ScaledHeight > PixelsMax) return RouteReason.Size;
+        if (isJpeg) return null;
+        return !isLossy ? RouteReason.LosslessOutput : CheckGraphic(facts);
+    }
+
+    private static RouteReason? CheckResult(Transform transform, RouteFacts facts, ResultFacts result) => result switch
+    {
+        _ when !HasEncoder(facts.Format) => RouteReason.OutputFormat,
+        _ when transform.Lossless || transform.NearLossless => RouteReason.LosslessOutput,
+        _ when transform.Metadata == MetadataPolicy.Keep => RouteReason.Metadata,
+        _ when facts.Frames > 1 && (!result.IsVideo || result.Pixels * facts.Frames > AnimationPixelsMax) =>
+            RouteReason.Animation,
+        { HasAlpha: true } when facts.Format != ImageFormat.Webp => RouteReason.Transparency,
+        { HasSpecialColors: true } => RouteReason.Metadata,
+        { Pixels: > PixelsMax } => RouteReason.Size,
+        _ => CheckGraphic(facts),
+    };
+
+    private static RouteReason? CheckEncoder(Transform transform, RouteFacts facts)
+    {
+        var effort = transform.Effort ?? facts.Format.Encoder().Effort!.Value;
+        var isSupported = transform.Dpi is null && facts.Format switch
+        {
+            ImageFormat.Jpeg => transform.Jpeg is null && EncodingDefaults.JpegCoding(effort) != JpegCoding.Trellis,
+            ImageFormat.Webp => effort <= WebpEffortMax,
+            _ => !(transform.Quality > facts.AvifQualityMax),
+        };
+        if (!isSupported) return RouteReason.EncoderOption;
+        return facts is { Format: ImageFormat.Avif, HasAvifEncoder: false } ? RouteReason.MissingLibrary : null;
+    }
+
+    // The WebP encoder is tuned for photographs, and scores up to five points below libwebp on text and gradients.
+    private static RouteReason? CheckGraphic(RouteFacts facts) =>
+        facts is { IsGraphic: true, Format: ImageFormat.Webp } ? RouteReason.Graphic : null;
+
+    private static bool IsLossy(Transform transform, ImageFormat format) =>
+        transform is { Lossless: false, NearLossless: false }
+            && transform.OrFormats.Formats.Prepend(format).All(HasEncoder);
+
+    private static bool HasEncoder(ImageFormat format) =>
+        format is ImageFormat.Jpeg or ImageFormat.Webp or ImageFormat.Avif;
+}

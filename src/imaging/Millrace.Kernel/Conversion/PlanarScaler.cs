@@ -1,0 +1,87 @@
+using System.Numerics;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Routes;
+using Millrace.Imaging.Transforms;
+using Millrace.Jpeg.Planes;
+using Millrace.Kernel.Decode;
+using Millrace.Kernel.Encode;
+using Millrace.Kernel.FastPath;
+using Millrace.Kernel.Operations;
+using Millrace.Kernel.Pixels;
+
+namespace Millrace.Kernel.Conversion;
+
+/// <summary>
+/// Does what <see cref="Scaler"/> does for an image whose <see cref="Route.ScalesPlanes"/> is true. Orientation, crop,
+/// rotation, flip and scaling are a single filter, which is applied to the YCbCr planes during decoding.
+/// </summary>
+internal static class PlanarScaler
+{
+    /// <summary>Returns null if the decoder does not support the file.</summary>
+    /// <param name="shared">The decode cache of the source image, or null for a single result.</param>
+    public static IPlanarSource? Open(byte[] bytes, ImageHeader header, DecodeCache? shared) => header.Format switch
+    {
+        ImageFormat.Jpeg => JpegSource.Open(bytes, header, shared),
+        ImageFormat.Png => PngSource.Open(bytes, header),
+        ImageFormat.Webp => WebpSource.Open(bytes, header),
+        _ => ExternalCodecs.CanRead(header.Format) ? HeifSource.Open(bytes, header) : null,
+    };
+
+    /// <summary>Decodes and scales the source image, and converts it to sRGB.</summary>
+    /// <param name="isAllowed">Returns whether the result is within the limits.</param>
+    /// <returns>Null if the image or the transform cannot be processed. libvips then reports the reason, if
+    /// any.</returns>
+    public static WorkingImage? Scale(
+        IPlanarSource source, Transform transform, RouteFacts facts, Func<ScalePlan, bool> isAllowed)
+    {
+        if (source.Size != facts.Source.GetOrientedSize(autoOrient: true)) return null;
+        if (Geometry.GetCropRegion(transform, source.Size.Width, source.Size.Height) is not { } area) return null;
+        var plan = DecodeSize.PlanUpright(transform, area.Width, area.Height).Plan;
+        var framing = Frame(transform, facts, plan, area);
+        if (!isAllowed(plan) || source.Resize(framing) is not { } planes) return null;
+        var turned = transform.Turn(area.Width, area.Height);
+        var picture = new WorkingImage(planes)
+        {
+            SourceSize = source.Size,
+            FromSource = Matrix3x2.CreateTranslation(-area.X, -area.Y)
+                * Scaler.GetRotationMatrix(transform, area.Width, area.Height)
+                * Matrix3x2.CreateScale(
+                    (float)plan.ScaledWidth / turned.Width, (float)plan.ScaledHeight / turned.Height)
+                * Matrix3x2.CreateTranslation(-framing.Place.X, -framing.Place.Y),
+        };
+        try
+        {
+            if (transform.Metadata == MetadataPolicy.Copyright) picture.Notices = source.ReadNotices();
+            Colors.ToSrgb(picture, source.Profile);
+            Scaler.CropToBox(picture, transform, plan);
+            if (!Route.Choose(transform, facts).EncodesPlanes || !transform.OrFormats.IsEmpty) picture.LeavePlanes();
+            return picture;
+        }
+        catch
+        {
+            picture.Dispose();
+            throw;
+        }
+    }
+
+    // A smart crop needs the whole scaled image.
+    private static Framing Frame(Transform transform, RouteFacts facts, ScalePlan plan, PixelRectangle area)
+    {
+        var isSmart = transform.Gravity.Kind == GravityKind.Smart
+            && (plan.CropWidth, plan.CropHeight) != (plan.ScaledWidth, plan.ScaledHeight);
+        var sampling = !isSmart && EndsWithScaling(transform, plan) && Route.Choose(transform, facts).EncodesPlanes
+            ? PlanarEncoder.GetSampling(Encoder.ForContent(transform, facts), facts)
+            : 1;
+        if (isSmart) plan = plan with { CropWidth = plan.ScaledWidth, CropHeight = plan.ScaledHeight };
+        var place = Geometry.GetPosition(
+            transform.Gravity, plan.ScaledWidth, plan.ScaledHeight, plan.CropWidth, plan.CropHeight, plan.Density,
+            transform.Centering);
+        return new(plan, place, sampling) { Crop = area, Rotate = transform.Rotate, Flip = transform.Flip };
+    }
+
+    // Returns whether no later step needs the chroma at full resolution. Automatic quality may disable subsampling.
+    private static bool EndsWithScaling(Transform transform, ScalePlan plan) =>
+        (plan.CanvasWidth, plan.CanvasHeight, plan.Padding) == (plan.CropWidth, plan.CropHeight, default(Padding))
+        && transform is { Corners: null, Watermark: null, AutoQuality: null, OrFormats.IsEmpty: true }
+        && !Effects.ChangesColors(transform);
+}

@@ -1,0 +1,115 @@
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Decode;
+using Millrace.Kernel.Operations;
+using Millrace.Kernel.Pixels;
+using NetVips;
+
+namespace Millrace.Kernel.Encode;
+
+/// <summary>Encodes a libvips image in any format, with the encoder options of a transform.</summary>
+internal static class VipsEncoder
+{
+    private const int BitsPerChannel = 8;
+
+    public static byte[] Encode(WorkingImage picture, Transform transform, ImageFormat format)
+    {
+        if (picture.Notices is { } notices) picture.Apply(image => SourceMetadata.WithOnly(image, notices));
+        var (image, quality, keep) = (picture.Image, transform.Quality, GetKeepFlags(transform, picture));
+        var effort = transform.Effort ?? format.Encoder().Effort ?? 0;
+        return format switch
+        {
+            ImageFormat.Jpeg => EncodeJpeg(image, transform, quality, effort, keep),
+            ImageFormat.Png when picture.Frames > 1 => AnimatedPng.Encode(image, picture.Frames, effort, keep),
+            ImageFormat.Png => EncodePng(image, transform, effort, keep),
+            ImageFormat.Webp => image.WebpsaveBuffer(
+                q: quality, lossless: transform.Lossless, nearLossless: transform.NearLossless && !transform.Lossless,
+                effort: EncodingDefaults.WebpEffort(effort), keep: keep),
+            ImageFormat.Avif => image.HeifsaveBuffer(
+                q: quality,
+                bitdepth: image.Format == Enums.BandFormat.Ushort ? HighBitDepth.AvifBits : BitsPerChannel,
+                lossless: transform.Lossless,
+                compression: Enums.ForeignHeifCompression.Av1, effort: EncodingDefaults.AvifEffort(effort),
+                subsampleMode: ToSubsampleMode(transform.Subsampling), keep: keep),
+            ImageFormat.Gif => image.GifsaveBuffer(
+                effort: EncodingDefaults.GifEffort(effort), interlace: transform.Progressive,
+                reuse: AddsNoColors(picture, transform), keep: keep),
+            ImageFormat.Tiff => image.TiffsaveBuffer(
+                compression: Enums.ForeignTiffCompression.Deflate,
+                predictor: Enums.ForeignTiffPredictor.Horizontal, keep: keep),
+            ImageFormat.Heic => HeicEncoder.Encode(
+                RawImage.From(image, keep), transform.Lossless ? null : quality,
+                UsesFullChroma(transform.Subsampling, quality), effort),
+            ImageFormat.Jxl => JxlEncoder.Encode(
+                RawImage.From(image, keep), transform.Lossless ? 0 : EncodingDefaults.JxlDistance(quality ?? 0),
+                EncodingDefaults.JxlEffort(effort)),
+            ImageFormat.Bmp => BitmapEncoder.EncodeBmp(image, transform.Dpi, keep),
+            ImageFormat.Ico => BitmapEncoder.EncodeIco(image, keep),
+            _ => throw new ArgumentOutOfRangeException(nameof(format), format, null),
+        };
+    }
+
+    /// <summary>Returns whether the output must contain the color profile of the image.</summary>
+    public static bool KeepsProfile(Transform transform, Image image) =>
+        transform.Color == ColorPolicy.Keep && Colors.HasMatchingProfile(image);
+
+    // The palette of a GIF source can then be used again, so that unchanged parts of an animation stay unchanged.
+    private static bool AddsNoColors(WorkingImage picture, Transform transform) =>
+        picture.Plan is { } plan && (plan.CropWidth, plan.CropHeight) == (picture.Width, picture.Height)
+        && transform is { Background: null, Fill: null, Corners: null, Watermark: null, Tilt: 0, Sharpen: 0 }
+        && !Effects.ChangesColors(transform);
+
+    // Returns whether chroma subsampling is disabled, using the same rule as libvips uses for AVIF.
+    private static bool UsesFullChroma(Subsampling subsampling, int? quality) =>
+        subsampling == Subsampling.Off || (subsampling == Subsampling.Auto && quality >= 90);
+
+    private static byte[] EncodeJpeg(Image image, Transform transform, int? quality, int effort, Enums.ForeignKeep keep)
+    {
+        var coding = EncodingDefaults.JpegCoding(effort);
+        var trellis = coding == JpegCoding.Trellis;
+        var details = transform.Jpeg ?? JpegDetails.None;
+        var jpeg = image.JpegsaveBuffer(
+            q: quality, optimizeCoding: coding != JpegCoding.Plain, interlace: transform.Progressive || trellis,
+            trellisQuant: trellis || details.Trellis, overshootDeringing: trellis || details.Deringing,
+            optimizeScans: trellis || (details.OptimizeScans && transform.Progressive), quantTable: details.QuantTable,
+            subsampleMode: ToSubsampleMode(transform.Subsampling), keep: keep);
+        return transform.Dpi is { } dpi ? JpegDensity.Set(jpeg, dpi) : jpeg;
+    }
+
+    private static byte[] EncodePng(Image image, Transform transform, int effort, Enums.ForeignKeep keep)
+    {
+        var compression = EncodingDefaults.PngCompression(effort);
+        if (transform.Colors is { } colors)
+        {
+            return image.PngsaveBuffer(
+                compression: compression, interlace: transform.Progressive, palette: true, bitdepth: int.Log2(colors),
+                keep: keep);
+        }
+        var hasPalette = image.Format == Enums.BandFormat.Uchar && PngPalette.ShouldUse(image, transform.Palette);
+        // Filters do not help with palette indices or without compression.
+        return hasPalette || compression == 0
+            ? Save(image, Enums.ForeignPngFilter.None, keep)
+            : PngFilters.Encode(image, keep, Save);
+
+        byte[] Save(Image pixels, Enums.ForeignPngFilter filter, Enums.ForeignKeep kept) => pixels.PngsaveBuffer(
+            compression: compression, interlace: transform.Progressive, filter: filter, palette: hasPalette,
+            keep: kept);
+    }
+
+    private static Enums.ForeignSubsample ToSubsampleMode(Subsampling subsampling) => subsampling switch
+    {
+        Subsampling.On => Enums.ForeignSubsample.On,
+        Subsampling.Off => Enums.ForeignSubsample.Off,
+        _ => Enums.ForeignSubsample.Auto,
+    };
+
+    // libvips writes an Exif block whenever it may. Without a notice, that is useful only for the resolution.
+    private static Enums.ForeignKeep GetKeepFlags(Transform transform, WorkingImage picture)
+    {
+        var metadata = transform.Metadata == MetadataPolicy.Strip
+            || (picture.Notices == CopyrightNotices.None && transform.Dpi is null)
+                ? Enums.ForeignKeep.None
+                : Enums.ForeignKeep.Exif | Enums.ForeignKeep.Xmp | Enums.ForeignKeep.Iptc;
+        return KeepsProfile(transform, picture.Image) ? metadata | Enums.ForeignKeep.Icc : metadata;
+    }
+}

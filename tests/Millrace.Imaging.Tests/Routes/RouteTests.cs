@@ -1,0 +1,56 @@
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Routes;
+using Millrace.Imaging.Transforms;
+
+namespace Millrace.Imaging.Tests.Routes;
+
+public sealed class RouteTests
+{
+    [Theory]
+    [InlineData("jpeg", "width=300&metadata=copyright&progressive=true", "fast", "none")]
+    [InlineData("jpeg", "crop=1,1,900,900&sharpen=1&padding=3&rotate=90&format=webp", "fast", "none")]
+    [InlineData("webp", "width=300&height=300&fit=cover&gravity=smart", "fast", "none")]
+    [InlineData("jpeg", "width=300&format=png", "fast_scaler", "output_format")]
+    [InlineData("jpeg", "width=300&effort=9", "fast_scaler", "encoder_option")]
+    [InlineData("jpeg", "width=3000&enlarge=true&height=100", "fast", "none")]
+    [InlineData("jpeg", "width=2100&enlarge=true", "fast_encoder", "not_reduced")]
+    [InlineData("jpeg", "width=4000&enlarge=true", "general", "not_reduced")]
+    [InlineData("jpeg", "format=png", "general", "not_reduced")]
+    [InlineData("jpeg", "width=300&trim=5", "fast_encoder", "geometry")]
+    [InlineData("jpeg", "width=300&metadata=keep", "general", "metadata")]
+    [InlineData("png", "width=300", "general", "lossless_output")]
+    [InlineData("tiff", "width=300&format=jpeg", "fast_encoder", "source_format")]
+    public void Choose_NamesTheRouteAndTheFirstReason(string source, string query, string name, string reason)
+    {
+        var (transform, format) = (TransformParser.Parse(query).Transform!, ImageFormats.ParseSource(source)!.Value);
+
+        var route = Route.Choose(transform, new(new(format, 2000, 1500), transform.GetOutputFormat(format)));
+
+        Assert.Equal((name, reason), (route.Name, route.Reason.Name()));
+    }
+
+    [Fact]
+    public void Choose_UsesWhatTheKernelHasFound()
+    {
+        var (transform, facts) =
+            (new Transform { Width = 9 }, new RouteFacts(new(ImageFormat.Avif, 90, 90), ImageFormat.Avif));
+
+        Assert.Equal(
+            new(RouteReason.MissingLibrary, RouteReason.MissingLibrary),
+            Route.Choose(transform, facts with { HasDecoder = false, HasAvifEncoder = false }));
+        Assert.Equal(
+            new(RouteReason.SourceFile, RouteReason.Transparency),
+            Route.Choose(transform, facts with { IsRejected = true, Result = new(81) { HasAlpha = true } }));
+    }
+
+    [Fact]
+    public void EveryReason_HasItsOwnNameAndExplanation()
+    {
+        foreach (var reason in Enum.GetValues<RouteReason>())
+        {
+            Assert.Equal(reason.ToString(), reason.Name().Replace("_", "", StringComparison.Ordinal), ignoreCase: true);
+            Assert.Equal(reason == RouteReason.None, reason.Explain().Length == 0);
+        }
+    }
+}

@@ -1,0 +1,141 @@
+using ImageMagick;
+using Millrace.Imaging.Routes;
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Tests.Samples;
+using Millrace.Testing;
+
+namespace Millrace.Kernel.Tests.Planes;
+
+/// <summary>Tests that each option gives the same image whether the planes or libvips scale it.</summary>
+public sealed class RouteAgreementTests(Kernels kernels)
+{
+    // This option has no effect on an 8-bit image, except that libvips scales it.
+    private const string ThroughLibvips = "&depth=keep";
+    private const string Output = "&format=jpeg&quality=98";
+
+    private static readonly Tolerance Limit = new(1.5, 4, 4);
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("crop=37,19,151,103")]
+    [InlineData("crop=37,19,151,103&width=41")]
+    [InlineData("crop=32,16,160,128&width=41")]
+    [InlineData("crop=150,99&gravity=south-east&width=50&height=50&fit=cover")]
+    [InlineData("width=91&rotate=90")]
+    [InlineData("width=91&rotate=180")]
+    [InlineData("width=91&rotate=270&flip=horizontal")]
+    [InlineData("crop=37,19,151,103&width=60&height=31&fit=cover&gravity=north-west&rotate=90&flip=vertical")]
+    [InlineData("width=91&height=40&fit=fill")]
+    [InlineData("width=91&padding=3,4,5,7&background=c03020")]
+    [InlineData("width=91&height=133&fit=contain&gravity=south")]
+    [InlineData("width=91&height=133&fit=contain&fill=blur")]
+    [InlineData("width=91&sharpen=1")]
+    [InlineData("width=91&blur=2&corners=9")]
+    [InlineData("width=91&grayscale=true")]
+    [InlineData("crop=37,19,151,103&width=91&rotate=90&blur-areas=8,0.3,0.3,0.2,0.3")]
+    [InlineData("width=91&subsampling=on&progressive=true")]
+    public async Task Option_GivesTheSameImageInEveryOrientation(string options)
+    {
+        var picture = Raster.Paint(251, 203, (x, y) => new Color(
+            (byte)x, (byte)(30 + y), (byte)(120 + (60 * Math.Sin(x / 23.0) * Math.Cos(y / 17.0)))));
+        for (var orientation = 1; orientation <= 8; orientation++)
+        {
+            var mismatch =
+                await FindMismatchAsync(Oriented.Jpeg(picture, orientation), (options + Output).TrimStart('&'));
+            Assert.True(mismatch is null, $"Orientation {orientation}: {mismatch}");
+        }
+    }
+
+    [Theory]
+    [InlineData(20)]
+    [InlineData(70)]
+    public async Task Crop_DoesNotShowTheBorderThatItRemoves(int width)
+    {
+        var framed = Raster.Paint(400, 300, (x, y) =>
+            x is >= 37 and < 350 && y is >= 21 and < 275 ? new Color(230, 230, 230) : ColorAssert.Black);
+
+        var found = await kernels.ConvertAsync(
+            framed.Encode(MagickFormat.Jpeg, 98), $"crop=37,21,313,254&width={width}{Output}");
+
+        Assert.True(found.Route.ScalesPlanes);
+        Assert.InRange(Raster.From(found.Bytes).Rgba.Min(), 227, 230);
+    }
+
+    [Theory]
+    [InlineData("0.5")]
+    [InlineData("2")]
+    public async Task Sharpen_ChangesAPhotoAsMuchAsLibvips(string sigma)
+    {
+        var photo = TestFiles.Photo("p2x-kodak5.jpg");
+        var plain = await kernels.RasterAsync(photo, "crop=0,0,301,203" + Output);
+        var query = $"crop=0,0,301,203&sharpen={sigma}{Output}";
+
+        var found = await kernels.RasterAsync(photo, query);
+
+        var expected = await kernels.RasterAsync(photo, query + ThroughLibvips);
+        Assert.InRange(found.Error(plain) / expected.Error(plain), 0.9, 1.1);
+        Assert.InRange(found.Error(expected), 0, Limit.Mean);
+    }
+
+    [Theory]
+    [InlineData("p3")]
+    [InlineData("adobe")]
+    [InlineData("linear")]
+    public async Task Profile_GivesTheColorsOfLibvips(string name)
+    {
+        using var image =
+            Raster.Paint(256, 256, (x, y) => new(
+                (byte)(40 + (x * 0.8)), (byte)(40 + (y * 0.8)), (byte)(40 + (Math.Abs(x + y - 255) * 0.8)))).ToMagick();
+        image.SetProfile(name == "adobe" ? ColorProfiles.AdobeRGB1998
+            : new ColorProfile(name == "p3" ? TestIccProfiles.P3NamedSrgb() : TestIccProfiles.LinearSrgb()));
+        image.Quality = 98;
+
+        Assert.Null(await FindMismatchAsync(image.ToByteArray(MagickFormat.Jpeg), "width=201" + Output));
+    }
+
+    [Fact]
+    public async Task SmartCrop_FindsTheSameSubject()
+    {
+        var picture = Raster.Paint(600, 200, (x, y) =>
+            Math.Abs(x - 500) + Math.Abs(y - 100) < 40 ? new Color(220, 150, 120) : new Color(90, 90, 90));
+
+        var found = await kernels.ConvertAsync(
+            picture.Encode(MagickFormat.Jpeg, 95), "width=100&height=100&fit=cover&gravity=smart");
+
+        Assert.Equal("fast", found.Route.Name);
+        Assert.InRange(Raster.From(found.Bytes)[50, 50].Red, 210, 230);
+    }
+
+    [Theory]
+    [InlineData(1, 1, "4:2:0")]
+    [InlineData(17, 41, "4:2:0")]
+    [InlineData(133, 71, "4:4:4")]
+    [InlineData(2100, 1100, "flat")]
+    [InlineData(25, 9, "gray")]
+    public async Task ProgressiveOutput_HasThePixelsOfBaselineOutput(int width, int height, string kind)
+    {
+        var source = kind == "flat"
+            ? Raster.Paint(width, height, (_, _) => ColorAssert.Red)
+            : Raster.Noise(width, height);
+        var query = "format=jpeg&"
+            + kind switch { "gray" => "grayscale=true", "4:4:4" => "quality=100", _ => "quality=60" };
+        var bmp = source.Encode(MagickFormat.Bmp3);
+
+        var found = await kernels.ConvertAsync(bmp, query + "&progressive=true");
+
+        Assert.Equal(RouteReason.None, found.Route.Encoding);
+        using var image = new MagickImage();
+        image.Warning += (_, warning) => Assert.Fail(warning.Message);
+        image.Read(found.Bytes);
+        Assert.Equal(Interlace.Jpeg, image.Interlace);
+        Assert.True((await kernels.RasterAsync(bmp, query)).Rgba.AsSpan().SequenceEqual(Raster.From(image).Rgba));
+    }
+
+    private async Task<string?> FindMismatchAsync(byte[] source, string query)
+    {
+        var found = await kernels.ConvertAsync(source, query);
+        var expected = await kernels.ConvertAsync(source, query + ThroughLibvips);
+        Assert.Equal(("fast", "fast_encoder"), (found.Route.Name, expected.Route.Name));
+        return ImageComparison.FindMismatch(Raster.From(expected.Bytes), Raster.From(found.Bytes), Limit);
+    }
+}
