@@ -115,13 +115,20 @@ internal static class Targets
         }
     }
 
-    private static void Probe(byte[] bytes)
+    private static void ReadMetadata(byte[] bytes, ImageHeader? header)
     {
         LocationEraser.Erase([.. bytes]);
         var notice = ExifCopyright.Read(bytes).Write();
         Require(notice is null or { Length: < 65_000 }, "the copyright notice does not fit in a JPEG segment");
         Require(LossyWebp.Read(bytes) is not { Frame.IsEmpty: true }, "a WebP without a frame was accepted");
+        if (header is null) return;
+        Require(!(BareImage.Extract(bytes, header.Format)?.Length > bytes.Length), "removing metadata added bytes");
+    }
+
+    private static void Probe(byte[] bytes)
+    {
         var outcome = HeaderProbe.Read(bytes);
+        ReadMetadata(bytes, outcome.Header);
         if (outcome.Header?.Format is ImageFormat.Heic or ImageFormat.Avif)
         {
             var repaired = HeifGeometry.Extract(HeifRepair.Apply(bytes))?.Bytes ?? bytes;
@@ -135,7 +142,6 @@ internal static class Targets
             Require(header.Width > 0 && header.Height > 0, "the width or height is less than 1");
             Require(header.Frames is > 0 and <= HeaderProbe.FramesCap, "the frame count is out of range");
             Require(header.Scans is > 0 and <= HeaderProbe.ScansCap, "the scan count is out of range");
-            Require(!(BareImage.Extract(bytes, header.Format)?.Length > bytes.Length), "removing metadata added bytes");
             var shape = ShapeProbe.AddShape(header, bytes).Shape;
             Require(
                 shape is null or { Width: > 0, Height: > 0, Orientation: > 0 and < 9 },

@@ -22,7 +22,7 @@ internal sealed record CompareJob(string Name, IReadOnlyList<Photo> Photos, int 
     public bool IsLossless => Format == "png";
 
     /// <summary>The qualities at which sizes and scores are measured.</summary>
-    public int[] Qualities => Format == "avif" ? [45, 58, 72] : [62, 76, 86];
+    public int[] Qualities => Format == "avif" ? [45, 58, 72, 84] : [62, 76, 86, 93];
 
     /// <summary>The effort on sharp's scale that equals Millrace's default, or null for sharp's default.</summary>
     public int? SharpEffort => Format switch { "webp" => 2, "avif" => 0, _ => null };

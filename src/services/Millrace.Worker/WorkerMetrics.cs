@@ -30,7 +30,8 @@ public sealed class WorkerMetrics
             "Time spent converting images, by source format, output format and outcome.");
         _routes = _meter.CreateCounter<long>(
             "millrace.worker.routes", "{image}",
-            "Number of converted images, by route and by reason for using libvips.");
+            "Number of converted images, by route and by reason for using libvips.")
+            .InitializeToZero(("route", "reason"), [(default(Route).Name, RouteReason.None.Name())]);
         _start = _meter.CreateHistogram<double>(
             "millrace.worker.kernel.start", "s", "Time taken to start and warm up a kernel.");
         _deaths = _meter.CreateCounter<long>(

@@ -211,7 +211,7 @@ public sealed class ImageUrlEndpointTests
 
         using var answer = await server.GetAsync("/unsafe/f:svg/plain/local:///none.svg");
 
-        Assert.Equal("format=png", await answer.TextAsync());
+        Assert.Equal("format=png&or-source=true", await answer.TextAsync());
     }
 
     [Theory]

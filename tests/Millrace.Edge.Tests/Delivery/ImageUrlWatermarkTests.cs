@@ -43,7 +43,7 @@ public sealed class ImageUrlWatermarkTests
         using var answer = await server.GetAsync("/unsafe/wm:1" + Photo);
         using var text = await server.GetAsync($"/unsafe/wm:1/wmt:{Base64("Anna")}{Photo}");
 
-        Assert.Equal("format=png&metadata=copyright", await answer.TextAsync());
+        Assert.Equal("format=png&metadata=copyright&or-source=true", await answer.TextAsync());
         Assert.Contains("watermark=text:Anna", await text.TextAsync(), StringComparison.Ordinal);
     }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using Millrace.Core.Usage;
 using Millrace.Imaging.Conversions;
+using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Delivery;
 
@@ -63,20 +64,20 @@ public sealed class SingleFlightTests
     [Fact]
     public async Task Get_WhenAllClientsDisconnect_CancelsConversion()
     {
-        var cancelled = new TaskCompletionSource();
+        var started = new TaskCompletionSource<CancellationToken>(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var server = await ImageUrlServer.StartAsync(async (_, token) =>
         {
-            await using var told = token.Register(cancelled.SetResult);
+            started.SetResult(token);
             await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, token);
             throw new InvalidOperationException("The conversion was not canceled.");
         });
         using var hangUp = new CancellationTokenSource();
         var only = server.SendAsync(HttpMethod.Get, Photo, hangUp.Token);
-        await server.Edge.Measured.UntilGaugeAsync("millrace.edge.in_flight", 1);
+        var conversion = await started.Task.WaitAsync(EdgeServer.WaitTimeout, Cancel);
 
         await hangUp.CancelAsync();
 
-        await cancelled.Task.WaitAsync(EdgeServer.WaitTimeout, Cancel);
+        await Wait.UntilAsync(() => conversion.IsCancellationRequested, "the conversion is canceled");
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => only);
         await server.Edge.Measured.UntilGaugeAsync("millrace.edge.in_flight", 0);
         await server.Edge.Measured.UntilGaugeAsync("millrace.pictures.works", 0);
