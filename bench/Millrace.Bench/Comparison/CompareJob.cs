@@ -22,10 +22,10 @@ internal sealed record CompareJob(string Name, IReadOnlyList<Photo> Photos, int 
     public bool IsLossless => Format == "png";
 
     /// <summary>The qualities at which sizes and scores are measured.</summary>
-    public int[] Qualities => Format == "avif" ? [45, 58, 72, 84] : [62, 76, 86, 93];
+    public int[] Qualities => Format == "avif" ? [45, 58, 72] : [62, 76, 86];
 
     /// <summary>The effort on sharp's scale that equals Millrace's default, or null for sharp's default.</summary>
-    public int? SharpEffort => Format switch { "webp" => 2, "avif" => 0, _ => null };
+    public int? SharpEffort { get; init; } = Format switch { "webp" => 2, "avif" => 0, _ => null };
 
     public static IReadOnlyList<CompareJob> CreateAll(CompareSources sources) =>
     [
@@ -40,7 +40,7 @@ internal sealed record CompareJob(string Name, IReadOnlyList<Photo> Photos, int 
         new("JPEG to progressive JPEG", sources.Photos, 400, "jpeg") { Options = ("/jpgo:1", "&progressive") },
         Edit("Display P3 JPEG to JPEG", sources.DisplayP3, 800, ("", "")),
         Edit("Sharpen", sources.Photos, 800, ("/sh:1", "&sharpen=1")),
-        Edit("Crop", sources.Photos, 400, ("/c:1201:901:nowe:203:101", "&crop=203,101,1201,901")),
+        Edit("Crop", sources.Photos, 400, ("/c:1101:701:nowe:203:101", "&crop=203,101,1101,701")),
         Edit("Padding", sources.Photos, 400, ("/pd:15/bg:ffffff", "&padding=15")),
         Edit("Smart crop", sources.Photos, 400, ("/h:400/rt:fill/g:sm", "&smart=400")),
         new("No reduction", sources.Small, 800, "jpeg"),
@@ -51,8 +51,9 @@ internal sealed record CompareJob(string Name, IReadOnlyList<Photo> Photos, int 
         new("WebP to WebP", sources.Webp, 800, "webp"),
         new("AVIF to JPEG", sources.Avif, 300, "jpeg"),
         new("12 MP HEIC to JPEG", [sources.Heic.File], 800, "jpeg") { Originals = [sources.Heic.Decoded] },
-        .. ((string[])["JPEG", "WebP", "AVIF"]).Select(format =>
-            new CompareJob("Graphics to " + format, sources.Drawings, 803, format.ToLowerInvariant())),
+        new("Graphics to JPEG", sources.Drawings, 803, "jpeg"),
+        new("Graphics to WebP", sources.Drawings, 803, "webp"),
+        new("Graphics to AVIF", sources.Drawings, 803, "avif") { SharpEffort = 1 },
     ];
 
     private static CompareJob Edit(string name, IReadOnlyList<Photo> photos, int width, (string, string) options) =>

@@ -8,7 +8,7 @@ namespace Millrace.Bench.Comparison;
 /// <summary>Creates the source images of the comparison in a temporary directory.</summary>
 internal sealed class CompareSources : IDisposable
 {
-    // These photos were not used to tune the encoders. All are wider than 1,600 pixels.
+    // These photos were not used to tune the encoders. All have at least 1,365 × 800 pixels.
     private static readonly string[] Untuned = ["p02", "p04", "p05", "p06", "p08", "p11", "p14", "p17"];
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("millrace-sources-");
@@ -20,7 +20,7 @@ internal sealed class CompareSources : IDisposable
         Few = [.. Photos.Where((_, i) => i % 2 == 0)];
         Mosaic = Save("mosaic.jpg", CreateMosaic(all));
         Credited = [.. Photos.Select(photo => Save("artist-" + photo.Name, AddArtist(photo.Bytes)))];
-        DisplayP3 = Recode(Few, "p3.jpg", 4000, image => image.IccTransform("p3").JpegsaveBuffer(q: 88));
+        DisplayP3 = [.. Photos.Select(photo => Save("p3-" + photo.Name, AddDisplayP3(photo.Bytes)))];
         Small = Recode(Few, "small.jpg", 800, image => image.WriteToBuffer(".jpg[Q=92,subsample_mode=on,keep=none]"));
         Png = Recode(Few, "opaque.png", 1600, image => image.WriteToBuffer(".png[keep=none]"));
         Transparent = Recode(Few.Take(2), "transparent.png", 1600, SaveTransparent);
@@ -74,12 +74,20 @@ internal sealed class CompareSources : IDisposable
         return mosaic.JpegsaveBuffer(q: 89, keep: Enums.ForeignKeep.None);
     }
 
-    // The pixel data stays the same, so that the tag is the only difference from the plain photo.
-    private static byte[] AddArtist(byte[] jpeg)
+    private static byte[] AddArtist(byte[] jpeg) =>
+        AddSegment(jpeg, 0xE1, [.. "Exif\0\0"u8, .. new ExifCopyright("Example Photographer", null).Write()!]);
+
+    private static byte[] AddDisplayP3(byte[] jpeg)
     {
-        byte[] exif = [.. "Exif\0\0"u8, .. new ExifCopyright("Example Photographer", null).Write()!];
-        var bare = BareImage.Extract(jpeg, ImageFormat.Jpeg)!;
-        return [0xFF, 0xD8, 0xFF, 0xE1, 0, (byte)(exif.Length + 2), .. exif, .. bare.AsSpan(2)];
+        using var tagged = Image.ThumbnailBuffer(jpeg, 8).IccTransform("p3");
+        return AddSegment(jpeg, 0xE2, [.. "ICC_PROFILE\0"u8, 1, 1, .. (byte[])tagged.Get("icc-profile-data")]);
+    }
+
+    // The pixel data stays the same, so that the segment is the only difference from the plain photo.
+    private static byte[] AddSegment(byte[] jpeg, byte marker, byte[] content)
+    {
+        var (bare, length) = (BareImage.Extract(jpeg, ImageFormat.Jpeg)!, content.Length + 2);
+        return [0xFF, 0xD8, 0xFF, marker, (byte)(length >> 8), (byte)length, .. content, .. bare.AsSpan(2)];
     }
 
     private static byte[] SaveTransparent(Image image)

@@ -63,7 +63,7 @@ internal sealed class JobComparison(CompareJob job, Servers servers, LoadGenerat
         for (var photo = 0; photo < theirs.Length; photo++)
         {
             var quality = theirs[photo].Get(point => point.Quality, point => point.Score, ours[photo]);
-            _sharp.SetQuality(photo, Math.Min(quality, job.Qualities[^1]));
+            _sharp.SetQuality(photo, quality);
         }
         var blocks =
             ours.Zip(theirs, (our, curve) => curve.Get(point => point.Blockiness, point => point.LogBytes, our));

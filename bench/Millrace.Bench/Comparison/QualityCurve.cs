@@ -11,7 +11,8 @@ internal readonly record struct QualityPoint(int Quality, double Bytes, double S
 
 /// <summary>
 /// The results for one image at increasing qualities. Every measure is taken to be linear in the logarithm of the size
-/// between two results, and beyond the first and the last.
+/// between two results, and before the first. The last result stands for everything beyond it, because a score levels
+/// off where the scaler limits it, and extrapolating would multiply the size.
 /// </summary>
 internal sealed class QualityCurve(IReadOnlyList<QualityPoint> points)
 {
@@ -22,7 +23,7 @@ internal sealed class QualityCurve(IReadOnlyList<QualityPoint> points)
         var next = Math.Clamp(points.Count(point => equal(point) < equal(result)), 1, points.Count - 1);
         var (low, high) = (points[next - 1], points[next]);
         var share = equal(high) == equal(low) ? 0 : (equal(result) - equal(low)) / (equal(high) - equal(low));
-        return double.Lerp(wanted(low), wanted(high), share);
+        return double.Lerp(wanted(low), wanted(high), Math.Min(share, 1));
     }
 
     /// <summary>

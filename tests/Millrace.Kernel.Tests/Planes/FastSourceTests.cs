@@ -92,6 +92,18 @@ public sealed class FastSourceTests(Kernels kernels)
     public Task Png_WithProfile_MatchesLibvips() =>
         AssertMatchesAsync(PngFile.Colored(Picture, TestIccProfiles.P3NamedSrgb()), isFast: true);
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(6)]
+    public async Task Png_WithExif_MatchesLibvips(int orientation)
+    {
+        var png = await kernels.ConvertAsync(
+            Oriented.Jpeg(Picture, orientation), "format=png&palette=false&metadata=keep&auto-orient=false");
+
+        Assert.True(png.Bytes.AsSpan().IndexOf("eXIf"u8) > 0);
+        await AssertMatchesAsync(png.Bytes, isFast: true);
+    }
+
     [Fact]
     public async Task TransparentSources_UseLibvips()
     {

@@ -22,7 +22,7 @@ public sealed class NoticeTests(Kernels kernels)
     [InlineData("webp", "jpeg", true)]
     [InlineData("avif", "jpeg", true)]
     [InlineData("heic", "jpeg", true)]
-    [InlineData("png", "webp", false)]
+    [InlineData("png", "webp", true)]
     public async Task Notices_AreAddedToTheSamePixels(string from, string to, bool scalesPlanes)
     {
         var source = (await kernels.ConvertAsync(CreateJpeg(), "width=150&metadata=keep&format=" + from)).Bytes;

@@ -85,6 +85,35 @@ public sealed class WebpEncoderTests(Kernels kernels)
     }
 
     [Theory]
+    [InlineData(1, 300)]
+    [InlineData(2, 90)]
+    [InlineData(700, 1)]
+    [InlineData(311, 257)]
+    public async Task Alpha_OfAnyPattern_IsExact(int width, int height)
+    {
+        var random = new Random(5);
+        var tile = random.GetItems<byte>([0, 9, 128, 255], 53);
+        Func<int, int, int>[] patterns =
+        [
+            (_, _) => 0, (_, _) => 77, (x, y) => (x + y) % 2 * 255, (x, y) => (3 * x) + (5 * y),
+            (_, _) => random.Next(), (x, y) => tile[(x + (7 * y)) % tile.Length],
+            (x, y) => (int)double.Hypot(x - 99, y - 99) / 9 * 40,
+            // Each value is half as frequent as the one before, which needs the longest codes.
+            (x, y) => x % 2 == 0 ? int.TrailingZeroCount(1 + (x / 2) + (y * width)) : random.Next(20, 60),
+        ];
+        foreach (var pattern in patterns)
+        {
+            var source = Raster.Paint(width, height, (x, y) => new Color(200, 40, 90, (byte)pattern(x, y)));
+
+            var found = await kernels.ConvertAsync(source.Encode(MagickFormat.Tiff), "format=webp");
+
+            Assert.True(found.Route.EncodesPlanes);
+            Assert.Equal(
+                source.Rgba.Where((_, i) => i % 4 == 3), Raster.From(found.Bytes).Rgba.Where((_, i) => i % 4 == 3));
+        }
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Animation_IsEncodedFrameByFrameOnlyIfEverythingChanges(bool isMoving)

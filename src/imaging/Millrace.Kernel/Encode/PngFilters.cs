@@ -20,28 +20,31 @@ internal static class PngFilters
 
     /// <summary>Encodes an image with the filter setting that is expected to give the smaller file.</summary>
     /// <param name="image">An image in memory.</param>
-    /// <param name="encode">Encodes an image with the given filters and categories of metadata.</param>
     /// <param name="keep">The categories of metadata to retain.</param>
+    /// <param name="levels">The compression levels for a photograph and for other images.</param>
+    /// <param name="encode">Encodes an image with the given filters, categories of metadata and level.</param>
     public static byte[] Encode(
-        Image image, Enums.ForeignKeep keep, Func<Image, Enums.ForeignPngFilter, Enums.ForeignKeep, byte[]> encode)
+        Image image, Enums.ForeignKeep keep, (int Photo, int Graphic) levels,
+        Func<Image, Enums.ForeignPngFilter, Enums.ForeignKeep, int, byte[]> encode)
     {
         var rows = Math.Max(StripRowsMin, image.Height / RowsPerSampledRow / Strips);
-        var isSampled = image.Height > 2 * rows * Strips;
-        if (isSampled && !FiltersShrinkSample()) return encode(image, Enums.ForeignPngFilter.None, keep);
-        var filtered = encode(image, Enums.ForeignPngFilter.All, keep);
-        // A sample is reliable only for a photograph. Graphics are encoded both ways, so that they never grow.
-        var samples = (double)image.Width * image.Height * (image.Bands - (image.HasAlpha() ? 1 : 0));
-        if (isSampled && filtered.Length > GraphicBytesPerSampleMax * samples) return filtered;
-        var plain = encode(image, Enums.ForeignPngFilter.None, keep);
-        return filtered.Length < plain.Length ? filtered : plain;
-
-        bool FiltersShrinkSample()
+        if (image.Height > 2 * rows * Strips)
         {
             using var sample = Sample(image, rows);
-            return encode(sample, Enums.ForeignPngFilter.All, Enums.ForeignKeep.None).Length
-                < SampleRatioMax * encode(sample, Enums.ForeignPngFilter.None, Enums.ForeignKeep.None).Length;
+            var size = encode(sample, Enums.ForeignPngFilter.All, Enums.ForeignKeep.None, levels.Graphic).Length;
+            var unfiltered = encode(sample, Enums.ForeignPngFilter.None, Enums.ForeignKeep.None, levels.Graphic);
+            if (size >= SampleRatioMax * unfiltered.Length)
+                return encode(image, Enums.ForeignPngFilter.None, keep, levels.Graphic);
+            if (IsPhoto(sample, size)) return encode(image, Enums.ForeignPngFilter.All, keep, levels.Photo);
         }
+        // A sample is reliable only for a photograph. Graphics are encoded both ways, so that they never grow.
+        var filtered = encode(image, Enums.ForeignPngFilter.All, keep, levels.Graphic);
+        var plain = encode(image, Enums.ForeignPngFilter.None, keep, levels.Graphic);
+        return filtered.Length < plain.Length ? filtered : plain;
     }
+
+    private static bool IsPhoto(Image image, int bytes) =>
+        bytes > GraphicBytesPerSampleMax * image.Width * image.Height * (image.Bands - (image.HasAlpha() ? 1 : 0));
 
     // Joins evenly spaced horizontal strips.
     private static Image Sample(Image image, int rows)

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using Millrace.Jpeg.Planes;
 using Millrace.Kernel.Pixels;
 using Millrace.Webp;
-using NetVips;
 
 namespace Millrace.Kernel.Encode;
 
@@ -13,10 +12,7 @@ namespace Millrace.Kernel.Encode;
 internal static class WebpWriter
 {
     private const int RiffHeader = 12;
-    private const int ChunkHeader = 8;
-    private const int LosslessHeader = 5;
     private const int DurationMax = (1 << 24) - 1;
-    private const byte LosslessAlpha = 1;
     private const byte NoBlending = 2;
 
     [Flags]
@@ -40,7 +36,7 @@ internal static class WebpWriter
     {
         picture.Apply(Colors.ToRgb);
         var (pixels, width, height) = (picture.ReadFrame(0), picture.Width, picture.Height);
-        var alpha = Transparency.IsOpaque(pixels) ? null : EncodeAlpha(Transparency.GetAlpha(pixels), width, height);
+        var alpha = Transparency.IsOpaque(pixels) ? null : AlphaEncoder.Encode(Transparency.GetAlpha(pixels), width);
         Transparency.FillInvisible(pixels, width);
         using var planes = PlaneBuilder.FromPixels(pixels, width, height, sampling: 2);
         if (EncodeFrame(planes, quality) is not { } frame) return null;
@@ -72,17 +68,6 @@ internal static class WebpWriter
         var neutral = new SamplePlane(Enumerable.Repeat((byte)128, planes[0].Stride).ToArray(), 0);
         var (cb, cr) = image.IsGray ? (neutral, neutral) : (planes[1], planes[2]);
         return WebpEncoder.Encode(planes[0], cb, cr, image.Width, image.Height, quality)?[RiffHeader..];
-    }
-
-    // Alpha is stored as the green channel of a lossless image without its header.
-    private static byte[] EncodeAlpha(byte[] alpha, int width, int height)
-    {
-        using var samples = Image.NewFromMemory(alpha, width, height, 1, Enums.BandFormat.Uchar);
-        using var gray = samples.Copy(interpretation: Enums.Interpretation.Bw);
-        var file = gray.WebpsaveBuffer(lossless: true, effort: 2, q: 25, keep: Enums.ForeignKeep.None).AsSpan();
-        var chunk = file[file.IndexOf("VP8L"u8)..];
-        var body = chunk.Slice(ChunkHeader, BinaryPrimitives.ReadInt32LittleEndian(chunk[4..]));
-        return [LosslessAlpha, .. body[LosslessHeader..]];
     }
 
     // WebP cannot contain IPTC.

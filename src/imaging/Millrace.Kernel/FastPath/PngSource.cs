@@ -15,13 +15,18 @@ internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes
     private const int ChunkOverhead = 12;
     private const int ProfileBytesMax = 1 << 20;
 
-    private static readonly string[] IgnoredChunks =
-        ["IHDR", "IEND", "gAMA", "cHRM", "sRGB", "cICP", "pHYs", "tIME", "bKGD", "sBIT", "iDOT"];
+    private static readonly string[] HarmlessChunks =
+        ["IHDR", "IEND", "gAMA", "cHRM", "sRGB", "cICP", "pHYs", "tIME", "bKGD", "sBIT", "iDOT", "eXIf"];
+
+    private readonly SampleLayout _layout = new(header.Width, header.Height)
+    {
+        Orientation = header.Shape?.Orientation ?? ImageShape.Upright,
+    };
 
     private readonly List<Range> _data = [];
-    private bool _hasXmp;
+    private bool _hasMetadata;
 
-    public (int Width, int Height) Size => (header.Width, header.Height);
+    public (int Width, int Height) Size => _layout.OrientedSize;
 
     public ReadOnlyMemory<byte> Profile { get; private set; }
 
@@ -35,17 +40,17 @@ internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes
         return HeaderProbe.ReadColor(bytes, ImageFormat.Png) is null && source.ReadChunks() ? source : null;
     }
 
-    // Only XMP can be present. libvips reads it from the header, wherever and however it is stored.
+    // libvips reads Exif and XMP from the header, wherever and however they are stored.
     public CopyrightNotices ReadNotices()
     {
-        if (!_hasXmp) return CopyrightNotices.None;
+        if (!_hasMetadata) return CopyrightNotices.None;
         using var image = NetVips.Image.NewFromBuffer(bytes);
         return SourceMetadata.ReadNotices(image);
     }
 
     public PlanarImage? Resize(Framing framing)
     {
-        using var resizer = SampleResizer.Create(new(header.Width, header.Height), framing);
+        using var resizer = SampleResizer.Create(_layout, framing);
         return resizer is not null && ReadRows(row =>
         {
             if (pixelBytes == 4 && !Transparency.IsOpaque(row)) return false;
@@ -96,10 +101,11 @@ internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes
         if (kind is "tEXt" or "zTXt" or "iTXt")
         {
             // libvips reads XMP from these chunks, and other programs store Exif in a "Raw profile".
-            _hasXmp |= bytes.AsSpan(body).StartsWith("XML:"u8);
+            _hasMetadata |= bytes.AsSpan(body).StartsWith("XML:"u8);
             return !bytes.AsSpan(body).StartsWith("Raw profile"u8);
         }
-        if (kind != "IDAT") return IgnoredChunks.Contains(kind);
+        _hasMetadata |= kind == "eXIf";
+        if (kind != "IDAT") return HarmlessChunks.Contains(kind);
         var isAdjacent = _data.Count == 0 || _data[^1].End.Value + ChunkOverhead == body.Start.Value;
         _data.Add(body);
         return isAdjacent;
