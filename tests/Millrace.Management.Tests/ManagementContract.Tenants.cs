@@ -42,6 +42,21 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
+    public async Task SearchTenants_ByName_IgnoresCaseAcrossPages()
+    {
+        var app = await OpenWithPlanAsync();
+        string[] names = ["acme", "Bolt", "bolt", "crane", "Dune"];
+        AssertSuccess(await app.Tenants.CreateAsync(
+            TestApp.Actor, [.. names.Reverse().Select(name => new NewTenant(name, Plan))], Token));
+        var (filter, found) = (new TenantFilter { OrdersByName = true }, new List<TenantView>());
+
+        while (await app.Tenants.SearchAsync(found.LastOrDefault()?.Id, 1, filter, Token) is [var next])
+            found.Add(next);
+
+        Assert.Equal(names, found.Select(tenant => tenant.Name), StringComparer.OrdinalIgnoreCase);
+    }
+
+    [Fact]
     public async Task TenantNames_PreferATenantThatIsNotDeleted()
     {
         var app = await OpenWithPlanAsync();

@@ -17,6 +17,9 @@ namespace Millrace.Client;
 [JsonSerializable(typeof(OriginalPageDto))]
 [JsonSerializable(typeof(SignUploadDto))]
 [JsonSerializable(typeof(UploadUrl))]
+[JsonSerializable(typeof(CopyDto))]
+[JsonSerializable(typeof(PrefixDto))]
+[JsonSerializable(typeof(DeletionDto))]
 internal sealed partial class ClientJson : JsonSerializerContext
 {
     public static HttpRequestMessage CreatePost<T>(string path, T body, JsonTypeInfo<T> type) =>
@@ -35,7 +38,14 @@ internal sealed record UploadDto(string Source);
 
 internal sealed record WebhookDto(string Type, DateTimeOffset Timestamp, JsonElement Data);
 
-internal sealed record OriginalPageDto(IReadOnlyList<Original> Originals, string? Next = null);
+internal sealed record OriginalPageDto(
+    IReadOnlyList<Original> Originals, string? Next = null, IReadOnlyList<string>? Folders = null);
+
+internal sealed record CopyDto(string Source, string Path, bool Overwrite, bool? RemoveLocation);
+
+internal sealed record PrefixDto(string Prefix);
+
+internal sealed record DeletionDto(int Deleted, bool More);
 
 internal sealed record SignUploadDto(
     string Path, long? ExpiresInSeconds, long? BytesMax, bool? Overwrite, bool? SingleUse,

@@ -4,10 +4,11 @@ using System.Text.RegularExpressions;
 
 namespace Millrace.Client;
 
-/// <summary>Stores, lists and deletes originals. Paths are not percent-encoded. Thread-safe.</summary>
+/// <summary>Stores, lists, moves and deletes originals. Paths are not percent-encoded. Thread-safe.</summary>
 public sealed partial class OriginalsClient
 {
     private const string OriginalsPath = "v1/originals";
+    private const string SourcePrefix = "original:///";
     private const int PageSize = 1000;
     private readonly Transport _transport;
 
@@ -37,11 +38,27 @@ public sealed partial class OriginalsClient
     public Task<Original> UploadToUrlAsync(Uri url, Stream image, CancellationToken cancellationToken = default) =>
         PutAsync(_transport.ForSignedUrl(url), url.AbsoluteUri, image, null, cancellationToken);
 
+    /// <summary>Stores the image that the server fetches from one of the tenant's allowed sources.</summary>
+    public Task<Original> UploadFromUrlAsync(
+        string path, Uri url, CopyOptions? options = null, CancellationToken cancellationToken = default) =>
+        PostAsync("copy", url.Scheme is "http" or "https" ? url.AbsoluteUri : url.OriginalString,
+            path, options, cancellationToken);
+
+    /// <summary>Copies an original on the server.</summary>
+    public Task<Original> CopyAsync(
+        string from, string to, CopyOptions? options = null, CancellationToken cancellationToken = default) =>
+        PostAsync("copy", SourcePrefix + from, to, options, cancellationToken);
+
+    /// <summary>Renames an original atomically. The URLs of its old path stop working.</summary>
+    public Task<Original> MoveAsync(
+        string from, string to, bool overwrite = false, CancellationToken cancellationToken = default) =>
+        PostAsync("move", SourcePrefix + from, to, new() { Overwrite = overwrite }, cancellationToken);
+
     /// <summary>Returns the original that has a path, or null if there is none.</summary>
     public async Task<Original?> FindAsync(string path, CancellationToken cancellationToken = default)
     {
         // A path sorts before every longer path that starts with it.
-        var page = await GetPageAsync(path, 1, null, cancellationToken).ConfigureAwait(false);
+        var page = await GetPageAsync(path, null, 1, null, cancellationToken).ConfigureAwait(false);
         return page.Originals.FirstOrDefault(original => original.Path == path);
     }
 
@@ -49,14 +66,25 @@ public sealed partial class OriginalsClient
     public async IAsyncEnumerable<Original> ListAsync(
         string prefix = "", [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        string? cursor = null;
-        do
+        await foreach (var page in GetPagesAsync(prefix, null, cancellationToken).ConfigureAwait(false))
         {
-            var page = await GetPageAsync(prefix, PageSize, cursor, cancellationToken).ConfigureAwait(false);
             foreach (var original in page.Originals) yield return original;
-            cursor = page.Next;
         }
-        while (cursor is not null);
+    }
+
+    /// <summary>Lists the originals and folders that are directly in a folder, in path order.</summary>
+    /// <param name="folder">A path such as <c>shoes/</c>, or an empty string for the root.</param>
+    /// <param name="cancellationToken">Cancels the requests.</param>
+    public async IAsyncEnumerable<FolderEntry> ListFolderAsync(
+        string folder = "", [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        var prefix = folder.Length == 0 || folder.EndsWith('/') ? folder : folder + "/";
+        await foreach (var page in GetPagesAsync(prefix, "/", cancellationToken).ConfigureAwait(false))
+        {
+            var entries = page.Originals.Select(original => new FolderEntry(original.Path, original))
+                .Concat((page.Folders ?? []).Select(path => new FolderEntry(path, null)));
+            foreach (var entry in entries.OrderBy(entry => entry.Path, StringComparer.Ordinal)) yield return entry;
+        }
     }
 
     /// <summary>Downloads an original as it was uploaded.</summary>
@@ -78,6 +106,36 @@ public sealed partial class OriginalsClient
         {
             // The version that existed when this call began is gone.
         }
+    }
+
+    /// <summary>
+    /// Deletes all originals whose paths start with a prefix, such as <c>shoes/</c>, and returns their number. The
+    /// deletion is not atomic, and the number is too low if a response was lost.
+    /// </summary>
+    public async Task<long> DeletePrefixAsync(string prefix, CancellationToken cancellationToken = default)
+    {
+        for (var deleted = 0L; ;)
+        {
+            var step = await _transport.GetJsonAsync(
+                () =>
+                    ClientJson.CreatePost($"{OriginalsPath}:delete-prefix", new(prefix), ClientJson.Default.PrefixDto),
+                ClientJson.Default.DeletionDto, isRepeatable: true, cancellationToken).ConfigureAwait(false);
+            deleted += step.Deleted;
+            if (!step.More) return deleted;
+        }
+    }
+
+    private Task<Original> PostAsync(
+        string action, string source, string path, CopyOptions? options, CancellationToken cancellationToken)
+    {
+        var body = new CopyDto(source, path, options?.Overwrite == true, options?.RemoveLocation == true ? true : null);
+        var key = RandomNumberGenerator.GetHexString(32);
+        return _transport.GetJsonAsync(() =>
+        {
+            var request = ClientJson.CreatePost($"{OriginalsPath}:{action}", body, ClientJson.Default.CopyDto);
+            request.Headers.Add("Idempotency-Key", key);
+            return request;
+        }, ClientJson.Default.Original, isRepeatable: true, cancellationToken);
     }
 
     private static async Task<Original> PutAsync(
@@ -126,10 +184,24 @@ public sealed partial class OriginalsClient
     [GeneratedRegex("[0-9a-f]{64}")]
     private static partial Regex Sha256();
 
-    private Task<OriginalPageDto> GetPageAsync(
-        string prefix, int limit, string? cursor, CancellationToken cancellationToken)
+    private async IAsyncEnumerable<OriginalPageDto> GetPagesAsync(
+        string prefix, string? delimiter, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var query = QueryString.Create(("prefix", prefix), ("limit", limit), ("cursor", cursor));
+        string? cursor = null;
+        do
+        {
+            var page = await GetPageAsync(prefix, delimiter, PageSize, cursor, cancellationToken).ConfigureAwait(false);
+            yield return page;
+            cursor = page.Next;
+        }
+        while (cursor is not null);
+    }
+
+    private Task<OriginalPageDto> GetPageAsync(
+        string prefix, string? delimiter, int limit, string? cursor, CancellationToken cancellationToken)
+    {
+        var query = QueryString.Create(
+            ("prefix", prefix), ("delimiter", delimiter), ("limit", limit), ("cursor", cursor));
         return _transport.GetJsonAsync(
             () => new(HttpMethod.Get, $"{OriginalsPath}?{query}"), ClientJson.Default.OriginalPageDto,
             isRepeatable: true, cancellationToken);

@@ -5,6 +5,7 @@ import { escape, formatQuery } from "./text.js";
 import { type ImageBody, type RequestOptions, Transport } from "./transport.js";
 
 const pageSize = 1000;
+const sourcePrefix = "original:///";
 
 /** A stored original. */
 export interface Original {
@@ -59,12 +60,31 @@ export interface UploadUrl {
   expiresAt: string;
 }
 
+export interface MoveOptions extends RequestOptions {
+  /** Whether an original at the new path is replaced. If not, the request fails with `precondition-failed`. */
+  overwrite?: boolean | undefined;
+}
+
+export interface CopyOptions extends MoveOptions {
+  /** Whether the server removes the location from the file's metadata before it stores the file. */
+  removeLocation?: boolean | undefined;
+}
+
+/** An original or a folder in the listing of a folder. */
+export interface FolderEntry {
+  /** The complete path. That of a folder ends in a slash. */
+  path: string;
+  /** The original, or undefined for a folder. */
+  original?: Original;
+}
+
 interface Page {
   originals: Original[];
+  folders?: string[];
   next?: string | null;
 }
 
-/** Stores, lists and deletes originals. Paths are not percent-encoded. */
+/** Stores, lists, moves and deletes originals. Paths are not percent-encoded. */
 export class Originals {
   readonly #transport: Transport;
 
@@ -88,6 +108,21 @@ export class Originals {
     return readJson<UploadUrl>(await this.#transport.send("v1/originals:sign-upload", request, true), "url");
   }
 
+  /** Stores the image that the server fetches from one of the tenant's allowed sources. */
+  uploadFromUrl(path: string, url: string | URL, options: CopyOptions = {}): Promise<Original> {
+    return this.#post("copy", String(url), path, options);
+  }
+
+  /** Copies an original on the server. */
+  copy(from: string, to: string, options: CopyOptions = {}): Promise<Original> {
+    return this.#post("copy", sourcePrefix + from, to, options);
+  }
+
+  /** Renames an original atomically. The URLs of its old path stop working. */
+  move(from: string, to: string, options: MoveOptions = {}): Promise<Original> {
+    return this.#post("move", sourcePrefix + from, to, options);
+  }
+
   /** Returns the original that has a path, or undefined if there is none. */
   async find(path: string, { signal }: RequestOptions = {}): Promise<Original | undefined> {
     // A path sorts before every longer path that starts with it.
@@ -97,12 +132,16 @@ export class Originals {
 
   /** Lists the originals whose paths start with a prefix, in path order. Requests pages as needed. */
   async *list(prefix = "", { signal }: RequestOptions = {}): AsyncGenerator<Original, void> {
-    let cursor: string | undefined;
-    do {
-      const page = await this.#getPage({ prefix, limit: pageSize, cursor }, signal);
-      yield* page.originals;
-      cursor = page.next ?? undefined;
-    } while (cursor !== undefined);
+    for await (const page of this.#getPages({ prefix }, signal)) yield* page.originals;
+  }
+
+  /** Lists the originals and folders that are directly in a folder, such as `shoes/`, in path order. */
+  async *listFolder(folder = "", { signal }: RequestOptions = {}): AsyncGenerator<FolderEntry, void> {
+    const prefix = folder === "" || folder.endsWith("/") ? folder : `${folder}/`;
+    for await (const { originals, folders = [] } of this.#getPages({ prefix, delimiter: "/" }, signal)) {
+      const entries = originals.map((original): FolderEntry => ({ path: original.path, original }));
+      yield* entries.concat(folders.map((path) => ({ path }))).sort((a, b) => (a.path < b.path ? -1 : 1));
+    }
   }
 
   /** Downloads an original as it was uploaded. */
@@ -121,6 +160,35 @@ export class Originals {
       // After a failed condition, the version that existed when this call began is gone.
       if (!(error instanceof MillraceError && error.code === "precondition-failed")) throw error;
     }
+  }
+
+  /**
+   * Deletes all originals whose paths start with a prefix, such as `shoes/`, and returns their number. The deletion is
+   * not atomic, and the number is too low if a response was lost.
+   */
+  async deletePrefix(prefix: string, { signal }: RequestOptions = {}): Promise<number> {
+    const request = { method: "POST", body: JSON.stringify({ prefix }), signal };
+    for (let deleted = 0; ; ) {
+      const response = await this.#transport.send("v1/originals:delete-prefix", request, true);
+      const step = await readJson<{ deleted: number; more: boolean }>(response, "deleted");
+      deleted += step.deleted;
+      if (!step.more) return deleted;
+    }
+  }
+
+  async #post(action: string, source: string, path: string, { signal, ...flags }: CopyOptions): Promise<Original> {
+    const headers = { "Idempotency-Key": createIdempotencyKey() };
+    const request = { method: "POST", headers, body: JSON.stringify({ ...flags, source, path }), signal };
+    return readJson<Original>(await this.#transport.send(`v1/originals:${action}`, request, true), "source");
+  }
+
+  async *#getPages(query: Record<string, string>, signal?: AbortSignal): AsyncGenerator<Page, void> {
+    let cursor: string | undefined;
+    do {
+      const page = await this.#getPage({ ...query, limit: pageSize, cursor }, signal);
+      yield page;
+      cursor = page.next ?? undefined;
+    } while (cursor !== undefined);
   }
 
   async #getETag(url: string, signal?: AbortSignal): Promise<string> {

@@ -47,6 +47,13 @@ async function storeOriginals(): Promise<string> {
   report("signed upload", (await uploadToUrl(url, photo)).source);
   report("signed upload too large", await failure(uploadToUrl(url, Buffer.concat([photo, Buffer.of(0)]))));
   for await (const item of client.originals.list("a b/")) report("list", item.path);
+  report("copy", (await client.originals.copy(path, "c/d/e.jpg")).etag === original.etag);
+  report("copy again", await failure(client.originals.copy(path, "c/d/e.jpg")));
+  await client.originals.copy(path, "c/f.jpg");
+  report("move", (await client.originals.move("c/f.jpg", "c/g%.jpg")).source);
+  report("from URL", await failure(client.originals.uploadFromUrl("c/h.jpg", "https://example.com/a.jpg")));
+  for await (const item of client.originals.listFolder("c")) report("folder", item.path, !item.original);
+  report("delete prefix", await client.originals.deletePrefix("c/"));
   return original.source;
 }
 

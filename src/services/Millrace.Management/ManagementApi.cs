@@ -17,13 +17,14 @@ namespace Millrace.Management;
 internal sealed class ManagementApi(
     TenantRepository tenants, KeyRepository keys, PlanRepository plans, ExtrasRepository extras, AuditReader audit,
     PurgeRepository purges, WhoAmIEndpoints identities, UrlEndpoints urls, TimeProvider time, TenantNames names,
-    OperatorTokens tokens, ReportEndpoints reports, BudgetEndpoints budgets)
+    OperatorTokens tokens, ReportEndpoints reports, BudgetEndpoints budgets, TenantListEndpoint list)
 {
     private readonly TenantEndpoints _tenants = new(tenants, plans);
 
     /// <summary>Maps both the operator endpoints and the tenant self-service endpoints.</summary>
     public void Map(RouteTable routes)
     {
+        list.Map(routes);
         _tenants.Map(routes);
         identities.MapOperatorEndpoint(routes);
         MapTenantResources(routes, TenantRoute.Admin);

@@ -51,7 +51,7 @@ public static class ManagementHttp
         services.AddSingleton<PublicUrls>().AddSingleton<WhoAmIEndpoints>().AddSingleton<UrlEndpoints>();
         services.TryAddSingleton(new Lazy<EdgeUrlSettings>(EdgeUrlSettings.Default));
         services.AddWebDefaults<ServingOptions>(new ProblemWriter(ProblemKinds.FromStatus));
-        services.AddSingleton<ReportAccess>().AddSingleton<ReportEndpoints>();
+        services.AddSingleton<ReportAccess>().AddSingleton<ReportEndpoints>().AddSingleton<TenantListEndpoint>();
         services.AddSingleton<BudgetEndpoints>().AddHostedService<BudgetMonitor>();
         services.AddSingleton<ManagementReadiness>();
         services.AddSingleton<ManagementApi>();

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Components.Endpoints;
+using Microsoft.AspNetCore.Components.Server.Circuits;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -11,6 +12,8 @@ using Millrace.WebConsole.Access;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Assets;
 using Millrace.WebConsole.Layout;
+using Millrace.WebConsole.Originals;
+using Millrace.WebConsole.Widgets;
 using MudBlazor.Services;
 
 namespace Millrace.WebConsole;
@@ -50,7 +53,7 @@ internal sealed class ConsoleApplication : IAsyncDisposable
         AddComponents(builder.Services);
         builder.Services.AddSessions(environment, options);
         builder.Services.AddSingleton<ApiTransport>().AddSingleton<ApiGateway>().AddSingleton<ApiForwarder>()
-            .AddSingleton<AssetCatalog>().AddScoped<ConsoleSession>();
+            .AddSingleton<AssetCatalog>().AddSingleton<Thumbnails>().AddScoped<ConsoleSession>();
         var application = new ConsoleApplication(builder.Build(), stopping);
         application.Map();
         await application._app.StartAsync(stopping);
@@ -87,6 +90,7 @@ internal sealed class ConsoleApplication : IAsyncDisposable
         services.AddRazorComponents()
             .AddInteractiveServerComponents(server => server.DisconnectedCircuitMaxRetained = DisconnectedCircuitsMax)
             .AddHubOptions(hub => hub.MaximumReceiveMessageSize = MessageBytesMax);
+        services.AddScoped<Reconnections>().AddScoped<CircuitHandler>(own => own.GetRequiredService<Reconnections>());
         services.AddMudServices(mud => mud.SnackbarConfiguration.PreventDuplicates = false);
     }
 
@@ -101,6 +105,7 @@ internal sealed class ConsoleApplication : IAsyncDisposable
             .AllowAnonymous();
         _app.Services.GetRequiredService<SignInEndpoints>().Map(_app);
         _app.Services.GetRequiredService<ApiForwarder>().Map(_app, SiteMap.EdgePath, SiteMap.ManagementPath);
+        _app.MapGet(SiteMap.ThumbnailsPath + "/{hash}", _app.Services.GetRequiredService<Thumbnails>().ServeAsync);
         // BrowserGuard protects every route against cross-site requests. Compression would leak the secrets on a page.
         var pages = _app.MapRazorComponents<Document>().DisableAntiforgery();
         pages.Finally(RemoveFormPosts);

@@ -36,7 +36,7 @@ public sealed partial class ConsoleHost : IAsyncDisposable
     public void Use(IApplicationBuilder app) => app.Use(next => context =>
         !ClientForwarding.TryApply(context)
         && context.Request.Path.StartsWithSegments(Path, StringComparison.Ordinal, out var rest)
-        && SiteMap.Contains(rest)
+        && SiteMap.Contains(rest, context.Request.Headers.Accept.ToString())
             ? HandleAsync(context, rest)
             : next(context));
 

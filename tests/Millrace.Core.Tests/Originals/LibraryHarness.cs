@@ -51,16 +51,21 @@ internal sealed class LibraryHarness
         return await reader.ReadToEndAsync(Cancel);
     }
 
-    public static async Task<List<string>> ListAsync(OriginalLibrary library, string prefix, int limit)
+    public static Task<List<string>> ListAsync(OriginalLibrary library, string prefix, int limit) =>
+        ListAsync(library, new(prefix, null, limit));
+
+    /// <summary>Returns the paths of the originals and folders on all pages.</summary>
+    public static async Task<List<string>> ListAsync(OriginalLibrary library, OriginalQuery query)
     {
         List<string> paths = [];
-        OriginalPage page;
         do
         {
-            page = await library.ListAsync(Tenant, prefix, paths.LastOrDefault(), limit, Cancel);
-            paths.AddRange(page.Originals.Select(original => original.Path));
+            var page = await library.ListAsync(Tenant, query, Cancel);
+            paths.AddRange(
+                page.Originals.Select(original => original.Path).Concat(page.Folders).Order(StringComparer.Ordinal));
+            query = query with { After = page.Next };
         }
-        while (page.HasMore);
+        while (query.After is not null);
         return paths;
     }
 }

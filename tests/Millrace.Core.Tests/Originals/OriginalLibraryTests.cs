@@ -171,7 +171,7 @@ public sealed class OriginalLibraryTests
         }
         var gets = store.Gets;
 
-        var page = await _harness.Open().ListAsync(Tenant, "photos/", $"photos/{count / 2:D7}", 100, Cancel);
+        var page = await _harness.Open().ListAsync(Tenant, new("photos/", $"photos/{count / 2:D7}", 100), Cancel);
 
         Assert.Equal(Math.Min(100, (count / 2) - 1), page.Originals.Count);
         Assert.Equal(($"photos/{(count / 2) + 1:D7}", count + 1), (page.Originals[0].Path, page.StoredCount));

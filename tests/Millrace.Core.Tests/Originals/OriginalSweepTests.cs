@@ -16,7 +16,7 @@ public sealed class OriginalSweepTests
     {
         var (library, file) = (_harness.Open(), new string('x', 100_000));
         var limited = new WriteConditions { Garbage = new(250_000, TimeSpan.FromSeconds(3)) };
-        for (var i = 0; i < 4; i++) await PutAsync(library, "a", file, limited);
+        for (var i = 0; i < 4; i++) await PutAsync(library, "a", file + i, limited);
 
         Assert.Equal(WriteStatus.TooMuchGarbage, (await PutAsync(library, "a", "new", limited)).Status);
         Assert.Equal(4, _harness.Count("/contents/"));
@@ -61,9 +61,9 @@ public sealed class OriginalSweepTests
 
             var text = await ReadAsync(harness.Open(), "7");
             Assert.True(text == "newer" || (text == "old" && failure is ObjectStoreException), $"Step {step}: {text}");
-            await PutAsync(harness.Open(), "7", text!);
+            await PutAsync(harness.Open(), "7", text!.ToUpperInvariant());
             await harness.CollectAllAsync();
-            Assert.Equal((69 * 3) + text!.Length, (await harness.ReadBytesAsync()).Bytes);
+            Assert.Equal((69 * 3) + text.Length, (await harness.ReadBytesAsync()).Bytes);
             Assert.Equal(70, (await ListAsync(harness.Open(), "", 100)).Count);
             Assert.Equal(_harness.Store.Keys.Count, harness.Store.Keys.Count);
         }
@@ -94,7 +94,7 @@ public sealed class OriginalSweepTests
         await PutAsync(_harness.Open(), "a", "1");
         var slow = new CommitLog(_harness.Store);
         var outdated = await slow.ReadLatestAsync(Tenant, IndexCommit.None, Cancel);
-        for (var i = 0; i < 3; i++) await PutAsync(_harness.Open(), "a", "2");
+        for (var i = 2; i < 5; i++) await PutAsync(_harness.Open(), "a", $"{i}");
         await _harness.CollectAllAsync();
 
         await Assert.ThrowsAsync<ObjectStoreException>(

@@ -26,7 +26,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     {
         using var operators = CreateValidator();
 
-        var found = await operators.FindAsync(_issuer.Token(role));
+        var found = await FindAsync(operators, _issuer.Token(role));
 
         Assert.Equal(new Operator("oidc:anna", expected), found);
     }
@@ -36,7 +36,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     {
         using var operators = CreateValidator();
 
-        var found = await operators.FindAsync(_issuer.Token(Several));
+        var found = await FindAsync(operators, _issuer.Token(Several));
 
         Assert.Equal(OperatorRole.Owner, found?.Role);
     }
@@ -46,7 +46,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     {
         using var operators = CreateValidator(options => options with { RolesClaim = "realm_access.roles" });
 
-        var found = await operators.FindAsync(_issuer.Token(
+        var found = await FindAsync(operators, _issuer.Token(
             new Dictionary<string, object> { ["roles"] = Several[..1] }, rolesClaim: "realm_access"));
 
         Assert.Equal(OperatorRole.Viewer, found?.Role);
@@ -61,7 +61,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
         using var operators = CreateValidator(options => options with { RolesClaim = setting });
         object roles = setting == claim ? Several[..1] : new Dictionary<string, object> { ["roles"] = Several[..1] };
 
-        var found = await operators.FindAsync(_issuer.Token(roles, rolesClaim: claim));
+        var found = await FindAsync(operators, _issuer.Token(roles, rolesClaim: claim));
 
         Assert.Equal(OperatorRole.Viewer, found?.Role);
     }
@@ -73,7 +73,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     {
         using var operators = CreateValidator();
 
-        Assert.Equal(isKnown, await operators.FindAsync(_issuer.Token(client: client)) is not null);
+        Assert.Equal(isKnown, await FindAsync(operators, _issuer.Token(client: client)) is not null);
     }
 
     [Fact]
@@ -81,9 +81,9 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     {
         using var operators = CreateValidator();
 
-        Assert.Null(await operators.FindAsync(_issuer.Token("admin")));
-        Assert.Null(await operators.FindAsync(_issuer.Token(1)));
-        Assert.Null(await operators.FindAsync(_issuer.Token(rolesClaim: "groups")));
+        Assert.Null(await FindAsync(operators, _issuer.Token("admin")));
+        Assert.Null(await FindAsync(operators, _issuer.Token(1)));
+        Assert.Null(await FindAsync(operators, _issuer.Token(rolesClaim: "groups")));
     }
 
     [Fact]
@@ -91,9 +91,9 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     {
         using var operators = CreateValidator();
 
-        Assert.Null(await operators.FindAsync(_issuer.Token(audience: "another")));
-        Assert.Null(await operators.FindAsync(_issuer.Token(issuer: "https://example.org")));
-        Assert.Null(await operators.FindAsync(_issuer.Token(
+        Assert.Null(await FindAsync(operators, _issuer.Token(audience: "another")));
+        Assert.Null(await FindAsync(operators, _issuer.Token(issuer: "https://example.org")));
+        Assert.Null(await FindAsync(operators, _issuer.Token(
             expires: TimeProvider.System.GetUtcNow().UtcDateTime - TimeSpan.FromMinutes(1))));
     }
 
@@ -104,21 +104,21 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
         using var strange = RSA.Create(2048);
         var token = _issuer.Token();
 
-        Assert.Null(await operators.FindAsync(_issuer.Token(credentials: LocalIssuer.Credentials(strange, "first"))));
-        Assert.Null(await operators.FindAsync(_issuer.Token(credentials: _issuer.PublicKeyAsSecret())));
-        Assert.Null(await operators.FindAsync(Unsigned(token)));
-        Assert.Null(await operators.FindAsync("not a token"));
+        Assert.Null(await FindAsync(operators, _issuer.Token(credentials: LocalIssuer.Credentials(strange, "first"))));
+        Assert.Null(await FindAsync(operators, _issuer.Token(credentials: _issuer.PublicKeyAsSecret())));
+        Assert.Null(await FindAsync(operators, Unsigned(token)));
+        Assert.Null(await FindAsync(operators, "not a token"));
     }
 
     [Fact]
     public async Task Find_WhenTheIssuerHasNewKeys_FetchesThem()
     {
         using var operators = CreateValidator();
-        Assert.NotNull(await operators.FindAsync(_issuer.Token()));
+        Assert.NotNull(await FindAsync(operators, _issuer.Token()));
 
         _issuer.Rotate("second");
         var start = TimeProvider.System.GetTimestamp();
-        while (await operators.FindAsync(_issuer.Token()) is null)
+        while (await FindAsync(operators, _issuer.Token()) is null)
         {
             Assert.True(
                 TimeProvider.System.GetElapsedTime(start) < TimeSpan.FromSeconds(30),
@@ -135,7 +135,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
         using var strange = RSA.Create(2048);
 
         for (var i = 0; i < 50; i++)
-            await operators.FindAsync(_issuer.Token(credentials: LocalIssuer.Credentials(strange, $"none-{i}")));
+            await FindAsync(operators, _issuer.Token(credentials: LocalIssuer.Credentials(strange, $"none-{i}")));
 
         Assert.InRange(_issuer.KeyFetchCount, 1, 10);
     }
@@ -147,7 +147,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
         using var operators = CreateValidator();
         await _issuer.DisposeAsync();
 
-        Assert.Null(await operators.FindAsync(token));
+        Assert.Null(await FindAsync(operators, token));
     }
 
     [Fact]
@@ -155,8 +155,29 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     {
         using var operators = CreateValidator(_ => new OidcOptions());
 
-        Assert.Null(await operators.FindAsync(_issuer.Token()));
+        Assert.Null(await FindAsync(operators, _issuer.Token()));
     }
+
+    [Theory]
+    [InlineData("groups", "ops", true)]
+    [InlineData("groups", "anna", false)]
+    [InlineData("oid", "0f3a", true)]
+    [InlineData("email", "anna@example.org", false)]
+    public async Task Find_WithListsOfMembers_AcceptsGroupsAndIdsButNoUnverifiedAddress(
+        string claim, string value, bool isMember)
+    {
+        using var operators = CreateValidator(options => options with
+        {
+            Owners = new() { Groups = ["ops"], Users = ["0f3a", "anna@example.org"] },
+        });
+
+        var found = await FindAsync(operators, _issuer.Token(value, rolesClaim: claim));
+
+        Assert.Equal(isMember ? OperatorRole.Owner : null, found?.Role);
+    }
+
+    private static async Task<Operator?> FindAsync(OidcTokenValidator operators, string token) =>
+        (await operators.FindAsync(token)).Operator;
 
     private OidcTokenValidator CreateValidator(Func<OidcOptions, OidcOptions>? change = null)
     {

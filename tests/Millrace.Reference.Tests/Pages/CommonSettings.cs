@@ -42,6 +42,7 @@ internal static class CommonSettings
             "Management:Store:Postgres", "Management:Store:PasswordFile", "Management:Store:SealFile",
             "Management:Store:DeletionGrace", "Management:Oidc:Issuer", "Management:Oidc:Audience",
             "WebConsole:Enabled", "WebConsole:OidcClientId", "WebConsole:OidcClientSecretFile",
+            "WebConsole:OidcScopes",
         ]),
         ("Queue and object store of a region",
         [

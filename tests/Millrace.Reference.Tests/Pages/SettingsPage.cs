@@ -123,9 +123,10 @@ internal static class SettingsPage
         {
             var key = $"{section}:{property.Name}";
             var item = GetItemType(property.PropertyType);
-            yield return new(item is null ? key : $"{key}:0", DocComments.GetSummary(property));
-            if (item?.Namespace?.StartsWith(nameof(Millrace), StringComparison.Ordinal) != true) continue;
-            foreach (var setting in Describe($"{key}:0", item)) yield return setting;
+            (key, var type) = item is null ? (key, property.PropertyType) : ($"{key}:0", item);
+            yield return new(key, DocComments.GetSummary(property));
+            if (!type.IsClass || !type.Namespace!.StartsWith(nameof(Millrace), StringComparison.Ordinal)) continue;
+            foreach (var setting in Describe(key, type)) yield return setting;
         }
     }
 

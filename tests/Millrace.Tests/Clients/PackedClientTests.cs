@@ -43,6 +43,13 @@ public sealed partial class PackedClientTests(ClientPackages packages) : IClassF
         signed upload too large: 413 too-many-bytes
         list: a b/signed.jpg
         list: a b/é%41+#?&.jpg
+        copy: true
+        copy again: 412 precondition-failed
+        move: original:///c/g%.jpg
+        from URL: 403 source-refused
+        folder: c/d/ true
+        folder: c/g%.jpg false
+        delete prefix: 2
         changed URL: 403
         expired URL: 404
         unexpired URL: 200

@@ -72,6 +72,14 @@ internal sealed class Scenarios(MillraceClient client, ImageUrlBuilder urls, Htt
         var longer = new MemoryStream([.. _photo, 0]);
         Report("signed upload too large", await GetFailureAsync(anonymous.UploadToUrlAsync(upload.Url, longer)));
         await foreach (var item in originals.ListAsync("a b/")) Report("list", item.Path);
+        Report("copy", (await originals.CopyAsync(Path, "c/d/e.jpg")).ETag == original.ETag);
+        Report("copy again", await GetFailureAsync(originals.CopyAsync(Path, "c/d/e.jpg")));
+        await originals.CopyAsync(Path, "c/f.jpg");
+        Report("move", (await originals.MoveAsync("c/f.jpg", "c/g%.jpg")).Source);
+        var remote = new Uri("https://example.com/a.jpg");
+        Report("from URL", await GetFailureAsync(originals.UploadFromUrlAsync("c/h.jpg", remote)));
+        await foreach (var item in originals.ListFolderAsync("c")) Report("folder", item.Path, item.Original is null);
+        Report("delete prefix", await originals.DeletePrefixAsync("c/"));
         return original.Source;
     }
 

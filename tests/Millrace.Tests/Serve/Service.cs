@@ -113,11 +113,11 @@ internal sealed partial class Service : IAsyncDisposable
     }
 
     /// <summary>Kills the process with SIGKILL and starts a new one on the same data directory.</summary>
-    public async Task KillAndRestartAsync()
+    public async Task KillAndRestartAsync(params (string Name, string Value)[] environment)
     {
         await Process.DisposeAsync();
         Client.Dispose();
-        Process = MillraceProcess.Start(Arguments(_data));
+        Process = MillraceProcess.Start(Arguments(_data), environment);
         await WaitUntilReadyAsync();
     }
 

@@ -47,6 +47,28 @@ public sealed partial class TenantUrlTests
     }
 
     [Fact]
+    public async Task Explain_AcceptsAUrlThatIsSignedWithTheServersOwnKey()
+    {
+        using var data = new TemporaryDirectory();
+        data.Write(
+            "millrace.json", """{"Pictures": {"SigningPairs": [{"Key": "0a0b", "Salt": "0c0d"}]}}"""u8.ToArray());
+        await using var server = MillraceProcess.Start(
+            ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--kernels", "1", "--images", data.Path]);
+        await Wait.UntilAsync(() => server.HasExited || ReadyLine().IsMatch(server.OutputText), "it is ready");
+        var ready = ReadyLine().Match(server.OutputText).Groups;
+        using var tenant = CreateClient(ready["url"].Value, ready["key"].Value);
+        var url = await RunAsync(data, 0, "sign", ready["url"].Value + "/w:30/plain/local:///a.jpg");
+
+        Assert.Equal((true, false), (await IsValidAsync(url), await IsValidAsync(url.Replace("w:30", "w:31"))));
+
+        async Task<bool> IsValidAsync(string text)
+        {
+            using var response = await tenant.PostAsJsonAsync("/v1/account/urls:explain", new { url = text }, Cancel);
+            return (bool)(await response.Content.ReadFromJsonAsync<JsonNode>(Cancel))!["valid"]!;
+        }
+    }
+
+    [Fact]
     public async Task Check_AfterTheServerHasCrashed_UsesTheSettings()
     {
         using var data = new TemporaryDirectory();

@@ -120,6 +120,7 @@ public sealed class ImageUrlReaderTests
     [InlineData("/s/plain/https:/example.com/a.jpg", "https://example.com/a.jpg")]
     [InlineData("/s/plain/local:/a/b.jpg", "local:///a/b.jpg")]
     [InlineData("/s/plain/local:///a/b.jpg", "local:///a/b.jpg")]
+    [InlineData("/s/plain/original:/a/b.jpg", "original:///a/b.jpg")]
     [InlineData("/s/plain/s3:/bucket/a:/b.jpg", "s3://bucket/a:/b.jpg")]
     [InlineData("/s/aHR0cDovL2V4YW1w/bGUuY29tL2ltYWdl/cy9jdXJpb3NpdHku/anBn.png",
         "http://example.com/images/curiosity.jpg")]

@@ -1,5 +1,5 @@
 using System.Net;
-using Microsoft.Playwright;
+using System.Net.WebSockets;
 using Millrace.Testing;
 using Millrace.Tests;
 using static Microsoft.Playwright.Assertions;
@@ -41,11 +41,10 @@ public sealed class ReplicaTests(ConsoleFixture console)
     public async Task SingleSignOn_WorksOnTwoReplicasBehindAPrefix_AndSurvivesTheirShutdown()
     {
         using var data = CreateDataDirectory();
-        await using var provider = new IdentityProvider();
-        await provider.StartAsync();
+        await using var provider = new IdentityProvider("millrace");
         (string, string)[] settings =
         [
-            ("Management__Oidc__Issuer", provider.Issuer), ("Management__Oidc__Audience", IdentityProvider.Audience),
+            ("Management__Oidc__Issuer", await provider.GetIssuerAsync()), ("Management__Oidc__Audience", "millrace"),
             ("WebConsole__OidcClientId", IdentityProvider.ClientId), ("Proxies__Trusted__0", "127.0.0.1"),
             ("Management__Serving__DrainDelay", "00:00:00"), ("Management__Serving__StopTimeout", "00:05:00"),
         ];
@@ -53,16 +52,14 @@ public sealed class ReplicaTests(ConsoleFixture console)
         await using var second = await ConsoleServer.ManageAsync(data.Path, settings);
         await using var nginx = await Nginx.StartAsync(first, second);
         await using var tab = await console.OpenAsync(nginx.ConsoleUrl, null, "operator/plans");
-        var singleSignOn = tab.Page.GetByRole(AriaRole.Link, new() { Name = "Use single sign-on" });
 
-        await singleSignOn.ClickAsync();
+        await IdentityProvider.SignInAsync(tab.Page, "guest");
         await Expect(tab.Page).ToHaveURLAsync(tab.Url + "sign-in?notice=role-missing");
         await tab.ScreenshotAsync("sign-in-oidc");
 
-        provider.Role = "millrace-operator";
         await tab.GoAsync("operator/plans");
-        await singleSignOn.ClickAsync();
-        await Expect(tab.Page.GetByTestId("identity")).ToContainTextAsync("oidc:olga");
+        await IdentityProvider.SignInAsync(tab.Page, "member");
+        await Expect(tab.Page.GetByTestId("identity")).ToContainTextAsync("oidc:member");
         await Expect(tab.Page).ToHaveURLAsync(tab.Url + "operator/plans");
         await tab.CheckAsync();
         var cookies = await tab.Page.Context.CookiesAsync();
@@ -71,7 +68,7 @@ public sealed class ReplicaTests(ConsoleFixture console)
         {
             using var client = replica.CreateClient();
             client.DefaultRequestHeaders.Add("Cookie", $"{session.Name}={session.Value}");
-            Assert.Contains("oidc:olga", await client.GetStringAsync("console/_management/admin/v1/whoami", Cancel),
+            Assert.Contains("oidc:member", await client.GetStringAsync("console/_management/admin/v1/whoami", Cancel),
                 StringComparison.Ordinal);
         }
 
@@ -79,10 +76,58 @@ public sealed class ReplicaTests(ConsoleFixture console)
         var (connected, spare) = address == first.Url.Authority ? (first, second) : (second, first);
         // A shutdown that waited for the WebSocket would time out here.
         await tab.ExpectReloadAsync(connected.StopAsync);
-        await Expect(tab.Page.GetByTestId("identity")).ToContainTextAsync("oidc:olga");
+        await Expect(tab.Page.GetByTestId("identity")).ToContainTextAsync("oidc:member");
         await spare.StopAsync();
         await Expect(tab.Page.Locator("#components-reconnect-modal")).ToBeVisibleAsync();
         await tab.ScreenshotAsync("disconnected");
+    }
+
+    // The last provider is like Entra ID and Okta, whose access tokens are JWTs for their own APIs.
+    [Theory]
+    [InlineData(null, "Groups", "ops")]
+    [InlineData("millrace", "Groups", "others")]
+    [InlineData("https://graph.example.org", "Users", "Member@example.org")]
+    public async Task SingleSignOn_WithAnyAccessToken_AdmitsOnlyMembers(string? audience, string list, string member)
+    {
+        using var data = CreateDataDirectory();
+        await using var provider = new IdentityProvider(audience);
+        await using var server = await ConsoleServer.ManageAsync(
+            data.Path, ("Management__Oidc__Issuer", await provider.GetIssuerAsync()),
+            ("Management__Oidc__Audience", audience == "millrace" ? audience : ""),
+            ($"Management__Oidc__Operators__{list}__0", member),
+            ("WebConsole__OidcClientId", IdentityProvider.ClientId),
+            ("WebConsole__OidcScopes", "profile email groups"));
+        await using var tab = await console.OpenAsync(server, null, "operator/plans");
+
+        await IdentityProvider.SignInAsync(tab.Page, "guest");
+        await Expect(tab.Page).ToHaveURLAsync(tab.Url + "sign-in?notice=role-missing");
+        await IdentityProvider.SignInAsync(tab.Page, "member");
+
+        await Expect(tab.Page.GetByTestId("identity")).ToContainTextAsync("Team Member");
+        await Expect(tab.Page.GetByTestId("identity")).ToContainTextAsync("operator", new() { IgnoreCase = true });
+    }
+
+    [Fact]
+    public async Task Operator_CanConnectWhileTenantsUseAllTheirConnections()
+    {
+        using var data = CreateDataDirectory();
+        await using var server = await ConsoleServer.ManageAsync(data.Path, ("WebConsole__ConnectionsMax", "10"));
+        var plan = await (await console.GetServerAsync()).AdminAsync(HttpMethod.Get, "admin/v1/plans/standard");
+        await server.AdminAsync(
+            HttpMethod.Put, "admin/v1/plans/standard", new { currency = "EUR", limits = plan!["limits"] });
+        List<ClientWebSocket> sockets = [.. Enumerable.Range(0, 10).Select(_ => new ClientWebSocket())];
+        foreach (var (index, socket) in sockets.Index())
+        {
+            var key = (await server.CreateTenantAsync($"Shop {index}")).Key;
+            socket.Options.SetRequestHeader("Cookie", await Sessions.GetCookieAsync(server, key));
+            socket.Options.SetRequestHeader("Origin", Sessions.GetOrigin(server));
+            await socket.ConnectAsync(new($"ws://{server.Url.Authority}/console/_blazor"), Cancel);
+        }
+
+        await using var tab = await console.OpenAsync(server, server.OwnerToken, "operator/tenants");
+
+        await Expect(tab.Heading).ToHaveTextAsync("Tenants");
+        sockets.ForEach(socket => socket.Dispose());
     }
 
     // A proxy keeps sending tabs to a draining replica until it notices the failed readiness check.

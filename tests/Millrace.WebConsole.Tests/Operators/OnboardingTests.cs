@@ -1,6 +1,6 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using Millrace.Testing;
-
 using static Microsoft.Playwright.Assertions;
 
 namespace Millrace.WebConsole.Tests.Operators;
@@ -27,8 +27,15 @@ public sealed class OnboardingTests(ConsoleFixture console)
         await Expect(tab.Page.GetByTestId("invoice-total")).ToContainTextAsync("2.50 EUR");
         await tab.ReviewAsync(tab.Rows(), "tenant-invoices");
         await Expect(tab.Heading).ToHaveTextAsync(TenantName);
+        await tab.Link("Tenants").ClickAsync();
+        await tab.Button("By cost").ClickAsync();
+        await Expect(tab.Rows().First).ToContainTextAsync(new Regex(@"Northwind[\s\S]*2\.50 EUR"));
+        await tab.ReviewAsync(tab.Rows(), "tenants-by-cost");
+        using var visitor = server.CreateClient();
+        await visitor.GetAsync("forged/w:9/plain/local:///a.jpg", TestContext.Current.CancellationToken);
         await tab.Link("Overview").ClickAsync();
         await Expect(tab.Page.GetByTestId("availability-30d")).ToContainTextAsync("%");
+        await Expect(tab.Page.GetByText("signature-invalid")).ToBeVisibleAsync(new() { Timeout = 60_000 });
         await tab.ReviewAsync(tab.Page.GetByTestId("region"), "overview-serve");
         await tab.Link("Billing").ClickAsync();
         await tab.ReviewAsync(tab.Page.Locator(".stats"), "billing");

@@ -31,8 +31,7 @@ public sealed class OperatorPagesTests(ConsoleFixture console, SampleInstallatio
         var releases = await sample.ReportAsync(server, "eu-west", "edge-1");
         Assert.Equal("token:ann", (string?)Assert.Single(releases)!["operator"]);
         await tab.Link("Audit log").ClickAsync();
-        await Expect(tab.Rows().First).ToContainTextAsync("quarantine.release");
-        await tab.Page.Locator("summary").First.ClickAsync();
+        await Expect(tab.Rows().First).ToContainTextAsync("Quarantine released");
         await tab.ReviewAsync(tab.Rows(), "audit");
         await tab.FillAsync("Tenant", "Acme Outdoor 03");
         await tab.Button("Filter").ClickAsync();

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using static Microsoft.Playwright.Assertions;
 
 namespace Millrace.WebConsole.Tests.Tenants;
@@ -77,6 +78,16 @@ public sealed class AccountTests(ConsoleFixture console)
         await page.Locator(".toast:not(.toast-error)").WaitForAsync();
         var audit = await server.AdminAsync(HttpMethod.Get, "admin/v1/audit?limit=1");
         Assert.Equal("cache.purge", (string?)audit!["items"]![0]!["action"]);
+
+        await page.OpenFromMenuAsync("plan");
+        await Expect(page.Locator(".stats")).ToContainTextAsync("Monthly fee");
+        await tab.CheckAsync();
+        await tab.ScreenshotAsync("plan");
+        await using var log = await console.OpenAsync(server, server.OwnerToken, "operator/audit");
+        var rows = log.Page.Locator("tbody tr");
+        await Expect(rows.Nth(1)).ToContainTextAsync(new Regex(@"API key console[\s\S]*Presets: removed thumb"));
+        await Expect(rows.Nth(3)).ToContainTextAsync("Sources: added https://*.example.com:8443");
+        await log.ScreenshotAsync("audit");
 
         async Task<string> ReadAsync(string setting) =>
             (await server.AdminAsync(HttpMethod.Get, $"admin/v1/tenants/{tenant.Id}/{setting}"))!.ToJsonString();

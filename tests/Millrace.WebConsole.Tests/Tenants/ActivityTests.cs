@@ -37,6 +37,7 @@ public sealed class ActivityTests(ConsoleFixture console)
 
         await page.OpenFromMenuAsync("jobs");
         await Expect(page.GetByRole(AriaRole.Row, new() { Name = job })).ToContainTextAsync("90 × 60");
+        await tab.ScreenshotAsync("jobs");
         var download = await page.RunAndWaitForDownloadAsync(
             () => page.GetByRole(AriaRole.Link, new() { Name = "result" }).ClickAsync());
         Assert.Null(await download.FailureAsync());

@@ -1,4 +1,5 @@
 using Microsoft.Playwright;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.WebConsole.Tests.Tenants;
 
@@ -44,6 +45,29 @@ internal static class PageActions
     }
 
     public static Task ChooseFileAsync(this IPage page, string name, byte[] content) =>
-        page.Locator("input[type=file]:enabled")
+        page.Locator("input[type=file]:not([webkitdirectory])")
             .SetInputFilesAsync(new FilePayload { Name = name, MimeType = "image/jpeg", Buffer = content });
+
+    /// <summary>Drops a folder on the page, as the operating system does.</summary>
+    public static async Task DropAsync(this IPage page, string folder)
+    {
+        var zone = (await page.Locator(".drop-zone").BoundingBoxAsync())!;
+        var session = await page.Context.NewCDPSessionAsync(page);
+        var data = new { items = Array.Empty<string>(), files = new[] { folder }, dragOperationsMask = 1 };
+        foreach (var type in (string[])["dragEnter", "dragOver", "drop"])
+        {
+            await session.SendAsync(
+                "Input.dispatchDragEvent",
+                new() { ["type"] = type, ["x"] = zone.X + 9, ["y"] = zone.Y + 9, ["data"] = data });
+        }
+    }
+
+    /// <summary>Requests a URL without any credential, as a visitor of the tenant's website does.</summary>
+    public static async Task<(ImageFormat, int, int)> FetchAsync(string url)
+    {
+        using var visitor = new HttpClient();
+        var image = await visitor.GetByteArrayAsync(new Uri(url), TestContext.Current.CancellationToken);
+        var header = HeaderProbe.Read(image).Header!;
+        return (header.Format, header.Width, header.Height);
+    }
 }

@@ -13,8 +13,6 @@ public sealed partial class PlaygroundTests(ConsoleFixture console)
     // 768 × 512 pixels.
     private static readonly byte[] Photo = TestFiles.Photo("p2x-kodak23.jpg");
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task NewUser_WithOpen_GetsFromStartupToAWorkingUrl()
     {
@@ -40,7 +38,7 @@ public sealed partial class PlaygroundTests(ConsoleFixture console)
         await page.Button("Copy URL").ClickAsync();
 
         var copied = await page.EvaluateAsync<string>("navigator.clipboard.readText()");
-        Assert.Equal((ImageFormat.Webp, 300, 200), await FetchAsync(copied));
+        Assert.Equal((ImageFormat.Webp, 300, 200), await PageActions.FetchAsync(copied));
         await tab.CheckAsync();
 
         // Without management, the usage comes from the edge and has no cost.
@@ -64,11 +62,11 @@ public sealed partial class PlaygroundTests(ConsoleFixture console)
         await page.Button("Create URL").ClickAsync();
         var pair = await page.TakeSecretsAsync();
         var url = await ReadSnippetAsync(page, "URL", "/t/");
-        Assert.Equal((ImageFormat.Jpeg, 200, 200), await FetchAsync(url));
+        Assert.Equal((ImageFormat.Jpeg, 200, 200), await PageActions.FetchAsync(url));
 
         var candidates = Candidate().Matches(await ReadSnippetAsync(page, "srcset", "<img"));
         Assert.Equal(["100", "200", "400"], candidates.Select(match => match.Groups[2].Value));
-        Assert.Equal((ImageFormat.Jpeg, 400, 400), await FetchAsync(candidates[2].Groups[1].Value));
+        Assert.Equal((ImageFormat.Jpeg, 400, 400), await PageActions.FetchAsync(candidates[2].Groups[1].Value));
         Assert.DoesNotContain(pair[0], await ReadSnippetAsync(page, "C#", nameof(ImageUrlBuilder)));
 
         await page.Button("Preset").ClickAsync();
@@ -88,19 +86,72 @@ public sealed partial class PlaygroundTests(ConsoleFixture console)
         await tab.CheckAsync();
     }
 
+    [Fact]
+    public async Task Sample_IsSentOnce_AndDraggedChangesAreKeptInTheAddress()
+    {
+        var server = await console.GetServerAsync();
+        await using var tab =
+            await console.OpenAsync(server, (await server.CreateTenantAsync("Drag")).Key, "playground");
+        var (page, after, uploads) = (tab.Page, tab.Page.GetByTestId("after"), 0);
+        page.Request += (_, request) => uploads += request.Method == "GET" ? 0 : 1;
+        await tab.ScreenshotAsync("playground-empty");
+
+        await page.Button("Try a sample").ClickAsync();
+        await Expect(page.GetByTestId("format-png")).ToContainTextAsync("800 ×");
+        await tab.CheckAsync();
+        await tab.ScreenshotAsync("playground");
+        Assert.True((await page.GetByTestId("viewer").BoundingBoxAsync())!.Width > 700);
+        await page.Button("2:1").ClickAsync();
+        await Expect(page.Locator(".viewer .after img")).ToHaveJSPropertyAsync("width", 1600);
+        await tab.ScreenshotAsync("playground-zoom");
+
+        await page.Field("Query string").FillAsync("width=100&format=jpeg");
+        await Expect(page).ToHaveURLAsync(new Regex("jpeg"));
+        await page.Button("Crop").ClickAsync();
+        await DragAsync(page, 0.2f, 0.6f);
+        await Expect(after).ToContainTextAsync("100 × 100");
+        await Expect(page).ToHaveURLAsync(new Regex("crop"));
+        await tab.ScreenshotAsync("playground-crop");
+        await page.ReloadAsync();
+        await Expect(after).ToContainTextAsync("100 × 100");
+        await page.GoBackAsync();
+        await Expect(page.Field("Query string")).ToHaveValueAsync("width=100&format=jpeg");
+        await page.Button("Focus").ClickAsync();
+        await DragAsync(page, 0.25f, 0);
+        await Expect(page.Field("Query string")).ToHaveValueAsync(new Regex("gravity=25%25,25%25"));
+        Assert.Equal(1, uploads);
+    }
+
+    [Fact]
+    public async Task LocalSource_OpensFromTheAddress()
+    {
+        var server = await console.GetOpenServerAsync();
+
+        await using var tab = await console.OpenAsync(
+            server, null, "playground?source=local:///p2x-kodak23.jpg&transform=width%3D300");
+
+        await Expect(tab.Page.GetByTestId("before")).ToContainTextAsync("768 × 512");
+        await Expect(tab.Page.GetByTestId("after")).ToContainTextAsync("300 × 200");
+    }
+
+    // Drags a square, whose start and side are fractions of the image's height.
+    private static async Task DragAsync(IPage page, float start, float side)
+    {
+        await page.GetByTestId("editor").Locator("img").EvaluateAsync("image => image.decode()");
+        var box = (await page.GetByTestId("editor").BoundingBoxAsync())!;
+        var (x, y, length) =
+            (box.X + (start * box.Width), box.Y + (start * box.Height), MathF.Round(side * box.Height));
+        await page.Mouse.MoveAsync(x, y);
+        await page.Mouse.DownAsync();
+        await page.Mouse.MoveAsync(x + length, y + length, new() { Steps = 3 });
+        await page.Mouse.UpAsync();
+    }
+
     private static async Task<string> ReadSnippetAsync(IPage page, string tab, string expected)
     {
         await page.Button(tab).ClickAsync();
         await Expect(page.GetByTestId("snippet")).ToContainTextAsync(expected);
         return (await page.GetByTestId("snippet").TextContentAsync())!;
-    }
-
-    // Requests a URL without any credential, as a visitor of the tenant's website does.
-    private static async Task<(ImageFormat, int, int)> FetchAsync(string url)
-    {
-        using var visitor = new HttpClient();
-        var header = HeaderProbe.Read(await visitor.GetByteArrayAsync(new Uri(url), Token)).Header!;
-        return (header.Format, header.Width, header.Height);
     }
 
     [GeneratedRegex(@"(http[^\s""]+) (\d+)w")]

@@ -110,13 +110,16 @@ internal static class KnownSettings
     private static IEnumerable<KnownSetting> Describe(string key, PropertyInfo property, object? value)
     {
         var type = Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;
+        if (type.IsClass && IsOwn(type)) return Describe(key, type);
         if (type == typeof(string) || !type.IsAssignableTo(typeof(IEnumerable)))
             return [new(key, type, value, [.. property.GetCustomAttributes<ValidationAttribute>()])];
         var item = type.GetGenericArguments()[0];
-        return item.Namespace!.StartsWith(nameof(Millrace), StringComparison.Ordinal)
+        return IsOwn(item)
             ? Describe($"{key}:{IndexPlaceholder}", item)
             : [new($"{key}:{IndexPlaceholder}", item, null, [])];
     }
+
+    private static bool IsOwn(Type type) => type.Namespace!.StartsWith(nameof(Millrace), StringComparison.Ordinal);
 }
 
 /// <summary>The definition of a setting.</summary>

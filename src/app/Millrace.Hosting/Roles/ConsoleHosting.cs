@@ -28,8 +28,9 @@ internal static class ConsoleHosting
         builder.Services.AddSingleton(services => new ConsoleHost(
             services, () => describe(services), services.GetRequiredService<Draining>().Closing));
         builder.Services.AddSingleton(new HomePageLink(ConsoleHost.Path, "Web console"));
+        // The console itself divides the connections into those of tenants and those of operators.
         builder.Services.AddOptions<KestrelServerOptions>().PostConfigure<IOptions<ConsoleOptions>>(
-            (server, console) => server.Limits.MaxConcurrentUpgradedConnections = console.Value.ConnectionsMax);
+            (server, console) => server.Limits.MaxConcurrentUpgradedConnections = 2 * console.Value.ConnectionsMax);
     }
 
     public static void Use(WebApplication app) => app.Services.GetService<ConsoleHost>()?.Use(app);

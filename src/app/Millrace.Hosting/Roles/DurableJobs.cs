@@ -16,6 +16,7 @@ internal static class DurableJobs
         if (!ObjectStores.Add(builder)) return;
         builder.Services.AddEdgeJobs().AddEdgeWebhooks().AddEdgeOriginals();
         SharedOriginals.Add(builder.Services, builder.Configuration);
+        builder.Services.AddHostedService<HiddenOriginalsCheck>();
         AddStoreIdentity(builder.Services);
         builder.Services.AddWorkerStores();
     }

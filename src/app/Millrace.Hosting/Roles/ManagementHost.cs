@@ -1,10 +1,14 @@
 using System.Security.Cryptography;
 using Millrace.Edge.Delivery;
+using Millrace.Edge.Delivery.Sources;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Imgproxy;
 using Millrace.Hosting.Logging;
 using Millrace.Management;
 using Millrace.Management.ImageUrls;
+using Millrace.Management.Operators;
+using Millrace.Urls.Inspection;
+using Millrace.WebConsole;
 
 namespace Millrace.Hosting.Roles;
 
@@ -27,6 +31,8 @@ internal static class ManagementHost
         builder.Services.AddManagementStore();
         builder.Services.AddSingleton(provider =>
             new Lazy<EdgeUrlSettings>(() => ReadUrlSettings(provider.GetRequiredService<IConfiguration>())));
+        builder.Services.AddSingleton(new OidcConsoleClient(
+            builder.Configuration[$"{ConsoleOptions.Section}:{nameof(ConsoleOptions.OidcClientId)}"] ?? ""));
         builder.Services.AddManagementHttp(RandomNumberGenerator.GetInt32(int.MaxValue));
         ManagementReports.Add(builder.Services);
         return builder;
@@ -39,6 +45,12 @@ internal static class ManagementHost
         ImgproxyVariables.AddTo(builder);
         var configuration = builder.Build();
         var serving = configuration.GetSection(ImageServingOptions.Section).Get<ImageServingOptions>() ?? new();
-        return new(UrlRules.Read(configuration), serving.SignatureSize);
+        var sources = configuration.GetSection(SourceOptions.Section).Get<SourceOptions>() ?? new();
+        var rules = UrlRules.Read(configuration);
+        var dialects = ServerDialects.Check(serving) is null ? new ServerDialects(serving, sources, rules).All : [];
+        var server = new UrlOwner(
+            rules.PathPrefix, serving.CreateSigningPolicy(isOpen: false),
+            [.. dialects.Select(dialect => dialect.ToOwnerDialect())]);
+        return new(rules, serving.SignatureSize) { Server = server };
     }
 }

@@ -86,6 +86,7 @@ internal static class Server
         builder.Services.AddEdgeDispatch();
         builder.Services.AddEdgeJobs().AddEdgeWebhooks().AddEdgeOriginals();
         SharedOriginals.Add(builder.Services, builder.Configuration);
+        builder.Services.AddHostedService<HiddenOriginalsCheck>();
         builder.Services.AddWebhookSender(RandomNumberGenerator.GetInt32(int.MaxValue));
         builder.Services.AddInProcessLink(provider => provider.GetRequiredService<Func<WorkerIdentity>>()());
         builder.Services.AddEdgeInternal();

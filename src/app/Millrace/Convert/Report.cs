@@ -17,16 +17,20 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
     private readonly List<string> _damaged = [];
     private readonly List<(string Path, string Message)> _warnings = [];
     private int _done;
+    private int _unchanged;
     private long _bytesIn;
     private long _bytesOut;
     private Action? _advance;
 
     public int Failed => _failures.Count;
 
+    /// <summary>Whether files are only transferred, so that the summary has one size and is never omitted.</summary>
+    public bool IsTransfer { get; init; }
+
     /// <summary>Runs the work. Shows a progress bar if stderr is a terminal and there is more than one image.</summary>
     public async Task ShowAsync(Func<Task> work)
     {
-        if (total == 1 || Console.IsErrorRedirected)
+        if (total <= 1 || Console.IsErrorRedirected)
         {
             await work();
             return;
@@ -59,6 +63,16 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
             _done++;
             _bytesIn += bytesIn;
             _bytesOut += bytesOut;
+            _advance?.Invoke();
+        }
+    }
+
+    /// <summary>Counts a file that did not need to be transferred.</summary>
+    public void AddUnchanged()
+    {
+        lock (_lock)
+        {
+            _unchanged++;
             _advance?.Invoke();
         }
     }
@@ -99,10 +113,13 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
         {
             Console.Error.WriteLine($"{path}: warning: {message}");
         }
-        if (total == 1) return;
-        var seconds = time.GetElapsedTime(_start).TotalSeconds;
-        Console.Error.WriteLine(FormattableString.Invariant(
-            $"{_done} {done}, {Failed} failed, {_bytesIn / Kilo:0} KB in, {_bytesOut / Kilo:0} KB out, ")
-            + FormattableString.Invariant($"{seconds:0.0} s, {_done / seconds:0.0} images/s"));
+        if (IsTransfer || total != 1) Console.Error.WriteLine(Summarize(time.GetElapsedTime(_start).TotalSeconds));
     }
+
+    private string Summarize(double seconds) => IsTransfer
+        ? FormattableString.Invariant(
+            $"{_done} {done} ({_bytesIn / 1e6:0.0} MB), {_unchanged} unchanged, {Failed} failed, {seconds:0.0} s")
+        : FormattableString.Invariant(
+            $"{_done} {done}, {Failed} failed, {_bytesIn / Kilo:0} KB in, {_bytesOut / Kilo:0} KB out, ")
+            + FormattableString.Invariant($"{seconds:0.0} s, {_done / seconds:0.0} images/s");
 }

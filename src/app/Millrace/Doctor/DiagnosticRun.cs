@@ -179,7 +179,10 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         IServiceProvider services)
     {
         if (services.GetService<IObjectStore>() is { } store)
+        {
             yield return ("store", new StoreDiagnostics(store, TimeProvider.System).RunAsync);
+            yield return (OriginalDiagnostics.Part, token => OriginalDiagnostics.FindHiddenAsync(services, token));
+        }
         foreach (var source in services.GetServices<ISourceStore>().OfType<BucketSourceStore>())
             yield return ("sources", token => SourceDiagnostics.RunAsync(source, token));
         if (services.GetService<IUsageLedger>() is { } ledger)

@@ -1,14 +1,30 @@
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
+using Millrace.Hosting.Roles;
 
 namespace Millrace.Doctor;
 
-/// <summary>Reads every stored original and compares it with its hash.</summary>
+/// <summary>Checks the stored originals.</summary>
 internal static class OriginalDiagnostics
 {
-    private const string Part = "originals";
-    private const int PageSize = 100;
+    public const string Part = "originals";
 
+    /// <summary>Warns if originals were stored before a bucket was configured.</summary>
+    public static async Task<IReadOnlyList<Finding>> FindHiddenAsync(
+        IServiceProvider services, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var hidden = new HiddenOriginals(services);
+            return await hidden.DescribeAsync(cancellationToken) is { } warning ? [Finding.Warning(Part, warning)] : [];
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return [Finding.Error(Part, exception.Message)];
+        }
+    }
+
+    /// <summary>Reads every stored original and compares it with its hash.</summary>
     public static async Task<IReadOnlyList<Finding>> RunAsync(
         IServiceProvider services, CancellationToken cancellationToken)
     {
@@ -28,19 +44,14 @@ internal static class OriginalDiagnostics
     private static async Task<long> ScanAsync(
         OriginalLibrary library, string tenant, List<Finding> damage, CancellationToken cancellationToken)
     {
-        var (page, intact) = (default(OriginalPage), 0L);
+        var intact = 0L;
         try
         {
-            do
+            await foreach (var original in library.ListAllAsync(tenant, cancellationToken))
             {
-                page = await library.ListAsync(tenant, "", page?.Originals[^1].Path, PageSize, cancellationToken);
-                foreach (var original in page.Originals)
-                {
-                    if (await library.FindDamageAsync(tenant, original, cancellationToken) is not { } reason) intact++;
-                    else damage.Add(Finding.Error($"original '{original.Path}' of {tenant}", reason));
-                }
+                if (await library.FindDamageAsync(tenant, original, cancellationToken) is not { } reason) intact++;
+                else damage.Add(Finding.Error($"original '{original.Path}' of {tenant}", reason));
             }
-            while (page.HasMore);
         }
         catch (ObjectStoreException exception)
         {

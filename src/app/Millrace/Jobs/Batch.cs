@@ -54,75 +54,32 @@ internal sealed class Batch : IDisposable
         _journal.Dispose();
     }
 
-    private async Task<int> RunAsync(IReadOnlyList<BatchImage> images, CancellationToken cancellationToken)
-    {
-        try
+    private Task<int> RunAsync(IReadOnlyList<BatchImage> images, CancellationToken cancellationToken) =>
+        new BulkRun(_report, _arguments.Concurrency, $"{_arguments.Server}", _arguments.RetryTimeout)
         {
-            await _report.ShowAsync(() => Parallel.ForEachAsync(
-                images,
-                new ParallelOptions
-                {
-                    MaxDegreeOfParallelism = _arguments.Concurrency,
-                    CancellationToken = cancellationToken,
-                },
-                async (image, cancel) => await ProcessImageAsync(image, cancel)));
-        }
-        catch (Exception exception) when (DescribeStop(exception, cancellationToken) is { } reason)
-        {
-            _report.Print();
-            return ServerConnection.Reject($"{reason} Run the same command again to resume.");
-        }
-        _report.Print();
-        return _report.Failed == 0 ? ExitCode.Done : ExitCode.Failed;
-    }
-
-    /// <returns>Null if the exception is unexpected.</returns>
-    private string? DescribeStop(Exception exception, CancellationToken cancellationToken) => exception switch
-    {
-        OperationCanceledException when cancellationToken.IsCancellationRequested =>
-            "Interrupted. Submitted jobs continue to run.",
-        MillraceException { IsTransient: true } or HttpRequestException or OperationCanceledException =>
-            $"Requests to {_arguments.Server} kept failing for {_arguments.RetryTimeout.TotalSeconds:0} s: "
-            + $"{exception.Message.TrimEnd('.')}.",
-        MillraceException or RequestRejectedException => exception.Message,
-        _ => null,
-    };
-
-    // Other errors would occur for every image, such as an invalid API key, a redirect or an unavailable server.
-    private static bool ConcernsOneImage(Exception exception) => exception switch
-    {
-        MillraceException { IsTransient: false } error => (int)error.StatusCode is not (401 or 403 or >= 300 and < 400),
-        HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse } => true,
-        _ => exception is IOException or UnauthorizedAccessException,
-    };
+            Interruption = "Interrupted. Submitted jobs continue to run.",
+        }.RunAsync(images.ToAsyncEnumerable(), image => image.Path, ProcessImageAsync, cancellationToken);
 
     private async Task ProcessImageAsync(BatchImage image, CancellationToken cancellationToken)
     {
-        try
+        // The server enforces its own size limit.
+        var bytes = await ImageFile.ReadAsync(
+            Path.Combine(_arguments.Folder, image.Path), Array.MaxLength, cancellationToken);
+        var key = ComputeIdempotencyKey(image.Path, bytes);
+        var known = _journal.Find(key);
+        var entry = known ?? await SubmitAsync(image, bytes, key, cancellationToken);
+        if (!_arguments.Watch || IsDone(known))
         {
-            // The server enforces its own size limit.
-            var bytes = await ImageFile.ReadAsync(
-                Path.Combine(_arguments.Folder, image.Path), Array.MaxLength, cancellationToken);
-            var key = ComputeIdempotencyKey(image.Path, bytes);
-            var known = _journal.Find(key);
-            var entry = known ?? await SubmitAsync(image, bytes, key, cancellationToken);
-            if (!_arguments.Watch || IsDone(known))
-            {
-                _report.AddSuccess(bytes.Length, 0);
-                return;
-            }
-            if (await WaitForJobAsync(entry.Job, isOld: known is not null, cancellationToken) is not { } ended)
-            {
-                // The job and its results have expired on the server, so submit the image again.
-                entry = await SubmitAsync(image, bytes, key, cancellationToken);
-                ended = await Jobs.WaitAsync(entry.Job, cancellationToken);
-            }
-            await DownloadResultsAsync(image, entry, ended, bytes.Length, cancellationToken);
+            _report.AddSuccess(bytes.Length, 0);
+            return;
         }
-        catch (Exception exception) when (ConcernsOneImage(exception))
+        if (await WaitForJobAsync(entry.Job, isOld: known is not null, cancellationToken) is not { } ended)
         {
-            _report.AddFailure(image.Path, exception.Message);
+            // The job and its results have expired on the server, so submit the image again.
+            entry = await SubmitAsync(image, bytes, key, cancellationToken);
+            ended = await Jobs.WaitAsync(entry.Job, cancellationToken);
         }
+        await DownloadResultsAsync(image, entry, ended, bytes.Length, cancellationToken);
     }
 
     private async Task<JournalEntry> SubmitAsync(
@@ -153,7 +110,7 @@ internal sealed class Batch : IDisposable
             var ended = await Jobs.WaitAsync(job, cancellationToken);
             return isOld && ended.State == "expired" ? null : ended;
         }
-        catch (MillraceException exception) when (isOld && ConcernsOneImage(exception))
+        catch (MillraceException exception) when (isOld && BulkRun.ConcernsOneImage(exception))
         {
             return null;
         }

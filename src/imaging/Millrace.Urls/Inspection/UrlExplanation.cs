@@ -28,6 +28,10 @@ public static class UrlExplanation
         };
     }
 
+    /// <summary>Returns whether an owner accepts the signature of a URL, or its lack of one.</summary>
+    public static bool IsAuthorized(UrlLocation location, UrlOwner owner) => owner.Find(location) is { } context
+        && context.Dialect.Parse(context.Location.Target, context.Signing, context.Rules) is not InvalidSignature;
+
     private static UrlPart ExplainSignature(UrlContext context)
     {
         if (!context.Dialect.HasSignatures) return new("signature", "none; this dialect has no signatures");

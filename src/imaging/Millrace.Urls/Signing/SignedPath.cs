@@ -57,6 +57,6 @@ public readonly record struct SignedPath(ReadOnlyMemory<char> Signature, string 
         var colon = url.IndexOf(":/");
         if (colon <= 0 || url[..colon].ContainsAnyExcept(SourceDecoder.SchemeCharacters)) return "";
         if (url.Length == colon + 2 || url[colon + 2] == '/') return "";
-        return url[..colon].SequenceEqual("local") ? "//" : "/";
+        return url[..colon] is "local" or "original" ? "//" : "/";
     }
 }

@@ -21,6 +21,9 @@ public sealed record OperatorIdentity(
     [property: Description("Role: viewer, operator or owner.")] string Role,
     [property: Description("The active regions.")] IReadOnlyList<RegionUrl> Regions)
 {
+    [Description("The user's name at the OIDC issuer. Omitted if the token has none.")]
+    public string? DisplayName { get; init; }
+
     [Description(RegionUrl.DefaultDescription)]
     public string? PublicUrl { get; init; }
 }

@@ -26,4 +26,12 @@ public sealed record OriginalPageDto(
     [property: Description("The cursor for the next page, or null on the last page.")] string? Next,
     [property: Description("The size of all of the tenant's originals, regardless of the prefix.")] long StoredBytes,
     [property: Description("The number of all of the tenant's originals.")] long StoredCount,
-    [property: Description("The plan's limit on storedBytes, or null if there is none.")] long? StoredBytesMax);
+    [property: Description("The plan's limit on storedBytes, or null if there is none.")] long? StoredBytesMax)
+{
+    [Description("The paths of the page's folders, each with a final slash. Included only with a delimiter.")]
+    public IReadOnlyList<string>? Folders { get; init; }
+}
+
+public sealed record OriginalDeletionDto(
+    [property: Description("The number of originals that this request deleted.")] int Deleted,
+    [property: Description("Whether more originals have the prefix. If so, repeat the request.")] bool More);

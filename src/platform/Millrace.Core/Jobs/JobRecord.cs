@@ -24,6 +24,9 @@ public sealed record JobRecord
     /// <summary>The source image.</summary>
     public required JobSource Source { get; init; }
 
+    /// <summary>The source that the request named, without a query. Null if the image was the request body.</summary>
+    public string? SourceName { get; init; }
+
     /// <summary>The watermark, or null if no transform uses one.</summary>
     public JobSource? Watermark { get; init; }
 

@@ -29,6 +29,8 @@ internal sealed class JobRecordDto : VersionedJobDto
 
     public JobSourceDto? Source { get; set; }
 
+    public string? SourceName { get; set; }
+
     public JobSourceDto? Watermark { get; set; }
 
     public List<JobTransformDto?>? Transforms { get; set; }
@@ -45,6 +47,7 @@ internal sealed class JobRecordDto : VersionedJobDto
         AcceptedAt = record.AcceptedAt,
         ExpiresAt = record.ExpiresAt,
         Source = JobSourceDto.From(record.Source),
+        SourceName = record.SourceName,
         Watermark = record.Watermark is null ? null : JobSourceDto.From(record.Watermark),
         Transforms = [.. record.Transforms.Select(each => new JobTransformDto(each.Name, each.Transform))],
         Webhook = record.Webhook,
@@ -65,6 +68,7 @@ internal sealed class JobRecordDto : VersionedJobDto
                 AcceptedAt = accepted,
                 ExpiresAt = expires,
                 Source = source,
+                SourceName = SourceName,
                 Transforms = transforms,
                 Webhook = Webhook,
                 Trace = Trace,

@@ -28,20 +28,16 @@ internal sealed class IndexEditor(string tenant, IndexCommit basis, Guid id, Ind
     public async Task<WriteResult> ApplyAsync(OriginalChange change, CancellationToken cancellationToken)
     {
         var current = await FindAsync(change.Path, cancellationToken);
-        var result = change.Conditions.Evaluate(current, change.Original, _bytes);
+        var result = change.Evaluate(current, _bytes);
         if (result.Status != WriteStatus.Written) return result;
-        _root = await ToRootAsync(await SetAsync(_root, change, cancellationToken), cancellationToken);
+        if (change.MovedFrom is { } source)
+        {
+            if ((await FindAsync(source.Path, cancellationToken))?.Version != source.Version)
+                return result with { Status = WriteStatus.NotFound, After = current };
+            await ReplaceAsync(source, change with { Path = source.Path, Original = null }, cancellationToken);
+        }
+        await ReplaceAsync(current, change, cancellationToken);
         _garbage.Add(OriginalKeys.Change(tenant, change.Id).ToString());
-        if (current is not null)
-        {
-            _garbage.Add(OriginalKeys.Content(tenant, current.Version).ToString());
-            (_bytes, _count, _garbageBytes) = (_bytes - current.Bytes, _count - 1, _garbageBytes + current.Bytes);
-        }
-        if (change.Original is { } added)
-        {
-            (_bytes, _count) = (_bytes + added.Bytes, _count + 1);
-            OldestUpload = OldestUpload < added.ModifiedAt ? OldestUpload : added.ModifiedAt;
-        }
         _peak = Math.Max(_peak, _bytes);
         return result;
     }
@@ -65,6 +61,21 @@ internal sealed class IndexEditor(string tenant, IndexCommit basis, Guid id, Ind
             history = CreateName();
         }
         return new(basis.Number + 1, id, now, _root, _count, today, history, _garbage, _garbageBytes);
+    }
+
+    private async Task ReplaceAsync(StoredOriginal? current, OriginalChange change, CancellationToken cancellationToken)
+    {
+        _root = await ToRootAsync(await SetAsync(_root, change, cancellationToken), cancellationToken);
+        if (current is not null)
+        {
+            _garbage.Add(OriginalKeys.Content(tenant, current.Version).ToString());
+            (_bytes, _count, _garbageBytes) = (_bytes - current.Bytes, _count - 1, _garbageBytes + current.Bytes);
+        }
+        if (change.Original is { } added)
+        {
+            (_bytes, _count) = (_bytes + added.Bytes, _count + 1);
+            OldestUpload = OldestUpload < added.ModifiedAt ? OldestUpload : added.ModifiedAt;
+        }
     }
 
     private ValueTask<StoredOriginal?> FindAsync(string path, CancellationToken cancellationToken)
@@ -131,4 +142,12 @@ internal sealed class IndexEditor(string tenant, IndexCommit basis, Guid id, Ind
 /// <summary>An upload or a deletion.</summary>
 /// <param name="Id">The ID of the change, which is also the version of an uploaded original.</param>
 /// <param name="Original">The new original, whose content has been stored, or null for a deletion.</param>
-internal sealed record OriginalChange(Guid Id, string Path, StoredOriginal? Original, WriteConditions Conditions);
+/// <param name="MovedFrom">An original that the change also deletes, or null.</param>
+internal sealed record OriginalChange(
+    Guid Id, string Path, StoredOriginal? Original, WriteConditions Conditions, StoredOriginal? MovedFrom = null)
+{
+    // A move does not increase the stored bytes, so it is allowed above the limit.
+    public WriteResult Evaluate(StoredOriginal? current, long storedBytes) =>
+        (MovedFrom is null ? Conditions : Conditions with { StoredBytesMax = null })
+            .Evaluate(current, Original, storedBytes);
+}

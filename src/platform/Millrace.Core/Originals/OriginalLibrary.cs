@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 
@@ -10,6 +11,8 @@ namespace Millrace.Core.Originals;
 /// </summary>
 public sealed class OriginalLibrary
 {
+    private const int PageSize = 1_000;
+
     private readonly TimeProvider _time;
     private readonly IndexTree _tree;
     private readonly LatestCommits _latest;
@@ -65,6 +68,15 @@ public sealed class OriginalLibrary
         return range is null ? new(file.Head, new VerifyingStream(file.Content, tenant, original)) : file;
     }
 
+    /// <summary>Reads the file of an original that was found recently into memory, and verifies its hash.</summary>
+    public async Task<byte[]> ReadAsync(string tenant, StoredOriginal original, CancellationToken cancellationToken)
+    {
+        await using var file = await OpenAsync(tenant, original, null, cancellationToken);
+        var bytes = new byte[original.Bytes];
+        await file.Content.ReadExactlyAsync(bytes, cancellationToken);
+        return bytes;
+    }
+
     /// <summary>Reads an original's file. Returns a description of its damage, or null if it is intact.</summary>
     public async Task<string?> FindDamageAsync(
         string tenant, StoredOriginal original, CancellationToken cancellationToken)
@@ -83,17 +95,24 @@ public sealed class OriginalLibrary
         }
     }
 
-    /// <summary>Returns a page of the originals whose paths start with a prefix.</summary>
-    /// <param name="after">The last path of the previous page, or null for the first page.</param>
+    /// <summary>Returns a page of a tenant's originals.</summary>
     public async Task<OriginalPage> ListAsync(
-        string tenant, string prefix, string? after, int limit, CancellationToken cancellationToken)
+        string tenant, OriginalQuery query, CancellationToken cancellationToken) =>
+        await new OriginalListing(_tree, tenant, await _latest.ReadAsync(tenant, cancellationToken), query)
+            .ReadAsync(cancellationToken);
+
+    /// <summary>Lists all of a tenant's originals. Each page comes from the latest commit.</summary>
+    public async IAsyncEnumerable<StoredOriginal> ListAllAsync(
+        string tenant, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var commit = await _latest.ReadAsync(tenant, cancellationToken);
-        var first = string.CompareOrdinal(after, prefix) < 0 ? prefix : after + '\0';
-        var found = await _tree.ListAsync(tenant, commit.Root, first, cancellationToken)
-            .TakeWhile(original => original.Path.StartsWith(prefix, StringComparison.Ordinal))
-            .Take(limit + 1).ToListAsync(cancellationToken);
-        return new([.. found.Take(limit)], found.Count > limit, commit.Bytes, commit.Count);
+        string? after = null;
+        do
+        {
+            var page = await ListAsync(tenant, new("", after, PageSize), cancellationToken);
+            foreach (var original in page.Originals) yield return original;
+            after = page.Next;
+        }
+        while (after is not null);
     }
 
     /// <summary>Stores or replaces an original, and returns when it is durable.</summary>
@@ -101,17 +120,19 @@ public sealed class OriginalLibrary
         string tenant, OriginalUpload upload, WriteConditions conditions, CancellationToken cancellationToken)
     {
         var original = upload.ToOriginal(Guid.CreateVersion7(_time.GetUtcNow()), _time.GetUtcNow());
-        var change = new OriginalChange(original.Version, upload.Path, original, conditions);
+        var change = new OriginalChange(original.Version, upload.Path, original, conditions, upload.MovedFrom);
         var uploading = _garbage.AddUploading(tenant, upload.Path, original.Bytes);
         try
         {
             var (commit, expected) = await PredictAsync(tenant, change, cancellationToken);
             if (expected.Status != WriteStatus.Written) return expected;
+            if (await IsStoredAsync(tenant, change, expected.Before, cancellationToken))
+                return expected with { Status = WriteStatus.Repeated, After = expected.Before };
             var hasRoom = conditions.Garbage is not { } limit
                 || await _garbage.TryMakeRoomAsync(tenant, commit, uploading, limit);
 
             // A fast import exceeds the limit with its index alone, but only by a few seconds' worth.
-            if (!hasRoom && (expected.Before is not null || uploading > 0))
+            if (!hasRoom && ((expected.Before ?? upload.MovedFrom) is not null || uploading > 0))
                 return expected with { Status = WriteStatus.TooMuchGarbage, After = expected.Before };
             return await WriteAsync(tenant, change, upload.Content, cancellationToken);
         }
@@ -132,9 +153,18 @@ public sealed class OriginalLibrary
         // A deletion is allowed even if the garbage stays above the limit.
         if (conditions.Garbage is { } limit) _ = await _garbage.TryMakeRoomAsync(tenant, commit, 0, limit);
         var result = await WriteAsync(tenant, change, default, cancellationToken);
-        if (IsLowOnSpace) await _garbage.ReleaseAllAsync(tenant, grace: null);
+        if (IsLowOnSpace) await ReleaseGarbageAsync(tenant);
         return result;
     }
+
+    /// <summary>Deletes a tenant's replaced and deleted files now. No server may be reading its originals.</summary>
+    public Task ReleaseGarbageAsync(string tenant) => _garbage.ReleaseAllAsync(tenant, grace: null);
+
+    // Keeping the version keeps its cached results. A damaged file is replaced, because that is how it is repaired.
+    private async Task<bool> IsStoredAsync(
+        string tenant, OriginalChange change, StoredOriginal? current, CancellationToken cancellationToken) =>
+        change is { MovedFrom: null, Conditions.RewritesIdentical: false } && current?.Sha256 == change.Original!.Sha256
+        && await FindDamageAsync(tenant, current, cancellationToken) is null;
 
     // This check only avoids storing a file in vain. The commit evaluates the conditions again.
     private async Task<(IndexCommit Commit, WriteResult Expected)> PredictAsync(
@@ -144,7 +174,7 @@ public sealed class OriginalLibrary
         if (OriginalPath.Check(change.Path) is { } reason) throw new ArgumentException(reason, nameof(change));
         var commit = await _latest.ReadAsync(tenant, cancellationToken);
         var current = await _tree.FindAsync(tenant, commit.Root, change.Path, cancellationToken);
-        return (commit, change.Conditions.Evaluate(current, change.Original, commit.Bytes));
+        return (commit, change.Evaluate(current, commit.Bytes));
     }
 
     private async Task<WriteResult> WriteAsync(

@@ -40,15 +40,18 @@ public sealed record OriginalUpload(
     /// <inheritdoc cref="StoredOriginal.Request"/>
     public string? Request { get; init; }
 
+    /// <summary>An original that is deleted in the same commit. The write fails if it has changed.</summary>
+    public StoredOriginal? MovedFrom { get; init; }
+
+    /// <summary>Describes the upload of a stored original's content.</summary>
+    public static OriginalUpload From(StoredOriginal original, string path, ReadOnlyMemory<byte> content) =>
+        new(path, content, original.Format, original.ContentType, original.Width, original.Height)
+        {
+            Hash = Convert.FromHexString(original.Sha256),
+        };
+
     internal StoredOriginal ToOriginal(Guid version, DateTimeOffset now) => new(
         Path, version, Content.Length, Convert.ToHexStringLower(Hash ?? SHA256.HashData(Content.Span)), Format,
         ContentType, Width, Height, DateTimeOffset.FromUnixTimeMilliseconds(now.ToUnixTimeMilliseconds()))
     { Request = Request };
 }
-
-/// <summary>A page of a tenant's originals, in ordinal order of their paths.</summary>
-/// <param name="HasMore">Whether more originals with the requested prefix follow.</param>
-/// <param name="StoredBytes">The size of all of the tenant's originals.</param>
-/// <param name="StoredCount">The number of all of the tenant's originals.</param>
-public sealed record OriginalPage(
-    IReadOnlyList<StoredOriginal> Originals, bool HasMore, long StoredBytes, long StoredCount);

@@ -26,6 +26,9 @@ public sealed record WriteConditions
     /// <summary>The limit on the tenant's garbage, which is checked before the write, or null for no limit.</summary>
     public GarbageLimit? Garbage { get; init; }
 
+    /// <summary>Whether an upload of the current bytes stores a new version, which records its request.</summary>
+    public bool RewritesIdentical { get; init; }
+
     /// <summary>Evaluates <see cref="IfMatch"/> or, if there is none, <see cref="IfUnmodifiedSince"/>.</summary>
     public bool IsUnchanged(StoredOriginal? current) => IfMatch is not null
         ? Matches(IfMatch, current)
@@ -65,10 +68,10 @@ public enum WriteStatus
     PreconditionFailed,
     LimitExceeded,
 
-    /// <summary>There is no original to delete.</summary>
+    /// <summary>There is no original to delete or move.</summary>
     NotFound,
 
-    /// <summary>An earlier attempt of the same request has stored the original.</summary>
+    /// <summary>The original already has this content, for example from an earlier attempt.</summary>
     Repeated,
 
     /// <summary>The tenant's garbage is above its limit and too recent to delete.</summary>

@@ -11,7 +11,17 @@ public sealed record BillingStatus(
     [property: Description("Problems that an operator must fix before more hours can be sealed.")]
     IReadOnlyList<string> Problems,
     [property: Description("The state of the regions and recorders, as 'millrace bill status' prints it.")]
-    IReadOnlyList<string> Details);
+    IReadOnlyList<string> Details)
+{
+    [Description("The sum of the invoices of each billed month and currency, newest first.")]
+    public IReadOnlyList<BilledTotal> Totals { get; init; } = [];
+}
+
+/// <summary>The sum of one month's invoices in one currency.</summary>
+public sealed record BilledTotal(
+    [property: Description("The month, for example 2026-11.")] string Period,
+    [property: Description("Number of invoices.")] int Invoices,
+    Amount Amount);
 
 /// <summary>The month to bill next.</summary>
 public sealed record NextBillingMonth(

@@ -44,6 +44,10 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
 
     public long? FreeBytes => _space.FreeBytes;
 
+    /// <summary>Returns whether a store has been created with these settings.</summary>
+    public static bool Exists(FileObjectStoreOptions options) =>
+        options.Folder.Length > 0 && File.Exists(Path.Combine(options.Folder, DatabaseName));
+
     public async Task<PutOutcome> PutAsync(
         ObjectKey key, Stream content, long length, PutMode mode, CancellationToken cancellationToken)
     {

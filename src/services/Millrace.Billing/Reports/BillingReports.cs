@@ -76,7 +76,8 @@ public sealed class BillingReports(
         await _statusGate.WaitAsync(cancellationToken);
         try
         {
-            return await (_status ??= CreateStatusReader(_reader.Store)).ReadAsync(cancellationToken);
+            var status = await (_status ??= CreateStatusReader(_reader.Store)).ReadAsync(cancellationToken);
+            return status with { Totals = await _invoices.SumAsync(_reader.Store, cancellationToken) };
         }
         finally
         {

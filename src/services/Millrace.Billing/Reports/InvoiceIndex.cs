@@ -1,3 +1,4 @@
+using System.Globalization;
 using Millrace.Billing.Periods;
 using Millrace.Core.Objects;
 using Millrace.Core.Reports;
@@ -18,25 +19,44 @@ internal sealed class InvoiceIndex : IDisposable
     /// <summary>Lists a tenant's invoices, newest first.</summary>
     /// <exception cref="ObjectStoreException">An object store request failed.</exception>
     /// <exception cref="InvalidDataException">A closing record is missing or malformed.</exception>
-    public async Task<IReadOnlyList<InvoiceSummary>> ListAsync(
-        IObjectStore store, string tenant, CancellationToken cancellationToken)
+    public Task<IReadOnlyList<InvoiceSummary>> ListAsync(
+        IObjectStore store, string tenant, CancellationToken cancellationToken) =>
+        SelectAsync(store, month => month[tenant].Reverse(), cancellationToken);
+
+    /// <summary>Adds up the invoices of each month and currency, newest first.</summary>
+    /// <inheritdoc cref="ListAsync" path="/exception"/>
+    public Task<IReadOnlyList<BilledTotal>> SumAsync(IObjectStore store, CancellationToken cancellationToken) =>
+        SelectAsync(
+            store, month => month.SelectMany(invoices => invoices).GroupBy(invoice => invoice.Currency).Select(Sum),
+            cancellationToken);
+
+    public void Dispose() => _gate.Dispose();
+
+    private static BilledTotal Sum(IGrouping<string, InvoiceSummary> invoices)
+    {
+        var total = invoices.Sum(invoice => decimal.Parse(invoice.Total, CultureInfo.InvariantCulture));
+        return new(
+            invoices.First().Period, invoices.Count(), new(invoices.Key, total.ToString(CultureInfo.InvariantCulture)));
+    }
+
+    private async Task<IReadOnlyList<T>> SelectAsync<T>(
+        IObjectStore store, Func<ILookup<string, InvoiceSummary>, IEnumerable<T>> select,
+        CancellationToken cancellationToken)
     {
         var months = await BilledMonths.ListAsync(store, cancellationToken);
-        var invoices = new List<InvoiceSummary>();
+        var selected = new List<T>();
         await _gate.WaitAsync(cancellationToken);
         try
         {
             foreach (var month in Enumerable.Reverse(months))
-                invoices.AddRange((await ReadAsync(store, month, cancellationToken))[tenant].Reverse());
-            return invoices;
+                selected.AddRange(select(await ReadAsync(store, month, cancellationToken)));
+            return selected;
         }
         finally
         {
             _gate.Release();
         }
     }
-
-    public void Dispose() => _gate.Dispose();
 
     private async Task<ILookup<string, InvoiceSummary>> ReadAsync(
         IObjectStore store, Period month, CancellationToken cancellationToken)

@@ -72,10 +72,11 @@ internal sealed class AdmissionGate
 
     /// <summary>Takes a token from the tenant's rate limit.</summary>
     /// <param name="caller">A caller whose <c>Limits</c> is not null.</param>
-    public RateStep TakeToken(in Caller caller)
+    /// <param name="bucket">The suffix that selects one of the tenant's separate limits of the same size.</param>
+    public RateStep TakeToken(in Caller caller, string bucket = "")
     {
         var share = GetQuota(caller);
-        lock (_lock) return _slots.TakeToken(caller.Tenant, share, Now());
+        lock (_lock) return _slots.TakeToken(caller.Tenant + bucket, share, Now());
     }
 
     /// <summary>Admits a request, or returns an error with a retry delay.</summary>

@@ -15,6 +15,9 @@ namespace Millrace.Edge.Admission;
 /// </summary>
 internal sealed class RateGate(AdmissionGate gate, AdmissionMetrics metrics)
 {
+    // These routes have their own limit, so that an import cannot make the images of a tenant's website fail.
+    private const string OriginalsPath = "/v1/originals";
+
     // All tenants on a plan share one limits object, so the header value is formatted once per plan.
     private readonly ConditionalWeakTable<TenantLimits, string> _policies = [];
 
@@ -33,7 +36,8 @@ internal sealed class RateGate(AdmissionGate gate, AdmissionMetrics metrics)
     public Problem? Check(HttpContext context, in Caller caller)
     {
         if (caller.Limits is not { } limits) return null;
-        var step = gate.TakeToken(caller);
+        var isForOriginals = context.Request.Path.Value!.StartsWith(OriginalsPath, StringComparison.OrdinalIgnoreCase);
+        var step = gate.TakeToken(caller, isForOriginals ? OriginalsPath : "");
         SetHeaders(context.Response.Headers, limits, step);
         if (step.IsTaken) return null;
         var problem = PlanErrors.RateExceeded(limits, step.RetryAfter) with { ClosesConnection = HasBody(context) };

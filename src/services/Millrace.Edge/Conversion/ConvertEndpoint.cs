@@ -39,16 +39,15 @@ internal sealed class ConvertEndpoint(
     /// <summary>Handles an image metadata request.</summary>
     public Task HandleInfoAsync(HttpContext context) => HandleAsync(context, isInfo: true);
 
-    private Task HandleAsync(HttpContext context, bool isInfo) => errors.HandleAsync(
+    /// <param name="named">The source of a request that has no body, or null.</param>
+    public Task HandleAsync(HttpContext context, bool isInfo, NamedSource? named = null) => errors.HandleAsync(
         context, new RequestUsage(head.CreateContext(context), time),
-        async (http, usage) => CurlHint.Append(http.Request, await ReceiveAsync(http, usage, isInfo)));
+        async (http, usage) => CurlHint.Append(http.Request, await ReceiveAsync(http, usage, isInfo, named)));
 
-    private async Task<Problem?> ReceiveAsync(HttpContext context, RequestUsage usage, bool isInfo)
+    private async Task<Problem?> ReceiveAsync(HttpContext context, RequestUsage usage, bool isInfo, NamedSource? named)
     {
         var (request, caller) = (context.Request, AuthenticatedCaller.From(context).Caller);
-        (usage.Call, var problem) = isInfo
-            ? head.ReadInfo(request, usage.Call)
-            : head.Read(request, usage.Call, request.QueryString.Value ?? "");
+        (usage.Call, var problem) = ReadHead(request, usage.Call, isInfo, named);
         if ((problem ?? PlanErrors.CheckBudget(caller, time)) is { } rejection) return rejection;
 
         var bytes = request.ContentLength ?? HashedBuffer.InitialBytes;
@@ -57,7 +56,9 @@ internal sealed class ConvertEndpoint(
         var admitted = usage.Elapsed;
 
         using var deadline = new RequestDeadline(_options.BodyTimeout, time, context.RequestAborted, permit.Shed);
-        var reading = await body.ReadAsync(context, MediaKinds.From(request), permit, deadline.Token);
+        var reading = named is null
+            ? await body.ReadAsync(context, MediaKinds.From(request), permit, deadline.Token)
+            : await named.ReadAsync(permit, deadline);
         if (reading.Upload is not { } upload) return reading.Problem;
         using (upload)
         {
@@ -66,6 +67,13 @@ internal sealed class ConvertEndpoint(
                 context, usage, admitted, usage.Elapsed - admitted, usage.Call.Transform.Format.IsAuto);
             return await ConvertAsync(response, upload, permit, deadline.Token);
         }
+    }
+
+    private (ConversionContext Call, Problem? Problem) ReadHead(
+        HttpRequest request, ConversionContext call, bool isInfo, NamedSource? named)
+    {
+        var query = named?.Query ?? request.QueryString.Value ?? "";
+        return isInfo ? head.ReadInfo(request, call, query) : head.Read(request, call, query);
     }
 
     private async Task<Problem?> ConvertAsync(
@@ -90,3 +98,8 @@ internal sealed class ConvertEndpoint(
         return image is null ? result.Problem : await responder.SendAsync(response with { Tag = tag }, image, hashes);
     }
 }
+
+/// <summary>An image that a request names instead of containing it.</summary>
+/// <param name="Query">The query string without the name.</param>
+internal sealed record NamedSource(
+    string Query, Func<AdmissionPermit, RequestDeadline, Task<UploadReadResult>> ReadAsync);

@@ -34,8 +34,11 @@ internal sealed class RequestHead(ImageLimits limits, ImageUrlRules rules)
     public (ConversionContext Call, Problem? Problem) Read(HttpRequest request, ConversionContext call, string query)
     {
         var media = MediaKinds.From(request);
-        if ((CheckMedia(request, media) ?? CheckLength(request, media, call.Limits)) is { } problem)
+        if (!HttpMethods.IsGet(request.Method)
+            && (CheckMedia(request, media) ?? CheckLength(request, media, call.Limits)) is { } problem)
+        {
             return (call, problem);
+        }
         var parsing = PresetParser.Parse(query, GetPresets(request.HttpContext));
         return parsing.Transform is { } transform
             ? (call with { Transform = transform }, CheckWatermark(transform, media))
@@ -43,10 +46,11 @@ internal sealed class RequestHead(ImageLimits limits, ImageUrlRules rules)
     }
 
     /// <summary>Validates an info request, whose query string selects the metadata to return.</summary>
-    public (ConversionContext Call, Problem? Problem) ReadInfo(HttpRequest request, ConversionContext call)
+    public (ConversionContext Call, Problem? Problem) ReadInfo(
+        HttpRequest request, ConversionContext call, string query)
     {
         if (Read(request, call, query: "").Problem is { } problem) return (call, problem);
-        var reading = InfoUrlReader.ReadQuery(request.QueryString.Value ?? "");
+        var reading = InfoUrlReader.ReadQuery(query);
         if (reading.Refusal is not { } error) return (call with { Info = reading.Url }, null);
         return (call, WithConnectionClose(new(ProblemKinds.BadParameter, error.ToString())
         {

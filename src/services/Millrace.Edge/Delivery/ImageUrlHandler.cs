@@ -23,8 +23,8 @@ internal sealed class ImageUrlHandler(
 {
     private const string AllowedMethods = "GET, HEAD, OPTIONS";
 
-    // Logs and metrics show this pattern instead of the path. The endpoint is never invoked.
-    private static readonly RouteEndpoint Route = new(
+    /// <summary>Logs and metrics show this pattern instead of the path. The endpoint is never invoked.</summary>
+    public static RouteEndpoint Route { get; } = new(
         _ => Task.CompletedTask, RoutePatternFactory.Parse("/{signature}/{**picture}"), order: 0,
         EndpointMetadataCollection.Empty, "Picture");
 

@@ -30,12 +30,18 @@ internal sealed class TrafficWindow(TimeProvider time)
         lock (_lock)
         {
             var ticks = Now.UtcTicks;
-            var (minuteIndex, hourIndex) = (ticks / TimeSpan.TicksPerMinute, ticks / TimeSpan.TicksPerHour);
-            var minute = Find(minuteIndex) ?? (_minutes[minuteIndex % _minutes.Length] = new Minute(minuteIndex));
-            minute.Add(counts, bucket, error);
+            var (minute, hourIndex) = (FindOrAdd(ticks), ticks / TimeSpan.TicksPerHour);
+            minute.Add(counts, bucket);
+            if (error is not null) minute.Add(error);
             ref var hour = ref _hours[hourIndex % _hours.Length];
             hour = (hourIndex, hour.Index == hourIndex ? hour.Counts.Plus(counts) : counts);
         }
+    }
+
+    /// <summary>Records an error without counting its response.</summary>
+    public void Add(ErrorReport error)
+    {
+        lock (_lock) FindOrAdd(Now.UtcTicks).Add(error);
     }
 
     /// <summary>Returns the current counts.</summary>
@@ -55,6 +61,12 @@ internal sealed class TrafficWindow(TimeProvider time)
                     .Select(bucket => latest.Sum(minute => minute.Latencies[bucket]))],
                 [.. ErrorReport.Merge(minutes.OfType<Minute>().SelectMany(minute => minute.Errors.Values))]);
         }
+    }
+
+    private Minute FindOrAdd(long ticks)
+    {
+        var index = ticks / TimeSpan.TicksPerMinute;
+        return Find(index) ?? (_minutes[index % _minutes.Length] = new Minute(index));
     }
 
     private Minute? Find(long index) =>
@@ -81,12 +93,13 @@ internal sealed class TrafficWindow(TimeProvider time)
         // Error codes are a closed set, which bounds the size.
         public Dictionary<string, ErrorReport> Errors { get; } = [];
 
-        public void Add(TrafficCounts counts, int bucket, ErrorReport? error)
+        public void Add(TrafficCounts counts, int bucket)
         {
             Counts = Counts.Plus(counts);
             Latencies[bucket]++;
-            if (error is null) return;
-            Errors[error.Code] = error with { Count = (Errors.GetValueOrDefault(error.Code)?.Count ?? 0) + 1 };
         }
+
+        public void Add(ErrorReport error) =>
+            Errors[error.Code] = error with { Count = (Errors.GetValueOrDefault(error.Code)?.Count ?? 0) + 1 };
     }
 }

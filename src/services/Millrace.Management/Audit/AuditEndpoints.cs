@@ -47,14 +47,24 @@ internal sealed class AuditEndpoints(AuditReader audit, TenantNames tenants)
         var before = page.After is null ? null : ParseCursor(page.After);
         var entries = await audit.FindAsync(filter, before, page.Limit, cancellationToken);
         var next = entries.Count == page.Limit ? FormatCursor(entries[^1].Mark) : null;
+        var ids = entries.SelectMany(entry => new[] { entry.Tenant ?? "", GetId(entry.Actor), GetId(entry.Subject) });
+        var names = await audit.FindNamesAsync([.. ids.Distinct()], cancellationToken);
         return ApiResponse.Json(
-            new Page<AuditForm>([.. entries.Select(ToForm)], next), AuditJson.Default.PageAuditForm);
+            new Page<AuditForm>([.. entries.Select(entry => ToForm(entry, names))], next),
+            AuditJson.Default.PageAuditForm);
     }
 
-    private static AuditForm ToForm(AuditEntry entry) => new()
+    // An API key is key:ID as an actor and key/ID as a subject.
+    private static string GetId(string text) => text is ['k', 'e', 'y', ':' or '/', .. var id] ? id : "";
+
+    private static AuditForm ToForm(AuditEntry entry, Dictionary<string, string> names) => new()
     {
         At = entry.At,
-        Actor = entry.Actor,
+        Actor = Operator.ParseActor(entry.Actor).Name,
+        ActorName = Operator.ParseActor(entry.Actor).DisplayName ?? names.GetValueOrDefault(GetId(entry.Actor)),
+        Tenant = entry.Tenant,
+        TenantName = names.GetValueOrDefault(entry.Tenant ?? ""),
+        SubjectName = names.GetValueOrDefault(GetId(entry.Subject)),
         Action = entry.Action,
         Subject = entry.Subject,
         Before = entry.Before,

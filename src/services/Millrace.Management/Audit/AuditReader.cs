@@ -39,8 +39,18 @@ public sealed class AuditReader
                 .Take(Math.Clamp(limit, 1, PageMax)).ToListAsync(cancellationToken);
         });
         return [.. page.Select(row => new AuditEntry(
-            new(row.Revision, row.Part), row.At, row.Actor, row.Action, row.Subject, row.Before, row.After))];
+            new(row.Revision, row.Part), row.At, row.Actor, row.Action, row.Subject, row.Before, row.After)
+        { Tenant = row.Tenant })];
     }
+
+    /// <summary>Returns the names of those of the given IDs that belong to an existing tenant or API key.</summary>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
+    internal Task<Dictionary<string, string>> FindNamesAsync(List<string> ids, CancellationToken cancellationToken) =>
+        _database.ReadAsync(db => db.Tenants
+            .Where(row => ids.Contains(row.Id) && !row.IsRemoved).Select(row => new { row.Id, row.Name })
+            .Concat(
+                db.Keys.Where(row => ids.Contains(row.Id) && !row.IsRemoved).Select(row => new { row.Id, row.Name }))
+            .ToDictionaryAsync(row => row.Id, row => row.Name, cancellationToken));
 }
 
 /// <summary>The position of an entry in the audit log.</summary>
@@ -55,4 +65,8 @@ public readonly record struct AuditCursor(long Revision, int Part);
 /// <param name="Before">The value before the change, or null if there was none.</param>
 /// <param name="After">The value after the change, or null if there is none.</param>
 public sealed record AuditEntry(
-    AuditCursor Mark, DateTimeOffset At, string Actor, string Action, string Subject, string? Before, string? After);
+    AuditCursor Mark, DateTimeOffset At, string Actor, string Action, string Subject, string? Before, string? After)
+{
+    /// <summary>The ID of the tenant that the change concerns, or null.</summary>
+    public string? Tenant { get; init; }
+}

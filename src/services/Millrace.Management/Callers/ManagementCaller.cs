@@ -19,7 +19,7 @@ internal sealed record ManagementCaller
     public string? Region { get; init; }
 
     /// <summary>The caller's name in the audit log.</summary>
-    public string Actor => Operator?.Name ?? (Key is null ? "region:" + Region : "key:" + Key.Id);
+    public string Actor => Operator?.Actor ?? (Key is null ? "region:" + Region : "key:" + Key.Id);
 
     /// <summary>Returns the caller of an authenticated request.</summary>
     /// <exception cref="InvalidOperationException">The endpoint allows anonymous access.</exception>

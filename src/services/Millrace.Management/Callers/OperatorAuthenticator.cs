@@ -30,10 +30,10 @@ internal sealed class OperatorAuthenticator
     {
         if (Bearer.GetToken(context.Request) is not { } token)
             return ManagementAuthResult.Failure(CreateMissingTokenProblem());
-        var found = _wrong.IsExhausted(context.Connection.RemoteIpAddress)
-            ? null
+        var (found, isAuthentic) = _wrong.IsExhausted(context.Connection.RemoteIpAddress)
+            ? default
             : await FindAsync(token, context.RequestAborted);
-        if (found is null) return RejectInvalidToken(context);
+        if (found is null) return RejectInvalidToken(context, isAuthentic);
         return found.Role >= least
             ? new(new ManagementCaller { Operator = found }, null)
             : ManagementAuthResult.Failure(Problem.Create(
@@ -44,21 +44,23 @@ internal sealed class OperatorAuthenticator
             });
     }
 
-    private async ValueTask<Operator?> FindAsync(string token, CancellationToken cancellationToken)
+    private async ValueTask<(Operator? Operator, bool IsAuthentic)> FindAsync(
+        string token, CancellationToken cancellationToken)
     {
         var hash = Bearer.ComputeHash(token);
         if (_owner is not null && CryptographicOperations.FixedTimeEquals(hash, _owner))
-            return new Operator("token:owner-file", OperatorRole.Owner);
-        if (OperatorTokens.IsToken(token)) return await _tokens.FindAsync(token, cancellationToken);
+            return (new Operator("token:owner-file", OperatorRole.Owner), true);
+        if (OperatorTokens.IsToken(token)) return (await _tokens.FindAsync(token, cancellationToken), false);
         return await _oidc.FindAsync(token);
     }
 
     private static Problem CreateMissingTokenProblem() =>
         Problem.Create(ProblemKinds.TokenMissing) with { Challenge = Bearer.Realm, ClosesConnection = true };
 
-    private ManagementAuthResult RejectInvalidToken(HttpContext context)
+    // A genuine token without a role is not a guess. The console tries several tokens for one sign-in.
+    private ManagementAuthResult RejectInvalidToken(HttpContext context, bool isAuthentic)
     {
-        var wait = _wrong.Record(context.Connection.RemoteIpAddress);
+        var wait = isAuthentic ? TimeSpan.Zero : _wrong.Record(context.Connection.RemoteIpAddress);
         return ManagementAuthResult.Failure(wait == TimeSpan.Zero
             ? Problem.Create(ProblemKinds.TokenUnknown) with { Challenge = Bearer.Invalid, ClosesConnection = true }
             : Problem.Create(ProblemKinds.TooManyWrongKeys) with { RetryAfter = wait, ClosesConnection = true });

@@ -28,8 +28,9 @@ internal sealed class WhoAmIEndpoints(TenantRepository tenants, ExtrasRepository
     {
         var (publicUrl, regions) = await urls.FindAsync(call.Http, []);
         var caller = call.Caller.Operator!;
+        var identity = new OperatorIdentity(caller.Name, caller.Role.Name(), regions);
         return ApiResponse.Json(
-            new OperatorIdentity(caller.Name, caller.Role.Name(), regions) { PublicUrl = publicUrl },
+            identity with { PublicUrl = publicUrl, DisplayName = caller.DisplayName },
             WhoAmIJson.Default.OperatorIdentity);
     }
 

@@ -15,6 +15,9 @@ namespace Millrace.Management.ImageUrls;
 public sealed record EdgeUrlSettings(ImageUrlRules Rules, int SignatureSize)
 {
     public static EdgeUrlSettings Default { get; } = new(ImageUrlRules.Default, UrlSignature.BytesMax);
+
+    /// <summary>The keys and dialects of the server's own URLs, or null if they are unknown.</summary>
+    public UrlOwner? Server { get; init; }
 }
 
 /// <summary>Signs and explains one tenant's image URLs with the rules that an edge applies to them.</summary>
@@ -35,10 +38,27 @@ internal sealed class TenantUrls(TenantView tenant, TenantExtras extras, EdgeUrl
     public ExplainedUrl Explain(string url, TimeProvider time)
     {
         var location = UrlLocation.Split(url, _owner.PathPrefix, publicUrl);
+        if (IsServers(location)) return ExplainServerUrl(location, time);
         var owner = FindMismatch(location) is { } reason
             ? new UrlPart("tenant", "rejected: " + reason, Rejected: true)
             : new UrlPart("tenant", $"{tenant.Id} ({tenant.Name})");
         return UrlExplanation.Explain(location, _owner, time, owner);
+    }
+
+    // Only a signature that the server accepts distinguishes its URLs from those that lack the tenant's prefix.
+    private bool IsServers(UrlLocation location) => location.Tenant is null && !IsOnOwnHost(location)
+        && edge.Server is { } server && UrlExplanation.IsAuthorized(location, server);
+
+    // The server's base URL, replacements and encrypted sources are not the tenant's to see.
+    private ExplainedUrl ExplainServerUrl(UrlLocation location, TimeProvider time)
+    {
+        var explained = UrlExplanation.Explain(
+            location, edge.Server!, time,
+            new UrlPart("tenant", "none; the URL uses the server's own keys and sources"));
+        if (Uri.UnescapeDataString(location.Target).Contains(explained.Source ?? "", StringComparison.Ordinal))
+            return explained;
+        var parts = explained.Parts.Select(part => part.Part == "source" ? part with { Meaning = "not shown" } : part);
+        return explained with { Source = null, Parts = [.. parts] };
     }
 
     // Returns the reason that an edge would not serve the URL as this tenant's, or null.

@@ -20,7 +20,8 @@ public sealed record OidcOptions
 
     /// <summary>
     /// Expected value of the <c>aud</c> claim. For tokens without that claim, such as Amazon Cognito access tokens,
-    /// <c>client_id</c> is checked instead. Required if an issuer is set.
+    /// <c>client_id</c> is checked instead. ID tokens for <c>WebConsole:OidcClientId</c> are also accepted. Required if
+    /// an issuer is set and that client ID is not.
     /// </summary>
     public string Audience { get; init; } = "";
 
@@ -43,6 +44,19 @@ public sealed record OidcOptions
     [Required]
     public string Owner { get; init; } = "millrace-owner";
 
+    /// <summary>Name or path of the claim that contains the user's groups. Default: <c>groups</c>.</summary>
+    [Required]
+    public string GroupsClaim { get; init; } = "groups";
+
+    /// <summary>Users and groups that have the viewer role without a role claim.</summary>
+    public OidcMembers Viewers { get; init; } = new();
+
+    /// <summary>Users and groups that have the operator role without a role claim.</summary>
+    public OidcMembers Operators { get; init; } = new();
+
+    /// <summary>Users and groups that have the owner role without a role claim.</summary>
+    public OidcMembers Owners { get; init; } = new();
+
     /// <summary>
     /// Maximum allowed difference between the issuer's clock and the local clock. Range: 0 to 5 min. Default: 30 s.
     /// </summary>
@@ -50,13 +64,28 @@ public sealed record OidcOptions
     public TimeSpan ClockSkew { get; init; } = TimeSpan.FromSeconds(30);
 }
 
+/// <summary>The users and groups that have a role.</summary>
+public sealed record OidcMembers
+{
+    /// <summary>
+    /// Users, each by a verified email address or by the value of the <c>sub</c> or <c>oid</c> claim. Default: none.
+    /// </summary>
+    public IReadOnlyList<string> Users { get; init; } = [];
+
+    /// <summary>Groups, as they appear in the groups claim. Default: none.</summary>
+    public IReadOnlyList<string> Groups { get; init; } = [];
+}
+
+/// <summary>The web console's client at the issuer. Its ID is the audience of its ID tokens, or empty.</summary>
+public sealed record OidcConsoleClient(string Id);
+
 /// <summary>Validates the issuer URL and the audience at startup.</summary>
-internal sealed class OidcIssuerValidator : IValidateOptions<OidcOptions>
+internal sealed class OidcIssuerValidator(OidcConsoleClient? console = null) : IValidateOptions<OidcOptions>
 {
     public ValidateOptionsResult Validate(string? name, OidcOptions options)
     {
         if (options.Issuer.Length == 0) return ValidateOptionsResult.Success;
-        if (options.Audience.Length == 0)
+        if (options.Audience.Length == 0 && string.IsNullOrEmpty(console?.Id))
         {
             return ValidateOptionsResult.Fail(
                 "Management:Oidc: Audience is required. Without it, tokens for other applications would be accepted.");

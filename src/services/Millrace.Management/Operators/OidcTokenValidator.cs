@@ -1,3 +1,6 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -16,6 +19,7 @@ namespace Millrace.Management.Operators;
 internal sealed partial class OidcTokenValidator : IDisposable
 {
     private const int ResponseBytesMax = 1 << 20;
+    private const int UserInfosMax = 1_000;
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
 
     // Only asymmetric algorithms are allowed, so that a token cannot be forged from the issuer's public keys.
@@ -32,8 +36,12 @@ internal sealed partial class OidcTokenValidator : IDisposable
     private readonly TokenValidationParameters? _parameters;
     private readonly HttpClient? _http;
 
+    // The UserInfo of each credential, by its hash. Like the claims of a token, it is used until the token expires.
+    private readonly ConcurrentDictionary<string, OidcClaims> _userInfo = new(StringComparer.Ordinal);
+
     /// <summary>Configures validation without contacting the issuer.</summary>
-    public OidcTokenValidator(IOptions<OidcOptions> options, ILogger<OidcTokenValidator> log)
+    public OidcTokenValidator(
+        IOptions<OidcOptions> options, ILogger<OidcTokenValidator> log, OidcConsoleClient? console = null)
     {
         (_options, _log) = (options.Value, log);
         if (_options.Issuer.Length == 0) return;
@@ -42,31 +50,63 @@ internal sealed partial class OidcTokenValidator : IDisposable
             Timeout = TimeLimit,
             MaxResponseContentBufferSize = ResponseBytesMax,
         };
-        _parameters = CreateValidationParameters(_options, _http);
+        _parameters = CreateValidationParameters(_options, console?.Id ?? "", _http);
     }
 
     /// <summary>
-    /// Returns the operator that a token identifies, or null if the token is invalid or grants no role.
+    /// Returns the operator that a credential identifies, or null if it is invalid or grants no role, and whether the
+    /// issuer has signed it.
     /// </summary>
-    public async ValueTask<Operator?> FindAsync(string token)
+    /// <param name="credential">
+    /// A token. Some issuers omit roles and groups from ID tokens, so a tilde and an access token can follow, with
+    /// which the claims are requested from the issuer's UserInfo endpoint.
+    /// </param>
+    public async ValueTask<(Operator? Operator, bool IsAuthentic)> FindAsync(string credential)
     {
-        if (_parameters is null || !_handler.CanReadToken(token)) return null;
-        var result = await _handler.ValidateTokenAsync(token, _parameters);
+        var tokens = credential.Split('~', 2);
+        if (_parameters is null || !_handler.CanReadToken(tokens[0])) return default;
+        var result = await _handler.ValidateTokenAsync(tokens[0], _parameters);
         if (!result.IsValid)
         {
             // Log only the exception type, because the message may contain parts of the token.
             LogRefused(result.Exception.GetType().Name);
-            return null;
+            return default;
         }
-        var jwt = (JsonWebToken)result.SecurityToken;
-        return GetRole(jwt) is { } role && jwt.Subject is { Length: > 0 and <= 128 } subject
-            ? new Operator("oidc:" + subject, role)
-            : null;
+        var claims = Parse(Base64UrlEncoder.DecodeBytes(((JsonWebToken)result.SecurityToken).EncodedPayload));
+        if (tokens is not [_, var accessToken]) return (claims.ToOperator(_options), true);
+        var info = await ReadUserInfoAsync(credential, accessToken);
+        return info?.Subject == claims.Subject ? (info?.ToOperator(_options), true) : default;
     }
 
     public void Dispose() => _http?.Dispose();
 
-    private static TokenValidationParameters CreateValidationParameters(OidcOptions options, HttpClient http)
+    private static OidcClaims Parse(byte[] json) => new(JsonElement.Parse(json));
+
+    private async Task<OidcClaims?> ReadUserInfoAsync(string credential, string accessToken)
+    {
+        var key = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(credential)));
+        if (_userInfo.TryGetValue(key, out var known)) return known;
+        try
+        {
+            var issuer = (OpenIdConnectConfiguration)await _parameters!.ConfigurationManager
+                .GetBaseConfigurationAsync(CancellationToken.None);
+            using var request = new HttpRequestMessage(HttpMethod.Get, issuer.UserInfoEndpoint);
+            request.Headers.Authorization = new("Bearer", accessToken);
+            using var response = await _http!.SendAsync(request);
+            var info = Parse(await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync());
+            if (_userInfo.Count >= UserInfosMax) _userInfo.Clear();
+            return _userInfo[key] = info;
+        }
+        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException
+            or JsonException or InvalidOperationException or FormatException)
+        {
+            LogRefused($"the UserInfo request failed with {exception.GetType().Name}");
+            return null;
+        }
+    }
+
+    private static TokenValidationParameters CreateValidationParameters(
+        OidcOptions options, string clientId, HttpClient http)
     {
         var issuer = options.Issuer.TrimEnd('/');
         var documents = new HttpDocumentRetriever(http)
@@ -82,7 +122,8 @@ internal sealed partial class OidcTokenValidator : IDisposable
                 RefreshInterval = TimeSpan.FromSeconds(5),
             },
             ValidIssuer = options.Issuer,
-            AudienceValidator = (audiences, token, _) => MatchesAudience(options.Audience, [.. audiences], token),
+            AudienceValidator = (audiences, token, _) => (clientId.Length > 0 && audiences.Contains(clientId))
+                || (options.Audience.Length > 0 && MatchesAudience(options.Audience, [.. audiences], token)),
             ValidAlgorithms = Algorithms,
             ClockSkew = options.ClockSkew,
             RequireExpirationTime = true,
@@ -96,40 +137,6 @@ internal sealed partial class OidcTokenValidator : IDisposable
         audiences.Length > 0
         ? audiences.Contains(audience)
         : ((JsonWebToken)token).TryGetPayloadValue<string>("client_id", out var client) && client == audience;
-
-    // Returns the highest role listed in the token.
-    private OperatorRole? GetRole(JsonWebToken token)
-    {
-        var names = GetRoleNames(token);
-        if (names.Contains(_options.Owner)) return OperatorRole.Owner;
-        if (names.Contains(_options.Operator)) return OperatorRole.Operator;
-        return names.Contains(_options.Viewer) ? OperatorRole.Viewer : null;
-    }
-
-    private List<string?> GetRoleNames(JsonWebToken token)
-    {
-        using var payload = JsonDocument.Parse(Base64UrlEncoder.DecodeBytes(token.EncodedPayload));
-        return FindClaim(payload.RootElement, _options.RolesClaim) switch
-        {
-            { ValueKind: JsonValueKind.String } value => [value.GetString()],
-            { ValueKind: JsonValueKind.Array } value => [.. value.EnumerateArray()
-                .Where(one => one.ValueKind == JsonValueKind.String).Select(one => one.GetString())],
-            _ => [],
-        };
-    }
-
-    // A claim name can contain dots (Auth0 uses URLs), so try the longest literal name before treating dots as a path.
-    private static JsonElement? FindClaim(JsonElement claims, string path)
-    {
-        if (claims.ValueKind != JsonValueKind.Object) return null;
-        if (claims.TryGetProperty(path, out var value)) return value;
-        for (var dot = path.LastIndexOf('.'); dot > 0; dot = path.LastIndexOf('.', dot - 1))
-        {
-            if (claims.TryGetProperty(path[..dot], out var inner) && FindClaim(inner, path[(dot + 1)..]) is { } found)
-                return found;
-        }
-        return null;
-    }
 
     [LoggerMessage(7500, LogLevel.Information, "Rejected an OIDC operator token: {Reason}.")]
     private partial void LogRefused(string reason);

@@ -41,4 +41,17 @@ internal static class OperatorRoles
 
 /// <summary>An authenticated operator.</summary>
 /// <param name="Name">The name in the audit log: <c>token:NAME</c> or <c>oidc:SUBJECT</c>.</param>
-internal sealed record Operator(string Name, OperatorRole Role);
+internal sealed record Operator(string Name, OperatorRole Role)
+{
+    /// <summary>The name that an OIDC issuer has for the user, or null.</summary>
+    public string? DisplayName { get; init; }
+
+    /// <summary>The text that is stored with a change. Only the issuer could name the user later.</summary>
+    public string Actor => DisplayName is null ? Name : $"{Name} ({DisplayName})";
+
+    /// <summary>Splits the result of <see cref="Actor"/>. Any other text is returned without a display name.</summary>
+    public static (string Name, string? DisplayName) ParseActor(string actor) =>
+        actor.StartsWith("oidc:", StringComparison.Ordinal) && actor.Split(" (", 2) is [var name, [.. var rest, ')']]
+            ? (name, rest)
+            : (actor, null);
+}

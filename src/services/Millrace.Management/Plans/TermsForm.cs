@@ -38,6 +38,12 @@ internal record TermsForm
     }
 }
 
+/// <summary>The prices of a tenant's plan.</summary>
+internal sealed record PricesForm(
+    [property: Description("ISO 4217 currency code.")] string Currency,
+    [property: Description("Fixed fee per calendar month, in millionths of the currency unit.")] long MonthlyMicros,
+    [property: Description("Usage-based charges.")] IReadOnlyList<ChargeForm> Charges);
+
 /// <summary>The API representation of a <see cref="PlanCharge"/>.</summary>
 internal sealed record ChargeForm
 {

@@ -131,7 +131,7 @@ public sealed class ExtrasRepository
     // The audit text includes names and URLs but no secrets.
     private static string FormatForAudit(TenantExtras extras) => string.Join("; ",
         $"signing pairs {string.Join(' ', extras.SigningPairs)}",
-        $"sources {string.Join(' ', extras.Sources.Select(source => $"{source.Scheme}://{source.HostSuffix}"))}",
+        $"sources {string.Join(' ', extras.Sources.Select(FormatForAudit))}",
         $"originals {string.Join(' ', extras.Originals ?? [])}",
         $"presets {string.Join(' ', extras.Presets.Select(preset => $"{preset.Key}={preset.Value}"))}",
         $"hosts {string.Join(' ', extras.Hosts)}",
@@ -139,6 +139,10 @@ public sealed class ExtrasRepository
         $"dialects {string.Join(", ", (extras.Dialects ?? []).Select(DialectForm.From).Select(FormatForAudit))}",
         $"endpoints {string.Join(' ', extras.Endpoints.Select(endpoint => $"{endpoint.Name}={endpoint.Url}"))}")
         + string.Concat((extras.Budgets ?? []).Select(FormatForAudit));
+
+    private static string FormatForAudit(AllowedSource source) =>
+        $"{source.Scheme}://{(source.HostSuffix is ['.', ..] ? "*" : "")}{source.HostSuffix}"
+        + (source.Port is { } port ? $":{port}" : "");
 
     private static string FormatForAudit(TenantBudget budget) =>
         $"; {budget.Owner} budget {budget.Conversions} {(budget.IsHard ? "hard" : "soft")}"

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Millrace.Core.Identity;
 using Millrace.Core.Plans;
+using Millrace.Core.Reports;
 using Millrace.Management.Plans;
 
 namespace Millrace.Management.Tenants;
@@ -57,6 +58,9 @@ internal sealed record TenantForm
     [Description("Effective limits, with overrides applied. Included only when a single tenant is requested.")]
     public LimitsForm? Limits { get; init; }
 
+    [Description("The plan's prices. Included only when a single tenant is requested.")]
+    public PricesForm? Prices { get; init; }
+
     [Description("Names of the regions that may serve the tenant. Omitted if every region may.")]
     public IReadOnlyList<string>? Regions { get; init; }
 
@@ -65,6 +69,9 @@ internal sealed record TenantForm
 
     [Description("Deletion time. Omitted if the tenant is not deleted.")]
     public DateTimeOffset? DeletedAt { get; init; }
+
+    [Description("Usage and cost in the current month. Included only in a list that is sorted by one of them.")]
+    public TenantMonth? Month { get; init; }
 
     public static TenantForm From(TenantView tenant) => From(tenant, null);
 
@@ -78,6 +85,9 @@ internal sealed record TenantForm
         Limits = terms is null
             ? null
             : LimitsForm.From(tenant.Overrides?.ApplyTo(terms.Limits) ?? terms.Limits),
+        Prices = terms is null
+            ? null
+            : new(terms.Currency, terms.MonthlyMicros, [.. terms.Charges.Select(ChargeForm.Create)]),
         Regions = tenant.Regions.Count == 0 ? null : tenant.Regions,
         CreatedAt = tenant.CreatedAt,
         DeletedAt = tenant.DeletedAt,

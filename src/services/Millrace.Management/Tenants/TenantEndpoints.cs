@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Http;
-using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Management.Callers;
 using Millrace.Management.Operators;
@@ -12,8 +11,7 @@ namespace Millrace.Management.Tenants;
 /// <summary>The tenant endpoints under <c>/admin/v1/tenants</c>, and <c>GET /v1/account</c>.</summary>
 internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository plans)
 {
-    private const string Prefix = "/admin/v1/tenants";
-    private const int FilterLengthMax = 253;
+    public const string Prefix = "/admin/v1/tenants";
 
     private static readonly AccessPolicy Viewer = AccessPolicy.Operator(OperatorRole.Viewer);
     private static readonly AccessPolicy Operator = AccessPolicy.Operator(OperatorRole.Operator);
@@ -23,17 +21,6 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
     public void Map(RouteTable routes)
     {
         var map = new OperationMap(routes, Prefix, TenantJson.Default);
-        map.Get("", Viewer, new("listTenants", "List tenants")
-        {
-            ResponseType = TenantJson.Default.PageTenantForm,
-            IsList = true,
-            Query = new Dictionary<string, string>
-            {
-                ["state"] = "Filters by state: active, suspended or deleted.",
-                ["search"] = "Filters by text that the name contains, in any case, or with which the ID starts.",
-                ["host"] = "Filters by host name.",
-            },
-        }, ListAsync);
         map.Post<TenantBody>("", Operator, new("createTenant", "Create a tenant")
         {
             ResponseType = TenantJson.Default.TenantForm,
@@ -90,37 +77,6 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
         ResponseType = TenantJson.Default.TenantForm,
         Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
     };
-
-    private async Task<ApiResponse> ListAsync(ApiRequest call)
-    {
-        if (call.ReadPage(out var page) is { } problem) return problem;
-        TenantState? state = null;
-        if (call.GetQueryValue("state") is { } name)
-        {
-            state = Enum.GetValues<TenantState>().Cast<TenantState?>()
-                .FirstOrDefault(each => TenantForm.FormatState(each!.Value) == name);
-            if (state is null)
-                return FieldProblem.Invalid("state", "the state is unknown", "active, suspended or deleted");
-        }
-        if ((CheckText(call, "search") ?? CheckText(call, "host")) is { } invalid) return invalid;
-        var filter = new TenantFilter
-        {
-            State = state,
-            Search = call.GetQueryValue("search")?.Trim(),
-            Host = call.GetQueryValue("host"),
-        };
-        var items = await tenants.SearchAsync(page.After, page.Limit, filter, call.RequestAborted);
-        // If a full page is the last one, the next page is empty.
-        var next = items.Count == page.Limit ? items[^1].Id : null;
-        return ApiResponse.Json(
-            new Page<TenantForm>([.. items.Select(TenantForm.From)], next), TenantJson.Default.PageTenantForm);
-    }
-
-    private static Problem? CheckText(ApiRequest call, string name) =>
-        PlainText.IsValid(call.GetQueryValue(name) ?? "", FilterLengthMax)
-            ? null
-            : FieldProblem.Invalid(
-                name, "the value is too long or has control characters", $"at most {FilterLengthMax} characters");
 
     private async Task<ApiResponse> CreateAsync(ApiRequest call, TenantBody body)
     {

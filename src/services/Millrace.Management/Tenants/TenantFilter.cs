@@ -18,7 +18,10 @@ public sealed record TenantFilter
     /// <summary>One of the tenant's host names.</summary>
     public string? Host { get; init; }
 
-    /// <summary>Selects the matching tenants whose IDs follow <paramref name="after"/>, ordered by ID.</summary>
+    /// <summary>Whether the tenants are ordered by their lowercase names instead of their IDs.</summary>
+    public bool OrdersByName { get; init; }
+
+    /// <summary>Selects the matching tenants that follow the one with the ID <paramref name="after"/>.</summary>
     internal IQueryable<TenantRow> Apply(ManagementDb db, string? after)
     {
         var rows = db.Tenants.AsNoTracking().Where(row => !row.IsRemoved);
@@ -28,10 +31,25 @@ public sealed record TenantFilter
             var owners = db.Hosts.Where(host => host.Host == name).Select(host => host.Tenant);
             rows = rows.Where(row => owners.Contains(row.Id));
         }
-        if (Search is { Length: > 0 } text) return Scan(Match(rows, text, db is SqliteDb), after ?? "");
+        if (Search is { Length: > 0 } text) rows = Match(rows, text, db is SqliteDb);
+        if (OrdersByName) return OrderByName(db, rows, after);
+        if (Search is { Length: > 0 }) return Scan(rows, after ?? "");
         if (after is not null) rows = rows.Where(row => string.Compare(row.Id, after) > 0);
         return rows.OrderBy(row => row.Id);
     }
+
+#pragma warning disable CA1304, CA1311, CA1862 // The database evaluates these expressions.
+    private static IQueryable<TenantRow> OrderByName(ManagementDb db, IQueryable<TenantRow> rows, string? after)
+    {
+        var last = db.Tenants.Where(row => row.Id == after).Select(row => row.Name.ToLower());
+        if (after is not null)
+        {
+            rows = rows.Where(row => string.Compare(row.Name.ToLower(), last.First()) > 0
+                || (row.Name.ToLower() == last.First() && string.Compare(row.Id, after) > 0));
+        }
+        return rows.OrderBy(row => row.Name.ToLower()).ThenBy(row => row.Id);
+    }
+#pragma warning restore CA1304, CA1311, CA1862
 
     // A search for a rare name reads every row, which is several times slower in the order of the ID index than in
     // storage order. Appending an empty string prevents the database from using that index.

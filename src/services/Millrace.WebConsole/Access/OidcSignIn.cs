@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Microsoft.IdentityModel.JsonWebTokens;
 using Millrace.Core.Http;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Layout;
@@ -13,10 +14,13 @@ namespace Millrace.WebConsole.Access;
 /// credential, so management decides which role it grants.
 /// </summary>
 internal sealed partial class OidcSignIn(
-    ApiGateway gateway, ConsoleOptions options, TimeProvider time, ILogger<OidcSignIn> log) : OpenIdConnectEvents
+    ApiGateway gateway, ConsoleEnvironment environment, ConsoleOptions options, TimeProvider time,
+    ILogger<OidcSignIn> log) : OpenIdConnectEvents
 {
     public const string Scheme = "oidc";
     public const string Path = SiteMap.SignInPath + "/oidc";
+
+    private static readonly string[] NameClaims = ["name", "preferred_username", "email"];
 
     public static bool IsConfigured(ConsoleEnvironment environment, ConsoleOptions options) =>
         environment.OidcIssuer.Length > 0 && options.OidcClientId.Length > 0;
@@ -38,7 +42,8 @@ internal sealed partial class OidcSignIn(
         foreach (var scope in options.OidcScopes.Split(' ', StringSplitOptions.RemoveEmptyEntries))
             oidc.Scope.Add(scope);
         // Some providers, such as Auth0, issue a token for an API only if the request names it.
-        oidc.AdditionalAuthorizationParameters["audience"] = environment.OidcAudience;
+        if (environment.OidcAudience.Length > 0)
+            oidc.AdditionalAuthorizationParameters["audience"] = environment.OidcAudience;
         foreach (var cookie in new[] { oidc.NonceCookie, oidc.CorrelationCookie })
             (cookie.SameSite, cookie.SecurePolicy) = (SameSiteMode.Lax, CookieSecurePolicy.SameAsRequest);
         oidc.EventsType = typeof(OidcSignIn);
@@ -62,15 +67,13 @@ internal sealed partial class OidcSignIn(
     public override async Task TicketReceived(TicketReceivedContext context)
     {
         var (properties, http) = (context.Properties!, context.HttpContext);
-        // An opaque access token cannot be validated by management, but the ID token can.
-        var token = properties.GetTokenValue("access_token") is { } access && access.AsSpan().Count('.') == 2
-            ? access
-            : properties.GetTokenValue("id_token") ?? "";
+        var id = new JsonWebToken(properties.GetTokenValue("id_token"));
         try
         {
-            var user = await gateway.IdentifyAsync(
-                token, time.GetUtcNow() + options.SessionLifetime, ClientInfo.From(http), http.RequestAborted);
-            (context.Principal, context.Properties) = (user.ToPrincipal(), new());
+            var user = await IdentifyAsync(ListCredentials(id, properties.GetTokenValue("access_token") ?? ""), http);
+            var name = NameClaims.Select(claim => id.Claims.FirstOrDefault(each => each.Type == claim)?.Value)
+                .FirstOrDefault(value => value is not null);
+            (context.Principal, context.Properties) = (user.WithDisplayName(name).ToPrincipal(), new());
         }
         catch (ApiException exception)
         {
@@ -86,6 +89,38 @@ internal sealed partial class OidcSignIn(
         Fail(context.HttpContext, SignInNotices.ProviderFailed);
         context.HandleResponse();
         return Task.CompletedTask;
+    }
+
+    // An access token can look like a JWT and still be meant for the provider alone. The last credential makes
+    // management ask the provider for the claims that the ID token lacks.
+    private string[] ListCredentials(JsonWebToken id, string access) =>
+        [.. IsForManagement(access) ? [access] : Array.Empty<string>(), id.EncodedToken, $"{id.EncodedToken}~{access}"];
+
+    private bool IsForManagement(string access)
+    {
+        try
+        {
+            var token = new JsonWebToken(access);
+            return token.Audiences.Contains(environment.OidcAudience) || (!token.Audiences.Any()
+                && token.TryGetPayloadValue<string>("client_id", out var client) && client == environment.OidcAudience);
+        }
+        catch (ArgumentException)
+        {
+            return false;
+        }
+    }
+
+    private async Task<ConsoleUser> IdentifyAsync(string[] credentials, HttpContext http)
+    {
+        try
+        {
+            return await gateway.IdentifyAsync(
+                credentials[0], time.GetUtcNow() + options.SessionLifetime, ClientInfo.From(http), http.RequestAborted);
+        }
+        catch (ApiException exception) when (exception.Status == 401 && credentials.Length > 1)
+        {
+            return await IdentifyAsync(credentials[1..], http);
+        }
     }
 
     private static void Fail(HttpContext context, string notice) =>

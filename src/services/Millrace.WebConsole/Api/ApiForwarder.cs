@@ -36,15 +36,20 @@ internal sealed class ApiForwarder(
     public void Map(IEndpointRouteBuilder routes, string edgePath, string managementPath)
     {
         routes.MapMethods(edgePath + "/{**path}", ["GET", "HEAD", "POST", "PUT", "DELETE"],
-            context => HandleAsync(context, edgePath, FindEdgeAsync));
+            context => HandleAsync(context, () => GetRawPath(context, edgePath), FindEdgeAsync));
         foreach (var api in new[] { "/v1/account", "/admin/v1" })
         {
             routes.MapGet(managementPath + api + "/{**path}", ForwardToManagementAsync);
         }
 
         Task ForwardToManagementAsync(HttpContext context) => HandleAsync(
-            context, managementPath, (visitor, path, _) => Task.FromResult(gateway.FindManagement(visitor, path)));
+            context, () => GetRawPath(context, managementPath),
+            (visitor, path, _) => Task.FromResult(gateway.FindManagement(visitor, path)));
     }
+
+    /// <summary>Responds with a resource of the image API that never changes, and that the browser may keep.</summary>
+    public Task ForwardImmutableAsync(HttpContext context, string path) =>
+        HandleAsync(context, () => path, FindEdgeAsync, "private, max-age=31536000, immutable");
 
     public void Dispose() => _http.Dispose();
 
@@ -58,17 +63,20 @@ internal sealed class ApiForwarder(
     }
 
     private async Task HandleAsync(
-        HttpContext context, string prefix, Func<Visitor, string, CancellationToken, Task<ApiTarget>> findTarget)
+        HttpContext context, Func<string> getPath, Func<Visitor, string, CancellationToken, Task<ApiTarget>> findTarget,
+        string? cacheControl = null)
     {
         using var deadline = new CancellationTokenSource(TimeLimit, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, context.RequestAborted);
         try
         {
-            var path = GetRawPath(context, prefix);
+            var path = getPath();
             var target = await findTarget((Visitor)context.User, path, either.Token);
             using var response = await SendAsync(context, target, path, either.Token);
             if (!IsApiOrImage(path, response)) throw new ApiException(404, null, "The URL did not return an image.");
             CopyHeaders(response, context.Response);
+            if (cacheControl is not null && response.IsSuccessStatusCode)
+                context.Response.Headers.CacheControl = cacheControl;
             await response.Content.CopyToAsync(context.Response.Body, either.Token);
         }
         catch (ApiException exception)

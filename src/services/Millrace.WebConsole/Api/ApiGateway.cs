@@ -53,7 +53,7 @@ internal sealed class ApiGateway(ConsoleEnvironment environment, ApiTransport tr
         {
             var admin = await api.GetAsync<OperatorIdentity>("admin/v1/whoami", cancellationToken);
             var role = Enum.Parse<OperatorRole>(admin.Role, ignoreCase: true);
-            return user with { Operator = new(admin.Name, role), PublicUrl = admin.PublicUrl };
+            return user with { Operator = new(admin.Name, role, admin.DisplayName), PublicUrl = admin.PublicUrl };
         }
         var own = await api.GetAsync<KeyIdentity>("v1/account/whoami", cancellationToken);
         return own.Scopes.Contains("account")
@@ -67,7 +67,7 @@ internal sealed class ApiGateway(ConsoleEnvironment environment, ApiTransport tr
     {
         if (visitor.User is not { } user) return visitor;
         var current = await IdentifyAsync(user.Credential, user.ExpiresAt, visitor.Client, cancellationToken);
-        return new(current with { Session = user.Session }, visitor.Client);
+        return new(current.WithDisplayName(user.Operator?.DisplayName) with { Session = user.Session }, visitor.Client);
     }
 
     public void Dispose() => _http.Dispose();

@@ -17,6 +17,10 @@ internal sealed record ConsoleUser(
     public static ConsoleUser? From(ClaimsPrincipal principal) =>
         principal.FindFirstValue(ClaimType) is { } json ? JsonSerializer.Deserialize<ConsoleUser>(json) : null;
 
+    /// <summary>Names an operator for whom management knows no name.</summary>
+    public ConsoleUser WithDisplayName(string? name) =>
+        Operator is { DisplayName: null } ? this with { Operator = Operator with { DisplayName = name } } : this;
+
     public ClaimsPrincipal ToPrincipal() =>
         new(new ClaimsIdentity([new Claim(ClaimType, JsonSerializer.Serialize(this))], ClaimType));
 
@@ -28,7 +32,7 @@ internal sealed record ConsoleUser(
 public sealed record TenantUser(string Id, string Name, string? KeyId, IReadOnlyList<string> Scopes);
 
 /// <summary>The operator of a session.</summary>
-public sealed record OperatorUser(string Name, OperatorRole Role);
+public sealed record OperatorUser(string Name, OperatorRole Role, string? DisplayName = null);
 
 /// <summary>The roles of the admin API. Each role includes the permissions of the lower roles.</summary>
 public enum OperatorRole

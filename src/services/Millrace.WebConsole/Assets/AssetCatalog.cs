@@ -51,6 +51,7 @@ internal sealed class AssetCatalog(IServiceProvider services)
     {
         ".css" => "text/css; charset=utf-8",
         ".js" => "text/javascript; charset=utf-8",
+        ".jpg" => "image/jpeg",
         _ => "image/svg+xml",
     };
 

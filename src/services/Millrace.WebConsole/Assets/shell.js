@@ -8,9 +8,18 @@
     ssr: { disableDomPreservation: true },
   });
 
-  // A restarted server or another replica does not have this tab's circuit.
   document.getElementById("components-reconnect-modal").addEventListener(
-    "components-reconnect-state-changed", event => event.detail.state === "rejected" && location.reload());
+    "components-reconnect-state-changed", ({ detail }) => {
+      // Blazor shows its error banner after each failed attempt to reconnect, and never hides it.
+      if (detail.state === "hide") document.getElementById("blazor-error-ui").style.display = "none";
+      // A restarted server or another replica does not have this tab's circuit.
+      if (detail.state === "rejected") reloadAfterUploads();
+    });
+
+  function reloadAfterUploads() {
+    if ("uploading" in document.documentElement.dataset) setTimeout(reloadAfterUploads, 500);
+    else location.reload();
+  }
 
   // All tabs share the cookie. A tab that kept an older session would show one tenant and upload to another.
   const session = document.body.dataset.session;

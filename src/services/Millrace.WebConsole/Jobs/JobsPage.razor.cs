@@ -1,4 +1,3 @@
-using Millrace.Client;
 using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Jobs;
@@ -16,12 +15,12 @@ public sealed partial class JobsPage
     private Task<JobList> LoadAsync(CancellationToken token) =>
         Session.Edge.GetAsync<JobList>($"v1/jobs?limit=20{_pages.Query}", token);
 
-    private async Task CancelAsync(Job job)
+    private async Task CancelAsync(JobRecord job)
     {
         if (!await ConfirmAsync("Cancel this job?", "The image will not be converted.", "Cancel job")) return;
         await RunAsync(() => Session.Edge.DeleteAsync($"v1/jobs/{job.Id}", Closing), "The job was canceled.");
         await _jobs.ReloadAsync();
     }
 
-    private sealed record JobList(IReadOnlyList<Job> Jobs, string? Next);
+    private sealed record JobList(IReadOnlyList<JobRecord> Jobs, string? Next);
 }

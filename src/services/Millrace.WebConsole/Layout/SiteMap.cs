@@ -11,6 +11,7 @@ internal static class SiteMap
     public const string CircuitPath = "/_blazor";
     public const string EdgePath = "/_api";
     public const string ManagementPath = "/_management";
+    public const string ThumbnailsPath = "/_thumbnails";
     public const string SignInPath = "/sign-in";
     public const string SignOutPath = "/sign-out";
     public const string EndedNotice = "ended";
@@ -30,6 +31,7 @@ internal static class SiteMap
         new("Activity", "Webhooks", "webhooks", Glyph.Webhook),
         new("Account", "API keys", "keys", Glyph.Key),
         new("Account", "URL signing", "signing", Glyph.VerifiedUser),
+        new("Account", "Plan", "plan", Glyph.Sell),
         new("Account", "Invoices", "invoices", Glyph.ReceiptLong),
         new("Operations", "Overview", "operator", Glyph.MonitorHeart, WorksOpen: true),
         new("Operations", "Quarantine", "operator/quarantine", Glyph.GppMaybe, WorksOpen: true),
@@ -42,15 +44,17 @@ internal static class SiteMap
     /// <summary>
     /// Returns whether a path below <c>/console</c> belongs to the console. Any other path can be an image URL.
     /// </summary>
-    public static bool Contains(PathString path)
+    /// <param name="accept">The Accept header, which shows that a person has typed the address.</param>
+    public static bool Contains(PathString path, string accept)
     {
         if (path.Value is null or "" or "/" || IsForwarded(path)) return true;
+        if (accept.StartsWith("text/html", StringComparison.Ordinal) && !path.Value.Contains(':')) return true;
         return IsBelow(path, AssetsPath, CircuitPath, SignInPath, SignOutPath)
             || (FindEntry(path) is not null && !path.Value.Contains('.', StringComparison.Ordinal));
     }
 
     /// <summary>Returns whether requests for a path are forwarded to an API.</summary>
-    public static bool IsForwarded(PathString path) => IsBelow(path, EdgePath, ManagementPath);
+    public static bool IsForwarded(PathString path) => IsBelow(path, EdgePath, ManagementPath, ThumbnailsPath);
 
     /// <summary>Returns the most specific menu entry that a path or a route template belongs to.</summary>
     public static MenuEntry? FindEntry(PathString path) =>

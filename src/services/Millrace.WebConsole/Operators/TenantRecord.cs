@@ -13,6 +13,12 @@ public sealed record TenantRecord(
     string Id, string Name, string State, string Plan, DateTimeOffset CreatedAt, JsonObject? Overrides = null,
     PlanLimits? Limits = null, IReadOnlyList<string>? Regions = null)
 {
+    /// <summary>The prices of the plan. Null in a list.</summary>
+    public PlanTerms? Prices { get; init; }
+
+    /// <summary>The usage and cost of the current month. Null except in a list that is sorted by them.</summary>
+    public TenantMonth? Month { get; init; }
+
     public string ApiPath => "admin/v1/tenants/" + Id;
 
     public string PagePath => "operator/tenants/" + Id;

@@ -1,72 +1,69 @@
 using Microsoft.AspNetCore.Components;
-using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Originals;
 
-/// <summary>Shows a tenant's originals as thumbnails, one page at a time.</summary>
+/// <summary>Shows one folder of a tenant's originals, or the results of a search, one page at a time.</summary>
 public sealed partial class OriginalGrid
 {
-    private const string ThumbnailOptions = "rs:fill:400:300/da:1/f:webp";
-
     private readonly CursorPages _pages = new();
-    private Remote<Grid> _grid = null!;
-    private string _prefix = "";
+    private readonly SortedSet<string> _selected = new(StringComparer.Ordinal);
+    private Remote<OriginalPageDto> _page = null!;
+    private string _shown = "";
+    private string _search = "";
 
-    [Parameter] public int PageSize { get; set; } = 24;
+    [Parameter] public int PageSize { get; set; } = 40;
 
-    /// <summary>Whether each original has buttons to copy its source, download it and delete it.</summary>
-    [Parameter] public bool HasActions { get; set; }
+    [Parameter] public string Folder { get; set; } = "";
+
+    [Parameter] public EventCallback<string> FolderChanged { get; set; }
+
+    /// <summary>The buttons for the selected originals and folders, or null if nothing can be selected.</summary>
+    [Parameter] public RenderFragment<IReadOnlyList<string>>? SelectionActions { get; set; }
 
     /// <summary>Called with the path of the original that the user clicks.</summary>
     [Parameter] public EventCallback<string> OnChoose { get; set; }
 
-    /// <summary>Called with the path prefix when the filter changes.</summary>
-    [Parameter] public EventCallback<string> OnFilter { get; set; }
+    private IEnumerable<string> Ancestors =>
+        Enumerable.Range(0, Folder.Length + 1).Select(end => Folder[..end]).Where(OriginalPaths.IsFolder);
 
-    public Task ReloadAsync() => _grid.ReloadAsync();
+    public Task ReloadAsync() => _page.ReloadAsync();
+
+    public void ClearSelection() => _selected.Clear();
+
+    protected override void OnParametersSet()
+    {
+        if (Folder != _shown) Show(Folder, "");
+    }
+
+    private static List<string> GetPaths(OriginalPageDto page) =>
+        [.. page.Folders ?? [], .. page.Originals.Select(original => original.Path)];
 
     private static string Summarize(OriginalPageDto list) =>
-        $"{Format.Count(list.StoredCount)} {(list.StoredCount == 1 ? "original" : "originals")}, "
-        + Format.Bytes(list.StoredBytes) + (list.StoredBytesMax is { } max ? $" of {Format.Bytes(max)}" : "");
+        $"{Format.Count(list.StoredCount, "original")} in total, {Format.Bytes(list.StoredBytes)}"
+        + (list.StoredBytesMax is { } max ? $" of {Format.Bytes(max)}" : "");
 
-    private Task FilterAsync(string? prefix)
+    private void Show(string folder, string search)
     {
-        _prefix = prefix ?? "";
+        (_shown, _search) = (folder, search);
         _pages.Reset();
-        return OnFilter.InvokeAsync(_prefix);
+        _selected.Clear();
     }
 
-    private async Task<Grid> LoadAsync(CancellationToken token)
+    private Task OpenAsync(string folder)
     {
-        var path = OriginalPaths.GetListPath(_prefix, PageSize) + _pages.Query;
-        var list = await Session.Edge.GetAsync<OriginalPageDto>(path, token);
-        return new(list, await Task.WhenAll(list.Originals.Select(original => GetThumbnailAsync(original, token))));
+        Show(Folder, "");
+        return FolderChanged.InvokeAsync(folder);
     }
 
-    private async Task<string> GetThumbnailAsync(OriginalDto original, CancellationToken token)
+    private void Search(string? text) => Show(Folder, text ?? "");
+
+    private void Select(IEnumerable<string> paths, ChangeEventArgs change)
     {
-        var version = original.Sha256[..8];
-        try
-        {
-            var url = await UrlSigner.SignAsync(Session, original.Path, $"{ThumbnailOptions}/cb:{version}", token);
-            return "_api" + url.Path;
-        }
-        catch (ApiException error) when (error.Code == UrlSigner.PairMissing)
-        {
-            // Without a signing pair there are no image URLs, so the browser scales the stored file.
-            return $"_api/{OriginalPaths.GetApiPath(original.Path)}#{version}";
-        }
+        if (change.Value is true) _selected.UnionWith(paths);
+        else _selected.ExceptWith(paths);
     }
 
-    private async Task DeleteAsync(OriginalDto original)
-    {
-        var text = $"Every URL of {original.Path} will stop working. This cannot be undone.";
-        if (!await ConfirmAsync("Delete this original?", text, "Delete")) return;
-        var path = OriginalPaths.GetApiPath(original.Path);
-        await RunAsync(() => Session.Edge.DeleteAsync(path, Closing), "The original was deleted.");
-        await ReloadAsync();
-    }
-
-    private sealed record Grid(OriginalPageDto List, IReadOnlyList<string> Thumbnails);
+    private Task<OriginalPageDto> LoadAsync(CancellationToken token) =>
+        new Library(Session.Edge, Time, token).BrowseAsync(Folder, _search.Trim(), PageSize, _pages.Cursor);
 }

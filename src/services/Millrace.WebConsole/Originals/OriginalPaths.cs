@@ -1,19 +1,32 @@
-using Millrace.WebConsole.Api;
+using Millrace.Core.Originals;
 
 namespace Millrace.WebConsole.Originals;
 
-/// <summary>Builds the API paths of originals, and looks up which paths are in use.</summary>
+/// <summary>Builds the URLs of originals and folders. The path of a folder is empty or ends in a slash.</summary>
 internal static class OriginalPaths
 {
     public static string GetApiPath(string path) =>
         "v1/originals/" + string.Join('/', path.Split('/').Select(Uri.EscapeDataString));
 
-    public static string GetSource(string path) => "original:///" + path;
+    public static string GetSource(string path) => OriginalPath.SourcePrefix + path;
 
-    public static string GetListPath(string prefix, int limit) =>
-        FormattableString.Invariant($"v1/originals?prefix={Uri.EscapeDataString(prefix)}&limit={limit}");
+    public static string GetListPath(string prefix, int limit, string? cursor = null) =>
+        FormattableString.Invariant($"v1/originals?prefix={Uri.EscapeDataString(prefix)}&limit={limit}")
+        + (string.IsNullOrEmpty(cursor) ? "" : "&cursor=" + cursor);
 
-    // A path sorts before all longer paths that start with it, so one entry is enough.
-    public static async Task<bool> ExistsAsync(ApiConnection edge, string path, CancellationToken token) =>
-        (await edge.GetAsync<OriginalPageDto>(GetListPath(path, 1), token)).Originals.Any(each => each.Path == path);
+    /// <summary>Returns the console's page for an original or a folder.</summary>
+    public static string GetPage(string path) => path.Length == 0 ? "originals"
+        : (IsFolder(path) ? "originals?folder=" : "originals/file?path=") + Uri.EscapeDataString(path);
+
+    public static bool IsFolder(string path) => path.Length == 0 || path.EndsWith('/');
+
+    /// <summary>Returns the folder that contains an original or a folder.</summary>
+    public static string GetParent(string path) => path[..(path.TrimEnd('/').LastIndexOf('/') + 1)];
+
+    /// <summary>Returns the last segment of a path. That of a folder keeps its slash.</summary>
+    public static string GetName(string path) => path[GetParent(path).Length..];
+
+    /// <summary>Turns what a user has typed into the path of a folder.</summary>
+    public static string ToFolder(string? text) => string.Concat(
+        (text ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries).Select(segment => segment + "/"));
 }

@@ -1,62 +1,73 @@
-using Microsoft.AspNetCore.Components.Routing;
-using Millrace.WebConsole.Api;
+using Microsoft.AspNetCore.Components;
+using Millrace.WebConsole.Widgets;
+using static Millrace.WebConsole.Originals.OriginalPaths;
 
 namespace Millrace.WebConsole.Originals;
 
-/// <summary>Shows a tenant's originals, and uploads files one after another.</summary>
+/// <summary>The library: browses, uploads, moves and deletes a tenant's originals.</summary>
 public sealed partial class OriginalsPage
 {
-    private const string DirectoryHint = "To upload into a directory, filter by its path first.";
+    /// <summary>The warning before an original gets another path.</summary>
+    internal const string MoveWarning = "URLs with the old path will stop working.";
 
-    // The uploads that are waiting, running or have failed.
-    private readonly List<Upload> _uploads = [];
     private OriginalGrid _grid = null!;
-    private Task _lastUpload = Task.CompletedTask;
-    private string _directory = "";
 
-    private bool IsUploading => !_lastUpload.IsCompleted;
+    [SupplyParameterFromQuery(Name = "folder")] public string? RequestedFolder { get; set; }
 
-    private IEnumerable<Upload> Unfinished => _uploads.Where(upload => upload.Error is null);
+    private string Folder => ToFolder(RequestedFolder);
 
-    private async Task ConfirmLeavingAsync(LocationChangingContext navigation)
+    private Library Library => new(Session.Edge, Time, Closing);
+
+    private void Open(string path) => Navigation.NavigateTo(GetPage(path));
+
+    private async Task CreateFolderAsync()
     {
-        if (IsUploading && !await ConfirmAsync("Leave this page?", "The unfinished uploads will stop.", "Leave"))
-            navigation.PreventNavigation();
+        var name = await PromptAsync("Create folder", "A folder exists as long as it contains an image.", "Name");
+        if (name is not null) Open(ToFolder(Folder + name));
     }
 
-    private void Open(string path) => Navigation.NavigateTo("playground?original=" + Uri.EscapeDataString(path));
-
-    private void SetDirectory(string prefix) => _directory = prefix[..(prefix.LastIndexOf('/') + 1)];
-
-    private async Task EnqueueAsync(BrowserFile file)
+    private async Task FetchAsync()
     {
-        if (!IsUploading) _uploads.Clear();
-        var upload = new Upload(_directory + file.Name, StateHasChanged);
-        _uploads.Add(upload);
-        var task = _lastUpload = UploadAfterAsync(_lastUpload, file, upload);
-        await task;
-        if (task == _lastUpload) await _grid.ReloadAsync();
+        const string Text = "The server downloads the image from one of your allowed sources.";
+        if (await PromptAsync("Add image", Text, "URL") is not { Length: > 0 } url) return;
+        var name = Uri.UnescapeDataString(GetName(url.Split('?', '#')[0].TrimEnd('/')));
+        await ChangeAsync(() => Library.CopyAsync(url, Folder + name), $"{name} was stored.");
     }
 
-    private async Task UploadAfterAsync(Task previous, BrowserFile file, Upload upload)
+    private async Task RenameAsync(string path)
     {
-        try
-        {
-            await previous.ConfigureAwait(
-                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            var exists = await OriginalPaths.ExistsAsync(Session.Edge, upload.Path, Closing);
-            var warning = $"Every URL of {upload.Path} will return the new image. The old image is deleted.";
-            if (!exists || await ConfirmAsync("Replace this original?", warning, "Replace"))
-                upload.Error = await Images.UploadAsync(file.Url, upload, mayReplace: exists);
-        }
-        catch (ApiException error)
-        {
-            upload.Error = error.Message;
-        }
-        finally
-        {
-            if (upload.Error is null) _uploads.Remove(upload);
-            await Images.ReleaseAsync([file.Url]);
-        }
+        if (await PromptAsync("Rename", MoveWarning, "Name", GetName(path).TrimEnd('/')) is not { Length: > 0 } name)
+            return;
+        var renamed = GetParent(path) + (IsFolder(path) ? ToFolder(name) : name);
+        await ChangeAsync(() => Library.MoveAsync([(path, renamed)]), $"Renamed to {renamed}.");
+    }
+
+    private async Task MoveAsync(IReadOnlyList<string> paths)
+    {
+        var text = $"Enter the complete path of a new or existing folder, or nothing for the top. {MoveWarning}";
+        if (await PromptAsync("Move", text, "Folder", Folder) is not { } target) return;
+        await ChangeAsync(
+            () => Library.MoveAsync(paths.Select(path => (path, ToFolder(target) + GetName(path)))),
+            $"Moved {Describe(paths)}.");
+    }
+
+    private async Task DeleteAsync(IReadOnlyList<string> paths)
+    {
+        var text = $"This deletes {Describe(paths)}. Their URLs will stop working. This cannot be undone.";
+        if (await ConfirmAsync("Delete the selection?", text, "Delete"))
+            await ChangeAsync(() => Library.DeleteAsync(paths), $"Deleted {Describe(paths)}.");
+    }
+
+    private static string Describe(IReadOnlyList<string> paths) => string.Join(" and ", paths.CountBy(IsFolder).Select(
+        kind => kind.Key
+            ? Format.Count(kind.Value, "folder") + " with all content"
+            : Format.Count(kind.Value, "original")));
+
+    // A change that fails can still have affected some of the originals.
+    private async Task ChangeAsync(Func<Task> change, string success)
+    {
+        await RunAsync(change, success);
+        _grid.ClearSelection();
+        await _grid.ReloadAsync();
     }
 }

@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Components;
-using Millrace.WebConsole.Originals;
 using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Playground;
@@ -8,72 +7,66 @@ namespace Millrace.WebConsole.Playground;
 public sealed partial class Comparison
 {
     private static readonly string[] Formats = ["jpeg", "webp", "avif", "png"];
+    private static readonly string[] Tools = ["Compare", "Crop", "Focus"];
 
-    // Every conversion is metered, so the preview waits until the user stops typing.
-    private static readonly TimeSpan TypingPause = TimeSpan.FromMilliseconds(300);
+    // The position in this list is the number of screen pixels per image pixel.
+    private static readonly string[] Zooms = ["Fit", "1:1", "2:1"];
 
-    private readonly Dictionary<string, ImageOutcome> _byFormat = [];
-    private readonly List<BrowserImage?> _held = [];
+    // The results for the current query, by their canonical transform.
+    private Dictionary<string, Outcome<BrowserImage>> _outcomes = [];
     private TransformQuery? _converted;
-    private ImageOutcome? _result;
+    private BrowserImage? _before;
+    private BrowserImage? _after;
+    private string _tool = Tools[0];
+    private string _zoom = Zooms[0];
     private int _run;
-    private bool _isOutdated;
     private bool _isRunning;
 
-    /// <summary>The photo. Its image must not change, so give the component a <c>@key</c>.</summary>
+    /// <summary>The photo. It must not change, so give the component a <c>@key</c>.</summary>
     [Parameter, EditorRequired] public Photo Photo { get; set; } = null!;
 
     [Parameter, EditorRequired] public TransformQuery Query { get; set; } = null!;
 
-    /// <summary>Called with the new query when the user selects a format.</summary>
+    /// <summary>Called with the new query when the user selects a format, a crop area or a focus point.</summary>
     [Parameter] public EventCallback<TransformQuery> OnChoose { get; set; }
 
     protected override async Task OnParametersSetAsync()
     {
         if (Query == _converted) return;
         var (run, isFirst) = (++_run, _converted is null);
-        (_converted, _isOutdated, _isRunning) = (Query, true, Query.Parse().Refusal is null);
-        _byFormat.Clear();
+        (_converted, _isRunning) = (Query, Query.Parse().Refusal is null);
         if (!_isRunning) return;
         if (!isFirst) await Task.Delay(TypingPause, Time, Closing);
-        if (await ConvertAsync(Query, run) is not { } result) return;
-        List<BrowserImage?> previous = [.. _held.Where(image => image != result.Image)];
-        _held.RemoveAll(previous.Contains);
-        (_result, _isOutdated) = (result, false);
-        StateHasChanged();
-        await Images.ReleaseAsync(previous);
-        if (result.Image is not null) await CompareFormatsAsync(result, run);
+        if (run == _run) await LoadAsync(Query, run);
         if (run == _run) _isRunning = false;
-    }
-
-    protected override void Dispose(bool disposing)
-    {
-        if (disposing) _ = Images.ReleaseAsync(_held);
-        base.Dispose(disposing);
     }
 
     private static string FormatTime(BrowserImage image) =>
         image.Milliseconds is { } time ? Format.Duration(TimeSpan.FromMilliseconds(time)) : "–";
 
-    private async Task CompareFormatsAsync(ImageOutcome result, int run)
+    private static string GetKey(TransformQuery query) => query.Parse().Transform?.ToString() ?? "invalid";
+
+    private Outcome<BrowserImage>? Find(TransformQuery query) => _outcomes.GetValueOrDefault(GetKey(query));
+
+    private async Task LoadAsync(TransformQuery query, int run)
     {
-        foreach (var format in Formats)
+        // The slider needs two images that line up, so "before" is the source with only the geometry applied.
+        var before = query.Keep(ParameterGroup.Geometry).With("format", "png");
+        List<TransformQuery> wanted = Photo.IsInBrowser
+            ? [query]
+            : [query, before, .. Formats.Select(query.WithFormat)];
+        _outcomes = _outcomes.Where(each => each.Value.Error is null)
+            .IntersectBy(wanted.Select(GetKey), each => each.Key).ToDictionary();
+        foreach (var each in wanted)
         {
-            var query = Query.WithFormat(format);
-            var outcome = query == Query ? result : await ConvertAsync(query, run);
-            if (outcome is null || run != _run) return;
-            _byFormat[format] = outcome;
+            var outcome = Find(each) ?? await ConvertAsync(Photo, each);
+            if (run != _run) return;
+            _outcomes[GetKey(each)] = outcome;
+            if (Find(query)!.Value is not { } after) return;
+            (_before, _after) = (Find(before)?.Value, after);
             StateHasChanged();
         }
-    }
-
-    // Returns null if the query has changed since the run started.
-    private async Task<ImageOutcome?> ConvertAsync(TransformQuery query, int run)
-    {
-        if (run != _run) return null;
-        var outcome = await Images.ConvertAsync(Photo.Image, query.ToEscapedText());
-        _held.Add(outcome.Image);
-        return run == _run ? outcome : null;
+        ReleaseExcept(_outcomes.Values.SelectMany(each => new[] { each.Value?.Url, each.Value?.PreviewUrl }));
     }
 
     private string Compare(BrowserImage result) => (double)result.Bytes / Photo.Image.Bytes is var ratio && ratio < 1
@@ -81,5 +74,5 @@ public sealed partial class Comparison
         : $"{Format.Percent(ratio - 1, 0)} larger";
 
     private string GetFileName(BrowserImage result) =>
-        $"{Path.GetFileNameWithoutExtension(Photo.Name)}.{result.FormatName.ToLowerInvariant()}";
+        $"{Path.GetFileNameWithoutExtension(Photo.Name)}.{Format.ImageFormat(result.Type).ToLowerInvariant()}";
 }

@@ -29,6 +29,10 @@ public sealed record ParameterGroup(string Title, IReadOnlyList<string> Names)
             .Select(group => new ParameterGroup(group.Key, [.. group])),
     ];
 
+    /// <summary>The parameters that decide which part of the source is where in the result.</summary>
+    public static IReadOnlyList<string> Geometry { get; } =
+        [.. GetTitles().TakeWhile(each => each.Title != "Effects").Select(each => each.Name)];
+
     private static IEnumerable<(string Name, string Title)> GetTitles()
     {
         var title = "Other";

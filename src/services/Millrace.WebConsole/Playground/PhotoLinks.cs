@@ -1,7 +1,6 @@
 using Millrace.Imaging.Transforms;
 using Millrace.Urls.Imgproxy;
 using Millrace.WebConsole.Api;
-using Millrace.WebConsole.Originals;
 using SignedUrl = Millrace.Urls.Inspection.SignedUrl;
 
 namespace Millrace.WebConsole.Playground;
@@ -18,10 +17,21 @@ internal sealed record PhotoLinks(string Source, WrittenUrlOptions Written, Sign
         var variants = await Task.WhenAll(SrcSet.GetVariants(transform, width, height).Select(
             async variant => ((await SignAsync(variant.Transform)).Url, variant.Width)));
         return new(
-            OriginalPaths.GetSource(photo.Original!), UrlOptionWriter.Write(transform), url,
+            photo.Source, UrlOptionWriter.Write(transform), url,
             SrcSet.Write(url.Url, Geometry.GetResultSize(transform, width, height).Width, variants));
 
-        Task<SignedUrl> SignAsync(Transform each) => UrlSigner.SignAsync(
-            session, photo.Original!, string.Join('/', UrlOptionWriter.Write(each).Options), token);
+        Task<SignedUrl> SignAsync(Transform each) =>
+            PhotoLinks.SignAsync(session, photo.Source, string.Join('/', UrlOptionWriter.Write(each).Options), token);
     }
+
+    /// <summary>Requests a URL from the API, which signs it with the tenant's newest signing pair.</summary>
+    /// <param name="options">URL options, separated by slashes.</param>
+    public static Task<SignedUrl> SignAsync(
+        ConsoleSession session, string source, string options, CancellationToken token) =>
+        session.Management.PostAsync<SignedUrl>("v1/account/urls:sign", new
+        {
+            Source = source,
+            Options = options.Length == 0 ? null : options,
+            BaseUrl = session.PublicUrl,
+        }, token);
 }

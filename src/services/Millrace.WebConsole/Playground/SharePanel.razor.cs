@@ -9,25 +9,36 @@ public sealed partial class SharePanel
 {
     private const string CurlTab = "curl";
     private const string PresetTab = "Preset";
+    private const string PairsPath = "v1/account/signing-pairs";
     private const int NameAttemptsMax = 100;
     private const int PairAttemptsMax = 20;
     private static readonly TimeSpan PairRetryDelay = TimeSpan.FromMilliseconds(250);
 
     private string _tab = "URL";
-    private string? _stored;
-    private Upload? _upload;
-    private bool _isReady;
+
+    // The source for image URLs, or null until the photo has been stored.
+    private string? _source;
+    private bool? _canSign;
 
     /// <summary>The photo. It must not change, so give the component a <c>@key</c>.</summary>
     [Parameter, EditorRequired] public Photo Photo { get; set; } = null!;
 
     [Parameter, EditorRequired] public TransformQuery Query { get; set; } = null!;
 
+    /// <summary>Controls that change the query.</summary>
+    [Parameter] public RenderFragment? ChildContent { get; set; }
+
     // Presets belong to an account, which does not exist with --open.
     private string[] Tabs =>
         ["URL", "srcset", CurlTab, "C#", "TypeScript", .. Session.IsOpen ? [] : new[] { PresetTab }];
 
     private Snippets Code => new(Session.PublicUrl ?? "https://HOST", Session.IsOpen ? null : Session.Tenant?.Id);
+
+    protected override async Task OnInitializedAsync()
+    {
+        _source = Photo.IsTemporary ? null : Photo.Source;
+        if (!await RunAsync(async () => _canSign = await CanSignAsync())) _canSign = false;
+    }
 
     private string GetText(PhotoLinks links) => _tab switch
     {
@@ -38,44 +49,41 @@ public sealed partial class SharePanel
     };
 
     private Task<PhotoLinks> LoadAsync(CancellationToken token) =>
-        PhotoLinks.CreateAsync(Session, Photo with { Original = _stored }, Query.Parse().Transform!, token);
+        PhotoLinks.CreateAsync(Session, Photo with { Source = _source! }, Query.Parse().Transform!, token);
+
+    // An attempt to sign would also tell, but its failure would appear among the errors that operators see.
+    private async Task<bool> CanSignAsync() => Session.IsOpen
+        || (await Session.Management.ListAsync<PairForm>(PairsPath, Closing)).Count > 0
+        || (await Session.Management.GetAsync<PicturesForm>("v1/account/pictures", Closing)).Unsigned;
 
     private async Task PrepareAsync() => await RunAsync(async () =>
     {
-        _stored ??= Photo.Original ?? await StoreAsync();
-        if (_stored is null) return;
-        try
+        _source ??= await StoreAsync();
+        if (!await CanSignAsync())
         {
-            await UrlSigner.SignAsync(Session, _stored, "", Closing);
-        }
-        catch (ApiException error) when (error.Code == UrlSigner.PairMissing)
-        {
-            var pair = await Session.Management.PostAsync<NewPairForm>("v1/account/signing-pairs", null, Closing);
+            var pair = await Session.Management.PostAsync<NewPairForm>(PairsPath, null, Closing);
             await ShowSecretAsync("Your first signing pair", ("Signing key", pair.Key), ("Salt", pair.Salt));
-            await WaitForPairAsync(_stored);
+            await WaitForPairAsync(_source);
         }
-        _isReady = true;
+        _canSign = true;
     });
 
-    // Returns the path of the new original, or null if the upload failed. No existing original is replaced.
-    private async Task<string?> StoreAsync()
+    // The server copies the temporary upload. No existing original is replaced.
+    private async Task<string> StoreAsync()
     {
-        var path = "playground/" + Photo.Name;
-        for (var n = 2; n <= NameAttemptsMax && await OriginalPaths.ExistsAsync(Session.Edge, path, Closing); n++)
+        var (library, path) = (new Library(Session.Edge, Time, Closing), "playground/" + Photo.Name);
+        for (var n = 2; n <= NameAttemptsMax && await library.FindAsync(path) is not null; n++)
         {
             path = FormattableString.Invariant(
                 $"playground/{Path.GetFileNameWithoutExtension(Photo.Name)}-{n}{Path.GetExtension(Photo.Name)}");
         }
-        _upload = new Upload(path, StateHasChanged);
-        StateHasChanged();
-        _upload.Error = await Images.UploadAsync(Photo.Image.Url, _upload, mayReplace: false);
-        return _upload.Error is null ? path : null;
+        return (await library.CopyAsync(Photo.Source, path)).Source;
     }
 
     // Edges learn about a new pair with a short delay, and reject its signatures until then.
-    private async Task WaitForPairAsync(string original)
+    private async Task WaitForPairAsync(string source)
     {
-        var url = await UrlSigner.SignAsync(Session, original, "w:1", Closing);
+        var url = await PhotoLinks.SignAsync(Session, source, "w:1", Closing);
         for (var attempt = 1; ; attempt++)
         {
             try

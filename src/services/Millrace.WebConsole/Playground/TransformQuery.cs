@@ -33,6 +33,10 @@ public sealed record TransformQuery(string Text)
         return query;
     }
 
+    /// <summary>Returns a query with only the given parameters.</summary>
+    public TransformQuery Keep(IEnumerable<string> names) =>
+        new(string.Join('&', Split().Where(pair => names.Any(name => IsNamed(pair, name)))));
+
     /// <summary>Returns the text with every character escaped that is not allowed in a URL's query.</summary>
     public string ToEscapedText() => string.Join('&', Split().Select(pair => pair.Split('=')[0]).Select(
         name => $"{Escape(name)}={Escape(Get(name))}"));

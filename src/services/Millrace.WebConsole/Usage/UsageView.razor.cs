@@ -46,7 +46,10 @@ public sealed partial class UsageView
                 : cost with
                 {
                     Value = string.Join(" + ", month.Invoices.Select(invoice => invoice.FormatTotal())),
-                    Hint = "With monthly fee",
+                    Hint = month.Invoices.SelectMany(invoice => invoice.Lines)
+                        .Any(line => line.Kind == "monthly" && line.FormatPeriod() is not null)
+                            ? "With prorated fee"
+                            : "With monthly fee",
                 };
         }
         catch (ApiException error)

@@ -78,6 +78,17 @@ public abstract class ConsoleComponent : ComponentBase, IDisposable
         return await dialog.Result is { Canceled: false };
     }
 
+    /// <summary>Asks the user for one line of text. Returns null if the user cancels.</summary>
+    /// <param name="button">The title of the dialog, and the label of the button that confirms.</param>
+    protected async Task<string?> PromptAsync(string button, string text, string label, string value = "")
+    {
+        var dialog = await Dialogs.ShowAsync<PromptDialog>(button, new DialogParameters<PromptDialog>
+        {
+            { d => d.Text, text }, { d => d.Label, label }, { d => d.Value, value }, { d => d.Button, button },
+        });
+        return (await dialog.Result)?.Data as string;
+    }
+
     /// <summary>Shows secrets that the API will not return again, until the user closes the dialog.</summary>
     protected async Task ShowSecretAsync(string title, params (string Label, string Value)[] secrets)
     {

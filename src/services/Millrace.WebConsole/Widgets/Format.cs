@@ -19,6 +19,13 @@ public static class Format
 
     public static string Count(long count) => count.ToString("N0", Invariant);
 
+    /// <summary>Formats a number with a noun whose plural ends in s.</summary>
+    public static string Count(long count, string noun) => $"{Count(count)} {noun}{(count == 1 ? "" : "s")}";
+
+    /// <summary>Returns the name of a format, such as <c>WebP</c> or <c>SVG</c>, from its name or media type.</summary>
+    public static string ImageFormat(string type) =>
+        type.Split('/')[^1].Split('+')[0] is var name && name == "webp" ? "WebP" : name.ToUpperInvariant();
+
     public static string Percent(double fraction, int decimals = 1) =>
         (fraction * 100).ToString("F" + decimals.ToString(Invariant), Invariant) + "%";
 

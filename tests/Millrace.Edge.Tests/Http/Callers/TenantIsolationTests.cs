@@ -18,6 +18,9 @@ public sealed class TenantIsolationTests
     private const string AnyJob = "/v1/jobs/{id}";
     private const string AnyOriginal = "/v1/originals/{**path}";
     private const string SignUpload = "/v1/originals:sign-upload";
+    private const string Copy = "/v1/originals:copy";
+    private const string Move = "/v1/originals:move";
+    private const string DeletePrefix = "/v1/originals:delete-prefix";
 
     // To the edge's public API, an operator is a caller whose bearer token is not an API key.
     private const string Operator = "Bearer a-secret-of-the-whole-cluster";
@@ -27,6 +30,8 @@ public sealed class TenantIsolationTests
     [
         new("POST", "/v1/images:convert", KeyScopes.Convert, _ => "/v1/images:convert?width=20"),
         new("POST", "/v1/images:info", KeyScopes.Convert, _ => "/v1/images:info"),
+        new("GET", "/v1/sources:convert", KeyScopes.Convert, server => "/v1/sources:convert" + Upload(server), true),
+        new("GET", "/v1/sources:info", KeyScopes.Convert, server => "/v1/sources:info" + Upload(server), true),
         new("POST", "/v1/jobs", KeyScopes.Jobs, _ => "/v1/jobs?width=21"),
         new("GET", "/v1/jobs", KeyScopes.Jobs, _ => "/v1/jobs?limit=100"),
         new("HEAD", "/v1/jobs", KeyScopes.Jobs, _ => "/v1/jobs"),
@@ -49,6 +54,9 @@ public sealed class TenantIsolationTests
         new("HEAD", "/v1/originals", KeyScopes.OriginalsRead, _ => "/v1/originals"),
         new("GET", AnyOriginal, KeyScopes.OriginalsRead, _ => "/v1/originals/" + KeyServer.Original, IsOwned: true),
         new("HEAD", AnyOriginal, KeyScopes.Originals, _ => "/v1/originals/" + KeyServer.Original, IsOwned: true),
+        new("POST", Copy, KeyScopes.OriginalsWrite, _ => Copy, IsOwned: true),
+        new("POST", Move, KeyScopes.OriginalsWrite, _ => Move, IsOwned: true),
+        new("POST", DeletePrefix, KeyScopes.OriginalsDelete, _ => DeletePrefix),
         new("DELETE", AnyOriginal, KeyScopes.OriginalsDelete, _ => "/v1/originals/" + KeyServer.Original,
             IsOwned: true),
         new("PUT", AnyOriginal, KeyScopes.OriginalsWrite, _ => "/v1/originals/new.png"),
@@ -210,9 +218,15 @@ public sealed class TenantIsolationTests
     private static Task<HttpResponseMessage> SendAsync(KeyServer server, Call call, object? caller)
     {
         var authorization = caller is int key ? "Bearer " + Accounts.KeyText(key) : (string?)caller;
-        var body = call.Route == SignUpload ? Json("""{"path": "new.png"}""")
-            : call is { Verb: "POST" or "PUT", IsOwned: false } ? FakeImages.Body()
-            : null;
+        HttpContent? body = call switch
+        {
+            { Route: SignUpload } => Json("""{"path": "new.png"}"""),
+            // The owner's move fails because the copy exists, so the original remains for the following calls.
+            { Route: Copy or Move } => Json($$"""{"source": "original:///{{KeyServer.Original}}", "path": "copy"}"""),
+            { Route: DeletePrefix } => Json("""{"prefix": "copy"}"""),
+            { Verb: "POST" or "PUT", IsOwned: false } => FakeImages.Body(),
+            _ => null,
+        };
         return server.SendAsync(new HttpMethod(call.Verb), call.Address(server), authorization, body);
     }
 
@@ -227,6 +241,8 @@ public sealed class TenantIsolationTests
     private static StringContent Json(string text) => new(text, new MediaTypeHeaderValue("application/json"));
 
     private static string Result(KeyServer server) => $"/v1/jobs/{server.Job}/result/{JobTransform.DefaultName}";
+
+    private static string Upload(KeyServer server) => "?source=upload:" + server.Upload;
 
     private static string Delivery(KeyServer server) => "/v1/webhooks/deliveries/" + server.Delivery;
 

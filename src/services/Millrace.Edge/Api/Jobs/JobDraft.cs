@@ -39,6 +39,9 @@ internal sealed record JobDraft
     /// </summary>
     public string? SourceUrl { get; init; }
 
+    /// <inheritdoc cref="JobRecord.SourceName"/>
+    public string? SourceName { get; init; }
+
     /// <summary>
     /// The hash of the request's content. For a URL source, the URL is hashed instead of the image, because the image
     /// may have changed by the time the request is retried.
@@ -55,6 +58,7 @@ internal sealed record JobDraft
         AcceptedAt = now,
         ExpiresAt = now + Keep,
         Source = Source.ToJobSource(JobKeys.Source(Tenant, Id)),
+        SourceName = SourceName,
         Watermark = Watermark?.ToJobSource(JobKeys.Watermark(Tenant, Id)),
         Transforms = Transforms,
         Webhook = Webhook,

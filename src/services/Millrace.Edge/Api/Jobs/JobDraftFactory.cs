@@ -51,6 +51,8 @@ internal sealed class JobDraftFactory(
             Tenant = call.Tenant,
             Source = source!,
             SourceUrl = JobSourceReader.IsUrl(requested.Source) ? requested.Source : null,
+            // The query of a URL can contain a credential.
+            SourceName = JobSourceReader.IsUrl(requested.Source) ? requested.Source!.Split('?')[0] : requested.Source,
             Watermark = GetWatermark(upload),
             Transforms = transforms,
             Webhook = requested.Webhook,

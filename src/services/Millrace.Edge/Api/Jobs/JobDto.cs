@@ -25,6 +25,9 @@ internal sealed record JobDto(
     [Description("The URL path that returns the job as JSON in every state.")]
     public string? StatusHref { get; init; }
 
+    [Description("The source that the request named, without a URL's query. Omitted if the image was the body.")]
+    public string? SourceName { get; init; }
+
     [Description("The time at which the job finished. Omitted until the job has finished.")]
     public DateTimeOffset? FinishedAt { get; init; }
 

@@ -16,7 +16,10 @@ namespace Millrace.Edge.Api.Jobs;
 internal sealed partial class JobErrorHandler(
     JobMetrics metrics, ImageLimits limits, IRegionDirectory regions, ILogger<JobErrorHandler> log)
 {
-    private static readonly TimeSpan FaultRetry = TimeSpan.FromSeconds(5);
+    public static Problem StoreUnavailable { get; } =
+        Problem.Create(ProblemKinds.StoreUnavailable) with { RetryAfter = TimeSpan.FromSeconds(5) };
+
+    public static bool IsStoreFailure(Exception exception) => exception is ObjectStoreException or TimeoutException;
 
     /// <summary>Runs a request handler and writes any error that it returns.</summary>
     /// <param name="kind">The operation, used as a metric tag.</param>
@@ -35,11 +38,11 @@ internal sealed partial class JobErrorHandler(
         {
             metrics.ClientDisconnected(kind);
         }
-        catch (Exception e) when (!context.Response.HasStarted && e is ObjectStoreException or TimeoutException)
+        catch (Exception e) when (!context.Response.HasStarted && IsStoreFailure(e))
         {
             LogStoreAway(context.TraceIdentifier, e);
             metrics.Completed(kind, ProblemKinds.StoreUnavailable.Code);
-            await RejectAsync(context, Problem.Create(ProblemKinds.StoreUnavailable) with { RetryAfter = FaultRetry });
+            await RejectAsync(context, StoreUnavailable);
         }
     }
 

@@ -24,6 +24,18 @@ internal static class JobOperations
             + $"for {JobResponse.Path}.")),
     };
 
+    /// <summary>The errors of a request that names its source.</summary>
+    public static ProblemKind[] SourceProblems =>
+    [
+        ProblemKinds.SourceRefused, ProblemKinds.SourceNotFound, ProblemKinds.SourceFailed, ProblemKinds.SourceTimedOut,
+    ];
+
+    public static Operation ConvertSource =>
+        WithSource(ConvertOperations.Convert, "convertSource", "Convert a stored or remote image");
+
+    public static Operation DescribeSource =>
+        WithSource(ConvertOperations.Info, "describeSource", "Get the metadata of a stored or remote image");
+
     public static Operation Submit => new(
         "submitJob", "Submit a durable conversion job",
         Job(200, "The job finished within the requested wait time, or the idempotency key matches a finished job."),
@@ -100,6 +112,18 @@ internal static class JobOperations
     {
         Body = _ => new() { Required = true, Content = FileContent("application/octet-stream", "image/*") },
         Problems = ProblemKinds.WithStatus(400, 408, 411, 413, 415, 503),
+    };
+
+    private static Operation WithSource(Operation upload, string name, string summary) => upload with
+    {
+        Name = name,
+        Summary = summary,
+        Description = $"Works like {upload.Name}, but reads the image from a source. The result is not cached.",
+        Parameters = upload.Parameters.Prepend(Query(
+            NamedSourceEndpoint.Parameter, "original:///PATH, upload:ID, or the URL of an allowed source.",
+            isRequired: true)),
+        Body = null,
+        Problems = upload.Problems.Union([.. SourceProblems, ProblemKinds.StoreUnavailable]),
     };
 
     private static Response Job(int status, string description) => new(status, description, typeof(JobDto));

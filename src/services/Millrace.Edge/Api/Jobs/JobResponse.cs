@@ -57,6 +57,7 @@ internal static class JobResponse
             Region = links.Region?.Name,
             Url = links.ToAbsolute(GetUrl(default, record.Id)),
             StatusHref = GetUrl(links.Root, record.Id) + "/status",
+            SourceName = record.SourceName,
             FinishedAt = view.Outcome?.FinishedAt,
             Attempts = view.Outcome?.Attempts,
             Webhook = record.Webhook,

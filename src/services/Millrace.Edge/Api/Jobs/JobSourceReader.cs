@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
@@ -6,6 +7,7 @@ using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Conversion;
+using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
 
@@ -25,6 +27,20 @@ internal sealed class JobSourceReader(
     public static bool IsUrl(string? source) => source is not null
         && (source.StartsWith("http:", StringComparison.OrdinalIgnoreCase)
             || source.StartsWith("https:", StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>Reads the source of a request that is not a job. Its key may lack the scope for originals.</summary>
+    /// <inheritdoc cref="ReadAsync(Caller, JobRequest, AdmissionPermit, RequestDeadline, CancellationToken)"/>
+    public async Task<UploadReadResult> ReadAsync(
+        HttpContext context, string source, AdmissionPermit admitted, RequestDeadline deadline)
+    {
+        if (OriginalPath.IsSource(source) && CallerGate.Check(context, KeyScopes.OriginalsRead) is { } denied)
+            return new(null, denied);
+        var caller = AuthenticatedCaller.From(context).Caller;
+        var reading = await ReadAsync(caller, new([], source, null, null), admitted, deadline, context.RequestAborted);
+        return reading.Problem?.Kind == ProblemKinds.BadJob
+            ? new(null, reading.Problem with { Kind = ProblemKinds.BadParameter })
+            : reading;
+    }
 
     /// <summary>Reads the source image and the watermark that a request names into memory.</summary>
     /// <param name="deadline">The request's deadline, which is restarted with the timeout for the source.</param>

@@ -46,6 +46,7 @@ public static class JobsComposition
         services.AddSingleton<JobEndpoint>();
         services.AddSingleton<ResultEndpoint>();
         services.AddSingleton<UploadEndpoint>();
+        services.AddSingleton<NamedSourceEndpoint>();
         services.AddSingleton<DeadJobs>();
         services.AddSingleton<JobExpiry>();
         services.AddSingleton<JobSweep>();
@@ -71,6 +72,10 @@ public static class JobsComposition
         jobs.Map("GET HEAD", one + "/result", JobOperations.GetResult, result.HandleAsync);
         jobs.Map("GET HEAD", one + "/result/{name}", JobOperations.GetNamedResult, result.HandleAsync);
         jobs.Map("POST", UploadEndpoint.Path, JobOperations.Upload, upload.HandleAsync);
+        var named = services.GetRequiredService<NamedSourceEndpoint>();
+        var conversions = routes.MapGroup("").Requires(KeyScopes.Convert);
+        conversions.Map("GET", NamedSourceEndpoint.ConvertPath, JobOperations.ConvertSource, named.ConvertAsync);
+        conversions.Map("GET", NamedSourceEndpoint.InfoPath, JobOperations.DescribeSource, named.DescribeAsync);
     }
 
     /// <summary>

@@ -10,7 +10,7 @@ using Millrace.Edge.Http.Callers;
 
 namespace Millrace.Edge.Api.Originals;
 
-/// <summary>Handles <c>GET /v1/originals</c>. A cursor is the last path of a page, in Base64url.</summary>
+/// <summary>Handles <c>GET /v1/originals</c>. A cursor is the last path or folder of a page, in Base64url.</summary>
 internal sealed class OriginalListEndpoint(JobErrorHandler errors, OriginalLibraries libraries)
 {
     public const int LimitDefault = 100;
@@ -25,11 +25,18 @@ internal sealed class OriginalListEndpoint(JobErrorHandler errors, OriginalLibra
             return OriginalRequest.BadParameter("limit", $"an integer from 1 to {LimitMax}");
         if (!TryParseCursor(query["cursor"].ToString(), out var after))
             return OriginalRequest.BadParameter("cursor", "the value of 'next' from a previous response");
-        var page = await libraries.Select(caller)
-            .ListAsync(caller.Tenant, query["prefix"].ToString(), after, limit, context.RequestAborted);
+        if (query["delimiter"].ToString() is not (("" or "/") and var delimiter))
+            return OriginalRequest.BadParameter("delimiter", "a slash");
+        var selection = new OriginalQuery(query["prefix"].ToString(), after, limit)
+        {
+            GroupsFolders = delimiter.Length > 0,
+            Search = query["search"].ToString(),
+        };
+        var page = await libraries.Select(caller).ListAsync(caller.Tenant, selection, context.RequestAborted);
         await ApiJson.SendAsync(context, new OriginalPageDto(
-            [.. page.Originals.Select(OriginalDto.From)], page.HasMore ? ToCursor(page.Originals[^1].Path) : null,
-            page.StoredBytes, page.StoredCount, caller.Limits?.StoredBytesMax));
+            [.. page.Originals.Select(OriginalDto.From)], page.Next is { } next ? ToCursor(next) : null,
+            page.StoredBytes, page.StoredCount, caller.Limits?.StoredBytesMax)
+        { Folders = selection.GroupsFolders ? page.Folders : null });
         return null;
     }
 
@@ -47,6 +54,6 @@ internal sealed class OriginalListEndpoint(JobErrorHandler errors, OriginalLibra
         if (!Base64Url.IsValid(text)) return false;
         var bytes = Base64Url.DecodeFromChars(text);
         after = Encoding.UTF8.GetString(bytes);
-        return Utf8.IsValid(bytes) && OriginalPath.Check(after) is null;
+        return Utf8.IsValid(bytes) && OriginalPath.Check(after.TrimEnd('/')) is null;
     }
 }

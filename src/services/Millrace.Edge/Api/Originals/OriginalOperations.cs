@@ -1,5 +1,7 @@
 using Microsoft.OpenApi;
 using Millrace.Core.Api;
+using Millrace.Core.Originals;
+using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Http.Problems;
 using Millrace.Web.OpenApi;
@@ -86,7 +88,10 @@ internal static class OriginalOperations
         Parameters =
         [
             Query("prefix", "The text with which the paths must start. It does not have to end in a slash."),
-            Query("limit", $"Maximum number of originals to return. Range: 1 to {OriginalListEndpoint.LimitMax}. "
+            Query("delimiter", "A slash lists each folder below the prefix as one entry of 'folders'."),
+            Query("search", "Text that the file name must contain, in any case. A request examines at most "
+                + $"{OriginalQuery.ExaminedMax} paths, so a page can be empty although more pages follow."),
+            Query("limit", $"Maximum number of entries to return. Range: 1 to {OriginalListEndpoint.LimitMax}. "
                 + $"Default: {OriginalListEndpoint.LimitDefault}.", Integer()),
             Query("cursor", "The value of 'next' from the previous response."),
         ],
@@ -100,6 +105,40 @@ internal static class OriginalOperations
         Body = document => JsonRequest(document.AddSchema("SignUploadRequest", DescribeSignRequest())),
         Problems = [.. KeyProblems, OriginalProblems.BadPath, .. CommonProblems],
     };
+
+    public static Operation Copy => new("copyOriginal", "Copy an original, or store an image from a URL", Stored)
+    {
+        Parameters = [DescribeIdempotencyKey()],
+        Body = document => JsonRequest(document.AddSchema("CopyOriginalRequest", DescribeCopy(
+            "original:///PATH, upload:ID, or the URL of an allowed source.",
+            (UploadRules.RemoveLocationName, Flag(Removal))))),
+        Problems = [.. JobOperations.SourceProblems, .. Put.Problems],
+    };
+
+    public static Operation Move => new("moveOriginal", "Give an original another path, atomically", Stored)
+    {
+        Parameters = [DescribeIdempotencyKey()],
+        Body = document => JsonRequest(
+            document.AddSchema("MoveOriginalRequest", DescribeCopy("The original to move, as original:///PATH."))),
+        Problems =
+            [.. LookupProblems, ProblemKinds.LaneNotAllowed, OriginalProblems.ReplacingTooFast, .. CommonProblems],
+    };
+
+    public static Operation DeletePrefix => new(
+        "deleteOriginals", $"Delete up to {OriginalWriter.DeletionsMax} originals whose paths start with a prefix",
+        new Response(200, "The number of deleted originals.", typeof(OriginalDeletionDto)))
+    {
+        Body = document => JsonRequest(document.AddSchema(
+            "DeleteOriginalsRequest",
+            Object(("prefix", Text("The start of the paths. A folder ends in a slash."))).WithRequired("prefix"))),
+        Problems = [.. KeyProblems, .. CommonProblems],
+    };
+
+    private static OpenApiSchema DescribeCopy(string source, params (string, IOpenApiSchema)[] others) => Object(
+    [
+        ("source", Text(source)), ("path", Text("The path of the new original.")),
+        ("overwrite", Flag("Whether an original at that path may be replaced. Default: false.")), .. others,
+    ]).WithRequired("source", "path");
 
     private static Operation Lookup(string name, string summary, params Response[] responses) =>
         new(name, summary, responses)
@@ -141,6 +180,9 @@ internal static class OriginalOperations
         .. DescribeConditions(),
         Header("Content-Digest", "The sha-256 or sha-512 digest of the request body (RFC 9530)."),
         Header("Content-MD5", "The MD5 digest of the request body, in Base64."),
-        Header("Idempotency-Key", "A unique value. A retry with the same value and file does not fail its conditions."),
+        DescribeIdempotencyKey(),
     ];
+
+    private static OpenApiParameter DescribeIdempotencyKey() =>
+        Header("Idempotency-Key", "A unique value. A retry with the same value and file does not fail its conditions.");
 }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
@@ -7,6 +8,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
 using Millrace.Core.Originals;
+using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Api.Originals;
@@ -42,6 +44,14 @@ internal static partial class OriginalRequest
         conditions = new() { IfMatch = match, IfNoneMatch = none, IfUnmodifiedSince = hasDate ? since : null };
         return null;
     }
+
+    public static Problem? CheckPath(string path) => OriginalPath.Check(path) is { } reason ? BadPath(reason) : null;
+
+    /// <summary>Returns the hash of the request's idempotency key, or null if it has none.</summary>
+    public static string? HashIdempotencyKey(HttpRequest request) =>
+        request.Headers[IdempotencyKey.Name].ToString() is { Length: > 0 } key
+            ? Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)), 0, 8)
+            : null;
 
     public static Problem BadPath(string reason) =>
         Problem.Create(OriginalProblems.BadPath, reason) with { Parameter = "path", ClosesConnection = true };

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Originals;
@@ -16,10 +14,10 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Api.Originals;
 
-/// <summary>Admits, reads, probes and stores the body of an upload. A rejected image is never stored.</summary>
+/// <summary>Admits, reads, probes and stores an upload or a copy. A rejected image is never stored.</summary>
 internal sealed class OriginalUploader(
     OriginalWriter writer, BodyReader body, AdmissionGate gate, TruncationCheck truncation,
-    IOptions<ConvertOptions> convert, TimeProvider time)
+    JobSourceReader sources, IOptions<ConvertOptions> convert, TimeProvider time)
 {
     /// <summary>Stores the request body for the authenticated caller and responds, or returns an error.</summary>
     public async Task<Problem?> UploadAsync(HttpContext context, UploadOrder order)
@@ -42,12 +40,28 @@ internal sealed class OriginalUploader(
         return admitted.Pin() ?? await StoreAsync(context, order, upload, admitted.Limits);
     }
 
+    /// <summary>Stores any image that a job could name as its source and responds, or returns an error.</summary>
+    public async Task<Problem?> CopyAsync(HttpContext context, string source, UploadOrder order)
+    {
+        using var admitted = gate.Enter(
+            AuthenticatedCaller.From(context).Caller, Lane.Bulk, HashedBuffer.InitialBytes,
+            SubmitEndpoint.UnlimitedWait, out var refusal);
+        if (admitted is null) return refusal;
+        using var deadline = new RequestDeadline(
+            convert.Value.BodyTimeout, time, context.RequestAborted, admitted.Shed);
+        var reading = await sources.ReadAsync(context, source, admitted, deadline);
+        using var upload = reading.Upload;
+        if (upload is null) return reading.Problem;
+        return admitted.Pin() ?? await StoreAsync(context, order, upload, admitted.Limits);
+    }
+
     private async Task<Problem?> StoreAsync(HttpContext context, UploadOrder order, Upload upload, ImageLimits limits)
     {
         var (header, problem) = await ProbeAsync(context, upload, limits, order.Rules);
         if (problem is not null) return CurlHint.Append(context.Request, problem);
         if (order.Rules.RemoveLocation) upload.RemoveLocation();
-        var original = Describe(order.Path, upload, header!) with { Request = HashIdempotencyKey(context.Request) };
+        var request = OriginalRequest.HashIdempotencyKey(context.Request);
+        var original = Describe(order.Path, upload, header!) with { Request = request };
         return await writer.PutAsync(context, original, order.Conditions, order.Claim);
     }
 
@@ -63,11 +77,6 @@ internal sealed class OriginalUploader(
         var (tenant, trace) = (JobErrorHandler.GetTenant(context), EdgeActivities.GetTraceParent(context.Request));
         return (verdict.Header, await truncation.CheckOriginalAsync(tenant, upload, verdict.Header!, trace));
     }
-
-    private static string? HashIdempotencyKey(HttpRequest request) =>
-        request.Headers[IdempotencyKey.Name].ToString() is { Length: > 0 } key
-            ? Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)), 0, 8)
-            : null;
 
     private static OriginalUpload Describe(string path, Upload upload, ImageHeader header)
     {

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
 using Millrace.Edge.Delivery.Purges;
@@ -18,13 +19,19 @@ internal sealed partial class OriginalWriter(
     OriginalLibraries libraries, OriginalPurger purger, IOptions<OriginalsOptions> options,
     ILogger<OriginalWriter> log)
 {
+    /// <summary>The maximum number of originals that one request deletes.</summary>
+    public const int DeletionsMax = 1_000;
+
+    // Concurrent deletions share a commit.
+    private static readonly ParallelOptions Deletions = new() { MaxDegreeOfParallelism = 64 };
+
     /// <param name="claim">The claim of a single-use upload URL, or null.</param>
     public async Task<Problem?> PutAsync(
         HttpContext context, OriginalUpload upload, WriteConditions conditions, UploadClaim? claim)
     {
         var caller = AuthenticatedCaller.From(context).Caller;
         var library = libraries.Select(caller);
-        conditions = AddLimits(conditions, caller);
+        conditions = AddLimits(conditions, caller) with { RewritesIdentical = claim is not null };
         if (claim is not null && !await claim.TryTakeAsync(library.Store))
             return await RepeatAsync(context, library, caller.Tenant, upload);
         var result = await library.PutAsync(caller.Tenant, upload, conditions, CancellationToken.None);
@@ -34,6 +41,7 @@ internal sealed partial class OriginalWriter(
             return rejected;
         }
         if (result is { Status: WriteStatus.Written, Before: { } replaced }) Retire(caller, "replaced", replaced);
+        if (result.Status == WriteStatus.Written && upload.MovedFrom is { } moved) Retire(caller, "moved", moved);
         await OriginalResponse.SendAsync(context, result.After!, isNew: result.Before is null);
         return null;
     }
@@ -46,6 +54,22 @@ internal sealed partial class OriginalWriter(
         if (OriginalResponse.ToProblem(result, conditions) is { } rejected) return rejected;
         Retire(caller, "deleted", result.Before!);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
+        return null;
+    }
+
+    public async Task<Problem?> DeletePrefixAsync(HttpContext context, string prefix)
+    {
+        var caller = AuthenticatedCaller.From(context).Caller;
+        var (library, conditions, deleted) = (libraries.Select(caller), AddLimits(WriteConditions.None, caller), 0);
+        var page = await library.ListAsync(caller.Tenant, new(prefix, null, DeletionsMax), context.RequestAborted);
+        await Parallel.ForEachAsync(page.Originals, Deletions, async (original, _) =>
+        {
+            var result = await library.DeleteAsync(caller.Tenant, original.Path, conditions, CancellationToken.None);
+            if (result.Status != WriteStatus.Written) return;
+            Retire(caller, "deleted", result.Before!);
+            Interlocked.Increment(ref deleted);
+        });
+        await ApiJson.SendAsync(context, new OriginalDeletionDto(deleted, page.Next is not null));
         return null;
     }
 

@@ -23,6 +23,7 @@ public static class OriginalsComposition
         services.AddSingleton<OriginalLibraries>().AddSingleton<OriginalUploader>().AddSingleton<UploadTokens>();
         services.AddSingleton<OriginalEndpoint>().AddSingleton<OriginalListEndpoint>().AddSingleton<OriginalWriter>();
         services.AddSingleton<SignUploadEndpoint>().AddSingleton<SignedUploadEndpoint>();
+        services.AddSingleton<OriginalActionsEndpoint>();
         services.AddSingleton<OriginalPurger>().AddSingleton<OriginalSweepService>();
         services.AddHostedService(provider => provider.GetRequiredService<OriginalPurger>());
         services.AddHostedService(provider => provider.GetRequiredService<OriginalSweepService>());
@@ -58,5 +59,13 @@ public static class OriginalsComposition
         routes.Map("POST", SignUploadEndpoint.Path, OriginalOperations.Sign, sign.HandleAsync)
             .Requires(KeyScopes.OriginalsWrite);
         routes.Map("PUT", SignedUploadEndpoint.Path, OriginalOperations.PutSigned, signed.HandleAsync).AllowAnonymous();
+        var actions = services.GetRequiredService<OriginalActionsEndpoint>();
+        routes.Map("POST", OriginalRequest.Path + ":copy", OriginalOperations.Copy, actions.CopyAsync)
+            .Requires(KeyScopes.OriginalsWrite);
+        routes.Map("POST", OriginalRequest.Path + ":move", OriginalOperations.Move, actions.MoveAsync)
+            .Requires(KeyScopes.OriginalsWrite);
+        routes.Map(
+            "POST", OriginalRequest.Path + ":delete-prefix", OriginalOperations.DeletePrefix, actions.DeletePrefixAsync)
+            .Requires(KeyScopes.OriginalsDelete);
     }
 }

@@ -1,0 +1,97 @@
+using System.Security.Cryptography;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
+using Millrace.Core.Objects;
+using Millrace.Core.Originals;
+using Millrace.Storage.Files;
+using Millrace.Storage.S3;
+
+namespace Millrace.Hosting.Roles;
+
+/// <summary>Finds the originals that a server stored before a bucket was configured, and no longer serves.</summary>
+internal sealed class HiddenOriginals : IDisposable
+{
+    private const int IdBytes = 16;
+
+    // A region can have 100,000 tenants, and each costs a few requests.
+    private const int TenantsExaminedMax = 200;
+
+    private readonly FileObjectStore? _files;
+    private readonly ITenantDirectory? _tenants;
+    private readonly OriginalLibraries _libraries;
+    private readonly List<OriginalLibrary> _sources = [];
+
+    /// <param name="services">The services of a process that has an object store.</param>
+    /// <exception cref="IOException">The file store cannot be opened.</exception>
+    public HiddenOriginals(IServiceProvider services)
+    {
+        var time = TimeProvider.System;
+        _libraries =
+            new(services.GetRequiredService<IObjectStore>(), time, services.GetService<SharedOriginalsStore>());
+        _tenants = services.GetService<ITenantDirectory>();
+        var files = services.GetRequiredService<IConfiguration>().GetSection(FileObjectStoreOptions.Section)
+            .Get<FileObjectStoreOptions>();
+        if (services.GetService<S3ObjectStore>() is not null && files is not null && FileObjectStore.Exists(files))
+        {
+            _files = new(Options.Create(files), time, () => new Guid(RandomNumberGenerator.GetBytes(IdBytes)));
+            _sources.Add(new(_files, time));
+        }
+        _sources.AddRange(_libraries.All.SkipLast(1));
+    }
+
+    /// <summary>Whether any store has been replaced by a bucket.</summary>
+    public bool HasSources => _sources.Count > 0;
+
+    /// <summary>The library that is in use.</summary>
+    public OriginalLibrary Target => _libraries.All[^1];
+
+    /// <summary>Lists each tenant that has stored originals in a library that it no longer uses.</summary>
+    public IAsyncEnumerable<(OriginalLibrary Library, string Tenant)> ListAsync(CancellationToken cancellationToken) =>
+        _sources.ToAsyncEnumerable().SelectMany(library => library.Sweep.ListTenantsAsync(cancellationToken)
+            .Where(tenant =>
+                _libraries.Select(new(tenant, null, default, null, _tenants?.GetExtras(tenant))) != library)
+            .Select(tenant => (library, tenant)));
+
+    /// <summary>Returns a warning that says what to do, or null if no original is hidden.</summary>
+    /// <exception cref="ObjectStoreException">A store cannot be read.</exception>
+    public async Task<string?> DescribeAsync(CancellationToken cancellationToken)
+    {
+        var count = 0L;
+        await foreach (var (library, tenant) in ListAsync(cancellationToken).Take(TenantsExaminedMax))
+            count += (await new StoredBytesReader(library.Store).ReadAsync(tenant, cancellationToken)).Count;
+        return count == 0
+            ? null
+            : $"At least {count} originals are not served, because they were stored before the bucket was configured. "
+                + "Move them with 'millrace originals migrate'. See docs/guides/originals.md.";
+    }
+
+    public void Dispose() => _files?.Dispose();
+}
+
+/// <summary>Logs a warning at startup if a bucket hides originals.</summary>
+internal sealed partial class HiddenOriginalsCheck(
+    IServiceProvider services, ILogger<HiddenOriginalsCheck> log, ITenantDirectory? tenants = null) : BackgroundService
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        try
+        {
+            using var hidden = new HiddenOriginals(services);
+            if (!hidden.HasSources) return;
+
+            // A tenant that is restricted to other regions rightly keeps its originals out of the shared bucket.
+            while (tenants is { TimeSinceSync: null })
+                await Task.Delay(PollInterval, TimeProvider.System, stoppingToken);
+            if (await hidden.DescribeAsync(stoppingToken) is { } warning) LogHidden(warning);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            LogHidden($"The stores could not be checked for originals that the bucket hides: {exception.Message}");
+        }
+    }
+
+    [LoggerMessage(3166, LogLevel.Warning, "{Warning}")]
+    private partial void LogHidden(string warning);
+}

@@ -1,0 +1,107 @@
+using System.CommandLine;
+using Millrace.Connections;
+using Millrace.Convert;
+using Millrace.Core.Originals;
+using Millrace.Hosting;
+using Millrace.Hosting.Configuration;
+using Millrace.Hosting.Roles;
+using Millrace.Hosting.SingleServer;
+using Millrace.Roles;
+using static Millrace.StoredOriginals.OriginalsConnection;
+
+namespace Millrace.StoredOriginals;
+
+/// <summary>The <c>millrace originals migrate</c> command, which works on the stores instead of the API.</summary>
+internal static class MigrateCommand
+{
+    private static readonly Option<FileInfo?> SettingsFile = RoleOptions.SettingsFile();
+
+    private static readonly Option<DirectoryInfo?> Data =
+        new("--data") { Description = "Data directory of a single server, which can be running." };
+
+    private static readonly Option<string[]> Tenants = new("--tenant")
+    {
+        Description = "ID of a tenant whose originals to move. Can be repeated. Required without --data, because the "
+            + "originals of a tenant that is restricted to other regions must stay. Default: all tenants.",
+    };
+
+    public static Command Create()
+    {
+        var command = new Command("migrate", "Moves originals into the bucket that was configured after their upload.")
+        {
+            Data, SettingsFile, Tenants, DryRun, Concurrency,
+        };
+        command.SetAction((parsed, cancel) => RoleHost.GuardAsync(() => RunAsync(parsed, cancel)));
+        return command;
+    }
+
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var named = parsed.GetValue(Tenants) ?? [];
+        if (parsed.GetValue(Data) is null && named.Length == 0 && !parsed.GetValue(DryRun))
+            return RoleHost.Fail("Specify --data, or --settings and --tenant. --dry-run lists the tenants.");
+        await using var app = Compose(parsed.GetValue(SettingsFile), parsed.GetValue(Data)).Build();
+        using var hidden = new HiddenOriginals(app.Services);
+        if (!hidden.HasSources)
+            return RoleHost.Fail("The settings have no bucket to move to. Set Storage:Originals or Storage:S3 first.");
+        var owners = await hidden.ListAsync(cancel).Where(each => named.Length == 0 || named.Contains(each.Tenant))
+            .ToListAsync(cancel);
+        var total = await PrintCountsAsync(owners, cancel);
+        if (parsed.GetValue(DryRun)) return ExitCode.Done;
+        var result = await MoveAsync(owners, hidden.Target, (int)total, parsed.GetValue(Concurrency), cancel);
+        foreach (var (library, tenant) in owners.TakeWhile(_ => !cancel.IsCancellationRequested))
+            await library.ReleaseGarbageAsync(tenant);
+        return result;
+    }
+
+    private static async Task<long> PrintCountsAsync(
+        List<(OriginalLibrary Library, string Tenant)> owners, CancellationToken cancel)
+    {
+        var total = 0L;
+        foreach (var (library, tenant) in owners)
+        {
+            var stored = await new StoredBytesReader(library.Store).ReadAsync(tenant, cancel);
+            if (stored.Count > 0) Console.Out.WriteLine($"{tenant}: {stored.Count} originals, {stored.Bytes} bytes");
+            total += stored.Count;
+        }
+        return total;
+    }
+
+    private static Task<int> MoveAsync(
+        List<(OriginalLibrary Library, string Tenant)> owners, OriginalLibrary target, int total, int concurrency,
+        CancellationToken cancel)
+    {
+        var report = new Report(TimeProvider.System, total, "moved") { IsTransfer = true };
+        var items = owners.ToAsyncEnumerable().SelectMany(owner => owner.Library.ListAllAsync(owner.Tenant, cancel)
+            .Select(original => (owner.Library, owner.Tenant, Original: original)));
+        return new BulkRun(report, concurrency, "the stores", TimeSpan.Zero).RunAsync(
+            items, item => $"{item.Tenant}: {item.Original.Path}",
+            async (item, stopped) =>
+            {
+                var transfer = new OriginalTransfer(item.Library, target);
+                if (await transfer.MoveAsync(item.Tenant, item.Original, stopped) is { } reason)
+                    throw new InvalidDataException(reason);
+                report.AddSuccess(item.Original.Bytes, 0);
+            },
+            cancel);
+    }
+
+    private static WebApplicationBuilder Compose(FileInfo? settings, DirectoryInfo? data)
+    {
+        if (data is { Exists: false }) throw new InvalidDataException($"--data: '{data.FullName}' does not exist.");
+        var builder = Settings.CreateBuilder();
+        builder.Logging.ClearProviders();
+        if (settings is not null) Settings.AddFile(builder.Configuration, settings.FullName);
+        if (data is not null)
+        {
+            Settings.AddFile(builder.Configuration, DataDirectory.GetSettingsPath(data.FullName), isOptional: true);
+            builder.Configuration.AddInMemoryCollection(
+                [new("Storage:Files:Folder", Path.Combine(data.FullName, "objects"))]);
+        }
+        if (!ObjectStores.Add(builder)) throw new InvalidDataException("The settings have no Storage section.");
+        SharedOriginals.Add(builder.Services, builder.Configuration);
+        return Settings.Validate(builder.Services) is { Count: > 0 } failures
+            ? throw new SettingsException(failures)
+            : builder;
+    }
+}

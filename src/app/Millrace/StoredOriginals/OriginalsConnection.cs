@@ -1,0 +1,87 @@
+using System.CommandLine;
+using Millrace.Client;
+using Millrace.Connections;
+using Millrace.Convert;
+using Millrace.Hosting.Roles;
+using Millrace.Roles;
+
+namespace Millrace.StoredOriginals;
+
+/// <summary>The server, the arguments and the cancellation of one <c>millrace originals</c> command.</summary>
+internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResult Parsed, CancellationToken Cancel)
+{
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(2);
+
+    private static readonly Option<Uri> Server =
+        RoleOptions.Address("--server", "URL of the Millrace server.", "http://127.0.0.1:8080");
+
+    private static readonly Option<FileInfo?> KeyFile = new("--key-file")
+    {
+        Description = "File whose first line contains an API key. Not needed with serve --open.",
+    };
+
+    private static readonly Option<string?> Tenant = new("--tenant")
+    {
+        Description = "Tenant that owns the originals. Applies only to servers that run with --open.",
+    };
+
+    public static Option<bool> RemoveLocation { get; } = new("--remove-location")
+    {
+        Description = "Remove the location from the stored file's metadata. The image is not re-encoded.",
+    };
+
+    public static Option<bool> DryRun { get; } = new("--dry-run")
+    {
+        Description = "Print what would be done, and change nothing.",
+    };
+
+    public static Option<int> Concurrency { get; } =
+        RoleOptions.Integer("--concurrency", "Number of files to transfer at the same time.", 8, 1, 64);
+
+    /// <summary>The same client, but it outlasts a restart of the server and waits out the rate limit.</summary>
+    public required OriginalsClient Patient { get; init; }
+
+    /// <summary>Adds the connection's options and an action, which returns an exit code, to a command.</summary>
+    public static Command Complete(Command command, Func<OriginalsConnection, Task<int>> action)
+    {
+        foreach (Option option in (Option[])[Server, KeyFile, Tenant]) command.Add(option);
+        command.SetAction((parsed, cancel) => RoleHost.GuardAsync(() => RunAsync(action, parsed, cancel)));
+        return command;
+    }
+
+    /// <summary>Rejects the paths that the client library treats as programming errors.</summary>
+    public static string Check(string path) => path.Split('/').Any(segment => segment is "" or "." or "..")
+        ? throw new InvalidDataException(
+            $"The path '{path}' has an empty, '.' or '..' segment. Specify a path such as shoes/red.jpg.")
+        : path;
+
+    /// <summary>Returns a folder with one final slash, or an empty string for the root.</summary>
+    public static string ToFolder(string? text) => text?.Trim('/') is { Length: > 0 } path ? Check(path) + "/" : "";
+
+    public BulkRun CreateRun(Report report) =>
+        new(report, Parsed.GetValue(Concurrency), $"{Parsed.GetValue(Server)}", RetryTimeout);
+
+    private static async Task<int> RunAsync(
+        Func<OriginalsConnection, Task<int>> action, ParseResult parsed, CancellationToken cancel)
+    {
+        var key = parsed.GetValue(KeyFile) is { } file ? SecretFile.Read(file.FullName, "an API key") : null;
+        var (url, tenant) = (parsed.GetValue(Server), parsed.GetValue(Tenant));
+        using var server = new ServerConnection(new() { BaseUrl = url, ApiKey = key }, ResponseTimeout, tenant);
+        using var patient = new ServerConnection(
+            new() { BaseUrl = url, ApiKey = key, MaxRetries = int.MaxValue, RetryTimeout = RetryTimeout },
+            ResponseTimeout, tenant);
+        return await server.GuardAsync("the Millrace server", async () =>
+        {
+            try
+            {
+                return await action(
+                    new(server.Client.Originals, parsed, cancel) { Patient = patient.Client.Originals });
+            }
+            catch (MillraceException exception) when (exception.Code == "key-missing")
+            {
+                return ServerConnection.Reject("The server requires an API key. Specify it with --key-file.");
+            }
+        });
+    }
+}

@@ -1,0 +1,48 @@
+using Microsoft.AspNetCore.Http;
+using Millrace.Edge.Admission;
+using Millrace.Edge.Conversion;
+using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Uploads;
+
+namespace Millrace.Edge.Api.Jobs;
+
+/// <summary>
+/// Handles <c>GET /v1/sources:convert</c> and <c>GET /v1/sources:info</c>, whose query names a source as a job does.
+/// </summary>
+internal sealed class NamedSourceEndpoint(ConvertEndpoint convert, JobSourceReader sources)
+{
+    public const string ConvertPath = "/v1/sources:convert";
+    public const string InfoPath = "/v1/sources:info";
+    public const string Parameter = "source";
+
+    public Task ConvertAsync(HttpContext context) => HandleAsync(context, isInfo: false);
+
+    public Task DescribeAsync(HttpContext context) => HandleAsync(context, isInfo: true);
+
+    private Task HandleAsync(HttpContext context, bool isInfo)
+    {
+        if (context.Request.Query[Parameter] is not [{ Length: > 0 } source])
+        {
+            const string reason = "Name one image, as in source=original:///photo.jpg.";
+            return ProblemWriter.WriteAsync(
+                context, Problem.Create(ProblemKinds.BadParameter, reason) with { Parameter = Parameter });
+        }
+        var others = context.Request.QueryString.Value![1..].Split('&')
+            .Where(pair => !pair.StartsWith(Parameter + "=", StringComparison.Ordinal));
+        return convert.HandleAsync(context, isInfo, new NamedSource(
+            string.Join('&', others), (permit, deadline) => ReadAsync(context, source, permit, deadline)));
+    }
+
+    private async Task<UploadReadResult> ReadAsync(
+        HttpContext context, string source, AdmissionPermit permit, RequestDeadline deadline)
+    {
+        try
+        {
+            return await sources.ReadAsync(context, source, permit, deadline);
+        }
+        catch (Exception exception) when (JobErrorHandler.IsStoreFailure(exception))
+        {
+            return new(null, JobErrorHandler.StoreUnavailable);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+using Microsoft.AspNetCore.Components;
+using Microsoft.JSInterop;
+using Millrace.WebConsole.Widgets;
+
+namespace Millrace.WebConsole.Originals;
+
+/// <summary>Shows the queue of <c>Assets/uploads.js</c>, which also handles the buttons.</summary>
+public sealed partial class UploadsView() : ScriptComponent("uploads")
+{
+    private static readonly TimeSpan NotificationInterval = TimeSpan.FromSeconds(5);
+
+    private Queue? _queue;
+
+    /// <summary>Called when files have been stored: every few seconds, and after the last one.</summary>
+    [Parameter] public EventCallback OnStored { get; set; }
+
+    protected override async Task OnAfterRenderAsync(bool firstRender)
+    {
+        try
+        {
+            if (firstRender) await WatchAsync();
+        }
+        catch (JSDisconnectedException)
+        {
+            // The tab was closed.
+        }
+    }
+
+    private static string Describe(Queue queue) => string.Concat(
+        queue.Remaining > 0 ? $" · {Format.Bytes(queue.BytesDone)} of {Format.Bytes(queue.Bytes)}" : "",
+        queue.Skipped > 0 ? $" · {Format.Count(queue.Skipped)} skipped" : "",
+        queue.IsRetrying ? " · The server is not responding. Retrying…" : "");
+
+    private async Task WatchAsync()
+    {
+        var notifiedAt = Time.GetTimestamp();
+        while (true)
+        {
+            _queue = await CallAsync<Queue>("watch", _queue?.Version ?? 0);
+            StateHasChanged();
+            var isDue = _queue.Remaining == 0 || Time.GetElapsedTime(notifiedAt) >= NotificationInterval;
+            if (_queue.Stored == 0 || !isDue) continue;
+            await OnStored.InvokeAsync();
+            notifiedAt = Time.GetTimestamp();
+        }
+    }
+
+    /// <param name="Remaining">The number of files that are waiting or being sent.</param>
+    /// <param name="ConflictPaths">The first paths that have another original.</param>
+    /// <param name="Failures">The first failures.</param>
+    private sealed record Queue(
+        long Version, int Total, int Stored, int Skipped, int Remaining, int Conflicts, int Failed, long Bytes,
+        long BytesDone, bool IsRetrying, IReadOnlyList<string> ConflictPaths, IReadOnlyList<Failure> Failures);
+
+    private sealed record Failure(string Path, string Error);
+}

@@ -1,0 +1,56 @@
+using Microsoft.AspNetCore.Components;
+using Millrace.WebConsole.Api;
+using Millrace.WebConsole.Originals;
+
+namespace Millrace.WebConsole.Playground;
+
+/// <summary>Shows one original, with its URL in the common sizes and formats.</summary>
+public sealed partial class OriginalPage
+{
+    private static readonly string[] Widths = ["400 px", "800 px", "1600 px", "Full size"];
+    private static readonly string[] Formats = ["WebP", "AVIF", "JPEG", "PNG"];
+
+    private string _width = Widths[1];
+    private string _format = Formats[0];
+
+    [SupplyParameterFromQuery(Name = "path")] public string? Path { get; set; }
+
+    private string Folder => OriginalPaths.GetParent(Path ?? "");
+
+    private string Name => OriginalPaths.GetName(Path ?? "");
+
+    private Library Library => new(Session.Edge, Time, Closing);
+
+    private TransformQuery Query => new TransformQuery("")
+        .With("width", _width == Widths[^1] ? null : _width.Split(' ')[0]).With("format", _format.ToLowerInvariant());
+
+    private Photo ToPhoto(OriginalDto original) =>
+        new(original.Source, Name, new(original.ContentType, original.Bytes, original.Width, original.Height));
+
+    private async Task<OriginalDto> LoadAsync(CancellationToken token) => await Library.FindAsync(Path ?? "")
+        ?? throw new ApiException(404, null, "There is no original at this path. It may have been renamed or deleted.");
+
+    private async Task RenameAsync(OriginalDto original)
+    {
+        if (await PromptAsync("Rename", OriginalsPage.MoveWarning, "Path", original.Path) is { } path)
+            await ChangeAsync(() => Library.MoveAsync([(original.Path, path)]), "The original was renamed.", path);
+    }
+
+    private async Task CopyAsync(OriginalDto original)
+    {
+        if (await PromptAsync("Duplicate", "Enter the path of the copy.", "Path", original.Path) is { } path)
+            await ChangeAsync(() => Library.CopyAsync(original.Source, path), "The copy was stored.", path);
+    }
+
+    private async Task DeleteAsync(OriginalDto original)
+    {
+        var text = $"Every URL of {original.Path} will stop working. This cannot be undone.";
+        if (await ConfirmAsync("Delete this original?", text, "Delete"))
+            await ChangeAsync(() => Library.DeleteAsync([original.Path]), "The original was deleted.", Folder);
+    }
+
+    private async Task ChangeAsync(Func<Task> change, string success, string next)
+    {
+        if (await RunAsync(change, success)) Navigation.NavigateTo(OriginalPaths.GetPage(next));
+    }
+}
