@@ -18,6 +18,7 @@ public sealed class RouteTests
     [InlineData("jpeg", "width=4000&enlarge=true", "general", "not_reduced")]
     [InlineData("jpeg", "format=png", "general", "not_reduced")]
     [InlineData("jpeg", "width=300&trim=5", "fast_encoder", "geometry")]
+    [InlineData("jpeg", "width=300&rotate=10", "fast_encoder", "geometry")]
     [InlineData("jpeg", "width=300&metadata=keep", "general", "metadata")]
     [InlineData("png", "width=300", "general", "lossless_output")]
     [InlineData("tiff", "width=300&format=jpeg", "fast_encoder", "source_format")]

@@ -113,6 +113,21 @@ public sealed class FastSourceTests(Kernels kernels)
             await AssertMatchesAsync(source, isFast: false);
     }
 
+    // libvips scales the same pixels if they have 16 bits.
+    [Theory]
+    [InlineData(MagickFormat.Png32, 61)]
+    [InlineData(MagickFormat.Tiff, 200)]
+    public async Task TransparentImage_IsScaledAsByLibvips(MagickFormat format, int width)
+    {
+        var picture = Raster.Paint(
+            255, 129, (x, y) => Picture[x, y] with { Alpha = (byte)(150 + (100 * Math.Sin((x + y) / 5.0))) });
+        var query = $"width={width}&format=png&palette=false";
+
+        var found = await kernels.RasterAsync(picture.Encode(format), query);
+
+        ImageComparison.AssertMatches(await kernels.RasterAsync(PngFile.Rgba16(picture), query), found, new(1.5, 3, 4));
+    }
+
     [Theory]
     [InlineData("jpeg")]
     [InlineData("png")]
