@@ -170,6 +170,7 @@ public sealed class BillingReportsTests : IAsyncLifetime
         Assert.Equal((RegionsFixture.End, "2026-11", true), Summarize(ready));
         Assert.Equal((RegionsFixture.End, "2026-12", false), Summarize(billed));
         Assert.Equal(["2026-11"], billed.BilledMonths);
+        Assert.Equal([new("2026-11", 2, new("EUR", "22.27"))], billed.Totals);
         Assert.Contains(Assert.Single(billed.Problems), billed.NextMonth!.Blockers);
     }
 

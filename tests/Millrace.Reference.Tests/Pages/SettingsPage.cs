@@ -124,9 +124,9 @@ internal static class SettingsPage
             var key = $"{section}:{property.Name}";
             var item = GetItemType(property.PropertyType);
             (key, var type) = item is null ? (key, property.PropertyType) : ($"{key}:0", item);
-            yield return new(key, DocComments.GetSummary(property));
-            if (!type.IsClass || !type.Namespace!.StartsWith(nameof(Millrace), StringComparison.Ordinal)) continue;
-            foreach (var setting in Describe(key, type)) yield return setting;
+            var hasParts = type.IsClass && type.Namespace!.StartsWith(nameof(Millrace), StringComparison.Ordinal);
+            if (item is not null || !hasParts) yield return new(key, DocComments.GetSummary(property));
+            foreach (var setting in hasParts ? Describe(key, type) : []) yield return setting;
         }
     }
 

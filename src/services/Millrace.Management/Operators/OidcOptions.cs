@@ -68,11 +68,12 @@ public sealed record OidcOptions
 public sealed record OidcMembers
 {
     /// <summary>
-    /// Users, each by a verified email address or by the value of the <c>sub</c> or <c>oid</c> claim. Default: none.
+    /// Users that have this role, each by a verified email address or by the value of the <c>sub</c> or <c>oid</c>
+    /// claim. Default: none.
     /// </summary>
     public IReadOnlyList<string> Users { get; init; } = [];
 
-    /// <summary>Groups, as they appear in the groups claim. Default: none.</summary>
+    /// <summary>Groups that have this role, as they appear in the groups claim. Default: none.</summary>
     public IReadOnlyList<string> Groups { get; init; } = [];
 }
 

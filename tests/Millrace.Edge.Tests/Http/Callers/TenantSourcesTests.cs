@@ -30,6 +30,34 @@ public sealed class TenantSourcesTests
         await others.ProblemAsync(403, "source-refused");
     }
 
+    [Fact]
+    public async Task Url_IsStoredAndConvertedOnlyForItsTenant_AndAJobNamesItWithoutItsQuery()
+    {
+        await using var origin = await Origin.StartAsync(
+            context => context.Response.Body.WriteAsync(FakeImages.Png()).AsTask());
+        var feed = KeyServer.CreateFeed();
+        var allowed = new AllowedSource("http", "127.0.0.1", origin.Port);
+        feed.Put(Accounts.Tenant(KeyServer.Tenant) with { Extras = new TenantExtras { Sources = [allowed] } });
+        await using var server = await KeyServer.StartAsync(feed, Origin.Loopback);
+        var url = origin.WithPort("http://127.0.0.1:{0}/a.png");
+
+        foreach (var (key, status) in new[] { (KeyServer.Own, 200), (KeyServer.Other, 403) })
+        {
+            using var copy = await server.SendAsync(
+                HttpMethod.Post, "/v1/originals:copy", key, Json($$"""{"source": "{{url}}", "path": "a"}"""));
+            using var converted = await server.SendAsync(HttpMethod.Get, "/v1/sources:convert?source=" + url, key);
+            Assert.Equal((status == 200, status), (copy.IsSuccessStatusCode, (int)converted.StatusCode));
+        }
+        using var stored = await server.SendAsync(HttpMethod.Get, "/v1/originals/a", KeyServer.Own);
+        using var job = await server.SendAsync(
+            HttpMethod.Post, JobServer.Path, KeyServer.Own,
+            Json($$"""{"source": "{{url}}?token=secret", "transform": "width=10"}"""));
+
+        Assert.Equal(
+            FakeImages.Png(), await stored.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken));
+        Assert.Contains($"\"sourceName\":\"{url}\"", await job.TextAsync(), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("local:///a/photo.png", KeyServer.Own, 202)]
     [InlineData("local:///a/none.png", KeyServer.Own, 404)]
