@@ -37,11 +37,9 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         if (only is null) return false;
         var left = Leftovers.KillAll();
         if (left > 0) Console.Out.WriteLine($"killed {left} processes left over from an earlier run");
-        // Only drills that need the same components share a region. Billing also needs complete listings, which the
-        // object store does not restore after another drill has stopped one of its nodes.
-        var groups = wanted.GroupBy(drill => (
-            drill.WantsStoreNodes, drill.WantsWebhooks, drill.WantsTwoReplicas, drill.HasPackagedSettings,
-            BillsFromStoreNodes: drill.WantsStoreNodes && drill.IsBilled)).ToList();
+        // Only drills that need the same components share a region.
+        var groups = wanted.GroupBy(drill =>
+            (drill.WantsStoreNodes, drill.WantsWebhooks, drill.WantsTwoReplicas, drill.HasPackagedSettings)).ToList();
         foreach (var group in groups)
         {
             var waiting = new Queue<Drill>(group);

@@ -2,7 +2,7 @@
 
 swift_server.py init ROOT PORT PROXY NODE...   writes the rings and configuration files
 swift_server.py proxy ROOT                     runs the proxy with the S3 API
-swift_server.py node ROOT N                    runs the account, container and object servers of node N
+swift_server.py node ROOT N                    runs the servers and the container replicator of node N
 
 The proxy listens on PORT, memcached on PORT+1, and the servers of node N on PORT+10*N to PORT+10*N+2.
 The access key is "test:tester" and the secret key is "testing".
@@ -87,6 +87,10 @@ use = egg:swift#{server}
 # A container update that times out is deferred, and listings omit the object until the update runs.
 conn_timeout = 1
 container_update_timeout = 10
+[container-replicator]
+# rsync is not set up, so send even a large difference as rows.
+per_diff = 100000
+recon_cache_path = {root}/log
 """
 
 COMMON = """[swift-hash]
@@ -157,7 +161,9 @@ def node(etc: str, number: str) -> None:
     eventlet.monkey_patch()
     eventlet.hubs.use_hub(None)
     from configparser import ConfigParser
+    from swift.common.utils import readconf
     from swift.common.wsgi import SwiftHttpProtocol, loadapp
+    from swift.container.replicator import ContainerReplicator
 
     def serve(server: str) -> None:
         path = "%s/%s-%s.conf" % (etc, server, number)
@@ -168,7 +174,9 @@ def node(etc: str, number: str) -> None:
             eventlet.listen(address, backlog=1024), loadapp(path), open(os.devnull, "w"),
             protocol=SwiftHttpProtocol, max_size=1024)
 
-    for thread in [eventlet.spawn(serve, server) for server in SERVERS]:
+    # Every 30 seconds, the replicator sends other nodes the listing entries that they missed during an outage.
+    replicator = ContainerReplicator(readconf("%s/container-%s.conf" % (etc, number), "container-replicator"))
+    for thread in [eventlet.spawn(serve, server) for server in SERVERS] + [eventlet.spawn(replicator.run_forever)]:
         thread.wait()
 
 
