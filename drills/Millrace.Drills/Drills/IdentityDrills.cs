@@ -28,6 +28,7 @@ internal static class IdentityDrills
             + "2 s, at the 99th percentile.", OutageAsync)
         {
             WantsTwoReplicas = true,
+            HasBalancer = true,
             UsesMinutes = true,
             Load = new()
             {
@@ -68,17 +69,16 @@ internal static class IdentityDrills
     {
         const string restarted = "edge-3";
         const string killed = "edge-2";
-        var region = context.Region;
+        var (region, balancer) = (context.Region, context.Balancer!);
         await context.WaitAsync(DownSeconds, cancellationToken);
-        // Withdraw each edge as a load balancer would. Otherwise connections would break when its listener closes,
-        // which is unrelated to identity.
-        region.WithdrawnEdge = restarted;
         await context.InjectAsync(
             new RestartFault(restarted, () => region.RestartAsync(restarted)), 1, cancellationToken);
-        region.WithdrawnEdge = killed;
+        await balancer.WaitUntilReadyAsync(restarted, cancellationToken);
+        // Drain the edge first. Otherwise the kill would break open connections, which is unrelated to identity.
+        await balancer.DisableAsync(killed, cancellationToken);
         await context.WaitAsync(RequestTimeout.TotalSeconds, cancellationToken);
         await context.InjectAsync(new KillFault(region.Role(killed)), 0, cancellationToken);
-        region.WithdrawnEdge = null;
+        await balancer.EnableAsync(killed, cancellationToken);
         var known = 0;
         foreach (var caller in context.Callers)
         {

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Millrace.Engines;
 using Millrace.Harness.Hosts;
 using Millrace.Harness.Running;
@@ -66,6 +67,17 @@ internal sealed class HaProxy : IAsyncDisposable
         }
     }
 
+    /// <summary>Stops routing new requests to the given edge.</summary>
+    public Task DisableAsync(string edge, CancellationToken cancellationToken) =>
+        SetStateAsync(edge, "maint", cancellationToken);
+
+    /// <summary>Reverses <see cref="DisableAsync"/>, and waits until the edge receives requests.</summary>
+    public async Task EnableAsync(string edge, CancellationToken cancellationToken)
+    {
+        await SetStateAsync(edge, "ready", cancellationToken);
+        await WaitUntilReadyAsync(edge, cancellationToken);
+    }
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
@@ -88,7 +100,7 @@ internal sealed class HaProxy : IAsyncDisposable
         return certificate;
     }
 
-    // Replaces the certificate's path and the servers, and adds a socket for status queries.
+    // Replaces the certificate's path and the servers, and adds a control socket.
     private string Settings(RunningRegion region) => string.Join('\n', [
         .. File.ReadLines(Path.Combine(region.Options.Root, "packaging/proxy/haproxy.cfg"))
             .Select(line => line.Replace("/etc/ssl/millrace", region.Folder, StringComparison.Ordinal))
@@ -98,7 +110,7 @@ internal sealed class HaProxy : IAsyncDisposable
                     .Replace(SampleAddress, edge.Start.Address.Authority, StringComparison.Ordinal)
                     .Replace("edge-1", edge.Name, StringComparison.Ordinal))
                 : [line]),
-        $"global\n    stats socket {_control} mode 600 level user\n",
+        $"global\n    stats socket {_control} mode 600 level admin\n",
     ]);
 
     // Returns a status such as "UP", "DOWN" or "UP 1/2", or an empty string until the control socket is open.
@@ -106,12 +118,7 @@ internal sealed class HaProxy : IAsyncDisposable
     {
         try
         {
-            using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(_control), cancellationToken);
-            await using var stream = new NetworkStream(socket);
-            await stream.WriteAsync("show stat\n"u8.ToArray(), cancellationToken);
-            using var reader = new StreamReader(stream);
-            var lines = (await reader.ReadToEndAsync(cancellationToken)).Split('\n');
+            var lines = (await RunCommandAsync("show stat", cancellationToken)).Split('\n');
             var column = lines[0].Split(',').IndexOf("status");
             return lines.Single(line => line.StartsWith($"{Backend},{edge},", StringComparison.Ordinal))
                 .Split(',')[column];
@@ -120,5 +127,21 @@ internal sealed class HaProxy : IAsyncDisposable
         {
             return "";
         }
+    }
+
+    private async Task SetStateAsync(string edge, string state, CancellationToken cancellationToken)
+    {
+        var error = (await RunCommandAsync($"set server {Backend}/{edge} state {state}", cancellationToken)).Trim();
+        if (error != "") throw new InvalidOperationException($"HAProxy could not set {edge} to {state}: {error}");
+    }
+
+    private async Task<string> RunCommandAsync(string command, CancellationToken cancellationToken)
+    {
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        await socket.ConnectAsync(new UnixDomainSocketEndPoint(_control), cancellationToken);
+        await using var stream = new NetworkStream(socket);
+        await stream.WriteAsync(Encoding.ASCII.GetBytes(command + "\n"), cancellationToken);
+        using var reader = new StreamReader(stream);
+        return await reader.ReadToEndAsync(cancellationToken);
     }
 }

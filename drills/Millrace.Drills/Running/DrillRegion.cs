@@ -70,11 +70,7 @@ internal sealed class DrillRegion : IAsyncDisposable
     /// <summary>IDs of all tenants that have callers, including those of earlier drills.</summary>
     public HashSet<string> Tenants { get; } = [];
 
-    /// <summary>Name of an edge that receives no new requests, or null.</summary>
-    public string? WithdrawnEdge { get; set; }
-
-    public IReadOnlyList<Uri> EdgeAddresses =>
-        [.. Region.Edges.Where(edge => edge.Name != WithdrawnEdge).Select(edge => edge.Start.Address)];
+    public IReadOnlyList<Uri> EdgeAddresses => [.. Region.Edges.Select(edge => edge.Start.Address)];
 
     public IReadOnlyList<Target> BrokerTargets =>
     [
