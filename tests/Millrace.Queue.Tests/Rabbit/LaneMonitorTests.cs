@@ -45,6 +45,19 @@ public sealed class LaneMonitorTests
     }
 
     [Fact]
+    public void HasLeader_OnlyRightAfterPollThatFoundConsumers_IsTrue()
+    {
+        (_monitor.Depth, _monitor.Consumers) = (0, 0);
+        Assert.False(_monitor.HasLeader);
+        (_monitor.Depth, _monitor.Consumers) = (0, 1);
+        Assert.True(_monitor.HasLeader);
+
+        _time.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.False(_monitor.HasLeader);
+    }
+
+    [Fact]
     public void IsActive_FollowsDepthAndRecentConfirms()
     {
         Assert.False(_monitor.IsActive);

@@ -18,7 +18,9 @@ public sealed class StoppedReplicaTests(SharedRabbit shared) : IAsyncLifetime
     private const int Consumers = 5;
 
     private readonly ConcurrentDictionary<int, bool> _seen = new();
+    private readonly ConcurrentDictionary<Consumer, bool> _active = new();
     private readonly List<Consumer> _consumers = [];
+    private readonly List<Task> _taking = [];
     private RabbitStore _store = null!;
 
     public async ValueTask InitializeAsync()
@@ -41,12 +43,29 @@ public sealed class StoppedReplicaTests(SharedRabbit shared) : IAsyncLifetime
     [Fact]
     public Task Tickets_OneAtATime_AreDeliveredThroughOtherNodes() => WithStoppedReplicaAsync(async queue =>
     {
-        for (var number = 1; number <= 6; number++)
-        {
-            await EnqueueAsync(queue, number);
-            await Wait.UntilAsync(() => _seen.ContainsKey(number), $"ticket {number} arrives");
-        }
+        for (var i = 0; i <= Consumers; i++) await DeliverNextAsync(queue);
     });
+
+    // The queue never has ready messages here, because the leader assigns each one to a consumer.
+    [Fact]
+    public async Task Tickets_ForActiveConsumers_AreDeliveredWithoutWaitingForSilenceMax()
+    {
+        _store.Options = _store.Options with { SilenceMax = TimeSpan.FromHours(1) };
+        var edge = _store.Queue();
+        StartConsumers();
+        await Wait.UntilAsync(
+            async () =>
+            {
+                await DeliverNextAsync(edge);
+                return _active.Count == Consumers;
+            },
+            "every consumer has received a ticket");
+
+        await WithStoppedReplicaAsync(async queue =>
+        {
+            for (var i = 0; i <= Consumers; i++) await DeliverNextAsync(queue);
+        });
+    }
 
     private async Task WithStoppedReplicaAsync(Func<RabbitTicketQueue, Task> act)
     {
@@ -58,8 +77,7 @@ public sealed class StoppedReplicaTests(SharedRabbit shared) : IAsyncLifetime
             "the queue exists");
         var node = _store.Cluster.Nodes.First(node => node.Name != leader);
         await EvaluateAsync(node, "stop_server", name);
-        _consumers.AddRange(Enumerable.Range(0, Consumers).Select(_ => new Consumer(_store.Queue(), credit: 2)));
-        var taking = _consumers.Select(consumer => consumer.HoldAllAsync(Take)).ToList();
+        if (_consumers.Count == 0) StartConsumers();
         try
         {
             await act(queue);
@@ -68,9 +86,22 @@ public sealed class StoppedReplicaTests(SharedRabbit shared) : IAsyncLifetime
         {
             await EvaluateAsync(node, "restart_server", name);
             foreach (var consumer in _consumers) await consumer.StopAsync();
-            await Task.WhenAll(taking);
+            await Task.WhenAll(_taking);
             foreach (var consumer in _consumers) await consumer.DisposeAsync();
         }
+    }
+
+    private void StartConsumers()
+    {
+        _consumers.AddRange(Enumerable.Range(0, Consumers).Select(_ => new Consumer(_store.Queue(), credit: 2)));
+        _taking.AddRange(_consumers.Select(consumer => consumer.HoldAllAsync(lease => Take(consumer, lease))));
+    }
+
+    private async Task DeliverNextAsync(RabbitTicketQueue queue)
+    {
+        var number = _seen.Count + 1;
+        await EnqueueAsync(queue, number);
+        await Wait.UntilAsync(() => _seen.ContainsKey(number), $"ticket {number} arrives");
     }
 
     private static async Task EnqueueAsync(RabbitTicketQueue queue, int number) => Assert.Equal(
@@ -80,8 +111,9 @@ public sealed class StoppedReplicaTests(SharedRabbit shared) : IAsyncLifetime
     private static Task<string> EvaluateAsync(RabbitNode node, string what, string queue) =>
         node.EvaluateAsync($"ra:{what}(quorum_queues, {{'%2F_{queue}', node()}})");
 
-    private void Take(ILease lease)
+    private void Take(Consumer consumer, ILease lease)
     {
+        _active[consumer] = true;
         _seen[lease.Ticket.Number()] = true;
         _ = lease.CompleteAsync().AsTask();
     }

@@ -23,7 +23,8 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _store = new RabbitStore(await shared.ClusterAsync());
-        _store.Options = _store.Options with { Cells = 2, SilenceMax = TimeSpan.FromHours(1) };
+        var never = TimeSpan.FromHours(1);
+        _store.Options = _store.Options with { Cells = 2, SilenceMax = never, ActiveSilenceMax = never };
         _listener.InstrumentPublished = (instrument, listener) =>
         {
             if (instrument.Meter.Scope == _store.Meters) listener.EnableMeasurementEvents(instrument);

@@ -145,6 +145,14 @@ public sealed record RabbitQueueOptions : IValidatableObject
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>
+    /// A shorter <c>SilenceMax</c> for a consumer of interactive conversions that has received one within that time.
+    /// It lets dropped conversions reach a worker before their deadline. Range: 2 seconds to 1 hour. Default: 3
+    /// seconds.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:02", "01:00:00")]
+    public TimeSpan ActiveSilenceMax { get; init; } = TimeSpan.FromSeconds(3);
+
+    /// <summary>
     /// Maximum time that a busy worker keeps a prefetched ticket before it requeues the ticket. Keep this well below
     /// the broker's <c>consumer_timeout</c>. Range: 100 ms to 1 h. Default: 10 min.
     /// </summary>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit.Links;
 
 namespace Millrace.Queue.Rabbit.Leases;
@@ -10,7 +11,7 @@ namespace Millrace.Queue.Rabbit.Leases;
 /// were assigned to the consumer but never arrived.
 /// </summary>
 internal sealed partial class LaneConsumer(
-    string queue, int firstNode, RabbitBroker broker, RabbitQueueOptions options, LeaseDispatcher dispatcher,
+    string queue, Lane lane, int firstNode, RabbitBroker broker, RabbitQueueOptions options, LeaseDispatcher dispatcher,
     OpenSubscriptions open, Func<ushort> prefetch, LaneMonitor monitor,
     Func<LaneSubscription, LaneDelivery, Task> arrived, TimeProvider time, ILogger logger)
 {
@@ -24,6 +25,7 @@ internal sealed partial class LaneConsumer(
     public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(3);
 
     private readonly ConsumerNodeSelector<NodeSession> _nodes = new(firstNode, time);
+    private long _lastDelivery;
 
     // If the queue leader hangs, basic.consume can block for longer than the election of a new leader takes.
     private TimeSpan SubscribeTimeout => options.ConfirmTimeout * 2;
@@ -66,8 +68,15 @@ internal sealed partial class LaneConsumer(
 
     // A subscription with buffered tickets is waiting for the worker. Leaving it would use up one of their deliveries.
     private bool IsIdleOrStalled(LaneSubscription subscription) =>
-        (subscription.IdleTime > options.SilenceMax && !dispatcher.HasBuffered(subscription))
-        || IsStalled(subscription);
+        (IsSilent(subscription.IdleTime) && !dispatcher.HasBuffered(subscription)) || IsStalled(subscription);
+
+    // Dropped deliveries are not ready messages, so only the silence reveals them. During an election, silence is
+    // expected, and cancelling the consumer would block its channel.
+    private bool IsSilent(TimeSpan idle) =>
+        idle > options.SilenceMax || (idle > options.ActiveSilenceMax && ExpectsConversions() && monitor.HasLeader);
+
+    private bool ExpectsConversions() => lane == Lane.Interactive
+        && Volatile.Read(ref _lastDelivery) is not 0 and var at && time.GetElapsedTime(at) < options.SilenceMax;
 
     // A healthy broker always delivers ready messages to a consumer that has prefetch capacity.
     private bool IsStalled(LaneSubscription subscription) =>
@@ -93,6 +102,7 @@ internal sealed partial class LaneConsumer(
 
     private Task OnDeliveryAsync(LaneSubscription subscription, LaneDelivery delivery)
     {
+        Volatile.Write(ref _lastDelivery, time.GetTimestamp());
         _nodes.RecordDelivery(subscription.Node, delivery.Deliveries > 1);
         return arrived(subscription, delivery);
     }

@@ -41,7 +41,7 @@ internal sealed class LeaseStream
             .. from cell in Enumerable.Range(0, options.Cells)
                from lane in lanes
                select new LaneConsumer(
-                   broker.Topology.GetQueueName(cell, lane), RabbitTopology.GetPreferredNode(cell, lane) + offset,
+                   broker.Topology.GetQueueName(cell, lane), lane, RabbitTopology.GetPreferredNode(cell, lane) + offset,
                    broker, options, _dispatcher, open, () => GetPrefetchCount(lane), cells[cell].GetLaneMonitor(lane),
                    (subscription, delivery) => OnDeliveryAsync(cell, lane, subscription, delivery), time, logger),
         ];

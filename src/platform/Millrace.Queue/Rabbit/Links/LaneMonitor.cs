@@ -8,6 +8,7 @@ namespace Millrace.Queue.Rabbit.Links;
 internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
 {
     private static readonly TimeSpan RecentWindow = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LeaderWindow = TimeSpan.FromSeconds(0.5);
 
     private long _late;
     private long _confirmed;
@@ -37,6 +38,11 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
         get => Interlocked.Read(ref _consumers);
         set => Interlocked.Exchange(ref _consumers, value);
     }
+
+    /// <summary>
+    /// Whether a poll has just shown that the queue has a leader. Without one, a poll hangs or finds no consumers.
+    /// </summary>
+    public bool HasLeader => Consumers > 0 && time.GetElapsedTime(Interlocked.Read(ref _seen)) < LeaderWindow;
 
     /// <summary>
     /// How long the queue has continuously had ready messages, as of the last poll. Zero if the queue is empty or no
