@@ -36,7 +36,7 @@ internal static class QueueReplicas
     /// its disk, rejoins it and adds a replica of every queue. Removing and adding only the dead replicas is not
     /// enough, because RabbitMQ 3.10 loses such a replica at the node's next start.
     /// </summary>
-    /// <param name="brokers">The cluster. All nodes must be running.</param>
+    /// <param name="brokers">The cluster. All other nodes must be running.</param>
     /// <param name="names">Names of the nodes to rebuild.</param>
     public static async Task RebuildAsync(
         RabbitCluster brokers, IEnumerable<string> names, CancellationToken cancellationToken)
@@ -47,12 +47,8 @@ internal static class QueueReplicas
             var node = brokers.Nodes.Single(node => node.Name == name);
             var other = brokers.Nodes.First(node => node.Name != name);
             // Stream replicas can be deleted only while the node runs. Queue replicas are best removed after it stops.
-            foreach (var stream in await StreamsAsync(other))
-            {
-                await other.RunToolAsync(
-                    "rabbitmq-streams", "delete_replica", stream, name);
-            }
-            await node.KillAsync();
+            foreach (var stream in await StreamsAsync(other)) await DeleteReplicaAsync(other, stream, name);
+            await node.KillIfRunningAsync();
             await other.RunToolAsync("rabbitmq-queues", "shrink", name);
             await other.ControlAsync("forget_cluster_node", name);
             node.Wipe();
@@ -61,6 +57,19 @@ internal static class QueueReplicas
             await other.RunToolAsync("rabbitmq-queues", "grow", name, "all");
             // By name, because RabbitMQ does not list a stream whose leader was on a node that had crashed.
             await AddReplicaAsync(other, PoisonStream.Name, name, cancellationToken);
+        }
+    }
+
+    private static async Task DeleteReplicaAsync(RabbitNode other, string stream, string name)
+    {
+        try
+        {
+            await other.RunToolAsync("rabbitmq-streams", "delete_replica", stream, name);
+        }
+        catch (InvalidOperationException exception)
+            when (exception.Message.Contains("node_not_running", StringComparison.Ordinal))
+        {
+            // RabbitMQ can exit some time after its disk was full. The runbook skips this step for such a node.
         }
     }
 
