@@ -10,6 +10,7 @@ using Millrace.Imaging.Conversions;
 using Millrace.Testing;
 using Millrace.Worker.Edges;
 using Millrace.Worker.Leases;
+using Millrace.Worker.Poison;
 using Millrace.Worker.Pool;
 using Millrace.Worker.Scheduling;
 
@@ -59,6 +60,10 @@ internal sealed class RunningWorker : IAsyncDisposable
     public LeaseHealth Health => _host.Services.GetRequiredService<LeaseHealth>();
 
     public EdgeClocks Clocks => _host.Services.GetRequiredService<EdgeClocks>();
+
+    public string Build => _host.Services.GetRequiredService<LocalWorker>().Build;
+
+    public PoisonDetector Detector => _host.Services.GetRequiredService<PoisonDetector>();
 
     public EdgePaces Paces => _host.Services.GetRequiredService<EdgePaces>();
 

@@ -304,19 +304,6 @@ public sealed partial class PoisonTests
     }
 
     [Fact]
-    public async Task Interruption_DuringShutdown_RecordsNoStrike()
-    {
-        await using var worker = await RunningWorker.StartAsync(
-            RunningWorker.Faulty with { ConversionTimeout = TimeSpan.FromSeconds(2) });
-        worker.BeginShutdown();
-
-        var outcome = await worker.ConvertAsync(worker.Ticket(BadImage.Faulty("hang")));
-
-        Assert.Equal(ConversionFailure.WorkerLost, outcome.Failure);
-        Assert.Empty(worker.Ledger.Strikes);
-    }
-
-    [Fact]
     public async Task Kernel_KilledBeforeItReadsTheImage_DoesNotCountAsAttempt()
     {
         await using var kernel = await TestKernel.StartAsync(

@@ -36,10 +36,11 @@ internal sealed partial class PoisonDetector(
     /// </summary>
     /// <param name="start">The image's status when the conversion started.</param>
     /// <param name="request">The request that the kernel was processing.</param>
-    /// <returns>Null for an interruption during shutdown, which the shutdown has probably caused.</returns>
-    public Strike? RecordStrike(PoisonStatus start, KernelTermination death, ConversionRequest request)
+    /// <param name="isStopping">Whether this worker can no longer retry the conversion.</param>
+    /// <returns>Null for an external kill during shutdown, which the shutdown has probably caused.</returns>
+    public Strike? RecordStrike(PoisonStatus start, KernelTermination death, ConversionRequest request, bool isStopping)
     {
-        if (death.IsInterruption && lifetime is { ApplicationStopping.IsCancellationRequested: true }) return null;
+        if (death.IsExternalKill && lifetime is { ApplicationStopping.IsCancellationRequested: true }) return null;
         var (suspect, hasWatermark) = (start.Suspect, !request.Watermark.IsEmpty);
 
         // If the transform or the watermark may be the cause, only this request gets the strike. Otherwise an attacker
@@ -47,8 +48,9 @@ internal sealed partial class PoisonDetector(
         var (fingerprint, round) = hasWatermark || death.IsAtLimit
             ? (suspect.Request, start.RequestRound)
             : (suspect.Image, start.Image.NextRound);
+        var id = isStopping ? suspect.GetHandoverId(fingerprint, round) : newId();
         var strike = new Strike(
-            newId(), fingerprint, suspect.Tenant, ToCrashCause(death), self.Name, time.GetUtcNow(),
+            id, fingerprint, suspect.Tenant, ToCrashCause(death), self.Name, time.GetUtcNow(),
             death.IsInterruption && !hasWatermark ? suspect.Request : null, suspect.GetChargedWorkKind(death, request),
             new StrikeAttempt(round, IsIsolated: start.Verdict != PoisonVerdict.Clear));
         pending.Add(strike);

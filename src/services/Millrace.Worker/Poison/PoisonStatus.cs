@@ -16,6 +16,11 @@ internal sealed record PoisonStatus(
     /// </summary>
     public bool IsConfirmed => Verdict == PoisonVerdict.Quarantined || Request.Verdict == PoisonVerdict.Held;
 
+    /// <summary>Whether a stopping worker has left the confirmation of a strike to this ticket.</summary>
+    public bool IsHandedOver => Verdict != PoisonVerdict.Clear && Image.Active.Concat(Request.Active).Any(strike =>
+        strike is { NeedsConfirmation: true, Attempt.Round: var round }
+        && strike.Id == Suspect.GetHandoverId(strike.Fingerprint, round));
+
     /// <summary>
     /// The round of a strike against the request. The retry after a lost worker or a killed kernel follows that event,
     /// although a hang in the interrupted attempt may be recorded later.

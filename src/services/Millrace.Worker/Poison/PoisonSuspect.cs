@@ -26,6 +26,8 @@ internal sealed record PoisonSuspect(
     /// </summary>
     private const int SuspectDeliveries = 3;
 
+    public Guid TicketId { get; init; }
+
     public static PoisonSuspect Create(ILease lease, string build) => Create(lease.Ticket, lease.Deliveries, build);
 
     /// <summary>Creates the lookup data for a ticket, or for one transform of a durable job.</summary>
@@ -41,11 +43,21 @@ internal sealed record PoisonSuspect(
             Fingerprint.ForImage(ticket.ContentHash, build),
             Fingerprint.ForRequest(ticket.ContentHash, build, ticket.Transform),
             ticket.Tenant,
-            IsFlagged: ticket.Strikes > 0 || starts >= SuspectDeliveries);
+            IsFlagged: ticket.Strikes > 0 || starts >= SuspectDeliveries)
+        {
+            TicketId = ticket.Id,
+        };
         return source is { } format && OperationSerializer.Read(ticket.Transform, default, default) is { } request
             ? suspect.WithWorkKind(format, request.Workload)
             : suspect;
     }
+
+    /// <summary>
+    /// Returns the ID of a strike whose worker is stopping and cannot confirm it. The next worker that leases the
+    /// ticket recognizes the ID and takes over.
+    /// </summary>
+    public Guid GetHandoverId(Fingerprint fingerprint, int round) =>
+        PoisonEvent.DeriveId(FormattableString.Invariant($"handover {TicketId} {fingerprint.Text} {round}"));
 
     /// <summary>Returns a copy that includes the source and output formats, once the source format is known.</summary>
     public PoisonSuspect WithWorkKind(ImageFormat source, Transform transform) =>

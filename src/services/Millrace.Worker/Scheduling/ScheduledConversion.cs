@@ -68,15 +68,19 @@ internal sealed class ScheduledConversion(
     private PoisonStatus GetStatus()
     {
         var status = detector.GetStatus(work.Suspect);
+        _isConfirming |= status.IsHandedOver && !stopping.IsCancellationRequested;
         var isIsolated = (status.Verdict == PoisonVerdict.Clear && _attempts.IsRetry)
             || (status.Verdict == PoisonVerdict.Unconfirmed && _isConfirming);
         return isIsolated ? status with { Verdict = PoisonVerdict.Suspect } : status;
     }
 
+    // A stopping worker rejects the request at once. A requeued ticket would take over the confirmation of its own
+    // strike, although another conversion is already confirming an earlier one.
     private async ValueTask<PoisonStatus> WaitForConfirmationAsync()
     {
         var (status, start) = (GetStatus(), time.GetTimestamp());
-        while (status.Verdict == PoisonVerdict.Unconfirmed && time.GetElapsedTime(start) < ConfirmationWait)
+        while (status.Verdict == PoisonVerdict.Unconfirmed && time.GetElapsedTime(start) < ConfirmationWait
+            && !stopping.IsCancellationRequested)
         {
             await slot.DelayAsync(ConfirmationPoll);
             status = GetStatus();
@@ -144,7 +148,7 @@ internal sealed class ScheduledConversion(
         var result = await _attempts.CallAsync(kernel, request, queued);
         if (result is not { Held: true, Death: { IsCausedByService: false } death }) return new(result, null);
         var failed = result.Outcome is null ? status : further[result.Further.Count];
-        return new(result, detector.RecordStrike(failed, death, request));
+        return new(result, detector.RecordStrike(failed, death, request, stopping.IsCancellationRequested));
     }
 
     // Stores the strike, and gives the result an outcome if it must not be retried here. Memory pressure is reported as
