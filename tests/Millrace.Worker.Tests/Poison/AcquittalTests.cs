@@ -180,10 +180,9 @@ public sealed class AcquittalTests
         worker.Edge.OnStarted = _ => Assert.True(
             worker.Ledger.AddStrikeAsync(meanwhile, TestContext.Current.CancellationToken).IsCompletedSuccessfully);
 
-        var outcome = await worker.ConvertAsync(ticket);
+        Assert.Null((await worker.ConvertAsync(ticket)).Failure);
         await acquitted;
 
-        Assert.Null(outcome.Failure);
         var left = Assert.Single(worker.Ledger.GetHistory(meanwhile.Fingerprint).GetLiftable(meanwhile.Request!.Value));
         Assert.Equal(meanwhile.Id, left.Id);
     }
