@@ -110,17 +110,19 @@ internal sealed partial class ShippingLoop(
             await ShipAllAsync(current, cancellationToken);
             return;
         }
-        while (IsDue() && await ShipAsync(current, cancellationToken))
+        var isDue = _cutAt is not { } at || time.GetElapsedTime(at) >= delivery.Interval;
+
+        // Later records wait for the next iteration. In a busy process, some arrive during every shipment.
+        var through = isDue ? current.Last : current.Last - delivery.RecordsMax + 1;
+        while ((current.Progress.Cut is not null || current.Progress.Done < through)
+            && await ShipAsync(current, cancellationToken))
         {
         }
-        if (!IsDue()) return;
+        if (!isDue) return;
         current.AdvanceCheckpointTime();
         await PutCheckpointAsync(current, hasEnded: false, cancellationToken);
         _cutAt = time.GetTimestamp();
     }
-
-    private bool IsDue() => _cutAt is not { } at || time.GetElapsedTime(at) >= delivery.Interval
-        || current.Progress.Cut is not null || current.Last - current.Progress.Done >= delivery.RecordsMax;
 
     private async Task ShipAllAsync(EpochJournal epoch, CancellationToken cancellationToken)
     {
