@@ -86,6 +86,15 @@ def move_inline_scripts(site: Path) -> None:
         page.write_text(text)
 
 
+def remove_search_throttle(site: Path) -> None:
+    """Fixes the search of the theme's version 8, which never starts if a visitor types early.
+
+    While its worker is busy, the theme keeps only the latest message, so a query can replace the index.
+    """
+    for script in site.glob("assets/javascripts/bundle.*.js"):
+        script.write_text(re.sub(r"[\w$]+\(\(\)=>\w+,\{leading:!0,trailing:!0\}\),", "", script.read_text()))
+
+
 def remove_unused_files(site: Path) -> None:
     """Removes the source maps, and the search support for other languages."""
     shutil.rmtree(site / "assets/javascripts/lunr")
@@ -126,6 +135,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as work:
         build(site, Path(work, "sources"))
     move_inline_scripts(site)
+    remove_search_throttle(site)
     remove_unused_files(site)
     if broken := sorted(find_broken_links(site)):
         sys.exit("\n".join(broken))

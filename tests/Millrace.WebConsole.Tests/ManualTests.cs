@@ -29,9 +29,19 @@ public sealed class ManualTests(ConsoleFixture console)
         tab.Page.Context.Console += (_, message) => errors.AddRange(message.Type == "error" ? [message.Text] : []);
         await tab.ScreenshotAsync("manual-link");
 
+        // The visitor types after the index has arrived, but before the search's worker has started.
+        var typed = new TaskCompletionSource();
+        await tab.Page.Context.RouteAsync("**/workers/search.*.js", async route =>
+        {
+            await typed.Task;
+            await route.ContinueAsync();
+        });
         var manual = await tab.Page.RunAndWaitForPopupAsync(
             () => tab.Page.GetByRole(AriaRole.Link, ManualLink).ClickAsync());
+        await manual.WaitForFunctionAsync(
+            "() => performance.getEntriesByType('resource').some(entry => entry.name.endsWith('search_index.json'))");
         await manual.GetByRole(AriaRole.Textbox, new() { Name = "Search" }).PressSequentiallyAsync("matroska");
+        typed.SetResult();
         await manual.Locator(".md-search-result__link[href*='guides/video.html']").First.ClickAsync();
 
         await Expect(manual).ToHaveURLAsync(new Regex("/console/_manual/docs/guides/video.html"));
