@@ -12,12 +12,10 @@ public sealed class WorkerSpeedTableTests
     public void GetRatio_WhenWorkerIsThreeTimesSlower_IsThree()
     {
         var table = Fleet(3);
-        RecordSamples(table, 0, ImageFormat.Jpeg, 30);
-        RecordSamples(table, 1, ImageFormat.Jpeg, 10);
-        RecordSamples(table, 2, ImageFormat.Jpeg, 10);
+        RecordSamples(table, ImageFormat.Jpeg, 30, 10, 10);
 
-        Assert.Equal(3, table.GetRatio(Worker(0), Now)!.Value, 3);
-        Assert.Equal(1, table.GetRatio(Worker(1), Now)!.Value, 3);
+        AssertNear(3, table.GetRatio(Worker(0), Now));
+        AssertNear(1, table.GetRatio(Worker(1), Now));
         Assert.True(table.IsSkipped(Worker(0), Now));
     }
 
@@ -25,22 +23,17 @@ public sealed class WorkerSpeedTableTests
     public void GetRatio_AcrossFormats_IsGeometricMean()
     {
         var table = Fleet(3);
-        foreach (var format in new[] { ImageFormat.Jpeg, ImageFormat.Avif })
-        {
-            RecordSamples(table, 1, format, 10);
-            RecordSamples(table, 2, format, 10);
-        }
-        RecordSamples(table, 0, ImageFormat.Jpeg, 40);
-        RecordSamples(table, 0, ImageFormat.Avif, 10);
+        RecordSamples(table, ImageFormat.Jpeg, 40, 10, 10);
+        RecordSamples(table, ImageFormat.Avif, 10, 10, 10);
 
-        Assert.Equal(2, table.GetRatio(Worker(0), Now)!.Value, 3);
+        AssertNear(2, table.GetRatio(Worker(0), Now));
     }
 
     [Fact]
     public void GetRatio_WithOneWorker_IsNull()
     {
         var table = Fleet(1);
-        RecordSamples(table, 0, ImageFormat.Jpeg, 30);
+        RecordSamples(table, ImageFormat.Jpeg, 30);
 
         Assert.Null(table.GetRatio(Worker(0), Now));
         Assert.True(table.TryAdmit(Worker(0), Now));
@@ -50,10 +43,9 @@ public sealed class WorkerSpeedTableTests
     public void IsSkipped_WithTwoWorkers_IsFalse()
     {
         var table = Fleet(2);
-        RecordSamples(table, 0, ImageFormat.Jpeg, 90);
-        RecordSamples(table, 1, ImageFormat.Jpeg, 10);
+        RecordSamples(table, ImageFormat.Jpeg, 90, 10);
 
-        Assert.Equal(9, table.GetRatio(Worker(0), Now)!.Value, 3);
+        AssertNear(9, table.GetRatio(Worker(0), Now));
         Assert.False(table.IsSkipped(Worker(0), Now));
         Assert.Equal(WorkerSpeedTable.SlowAbove, table.GetReportedRatio(Worker(0), Now));
     }
@@ -62,9 +54,47 @@ public sealed class WorkerSpeedTableTests
     public void GetReportedRatio_ForSkippedWorker_IsNotCapped()
     {
         var table = Fleet(3);
-        foreach (var worker in new[] { 0, 1, 2 }) RecordSamples(table, worker, ImageFormat.Jpeg, worker == 0 ? 90 : 10);
+        RecordSamples(table, ImageFormat.Jpeg, 90, 10, 10);
 
-        Assert.Equal(9, table.GetReportedRatio(Worker(0), Now)!.Value, 3);
+        AssertNear(9, table.GetReportedRatio(Worker(0), Now));
+    }
+
+    [Theory]
+    [InlineData(200, 10, 1)]
+    [InlineData(10, 200, 2)]
+    public void IsSkipped_WhenAllWorkersChangeSpeedTogether_IsFalse(double before, double after, int quietWorkers)
+    {
+        var table = Fleet(3);
+        RecordSamples(table, ImageFormat.Jpeg, before, before, before);
+
+        for (var round = 0; round < 200; round++)
+        {
+            // A quiet worker receives a quarter as many conversions from this edge as the others.
+            for (var worker = round % 4 == 0 ? 0 : quietWorkers; worker < 3; worker++)
+                Record(table, worker, ImageFormat.Jpeg, after);
+            var now = Now + TimeSpan.FromSeconds(round);
+            Assert.DoesNotContain(Enumerable.Range(0, 3), worker => table.IsSkipped(Worker(worker), now));
+        }
+    }
+
+    [Theory]
+    [InlineData(10, false)]
+    [InlineData(100, true)]
+    public void IsSkipped_AfterFifteenRechecks_FollowsCurrentSpeed(double msPerMegapixel, bool isSkipped)
+    {
+        var table = Fleet(3);
+        RecordSamples(table, ImageFormat.Jpeg, 100, 10, 10);
+        var now = Now;
+        Assert.True(table.IsSkipped(Worker(0), now));
+
+        for (var recheck = 0; recheck < 15; recheck++)
+        {
+            for (var i = 0; i < 40; i++) Record(table, 1 + (i % 2), ImageFormat.Jpeg, 10);
+            Record(table, 0, ImageFormat.Jpeg, msPerMegapixel);
+            now += WorkerSpeedTable.RecheckEvery;
+        }
+
+        Assert.Equal(isSkipped, table.IsSkipped(Worker(0), now));
     }
 
     [Fact]
@@ -128,7 +158,11 @@ public sealed class WorkerSpeedTableTests
                 if (kind == 0 && living.Add(worker)) table.Join(worker);
                 if (kind == 1 && amount > 900 && living.Remove(worker)) table.Leave(worker);
                 if (kind == 2) table.RecordFailure(worker, now);
-                if (kind == 3) RecordSamples(table, number, ImageFormat.Webp, amount);
+                if (kind == 3)
+                {
+                    RecordSamples(
+                        table, ImageFormat.Webp, [.. Enumerable.Range(0, 9).Select(i => i < number ? amount : 1)]);
+                }
                 Assert.True(living.Count(member => table.IsSkipped(member, now)) <= living.Count / 3);
             }
         });
@@ -140,11 +174,24 @@ public sealed class WorkerSpeedTableTests
         return table;
     }
 
-    private static void RecordSamples(WorkerSpeedTable table, int worker, ImageFormat format, double msPerMegapixel)
+    // The workers convert during the same period, and their results arrive in a random order.
+    private static void RecordSamples(WorkerSpeedTable table, ImageFormat format, params double[] msPerMegapixel)
     {
+        var random = new Random(1);
+        var workers = Enumerable.Range(0, msPerMegapixel.Length).ToArray();
         for (var i = 0; i < 50; i++)
-            table.RecordConversion(Worker(worker), format, TimeSpan.FromMilliseconds(msPerMegapixel * 2), 2_000_000);
+        {
+            random.Shuffle(workers);
+            foreach (var worker in workers) Record(table, worker, format, msPerMegapixel[worker]);
+        }
     }
+
+    private static void Record(WorkerSpeedTable table, int worker, ImageFormat format, double msPerMegapixel) =>
+        table.RecordConversion(Worker(worker), format, TimeSpan.FromMilliseconds(msPerMegapixel * 2), 2_000_000);
+
+    // A ratio is an estimate, because the fleet's recent speed depends on the order of the results.
+    private static void AssertNear(double expected, double? ratio) =>
+        Assert.InRange(ratio!.Value, expected * 0.9, expected * 1.1);
 
     private static Guid Worker(int number) => new(number + 1, 0, 0, new byte[8]);
 }

@@ -14,6 +14,12 @@ internal sealed class WorkerSpeed
     /// <summary>The smoothing divisor of the moving average. Each new sample has a weight of 1/N.</summary>
     private const int SmoothingDivisor = 64;
 
+    /// <summary>
+    /// The divisor while the worker is skipped. It then yields one sample per recheck, and would otherwise stay skipped
+    /// for minutes after it has recovered.
+    /// </summary>
+    private const int SkippedDivisor = 8;
+
     // The means are logarithmic, so an image that takes ten times as long has no more influence than one that takes a
     // tenth of the time.
     private readonly Dictionary<ImageFormat, (double Mean, int Count)> _formats = [];
@@ -33,11 +39,12 @@ internal sealed class WorkerSpeed
 
     public bool IsSlow => Ratio > WorkerSpeedTable.SlowAbove;
 
-    public void RecordSample(ImageFormat format, double msPerMegapixel)
+    /// <summary>Records the logarithm of a conversion's time relative to the fleet's recent times.</summary>
+    public void RecordSample(ImageFormat format, double logRatio)
     {
         var (mean, count) = _formats.GetValueOrDefault(format);
-        var over = Math.Min(count + 1, SmoothingDivisor);
-        _formats[format] = (mean + ((Math.Log(msPerMegapixel) - mean) / over), count + 1);
+        var over = Math.Min(count + 1, IsSkipped ? SkippedDivisor : SmoothingDivisor);
+        _formats[format] = (mean + ((logRatio - mean) / over), count + 1);
     }
 
     public void RecordFailure(TimeSpan now)

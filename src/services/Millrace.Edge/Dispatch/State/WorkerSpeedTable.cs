@@ -28,7 +28,17 @@ public sealed class WorkerSpeedTable
     /// <summary>The maximum number of disconnected workers whose failure history is retained.</summary>
     private const int DisconnectedMax = 1000;
 
+    /// <summary>
+    /// The smoothing divisor of the fleet's recent time. With a larger value, it lags behind changes of the whole
+    /// fleet. With a smaller one, a slow worker's own samples distort its ratio.
+    /// </summary>
+    private const int RecentDivisor = 12;
+
     private readonly Dictionary<Guid, WorkerSpeed> _workers = [];
+
+    // The logarithm of the fleet's recent time per megapixel. Samples are relative to it, because workers receive
+    // different numbers of them: after a slow period of the whole fleet, the one with the fewest would look slow.
+    private readonly Dictionary<ImageFormat, double> _recent = [];
     private TimeSpan? _computedAt;
 
     /// <summary>Records that a worker's session has started.</summary>
@@ -56,8 +66,11 @@ public sealed class WorkerSpeedTable
     /// <param name="pixels">The number of source pixels across all frames that were used.</param>
     public void RecordConversion(Guid worker, ImageFormat result, TimeSpan converted, long pixels)
     {
-        if (pixels > 0 && converted > TimeSpan.Zero && _workers.TryGetValue(worker, out var pace))
-            pace.RecordSample(result, converted.TotalMilliseconds / (pixels / 1_000_000.0));
+        if (pixels <= 0 || converted <= TimeSpan.Zero || !_workers.TryGetValue(worker, out var pace)) return;
+        var sample = Math.Log(converted.TotalMilliseconds / (pixels / 1_000_000.0));
+        var recent = _recent.GetValueOrDefault(result, sample);
+        pace.RecordSample(result, sample - recent);
+        _recent[result] = recent + ((sample - recent) / RecentDivisor);
     }
 
     /// <summary>Records that a worker was lost or delivered an invalid result.</summary>
