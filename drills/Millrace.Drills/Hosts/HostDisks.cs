@@ -1,3 +1,5 @@
+using Millrace.Harness.Hosts;
+
 namespace Millrace.Drills.Hosts;
 
 /// <summary>The private disks of the hosts.</summary>
@@ -23,6 +25,12 @@ internal sealed class HostDisks : IAsyncDisposable
     /// <param name="path">The mount point, relative to <see cref="Folder"/>.</param>
     public async Task<HostDisk> CreateAsync(string host, string path, int megabytes) =>
         _disks[host] = await HostDisk.CreateAsync(Path.Combine(Folder, path), megabytes);
+
+    /// <summary>Writes all cached data to the disks.</summary>
+    public async Task FlushAsync()
+    {
+        foreach (var disk in _disks.Values) await Shell.RunAsync($"sync --file-system {disk.Folder}");
+    }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

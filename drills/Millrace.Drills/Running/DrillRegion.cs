@@ -126,6 +126,10 @@ internal sealed class DrillRegion : IAsyncDisposable
                 options, network, disks, await RunningRegion.StartAsync(options, cancellationToken), startedAt);
             var seconds = (TimeProvider.System.GetUtcNow() - startedAt).TotalSeconds;
             Console.Out.WriteLine($"  all processes started after {seconds:0} s");
+
+            // RabbitMQ never flushes the settings that it writes on its first start. By default, Linux does so within
+            // 30 s, but a test machine can be set to wait until after the first simulated power failure.
+            await disks.FlushAsync();
             await region.BuildOracleAsync();
             if (!options.HasPackagedSettings) await region.WarmUpAsync(cancellationToken);
             return region;
