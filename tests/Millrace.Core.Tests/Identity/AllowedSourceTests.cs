@@ -20,6 +20,7 @@ public sealed class AllowedSourceTests
     [InlineData("https", ".example.org", null, "https://example.org/a.jpg", false)]
     [InlineData("https", ".example.org", null, "https://evilexample.org/a.jpg", false)]
     [InlineData("https", ".example.org", null, "https://example.org.evil.net/a.jpg", false)]
+    [InlineData("https", ".example.org", null, "https://a\u05D0.example.org/a.jpg", false)]
     public void Matches_ChecksSchemeHostAndPort(string scheme, string host, int? port, string url, bool covers) =>
         Assert.Equal(covers, new AllowedSource(scheme, host, port).Matches(new Uri(url)));
 }

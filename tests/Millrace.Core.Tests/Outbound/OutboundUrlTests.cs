@@ -1,6 +1,7 @@
 using System.Net;
 using CsCheck;
 using Millrace.Core.Outbound;
+using Millrace.Imaging.Dialects;
 
 namespace Millrace.Core.Tests.Outbound;
 
@@ -122,7 +123,7 @@ public sealed class OutboundUrlTests
         {
             var url = OutboundUrl.Check(text, Strict).Url;
             if (url is null) return true;
-            return !IPAddress.TryParse(url.IdnHost, out var address)
+            return !IPAddress.TryParse(url.GetAsciiHost(), out var address)
                 || AddressKinds.Classify(address) == AddressKind.Public;
         }, iter: 100_000);
     }

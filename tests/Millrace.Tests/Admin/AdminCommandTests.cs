@@ -70,6 +70,18 @@ public sealed class AdminCommandTests(ManagedServer server) : IClassFixture<Mana
     }
 
     [Fact]
+    public async Task SourcesAdd_WithInvalidHostName_IsAnErrorThatNamesTheOrigin()
+    {
+        const string Origin = "https://a\u05D0.example";
+        await CreateTenantAsync("Books");
+
+        var (code, _, errors) = await server.TryRunAsync("sources add Books " + Origin);
+
+        Assert.Equal(2, code);
+        Assert.Contains(Origin, errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task SigningPairs_AreListedUpToTheLimitAndDeletedOnlyIfTheyExist()
     {
         var tenant = await CreateTenantAsync("Blog");

@@ -56,7 +56,7 @@ public sealed class UrlInspectionTests
         [
             "/", "/", "/", "/img", "/t/", "/th/", "/info", "/plain/", "/unsafe", "https://a.example", "w:5", "pr:", ":",
             "/cdn-cgi/image/", "/_next/image?url=", "&w=640&q=75", "width=5", "5x5", "%", "%3A", "@", "#", "?", " ",
-            "é",
+            "é", "https://a\u05D0",
         ];
         var random = new Random(7);
         for (var i = 0; i < 5_000; i++)

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Millrace.Imaging.Dialects;
 
 namespace Millrace.TenantSettings;
 
@@ -12,12 +13,13 @@ internal static class SourceOrigin
     {
         var exact = text.Replace(Wildcard, "://", StringComparison.Ordinal);
         if (!Uri.TryCreate(exact, UriKind.Absolute, out var url)
-            || url is not { Scheme: "http" or "https", UserInfo: "", PathAndQuery: "/", Fragment: "" })
+            || url is not { Scheme: "http" or "https", UserInfo: "", PathAndQuery: "/", Fragment: "" }
+            || url.GetAsciiHost() is not { Length: > 0 } host)
         {
             throw new InvalidDataException(
                 $"'{text}' is not an origin. Specify a scheme and a host without a path, as in https://example.com.");
         }
-        var source = new JsonObject { ["scheme"] = url.Scheme, ["host"] = (exact == text ? "" : ".") + url.IdnHost };
+        var source = new JsonObject { ["scheme"] = url.Scheme, ["host"] = (exact == text ? "" : ".") + host };
         if (!url.IsDefaultPort) source["port"] = url.Port;
         return source;
     }

@@ -14,6 +14,24 @@ public static partial class WebUrl
         || url.StartsWith("http://", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
+    /// Returns a URL's host in ASCII, or an empty string if it is not a valid international domain name.
+    /// <see cref="Uri"/> parses such URLs without an error.
+    /// </summary>
+    public static string GetAsciiHost(this Uri url)
+    {
+        try
+        {
+#pragma warning disable RS0030 // This method is the replacement for the banned property.
+            return url.IdnHost;
+#pragma warning restore RS0030
+        }
+        catch (UriFormatException)
+        {
+            return "";
+        }
+    }
+
+    /// <summary>
     /// Returns whether any common server could find a <c>..</c> segment in a path. nginx decodes <c>%2F</c>, IIS
     /// accepts a backslash and trailing spaces, and Tomcat removes the text after a semicolon.
     /// </summary>

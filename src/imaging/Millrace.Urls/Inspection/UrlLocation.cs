@@ -1,3 +1,5 @@
+using Millrace.Imaging.Dialects;
+
 namespace Millrace.Urls.Inspection;
 
 /// <summary>A URL that a user entered, split where the part that its dialect defines begins.</summary>
@@ -8,8 +10,8 @@ namespace Millrace.Urls.Inspection;
 /// <param name="Target">The rest of the URL.</param>
 public sealed record UrlLocation(string Origin, string? Tenant, string Target)
 {
-    /// <summary>The lowercase host name, or an empty string if only a path was entered.</summary>
-    public string Host => Uri.TryCreate(Origin, UriKind.Absolute, out var url) ? url.IdnHost : "";
+    /// <summary>The lowercase host name, or an empty string if the URL has no valid one.</summary>
+    public string Host => Uri.TryCreate(Origin, UriKind.Absolute, out var url) ? url.GetAsciiHost() : "";
 
     /// <summary>
     /// Splits a URL. The server's path prefix is optional, and a fragment is ignored. Characters that a URL cannot

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using Millrace.Imaging.Dialects;
 
 namespace Millrace.Core.Http;
 
@@ -21,8 +22,8 @@ public sealed class EnvironmentProxy(IWebProxy configured) : IWebProxy
     public Uri? GetProxy(Uri destination) => IsBypassed(destination) ? null : configured.GetProxy(destination);
 
     public bool IsBypassed(Uri host) => configured.IsBypassed(host) || host.IsLoopback
-        || ("." + host.IdnHost.TrimEnd('.')).EndsWith(".localhost", StringComparison.OrdinalIgnoreCase)
-        || (IPAddress.TryParse(host.IdnHost, out var address) && OwnAddresses.Value.Contains(address));
+        || ("." + host.GetAsciiHost().TrimEnd('.')).EndsWith(".localhost", StringComparison.OrdinalIgnoreCase)
+        || (IPAddress.TryParse(host.GetAsciiHost(), out var address) && OwnAddresses.Value.Contains(address));
 
     private static IEnumerable<IPAddress> ListOwn()
     {

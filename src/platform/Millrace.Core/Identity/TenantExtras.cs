@@ -68,7 +68,7 @@ public sealed record AllowedSource(string Scheme, string HostSuffix, int? Port)
     public bool Matches(Uri url)
     {
         if (url.Scheme != Scheme || url.Port != (Port ?? (Scheme == Uri.UriSchemeHttps ? 443 : 80))) return false;
-        var host = url.IdnHost;
+        var host = url.GetAsciiHost();
         return HostSuffix.StartsWith('.')
             ? host.Length > HostSuffix.Length && host.EndsWith(HostSuffix, StringComparison.Ordinal)
             : host == HostSuffix;

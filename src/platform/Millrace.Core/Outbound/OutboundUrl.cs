@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Millrace.Imaging.Dialects;
 
 namespace Millrace.Core.Outbound;
 
@@ -85,7 +86,7 @@ public static class OutboundUrl
     // System.Uri must parse the same host and port as this class.
     private static Uri? ParseIfConsistent(string text, (string Host, int Port) parts) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url) && url.UserInfo.Length == 0 && url.Port == parts.Port
-        && (url.IdnHost == parts.Host || $"[{url.IdnHost}]" == parts.Host)
+        && (url.GetAsciiHost() == parts.Host || $"[{url.GetAsciiHost()}]" == parts.Host)
             ? url
             : null;
 

@@ -1,5 +1,6 @@
 using Millrace.Core.Identity;
 using Millrace.Core.Outbound;
+using Millrace.Imaging.Dialects;
 
 namespace Millrace.Core.Webhooks;
 
@@ -131,7 +132,7 @@ public sealed record WebhookEndpoint(string Tenant, string Name, Uri Url, IReadO
     /// </summary>
     public bool Covers(Uri url)
     {
-        if (url.Scheme != Url.Scheme || url.IdnHost != Url.IdnHost || url.Port != Url.Port) return false;
+        if (url.Scheme != Url.Scheme || url.GetAsciiHost() != Url.GetAsciiHost() || url.Port != Url.Port) return false;
         if (url.PathAndQuery == Url.PathAndQuery) return true;
         if (Url.Query.Length > 0 || HasEncodedDotOrSlash(url)) return false;
         var folder = Url.AbsolutePath.TrimEnd('/');

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Millrace.Imaging.Dialects;
 
 namespace Millrace.WebConsole.Account;
 
@@ -15,8 +16,8 @@ public static class AllowedOrigin
         var prefix = text.Contains(Wildcard, StringComparison.Ordinal) ? "." : "";
         return Uri.TryCreate(text.Replace(Wildcard, "://", StringComparison.Ordinal), UriKind.Absolute, out var url)
             && url is { Scheme: "http" or "https", PathAndQuery: "/", UserInfo: "", Fragment: "" }
-            && url.HostNameType == UriHostNameType.Dns
-            ? new() { Scheme = url.Scheme, Host = prefix + url.IdnHost, Port = url.IsDefaultPort ? null : url.Port }
+            && url.HostNameType == UriHostNameType.Dns && url.GetAsciiHost() is { Length: > 0 } host
+            ? new() { Scheme = url.Scheme, Host = prefix + host, Port = url.IsDefaultPort ? null : url.Port }
             : null;
     }
 

@@ -57,6 +57,16 @@ public sealed class OriginHeadersTests
         Assert.Equal([Configured, Anonymous], _received);
     }
 
+    [Fact]
+    public async Task Get_SourceWithInvalidHostName_IsRefused()
+    {
+        await using var server = await ImageUrlServer.StartAsync((Entry + "Prefix", "https://example.org/"));
+
+        using var response = await server.GetAsync("/unsafe/plain/https://a%D7%90.example/a.png");
+
+        await response.ProblemAsync(404, "source-refused");
+    }
+
     [Theory]
     [InlineData("open", "Millrace|Bearer token|")]
     [InlineData("other", Anonymous)]
@@ -80,6 +90,7 @@ public sealed class OriginHeadersTests
     [InlineData("Prefix", "example.org/images")]
     [InlineData("Prefix", "https://user:hidden@example.org/")]
     [InlineData("Prefix", "https://example.org/?hidden")]
+    [InlineData("Prefix", "https://a\u05D0.example/hidden")]
     [InlineData("Headers:0", "hidden")]
     [InlineData("Headers:0", "Host: hidden")]
     [InlineData("Headers:0", "X-Key: hidden\r\nX-Other: 1")]

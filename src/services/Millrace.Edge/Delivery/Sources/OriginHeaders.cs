@@ -30,7 +30,8 @@ internal sealed class OriginHeaders
     /// <summary>Checks whether a URL is under the prefix, however the origin decodes it.</summary>
     public bool Covers(Uri url)
     {
-        if (url.Scheme != _prefix.Scheme || url.IdnHost != _prefix.IdnHost || url.Port != _prefix.Port) return false;
+        if (url.Scheme != _prefix.Scheme || url.GetAsciiHost() != _prefix.GetAsciiHost() || url.Port != _prefix.Port)
+            return false;
         var path = Uri.UnescapeDataString(url.AbsolutePath) + "/";
         return path.StartsWith(_directory, StringComparison.Ordinal) && !WebUrl.HasParentSegment(url.AbsolutePath);
     }

@@ -51,7 +51,7 @@ internal sealed partial class OriginOptionsValidator : IValidateOptions<SourceOp
     private static IEnumerable<string> FindErrors(OriginOptions origin)
     {
         if (!IsPrefix(origin.Prefix))
-            yield return "Prefix must be an http or https URL without credentials, wildcards or a query.";
+            yield return "Prefix must be a valid http or https URL without credentials, wildcards or a query.";
         if (!IsPrintable(origin.UserAgent)) yield return "UserAgent must contain only printable ASCII characters.";
         if (!IsPrintable(origin.Token)) yield return "Token must contain only printable ASCII characters.";
         if (origin is { Password: not null, UserName: null }) yield return "Password requires UserName.";
@@ -65,7 +65,8 @@ internal sealed partial class OriginOptionsValidator : IValidateOptions<SourceOp
 
     private static bool IsPrefix(string prefix) =>
         WebUrl.IsWeb(prefix) && !prefix.AsSpan().ContainsAny("*?#")
-        && Uri.TryCreate(prefix, UriKind.Absolute, out var url) && url.UserInfo.Length == 0;
+        && Uri.TryCreate(prefix, UriKind.Absolute, out var url) && url.UserInfo.Length == 0
+        && url.GetAsciiHost().Length > 0;
 
     private static bool IsPrintable(string? text) => !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 
