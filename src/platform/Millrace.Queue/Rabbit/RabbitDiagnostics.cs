@@ -143,9 +143,8 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
     private static string? GetHeartbeatAdvice(TimeSpan heartbeat) =>
         heartbeat == TimeSpan.Zero || heartbeat >= MinimumHeartbeat
         ? null
-        : $"connections are closed after only {heartbeat.TotalSeconds * 2:0} s without traffic, which can affect "
-            + "healthy connections. Set Queue:Rabbit:Heartbeat to 00:00:05 or more, and set heartbeat = 60 in "
-            + "rabbitmq.conf";
+        : $"the heartbeat timeout is only {heartbeat.TotalSeconds:0} s, which can close healthy connections. Set "
+            + "Queue:Rabbit:Heartbeat to 00:00:05 or more, and set heartbeat = 60 in rabbitmq.conf";
 
     private static string GetServerProperty(IConnection connection, string property) =>
         connection.ServerProperties?.TryGetValue(property, out var value) == true && value is byte[] text

@@ -105,7 +105,7 @@ public sealed record RabbitQueueOptions : IValidatableObject
     public TimeSpan ReconnectMax { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// AMQP heartbeat timeout to request. A connection without traffic for twice this time is considered lost. The
+    /// AMQP heartbeat timeout to request. The connections to a node that does not respond for this long are closed. The
     /// RabbitMQ documentation warns that values below 5 seconds cause false positives. Range: 1 to 60 seconds. Default:
     /// 5 seconds.
     /// </summary>

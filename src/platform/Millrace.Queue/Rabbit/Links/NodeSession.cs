@@ -19,6 +19,7 @@ internal sealed class NodeSession : IAsyncDisposable
     private readonly ConcurrentDictionary<string, Lazy<ConfirmChannel>> _publishers = new();
     private readonly RabbitQueueOptions _options;
     private readonly Action<TimeSpan> _confirmed;
+    private readonly Task _probing;
     private volatile bool _isBlocked;
 
     private NodeSession(
@@ -34,13 +35,16 @@ internal sealed class NodeSession : IAsyncDisposable
         Ended = _ended.Token;
         publishing.ConnectionShutdownAsync += (_, reason) => MarkLostAsync(reason.ReplyText);
         consuming.ConnectionShutdownAsync += (_, reason) => MarkLostAsync(reason.ReplyText);
+        _probing = ProbeAsync();
     }
 
     public NodeAddress Address { get; }
 
     public string Name => Address.Name;
 
-    /// <summary>Completes with the reason when either connection or a publishing channel is lost.</summary>
+    /// <summary>
+    /// Completes with the reason when the node hangs, or when either connection or a publishing channel is lost.
+    /// </summary>
     public Task<string> Lost => _lost.Task;
 
     /// <summary>A token that is cancelled when <see cref="Lost"/> completes.</summary>
@@ -86,7 +90,23 @@ internal sealed class NodeSession : IAsyncDisposable
     {
         await MarkLostAsync("closed");
         await Task.WhenAll(_publishers.Values.Select(publisher => publisher.Value.DisposeAsync().AsTask()));
-        await Task.WhenAll(CloseAsync(_publishing, _time), CloseAsync(_consuming, _time));
+        await Task.WhenAll(CloseAsync(_publishing, _time), CloseAsync(_consuming, _time), _probing);
+    }
+
+    private async Task ProbeAsync()
+    {
+        try
+        {
+            var channel = await OpenChannelAsync(Ended);
+            channel.ContinuationTimeout = Timeout.InfiniteTimeSpan;
+            await LivenessProbe.WaitForHangAsync(
+                () => channel.BasicQosAsync(0, 0, global: false, Ended), _options.Heartbeat, _time, Ended);
+            await MarkLostAsync($"the node did not respond for {_options.Heartbeat.TotalSeconds:0} seconds");
+        }
+        catch (Exception exception) when (BrokerNode.IsExpected(exception))
+        {
+            await MarkLostAsync(NodeAddress.DescribeFailure(exception));
+        }
     }
 
     private ConfirmChannel OpenPublisher()
