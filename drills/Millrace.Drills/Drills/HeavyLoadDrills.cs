@@ -16,7 +16,7 @@ internal static class HeavyLoadDrills
     private const int Concurrency = 16;
     private const double KilledSlowestSeconds = 3;
 
-    // Connections to a paused node are closed after two missed heartbeats (5 s each by default).
+    // Detecting a paused node and electing a new leader takes up to 10 s. The workers then clear the backlog.
     private const double PausedSlowestSeconds = 14.5;
 
     public static IReadOnlyList<Drill> All { get; } =

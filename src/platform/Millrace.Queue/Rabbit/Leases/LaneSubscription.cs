@@ -63,13 +63,16 @@ internal sealed class LaneSubscription : IAsyncDisposable
         try
         {
             await channel.BasicQosAsync(0, prefetch, global: false, cancellationToken);
-            subscription._tag = await channel.BasicConsumeAsync(
-                queue, autoAck: false, new DeliveryConsumer(channel, subscription, arrived), cancellationToken);
+            var consumer = new DeliveryConsumer(channel, subscription, arrived);
+            // The client library ignores cancellation once it has sent the request.
+            subscription._tag = await channel.BasicConsumeAsync(queue, autoAck: false, consumer, cancellationToken)
+                .WaitAsync(cancellationToken);
             return subscription;
         }
         catch
         {
-            await subscription.DisposeAsync();
+            // Not awaited, because a channel that waits for a hung leader cannot close. The task does not fail.
+            _ = subscription.DisposeAsync().AsTask();
             throw;
         }
     }

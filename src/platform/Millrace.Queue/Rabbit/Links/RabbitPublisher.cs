@@ -77,34 +77,28 @@ internal sealed class RabbitPublisher(RabbitBroker broker, RabbitQueueOptions op
                 : GetOutcomeUnlessStored(next, PublishOutcome.Unsent), false);
         }
         if (!node.TryWrite(next)) return (GetOutcomeUnlessStored(next, PublishOutcome.Crowded), false);
-        try
+        if (await WaitForOutcomeAsync(next, wait, cancellationToken) is { } prompt) return (prompt, false);
+        lane?.RecordConfirmTimeout();
+        // While all nodes are slow, the queue probably has no leader. Keep waiting instead of republishing, because
+        // every copy would be stored once a leader is elected. This node may stay stuck when the others recover.
+        var step = options.ConfirmTimeout;
+        for (var left = wait * 2; left > TimeSpan.Zero && !broker.HasResponsiveNode(publication.Queue); left -= step)
         {
-            return (await next.End.WaitAsync(wait, time, cancellationToken), false);
+            if (await WaitForOutcomeAsync(next, step, cancellationToken) is { } late) return (late, false);
         }
-        catch (TimeoutException) when (!broker.HasResponsiveNode(publication.Queue))
-        {
-            // All nodes are slow, so the queue probably has no leader. Keep waiting instead of republishing, because
-            // every copy would be stored once a leader is elected.
-            lane?.RecordConfirmTimeout();
-            return await WaitForConfirmAsync(next, wait * 2, cancellationToken);
-        }
-        catch (TimeoutException)
-        {
-            lane?.RecordConfirmTimeout();
-            return (PublishOutcome.Unknown, true);
-        }
+        return (PublishOutcome.Unknown, true);
     }
 
-    private async Task<(PublishOutcome End, bool IsLate)> WaitForConfirmAsync(
+    private async Task<PublishOutcome?> WaitForOutcomeAsync(
         PublishAttempt written, TimeSpan wait, CancellationToken cancellationToken)
     {
         try
         {
-            return (await written.End.WaitAsync(wait, time, cancellationToken), false);
+            return await written.End.WaitAsync(wait, time, cancellationToken);
         }
         catch (TimeoutException)
         {
-            return (PublishOutcome.Unknown, true);
+            return null;
         }
     }
 
