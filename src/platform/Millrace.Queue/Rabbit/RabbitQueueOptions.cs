@@ -113,8 +113,8 @@ public sealed record RabbitQueueOptions : IValidatableObject
     public TimeSpan Heartbeat { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Time to wait for a publisher confirm before the ticket is republished through another node. The timeout doubles
-    /// with each retry. Range: 0.1 to 30 seconds. Default: 1.5 seconds.
+    /// Time to wait for a publisher confirm before the ticket is republished through another node. The wait is longer
+    /// while confirms are late on every node. Range: 0.1 to 30 seconds. Default: 1.5 seconds.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:00:30")]
     public TimeSpan ConfirmTimeout { get; init; } = TimeSpan.FromSeconds(1.5);

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Millrace.Core.Tickets;
+using Millrace.Queue.Rabbit.Health;
 using Millrace.Queue.Rabbit.Links;
 
 namespace Millrace.Queue.Rabbit.Leases;
@@ -12,7 +13,7 @@ namespace Millrace.Queue.Rabbit.Leases;
 /// </summary>
 internal sealed partial class LaneConsumer(
     string queue, Lane lane, int firstNode, RabbitBroker broker, RabbitQueueOptions options, LeaseDispatcher dispatcher,
-    OpenSubscriptions open, Func<ushort> prefetch, LaneMonitor monitor,
+    OpenSubscriptions open, Func<ushort> prefetch, CellMonitor cell,
     Func<LaneSubscription, LaneDelivery, Task> arrived, TimeProvider time, ILogger logger)
 {
     /// <summary>The interval at which the prefetch count is compared with its target.</summary>
@@ -25,6 +26,7 @@ internal sealed partial class LaneConsumer(
     public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(3);
 
     private readonly ConsumerNodeSelector<NodeSession> _nodes = new(firstNode, time);
+    private readonly LaneMonitor _monitor = cell.GetLaneMonitor(lane);
     private long _lastDelivery;
 
     // If the queue leader hangs, basic.consume can block for longer than the election of a new leader takes.
@@ -73,20 +75,20 @@ internal sealed partial class LaneConsumer(
     // Dropped deliveries are not ready messages, so only the silence reveals them. During an election, silence is
     // expected, and cancelling the consumer would block its channel.
     private bool IsSilent(TimeSpan idle) =>
-        idle > options.SilenceMax || (idle > options.ActiveSilenceMax && ExpectsConversions() && monitor.HasLeader);
+        idle > options.SilenceMax || (idle > options.ActiveSilenceMax && ExpectsConversions() && _monitor.HasLeader);
 
     private bool ExpectsConversions() => lane == Lane.Interactive
         && Volatile.Read(ref _lastDelivery) is not 0 and var at && time.GetElapsedTime(at) < options.SilenceMax;
 
     // A healthy broker always delivers ready messages to a consumer that has prefetch capacity.
     private bool IsStalled(LaneSubscription subscription) =>
-        subscription.IdleTime > StallTimeout && monitor.BacklogDuration > StallTimeout;
+        subscription.IdleTime > StallTimeout && _monitor.BacklogDuration > StallTimeout;
 
     private void LeaveNode(LaneSubscription subscription)
     {
         var isDeaf = IsStalled(subscription);
         _nodes.RecordIdleNode(subscription.Node, isDeaf);
-        if (isDeaf) LogDeaf(queue, subscription.Node.Name, monitor.Depth);
+        if (isDeaf) LogDeaf(queue, subscription.Node.Name, _monitor.Depth);
     }
 
     private async Task<NodeSession> SelectNodeAsync(CancellationToken cancellationToken)
@@ -123,7 +125,23 @@ internal sealed partial class LaneConsumer(
         catch (Exception exception) when (LaneSubscription.IsChannelFailure(exception))
         {
             if (!cancellationToken.IsCancellationRequested) LogFailed(queue, exception.Message);
+            if (limit.IsCancellationRequested && ExpectsConversions())
+                await WaitAsync(WaitForLeaderAsync(cancellationToken));
             return null;
+        }
+    }
+
+    // A subscription that reaches a hung leader stays blocked after the election, whereas a poll returns zeros. The
+    // wait is limited, because a node with an outdated list of leaders returns zeros too.
+    private async Task WaitForLeaderAsync(CancellationToken cancellationToken)
+    {
+        using var limit = new CancellationTokenSource(SubscribeTimeout, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        // Cancelling a poll would close the cell's channel, so the last one finishes in the background.
+        while (!await cell.TryPollAsync([lane], cancellationToken).WaitAsync(linked.Token)
+            || _monitor.Depth + _monitor.Consumers == 0)
+        {
+            await Task.Delay(CheckInterval, time, linked.Token);
         }
     }
 

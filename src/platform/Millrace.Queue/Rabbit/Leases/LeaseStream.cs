@@ -42,7 +42,7 @@ internal sealed class LeaseStream
                from lane in lanes
                select new LaneConsumer(
                    broker.Topology.GetQueueName(cell, lane), lane, RabbitTopology.GetPreferredNode(cell, lane) + offset,
-                   broker, options, _dispatcher, open, () => GetPrefetchCount(lane), cells[cell].GetLaneMonitor(lane),
+                   broker, options, _dispatcher, open, () => GetPrefetchCount(lane), cells[cell],
                    (subscription, delivery) => OnDeliveryAsync(cell, lane, subscription, delivery), time, logger),
         ];
     }

@@ -138,8 +138,10 @@ internal sealed partial class BrokerNode(
     private void RecordConfirm(TimeSpan age)
     {
         metrics.RecordConfirm(address.Name, age);
+        // The average must stay below the timeout. A node above it gets no messages, so its average would never fall.
+        var sample = Math.Min(age.Ticks, options.ConfirmTimeout.Ticks - 1);
         var pace = Interlocked.Read(ref _latencyTicks);
-        Interlocked.Exchange(ref _latencyTicks, pace + ((age.Ticks - pace) / LatencySmoothing));
+        Interlocked.Exchange(ref _latencyTicks, pace + ((sample - pace) / LatencySmoothing));
     }
 
     /// <summary>Returns whether an exception indicates a node failure or a network failure.</summary>

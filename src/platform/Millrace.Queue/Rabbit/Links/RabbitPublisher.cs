@@ -8,8 +8,10 @@ namespace Millrace.Queue.Rabbit.Links;
 /// </summary>
 internal sealed class RabbitPublisher(RabbitBroker broker, RabbitQueueOptions options, TimeProvider time)
 {
-    // The confirm timeout doubles up to this limit, so that a long outage does not fill the queues with duplicates.
-    private static readonly TimeSpan ConfirmTimeoutMax = TimeSpan.FromSeconds(30);
+    // While no node confirms, the wait doubles up to this limit, so that a long outage does not fill the queues with
+    // duplicates.
+    private static readonly TimeSpan OutageWaitMax = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan RecoveryCheckInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
@@ -39,17 +41,17 @@ internal sealed class RabbitPublisher(RabbitBroker broker, RabbitQueueOptions op
     private async Task<bool> PublishWithRetriesAsync(
         Publication publication, LaneMonitor? lane, CancellationToken cancellationToken)
     {
-        var (wait, mayBeStored) = (options.ConfirmTimeout, false);
+        var (outageWait, mayBeStored) = (options.ConfirmTimeout * 2, false);
         NodeSession? node = null;
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
             node = broker.SelectPublishNode(publication.Queue, publication.PreferredNode, not: node);
             if (mayBeStored && node is not null) broker.Metrics.RecordRepublish();
-            var (end, isLate) = await AttemptAsync(publication, node, lane, wait, cancellationToken);
+            var (end, isLate) = await AttemptAsync(publication, node, lane, outageWait, cancellationToken);
             if (GetFinalResult(end, mayBeStored, lane) is { } verdict) return verdict;
             mayBeStored |= end == PublishOutcome.Unknown;
-            if (isLate) wait = wait * 2 < ConfirmTimeoutMax ? wait * 2 : ConfirmTimeoutMax;
+            if (isLate) outageWait = outageWait * 2 < OutageWaitMax ? outageWait * 2 : OutageWaitMax;
             if (end == PublishOutcome.Unrouted) await DeclareAsync(publication, node!, cancellationToken);
             if (end != PublishOutcome.Unknown) await broker.WaitForChangeAsync(RetryInterval, cancellationToken);
         }
@@ -66,7 +68,7 @@ internal sealed class RabbitPublisher(RabbitBroker broker, RabbitQueueOptions op
     };
 
     private async Task<(PublishOutcome End, bool IsLate)> AttemptAsync(
-        Publication publication, NodeSession? node, LaneMonitor? lane, TimeSpan wait,
+        Publication publication, NodeSession? node, LaneMonitor? lane, TimeSpan outageWait,
         CancellationToken cancellationToken)
     {
         var next = publication.BeginAttempt();
@@ -77,28 +79,26 @@ internal sealed class RabbitPublisher(RabbitBroker broker, RabbitQueueOptions op
                 : GetOutcomeUnlessStored(next, PublishOutcome.Unsent), false);
         }
         if (!node.TryWrite(next)) return (GetOutcomeUnlessStored(next, PublishOutcome.Crowded), false);
-        if (await WaitForOutcomeAsync(next, wait, cancellationToken) is { } prompt) return (prompt, false);
-        lane?.RecordConfirmTimeout();
-        // While all nodes are slow, the queue probably has no leader. Keep waiting instead of republishing, because
-        // every copy would be stored once a leader is elected. This node may stay stuck when the others recover.
-        var step = options.ConfirmTimeout;
-        for (var left = wait * 2; left > TimeSpan.Zero && !broker.HasResponsiveNode(publication.Queue); left -= step)
-        {
-            if (await WaitForOutcomeAsync(next, step, cancellationToken) is { } late) return (late, false);
-        }
-        return (PublishOutcome.Unknown, true);
-    }
-
-    private async Task<PublishOutcome?> WaitForOutcomeAsync(
-        PublishAttempt written, TimeSpan wait, CancellationToken cancellationToken)
-    {
         try
         {
-            return await written.End.WaitAsync(wait, time, cancellationToken);
+            return (await next.End.WaitAsync(options.ConfirmTimeout, time, cancellationToken), false);
         }
         catch (TimeoutException)
         {
-            return null;
+            lane?.RecordConfirmTimeout();
+            await WaitForRecoveryAsync(next, outageWait, cancellationToken);
+            return next.End.IsCompleted ? (await next.End, false) : (PublishOutcome.Unknown, true);
+        }
+    }
+
+    // While all nodes are slow, the queue probably has no leader. Keep waiting instead of republishing, because every
+    // copy would be stored once a leader is elected. This attempt's node may stay stuck when the others recover.
+    private async Task WaitForRecoveryAsync(PublishAttempt late, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        for (var left = limit; left > TimeSpan.Zero; left -= RecoveryCheckInterval)
+        {
+            if (late.End.IsCompleted || broker.HasResponsiveNode(late.Publication.Queue)) return;
+            await await Task.WhenAny(late.End, Task.Delay(RecoveryCheckInterval, time, cancellationToken));
         }
     }
 
