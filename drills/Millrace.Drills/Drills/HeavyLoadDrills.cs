@@ -16,25 +16,14 @@ internal static class HeavyLoadDrills
     private const int Concurrency = 16;
     private const double KilledSlowestSeconds = 3;
 
-    // Detecting a paused node and electing a new leader takes up to 10 s. The workers then clear the backlog.
+    // Detecting a paused node and electing a new leader takes up to 11 s. The workers then clear the backlog.
     private const double PausedSlowestSeconds = 14.5;
 
     public static IReadOnlyList<Drill> All { get; } =
     [
-        new("failover", "At 100 requests per second, no request fails. None takes more than 3 s when the queue leader "
-            + "is killed, or more than 14.5 s when it is paused.", FailOverAsync)
-        {
-            // The other drills log six lines per request, which costs too much CPU time at this rate.
-            HasPackagedSettings = true,
-            WarmUpAsync = DrillRegion.WarmUpFullyAsync,
-            Load = new()
-            {
-                ConversionsPerSecond = 100, JobsPerSecond = 0, Tenants = 50, UsesSmallestPhoto = true, IsStrict = true,
-                InFlightMax = 2000, Timeout = TimeSpan.FromSeconds(15),
-            },
-            Limits = new() { GapMax = TimeSpan.FromSeconds(PausedSlowestSeconds) },
-            Checks = static (_, facts) => CheckLatencies(facts),
-        },
+        CreateFailover("failover", 100),
+        // Slow cores cannot sustain the higher rate even without a fault, which would hide a regression in failover.
+        CreateFailover("failover-60", 60),
         new("convert-faults", "When the queue leader and a worker are killed and an edge is stopped during 2,000 "
             + "conversions, no request fails and no ticket is overtaken.", ConvertAsync)
         {
@@ -74,6 +63,27 @@ internal static class HeavyLoadDrills
         }
         return images;
     }
+
+    private static Drill CreateFailover(string name, int rate) =>
+        new(name, $"At {rate} requests per second, no request fails. None takes more than 3 s when the queue leader "
+            + "is killed, or more than 14.5 s when it is paused.", FailOverAsync)
+        {
+            // The other drills log six lines per request, which costs too much CPU time at this rate.
+            HasPackagedSettings = true,
+            WarmUpAsync = DrillRegion.WarmUpFullyAsync,
+            Load = new()
+            {
+                ConversionsPerSecond = rate,
+                JobsPerSecond = 0,
+                Tenants = 50,
+                UsesSmallestPhoto = true,
+                IsStrict = true,
+                InFlightMax = 2000,
+                Timeout = TimeSpan.FromSeconds(15),
+            },
+            Limits = new() { GapMax = TimeSpan.FromSeconds(PausedSlowestSeconds) },
+            Checks = static (_, facts) => CheckLatencies(facts),
+        };
 
     private static async Task FailOverAsync(DrillContext context, CancellationToken cancellationToken)
     {
