@@ -62,6 +62,8 @@ public sealed class HungNodeTests(SharedRabbit shared) : IAsyncLifetime
         var never = TimeSpan.FromHours(1);
         _store.Options = _store.Options with
         {
+            // With more nodes, the consumer could move to one whose connections are about to be killed.
+            Nodes = [_store.Options.Nodes[0]],
             HealthInterval = never,
             SilenceMax = never,
             ActiveSilenceMax = never,
