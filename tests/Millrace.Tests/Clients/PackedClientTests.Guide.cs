@@ -84,7 +84,6 @@ public sealed partial class PackedClientTests
     private static void AssertBilled(List<byte[]> images, string directory)
     {
         var storedBytes = new FileInfo(Path.Combine(directory, "second.jpg")).Length;
-        var peakBytes = Math.Max(storedBytes, new FileInfo(Path.Combine(directory, "first.jpg")).Length);
         var conversions = images.DistinctBy(image => System.Convert.ToHexString(SHA256.HashData(image))).Count();
         var hits = images.Count - conversions;
         var usage = JsonNode.Parse(File.ReadAllText(Path.Combine(directory, "usage.json")))!;
@@ -96,13 +95,26 @@ public sealed partial class PackedClientTests
 
         var preview = JsonNode.Parse(File.ReadAllText(Path.Combine(directory, "preview.json")))!;
         var invoice = Assert.Single(preview["invoices"]!.AsArray())!;
-        var units = invoice["lines"]!.AsArray()
-            .ToDictionary(line => (string)line!["unit"]!, line => (long)line!["units"]!);
-        Assert.Equal((conversions, hits), ((int)units["standard-results"], (int)units["cache-hits"]));
-        // The month's average depends on the day on which the test runs.
-        Assert.InRange(units["stored-bytes"], storedBytes / 31, peakBytes);
+        var lines = invoice["lines"]!.AsArray().ToDictionary(line => (string)line!["unit"]!, line => line!);
+        Assert.Equal(
+            (conversions, hits), ((int)lines["standard-results"]["units"]!, (int)lines["cache-hits"]["units"]!));
+        AssertStorageBilled(lines["stored-bytes"], directory);
         var amount = ((0.05m * conversions) + (0.01m * hits)).ToString("F2", CultureInfo.InvariantCulture);
         Assert.Equal(("Acme", amount), ((string)invoice["tenantName"]!, (string)invoice["total"]!));
+    }
+
+    // The quantity is an average over the whole month, but the tenant exists only for the rest of it. The tenant never
+    // stores more than the first photo, which is the larger one, and keeps the second photo after the replacement.
+    private static void AssertStorageBilled(JsonNode line, string directory)
+    {
+        FileInfo At(string name) => new(Path.Combine(directory, name));
+        var monthEnd = (DateTimeOffset)line["until"]!;
+        long Average(string photo, DateTimeOffset since) =>
+            (long)(At(photo).Length * ((monthEnd - since) / (monthEnd - monthEnd.AddMonths(-1))));
+        Assert.InRange(
+            (long)line["units"]!,
+            Average("second.jpg", since: At("replaced.jpg").LastWriteTimeUtc),
+            Average("first.jpg", since: At("demo.json").LastWriteTimeUtc));
     }
 
     [GeneratedRegex(@"^```(?<language>\w+)\n(?<text>.*?)^```$", RegexOptions.Multiline | RegexOptions.Singleline)]
