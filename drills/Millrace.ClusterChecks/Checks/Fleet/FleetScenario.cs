@@ -1,3 +1,4 @@
+using Millrace.Harness.Running;
 using Millrace.Harness.Watch;
 
 namespace Millrace.ClusterChecks.Checks.Fleet;
@@ -37,9 +38,8 @@ internal sealed class FleetScenario(FleetRoles roles, FleetClient client, FleetM
 
     public async Task<FleetSamples> RunAsync(CancellationToken cancellationToken)
     {
-        UseEdges(FleetRoles.EdgeCount);
-        Console.Out.WriteLine("warming up");
-        await WarmUpAsync(cancellationToken);
+        // One edge at a time: an early garbage collection must not wait for the threads of two other busy edges.
+        foreach (var edge in roles.Edges) await WarmUpAsync(edge, cancellationToken);
         Console.Out.WriteLine("measuring CPU time per request");
         var light = await RunShortAsync(FleetRoles.EdgeCount, LightClientsPerCore, cancellationToken);
         // Requests cost much more CPU time at light load, so the plan gets its costs from a load test of one edge. The
@@ -67,11 +67,15 @@ internal sealed class FleetScenario(FleetRoles roles, FleetClient client, FleetM
         return new FleetSamples(light, calibration, cpuBound, oneEdge, steady, killedAt, afterKill);
     }
 
-    private async Task WarmUpAsync(CancellationToken cancellationToken)
+    private async Task WarmUpAsync(RoleProcess edge, CancellationToken cancellationToken)
     {
+        Console.Out.WriteLine($"warming up {edge.Name}");
+        client.Edges = [edge.Start.Address];
         var clients = Math.Min(WarmUpClientsPerCore * Environment.ProcessorCount, SaturatingClients);
         await using var load = new FleetLoad(client, clients, ShortSleep, ramp: WarmUpRamp);
-        await CompilerMonitor.WaitUntilFinishedAsync([.. roles.Edges, .. roles.Workers], cancellationToken);
+        await Task.Delay(WarmUpRamp, TimeProvider.System, cancellationToken);
+        await CompilerMonitor.WaitUntilFinishedAsync([edge], cancellationToken);
+        if (edge == roles.Edges[^1]) await CompilerMonitor.WaitUntilFinishedAsync(roles.Workers, cancellationToken);
         await load.DrainAsync(cancellationToken);
     }
 
