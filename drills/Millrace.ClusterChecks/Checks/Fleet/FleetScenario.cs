@@ -74,8 +74,9 @@ internal sealed class FleetScenario(FleetRoles roles, FleetClient client, FleetM
         var clients = Math.Min(WarmUpClientsPerCore * Environment.ProcessorCount, SaturatingClients);
         await using var load = new FleetLoad(client, clients, ShortSleep, ramp: WarmUpRamp);
         await Task.Delay(WarmUpRamp, TimeProvider.System, cancellationToken);
-        await CompilerMonitor.WaitUntilFinishedAsync([edge], cancellationToken);
-        if (edge == roles.Edges[^1]) await CompilerMonitor.WaitUntilFinishedAsync(roles.Workers, cancellationToken);
+        // The monitor must see some compilation, and the workers can finish theirs before the second edge starts.
+        RoleProcess[][] groups = edge == roles.Edges[0] ? [[edge], [.. roles.Workers]] : [[edge]];
+        await Task.WhenAll(groups.Select(group => CompilerMonitor.WaitUntilFinishedAsync(group, cancellationToken)));
         await load.DrainAsync(cancellationToken);
     }
 
