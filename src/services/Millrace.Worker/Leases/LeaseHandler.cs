@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Retries;
@@ -29,6 +30,10 @@ internal sealed partial class LeaseHandler(
     private readonly LeaseOptions _options = options.Value;
     private readonly Lock _lock = new();
     private long? _unsupportedLaneLoggedAt;
+
+    // The tickets that have reached a kernel. An edge grants a second copy of such a ticket, because it cannot tell the
+    // copy from a retried fetch. Waiting tickets are not listed: if their lease is lost, the copy is the only one left.
+    private readonly ConcurrentDictionary<(Guid Id, int Attempt), bool> _converting = new();
 
     /// <summary>Processes a lease, and completes or releases it exactly once.</summary>
     /// <param name="stopping">Requeues the ticket, unless a kernel is already converting its image.</param>
@@ -89,6 +94,7 @@ internal sealed partial class LeaseHandler(
             var fetch = await edge.FetchAsync(ticket, wait.Token);
             if (fetch.Fetched is not { } fetched) return HandleFetchFailure(lease, fetch.IsHopeless);
             if (fetched.Status != ClaimStatus.Granted) return HandleFetchRejection(fetched.Status);
+            if (_converting.ContainsKey((ticket.Id, ticket.Attempt))) return DropDuplicate(fetched);
             isClaimed = true;
             clocks.Update(ticket.Source, ticket.Deadline - fetched.Remaining);
             deadline.CancelAfter(ClampTimeout(fetched.Remaining));
@@ -120,8 +126,27 @@ internal sealed partial class LeaseHandler(
         }
         if (HeaderProbe.DetectFormat(fetched.Source.Span) is { } format)
             suspect = suspect.WithWorkKind(format, request.Workload);
-        var work = new KernelWork(request, suspect, () => edge.NotifyStartedAsync(ticket));
-        return await scheduler.ConvertAsync(work, slot, stopping);
+        try
+        {
+            return await scheduler.ConvertAsync(new(request, suspect, () => OnStartingAsync(ticket)), slot, stopping);
+        }
+        finally
+        {
+            _converting.TryRemove((ticket.Id, ticket.Attempt), out _);
+        }
+    }
+
+    private Task OnStartingAsync(Ticket ticket)
+    {
+        _converting[(ticket.Id, ticket.Attempt)] = true;
+        return edge.NotifyStartedAsync(ticket);
+    }
+
+    // The claim is not released, because the running conversion shares it.
+    private static LeaseResult DropDuplicate(ClaimResult fetched)
+    {
+        fetched.Dispose();
+        return LeaseResult.Complete(LeaseOutcome.Taken);
     }
 
     private async Task<LeaseResult> FinishAsync(

@@ -24,7 +24,7 @@ internal enum LeaseOutcome
     /// <summary>The client is no longer waiting, or its edge is unreachable.</summary>
     Gone,
 
-    /// <summary>Another worker has claimed or already finished the ticket.</summary>
+    /// <summary>Another copy of the ticket has been claimed or is already finished.</summary>
     Taken,
 
     /// <summary>The ticket was requeued because its edge prefers a faster worker.</summary>
