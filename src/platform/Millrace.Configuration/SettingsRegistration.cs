@@ -31,9 +31,28 @@ public static class SettingsRegistration
         return services;
     }
 
+    /// <summary>
+    /// Requires at startup that the file in a setting exists, unless the path is empty. A record's own rules must not
+    /// read files, because <c>millrace config check</c> can run on another machine.
+    /// </summary>
+    public static IServiceCollection RequireFile<TOptions>(
+        this IServiceCollection services, string setting, Func<TOptions, string> getPath)
+        where TOptions : class =>
+        services.AddSingleton<IValidateOptions<TOptions>>(new FileValidator<TOptions>(setting, getPath));
+
     /// <summary>Returns the section that a type declares, or null if the type is not an options record.</summary>
     public static string? FindSection(Type type) =>
         type.GetField(SectionField, BindingFlags.Public | BindingFlags.Static) is { IsLiteral: true } field
             ? field.GetRawConstantValue() as string
             : null;
+
+    private sealed class FileValidator<TOptions>(string setting, Func<TOptions, string> getPath)
+        : IValidateOptions<TOptions>
+        where TOptions : class
+    {
+        public ValidateOptionsResult Validate(string? name, TOptions options) =>
+            getPath(options) is { Length: > 0 } path && !File.Exists(path)
+                ? ValidateOptionsResult.Fail($"{setting}: the file '{path}' does not exist.")
+                : ValidateOptionsResult.Success;
+    }
 }

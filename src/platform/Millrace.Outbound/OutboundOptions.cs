@@ -1,7 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 using System.Net;
 using System.Net.Sockets;
-using Microsoft.Extensions.Options;
 using Millrace.Core.Outbound;
 
 namespace Millrace.Outbound;
@@ -10,7 +9,7 @@ namespace Millrace.Outbound;
 /// Settings for connections to untrusted URLs, such as image sources and webhooks. Configuration section:
 /// <c>Outbound</c>.
 /// </summary>
-public sealed record OutboundOptions
+public sealed record OutboundOptions : IValidatableObject
 {
     public const string Section = "Outbound";
 
@@ -93,34 +92,27 @@ public sealed record OutboundOptions
         Nat64Prefixes =
             [OutboundRules.Nat64WellKnownPrefix, .. Nat64Prefixes.Select(prefix => IPNetwork.Parse(prefix))],
     };
-}
 
-/// <summary>Validates the networks, NAT64 prefixes and proxy URL at startup.</summary>
-internal sealed class OutboundNetworksValidator : IValidateOptions<OutboundOptions>
-{
-    // The prefix lengths allowed by RFC 6052, section 2.2.
-    private static readonly int[] Nat64Lengths = [32, 40, 48, 56, 64, 96];
-
-    public ValidateOptionsResult Validate(string? name, OutboundOptions options)
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
-        IReadOnlyList<string> wrong =
-        [
-            .. options.AllowedNetworks.Where(network => !IPNetwork.TryParse(network, out _))
-                .Select(network =>
-                    $"AllowedNetworks: '{network}' is not a valid network. Use CIDR notation, such as 10.1.0.0/16."),
-            .. options.Nat64Prefixes.Where(prefix => !IsNat64(prefix))
-                .Select(prefix => $"Nat64Prefixes: '{prefix}' is not a valid NAT64 prefix. Use an IPv6 prefix of "
-                    + "length 32, 40, 48, 56, 64 or 96, such as 64:ff9b::/96."),
-            .. options.Proxy is { } proxy && !IsProxy(proxy)
-                ? new[] { "Proxy: the URL must have the form http://host:port, without credentials." }
-                : [],
-        ];
-        return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);
+        foreach (var network in AllowedNetworks.Where(network => !IPNetwork.TryParse(network, out _)))
+        {
+            yield return new(
+                $"AllowedNetworks: '{network}' is not a valid network. Use CIDR notation, such as 10.1.0.0/16.");
+        }
+        foreach (var prefix in Nat64Prefixes.Where(prefix => !IsNat64(prefix)))
+        {
+            yield return new($"Nat64Prefixes: '{prefix}' is not a valid NAT64 prefix. Use an IPv6 prefix of "
+                + "length 32, 40, 48, 56, 64 or 96, such as 64:ff9b::/96.");
+        }
+        if (Proxy is not null && !IsProxy(Proxy))
+            yield return new("Proxy: the URL must have the form http://host:port, without credentials.");
     }
 
+    // RFC 6052, section 2.2, lists the prefix lengths.
     private static bool IsNat64(string prefix) =>
         IPNetwork.TryParse(prefix, out var network) && network.BaseAddress.AddressFamily == AddressFamily.InterNetworkV6
-        && Nat64Lengths.Contains(network.PrefixLength);
+        && network.PrefixLength is 32 or 40 or 48 or 56 or 64 or 96;
 
     private static bool IsProxy(string proxy) =>
         Uri.TryCreate(proxy, UriKind.Absolute, out var address) && address.Scheme == Uri.UriSchemeHttp

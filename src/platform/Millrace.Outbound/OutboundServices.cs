@@ -18,7 +18,7 @@ public static class OutboundServices
     {
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<ResolveHost>(Dns.GetHostAddressesAsync);
-        services.AddOutboundOptions();
+        services.AddSettings<OutboundOptions>();
         services.TryAddSingleton<GuardedClient>();
         return services;
     }
@@ -31,17 +31,10 @@ public static class OutboundServices
     {
         // Binding the configuration twice would duplicate every list entry.
         if (services.Any(known => known.ServiceType == typeof(WebhookDestinations))) return services;
-        services.AddOutboundOptions();
+        services.AddSettings<OutboundOptions>();
         services.AddSettings<WebhookSettings>();
         services.AddSingleton<IValidateOptions<WebhookSettings>, WebhookSettingsValidator>();
         services.TryAddSingleton<WebhookDestinations>();
         return services;
-    }
-
-    private static void AddOutboundOptions(this IServiceCollection services)
-    {
-        if (services.Any(known => known.ImplementationType == typeof(OutboundNetworksValidator))) return;
-        services.AddSettings<OutboundOptions>();
-        services.AddSingleton<IValidateOptions<OutboundOptions>, OutboundNetworksValidator>();
     }
 }

@@ -3,7 +3,7 @@ using System.ComponentModel.DataAnnotations;
 namespace Millrace.WebConsole;
 
 /// <summary>Settings for the web console. Configuration section: <c>WebConsole</c>.</summary>
-public sealed record ConsoleOptions : IValidatableObject
+public sealed record ConsoleOptions
 {
     public const string Section = "WebConsole";
 
@@ -53,10 +53,4 @@ public sealed record ConsoleOptions : IValidatableObject
         && File.Exists(Path.Combine(path, "index.html"))
             ? path
             : null;
-
-    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
-    {
-        if (OidcClientSecretFile.Length > 0 && !File.Exists(OidcClientSecretFile))
-            yield return new($"The file '{OidcClientSecretFile}' does not exist.", [nameof(OidcClientSecretFile)]);
-    }
 }

@@ -62,6 +62,33 @@ public sealed class UrlCommandTests
     }
 
     [Fact]
+    public async Task Sign_WithDataAndSettings_ReadsBothLikeTheServer()
+    {
+        using var data = new TemporaryDirectory();
+        data.Write("millrace.json", """{ "Pictures:SigningPairs:0:Salt": "68656c6c6f" }"""u8.ToArray());
+        var settings = data.Write(
+            "serve.json", """{ "Pictures:SigningPairs:0": { "Key": "736563726574", "Salt": "00" } }"""u8.ToArray());
+
+        var (_, said, errors) = await RunAsync([], "sign", Path, "--data", data.Path, "--settings", settings);
+
+        Assert.Equal($"/{Signature}{Path}\n", said + errors);
+    }
+
+    [Theory]
+    [InlineData("/w:9/plain/https://a.example/img/a.jpg", 0, "width=9")]
+    [InlineData("/w:9/plain/original:///a.jpg", 0, "width=9")]
+    [InlineData("/w:9/plain/https://a.example/a.jpg", 1, "allowed sources")]
+    [InlineData("/w:9/-/bl:2/plain/https://a.example/img/a.jpg", 1, "chained pipelines")]
+    public async Task Check_WithAllowedSources_RejectsWhatTheServerRejects(string path, int exitCode, string term)
+    {
+        var (code, said, _) = await RunAsync(
+            [("IMGPROXY_ALLOWED_SOURCES", "https://a.example/img/")], "check", "/unsafe" + path);
+
+        Assert.Equal(exitCode, code);
+        Assert.Contains(term, said, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Sign_WithoutAKeyOrWithAnInvalidUrl_ExplainsTheError()
     {
         var (noKey, _, how) = await RunAsync([], "sign", Path);

@@ -38,6 +38,10 @@ internal static class KnownSettings
         .SelectMany(section => Describe(section.Section, section.Options)).Concat(Standalone)
         .ToDictionary(setting => setting.Key, StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>The sections whose options records have rules besides the attributes of their properties.</summary>
+    public static IEnumerable<(string Section, Type Options)> SectionsWithRules =>
+        Sections.Where(section => section.Options.IsAssignableTo(typeof(IValidatableObject)));
+
     /// <summary>All known settings, sorted by key.</summary>
     public static IReadOnlyList<KnownSetting> All { get; } =
         [.. ByKey.Values.OrderBy(setting => setting.Key, StringComparer.Ordinal)];

@@ -54,6 +54,13 @@ internal static partial class SettingsCheck
         return wrong;
     }
 
+    /// <summary>Returns the errors from the configured sections' rules. All values must have valid types.</summary>
+    public static IEnumerable<string> FindRuleViolations(IConfiguration configuration) =>
+        from known in KnownSettings.SectionsWithRules
+        let options = (IValidatableObject?)configuration.GetSection(known.Section).Get(known.Options)
+        from result in options?.Validate(new ValidationContext(options)) ?? []
+        select FormatFailure(result.ErrorMessage!, known.Options, known.Section);
+
     /// <summary>
     /// Returns an error message for each environment variable that looks like a misspelling of a known one. Other
     /// variables with the same prefix are ignored, because Kubernetes defines many of them for a service named
@@ -69,9 +76,10 @@ internal static partial class SettingsCheck
         select $"The environment variable {variable} is not recognized. Did you mean '{Prefix}{meant}'?";
 
     /// <summary>Rewrites an options validation message to use the setting name instead of the class name.</summary>
-    public static string FormatFailure(string failure, Type options)
+    public static string FormatFailure(string failure, Type options, string? section = null)
     {
-        if (SettingsRegistration.FindSection(options) is not { } section) return failure;
+        section ??= SettingsRegistration.FindSection(options);
+        if (section is null) return failure;
         var named = CreateMemberPattern(options).Replace(failure, match => $"{section}:{match.Groups["member"].Value}");
         if (named.IndexOf(section, StringComparison.Ordinal) is >= 0 and var at)
             return Member().IsMatch(named[..at]) ? named[at..] : named;

@@ -1,6 +1,5 @@
 using System.ComponentModel.DataAnnotations;
 using System.Globalization;
-using Microsoft.Extensions.Options;
 using Millrace.Imaging.Formats;
 using Millrace.Urls;
 using Millrace.Urls.Imgproxy;
@@ -11,7 +10,7 @@ namespace Millrace.Hosting.Imgproxy;
 /// <summary>
 /// Options for parsing image URLs that do not belong to a tenant. Configuration section: <c>Pictures:Url</c>.
 /// </summary>
-public sealed record UrlOptions
+public sealed record UrlOptions : IValidatableObject
 {
     /// <summary>The name of the configuration section.</summary>
     public const string Section = "Pictures:Url";
@@ -158,18 +157,21 @@ public sealed record UrlOptions
 
     private static ImageFormat[] ParseFormats(IEnumerable<string> names) =>
         [.. names.Select(name => ImageFormats.Parse(name)).OfType<ImageFormat>().Distinct()];
+
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext) =>
+        UrlOptionsValidator.FindErrors(this).Select(error => new ValidationResult(error));
 }
 
-/// <summary>Validates <see cref="UrlOptions"/> at startup.</summary>
-internal sealed class UrlOptionsValidator : IValidateOptions<UrlOptions>
+/// <summary>Validates <see cref="UrlOptions"/>.</summary>
+internal static class UrlOptionsValidator
 {
     private static readonly SignedPath SamplePath = new("-", "/plain/https://example.com/a");
 
-    public ValidateOptionsResult Validate(string? name, UrlOptions options)
+    public static IReadOnlyList<string> FindErrors(UrlOptions options)
     {
         List<string> failures = [.. ValidateFormats(options)];
         if (failures.Count == 0 && ValidatePresets(options.ToRules()) is { } wrong) failures.Add(wrong);
-        return failures.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(failures);
+        return failures;
     }
 
     private static IEnumerable<string> ValidateFormats(UrlOptions options) =>

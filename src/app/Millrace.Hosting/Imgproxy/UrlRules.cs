@@ -29,7 +29,6 @@ internal static class UrlRules
     public static void AddServices(IServiceCollection services)
     {
         services.AddSettings<UrlOptions>();
-        services.AddSingleton<IValidateOptions<UrlOptions>, UrlOptionsValidator>();
         services.AddSingleton(provider => provider.GetRequiredService<IOptions<UrlOptions>>().Value.ToRules());
     }
 
@@ -38,9 +37,8 @@ internal static class UrlRules
     public static ImageUrlRules Read(IConfiguration configuration)
     {
         var options = configuration.GetSection(UrlOptions.Section).Get<UrlOptions>() ?? new UrlOptions();
-        var checks = new UrlOptionsValidator().Validate(null, options);
-        return checks.Failed
-            ? throw new InvalidDataException($"{UrlOptions.Section}: {checks.FailureMessage}")
+        return UrlOptionsValidator.FindErrors(options) is { Count: > 0 } errors
+            ? throw new InvalidDataException($"{UrlOptions.Section}: {string.Join("; ", errors)}")
             : options.ToRules();
     }
 

@@ -21,7 +21,8 @@ internal static class ConsoleHosting
     /// <param name="describe">Describes the process from its services, when the console is first requested.</param>
     public static void Add(WebApplicationBuilder builder, Func<IServiceProvider, ConsoleEnvironment> describe)
     {
-        builder.Services.AddSettings<ConsoleOptions>();
+        builder.Services.AddSettings<ConsoleOptions>().RequireFile<ConsoleOptions>(
+            nameof(ConsoleOptions.OidcClientSecretFile), options => options.OidcClientSecretFile);
         // Any invalid value is reported later, together with the other settings errors.
         var setting = builder.Configuration[$"{ConsoleOptions.Section}:{nameof(ConsoleOptions.Enabled)}"];
         if (bool.TryParse(setting, out var isEnabled) && !isEnabled) return;

@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using System.Net;
 using Microsoft.AspNetCore.HttpOverrides;
 using Microsoft.Extensions.Options;
@@ -8,7 +9,7 @@ using IPNetwork = System.Net.IPNetwork;
 namespace Millrace.Hosting.Roles;
 
 /// <summary>Reverse proxy options for all roles. Configuration section: <c>Proxies</c>.</summary>
-internal sealed record ProxyOptions
+internal sealed record ProxyOptions : IValidatableObject
 {
     public const string Section = "Proxies";
 
@@ -27,6 +28,14 @@ internal sealed record ProxyOptions
     /// <c>X-Forwarded-Prefix</c> instead. Default: none.
     /// </summary>
     public string PathBase { get; init; } = "";
+
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
+    {
+        foreach (var text in Trusted.Where(text => Proxies.ParseNetwork(text) is null))
+            yield return new($"Trusted: '{text}' is not an IP address or network, such as 127.0.0.1 or 10.0.0.0/8.");
+        if (PathBase is not ("" or ['/', .., not '/']))
+            yield return new("PathBase: The value must start with a slash and not end with one, for example /images.");
+    }
 }
 
 /// <summary>
@@ -39,7 +48,6 @@ internal static class Proxies
     public static void Add(WebApplicationBuilder builder)
     {
         builder.Services.AddSettings<ProxyOptions>();
-        builder.Services.AddSingleton<IValidateOptions<ProxyOptions>, ProxyOptionsValidator>();
         IdleConnections.ExtendKeepAliveForProxies(builder.Services, builder.Configuration);
     }
 
@@ -73,22 +81,5 @@ internal static class Proxies
         return IPAddress.TryParse(text, out var address)
             ? new IPNetwork(address, address.GetAddressBytes().Length * 8)
             : null;
-    }
-}
-
-/// <summary>Validates <see cref="ProxyOptions"/> at startup.</summary>
-internal sealed class ProxyOptionsValidator : IValidateOptions<ProxyOptions>
-{
-    public ValidateOptionsResult Validate(string? name, ProxyOptions options)
-    {
-        IReadOnlyList<string> wrong =
-        [
-            .. options.Trusted.Where(text => Proxies.ParseNetwork(text) is null)
-                .Select(text => $"Trusted: '{text}' is not an IP address or network, such as 127.0.0.1 or 10.0.0.0/8."),
-            .. options.PathBase is "" or ['/', .., not '/']
-                ? []
-                : new[] { "PathBase: The value must start with a slash and not end with one, for example /images." },
-        ];
-        return wrong.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(wrong);
     }
 }

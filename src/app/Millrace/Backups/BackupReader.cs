@@ -14,7 +14,7 @@ internal static class BackupReader
         if (!hashes.Keys.Any(name => ToDataPath(name) == DataSnapshot.Objects))
             throw new InvalidDataException($"'{backup}' has no complete backup. Create one with 'millrace backup'.");
         if (!IsUnused(data))
-            throw new IOException($"--data: '{data}' is not empty. Stop its server and move the directory away.");
+            throw new IOException($"--data: '{data}' is not empty. Stop its server and move its contents away.");
 
         // A server must not find half of the data if this process is killed.
         var staging = Directory.CreateDirectory(Path.Combine(data, "restoring"));

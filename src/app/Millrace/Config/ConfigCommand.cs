@@ -3,7 +3,6 @@ using Millrace.Hosting;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Imgproxy;
 using Millrace.Hosting.Roles;
-using Millrace.Hosting.SingleServer;
 using Millrace.Roles;
 
 namespace Millrace.Config;
@@ -37,44 +36,38 @@ internal static class ConfigCommand
     }
 
     private static Command CreateSubcommand(
-        string name, string description, Action<ParseResult, IReadOnlyList<ConfiguredSetting>> tell)
+        string name, string description, Action<ParseResult, IReadOnlyList<ConfiguredSetting>, bool> tell)
     {
         var command = new Command(name, description) { SettingsFile, Data, ImgproxyOption.Option };
         command.SetAction((parsed, _) => RoleHost.GuardAsync(() => Task.FromResult(Run(parsed, tell))));
         return command;
     }
 
-    private static int Run(ParseResult parsed, Action<ParseResult, IReadOnlyList<ConfiguredSetting>> tell)
+    private static int Run(ParseResult parsed, Action<ParseResult, IReadOnlyList<ConfiguredSetting>, bool> tell)
     {
-        var settings = Read(parsed);
+        var settings = Settings.CreateBuilder().Configuration;
+        RoleOptions.AddSettingsFiles(settings, parsed.GetValue(SettingsFile), parsed.GetValue(Data));
         foreach (var warning in UnsupportedVariables.Check(Variables.Read()))
             Console.Error.WriteLine("millrace: " + warning);
         ImgproxyOption.AddVariables(settings, parsed);
         var given = ConfiguredSetting.Read(settings);
-        tell(parsed, given);
-        return Settings.Validate(given) is { Count: > 0 } failures ? RoleHost.Fail([.. failures]) : ExitCode.Done;
+        var failures = Settings.Validate(given);
+        if (failures.Count == 0) failures = [.. SettingsCheck.FindRuleViolations(settings)];
+        tell(parsed, given, failures.Count == 0);
+        return failures.Count > 0 ? RoleHost.Fail([.. failures]) : ExitCode.Done;
     }
 
-    private static ConfigurationManager Read(ParseResult parsed)
-    {
-        var settings = Settings.CreateBuilder().Configuration;
-        if (parsed.GetValue(SettingsFile) is { } file) Settings.AddFile(settings, file.FullName);
-        if (parsed.GetValue(Data) is not { } data) return settings;
-        if (!data.Exists) throw new InvalidDataException($"--data: The directory '{data.FullName}' does not exist.");
-        Settings.AddFile(settings, DataDirectory.GetSettingsPath(data.FullName), isOptional: true);
-        return settings;
-    }
-
-    private static void Show(ParseResult parsed, IReadOnlyList<ConfiguredSetting> given)
+    private static void Show(ParseResult parsed, IReadOnlyList<ConfiguredSetting> given, bool isValid)
     {
         var lines = SettingsTable.Format(given, withDefaults: !parsed.GetValue(Given));
         foreach (var line in lines) Console.Out.WriteLine(line);
     }
 
-    private static void Check(ParseResult parsed, IReadOnlyList<ConfiguredSetting> given)
+    private static void Check(ParseResult parsed, IReadOnlyList<ConfiguredSetting> given, bool isValid)
     {
-        if (Settings.Validate(given).Count > 0) return;
+        if (!isValid) return;
         var count = SettingsTable.Format(given, withDefaults: false).Count;
         Console.Out.WriteLine($"{count} settings are configured, and all are valid.");
+        Console.Out.WriteLine("Files, connections and the requirements of each role are checked only at startup.");
     }
 }

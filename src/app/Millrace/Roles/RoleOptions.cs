@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using Millrace.Hosting.Configuration;
+using Millrace.Hosting.SingleServer;
 using Millrace.Urls.Mounting;
 using Millrace.Worker.Pool;
 
@@ -139,4 +141,13 @@ internal static class RoleOptions
     /// <summary>Converts the value of the <c>--sandbox</c> option to a <see cref="SandboxRequirement"/>.</summary>
     public static SandboxRequirement ToDemand(string text) =>
         text == "best-effort" ? SandboxRequirement.BestEffort : SandboxRequirement.Required;
+
+    /// <summary>Reads <c>--settings</c> and the settings in <c>--data</c> with the precedence of a server.</summary>
+    public static void AddSettingsFiles(ConfigurationManager settings, FileInfo? file, DirectoryInfo? data)
+    {
+        if (file is not null) Settings.AddFile(settings, file.FullName);
+        if (data is null) return;
+        if (!data.Exists) throw new InvalidDataException($"--data: The directory '{data.FullName}' does not exist.");
+        Settings.AddFile(settings, DataDirectory.GetSettingsPath(data.FullName), isOptional: true);
+    }
 }

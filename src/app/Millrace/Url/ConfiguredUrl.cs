@@ -54,15 +54,11 @@ internal sealed record ConfiguredUrl(UrlLocation Location, UrlOwner Owner)
     private static MountedDialect AddPlaceholders(MountedDialect mounted, UrlLocation location)
     {
         if (mounted is { Dialect.HasSignatures: false, Rules.BaseUrl: "" })
-            mounted = mounted with { Rules = mounted.Rules with { BaseUrl = ExampleBaseUrl }, Sources = null };
+            mounted = new(mounted.Mount, mounted.Rules with { BaseUrl = ExampleBaseUrl });
         if (location.Tenant is null) return mounted;
         var presets = location.Target.Split('/').Select(option => option.Split(':'))
             .Where(option => option is ["pr" or "preset", _, ..]).SelectMany(option => option.Skip(1)).Distinct()
             .ToDictionary(name => name, name => mounted.Rules.Presets.GetValueOrDefault(name, ""));
-        return mounted with
-        {
-            Rules = mounted.Rules with { Presets = presets, OnlyPresets = false },
-            Sources = null,
-        };
+        return new(mounted.Mount, mounted.Rules with { Presets = presets, OnlyPresets = false });
     }
 }

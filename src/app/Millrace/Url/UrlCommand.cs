@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Millrace.Admin;
 using Millrace.Hosting;
-using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Imgproxy;
 using Millrace.Hosting.Roles;
 using Millrace.Hosting.SingleServer;
@@ -32,7 +31,7 @@ internal static class UrlCommand
 
     private static readonly Option<FileInfo?> SettingsFile = new("--settings")
     {
-        Description = "JSON settings file, as used by an edge. Ignored if --data is given.",
+        Description = "JSON settings file, as used by the server. The settings in --data take precedence.",
         Recursive = true,
     };
 
@@ -162,7 +161,7 @@ internal static class UrlCommand
     {
         var configuration = new ConfigurationManager();
         configuration.AddEnvironmentVariables();
-        if (GetSettingsPath(parsed) is { } file) Settings.AddFile(configuration, file);
+        RoleOptions.AddSettingsFiles(configuration, parsed.GetValue(SettingsFile), parsed.GetValue(Data));
         ImgproxyOption.AddVariables(configuration, parsed);
         return configuration;
     }
@@ -176,14 +175,6 @@ internal static class UrlCommand
         // The key on the command line also replaces the dialect's own key.
         var mount = url.Mount.WithoutKey();
         return url with { Owner = url.Owner with { Signing = signing, Dialects = [dialect with { Mount = mount }] } };
-    }
-
-    private static string? GetSettingsPath(ParseResult parsed)
-    {
-        if (parsed.GetValue(Data) is not { } data) return parsed.GetValue(SettingsFile)?.FullName;
-        if (!data.Exists) throw new InvalidDataException($"--data: The directory '{data.FullName}' does not exist.");
-        var file = DataDirectory.GetSettingsPath(data.FullName);
-        return File.Exists(file) ? file : null;
     }
 
     private static IReadOnlyList<UrlSigningPair> GetSigningPairs(ParseResult parsed, ConfiguredUrl url)

@@ -7,6 +7,7 @@ internal static class SourceReader
 {
     private const string Plain = SignedPath.Plain + "/";
     private const string Encrypted = "enc/";
+    private const string NextPipeline = "-/";
 
     private const string PlainAllowed =
         "plain/ followed by a percent-encoded URL and an optional @FORMAT suffix";
@@ -15,6 +16,8 @@ internal static class SourceReader
         "a URL in URL-safe Base64 with an optional .FORMAT suffix, or plain/ followed by the URL";
 
     private const string EncryptedAllowed = "enc/ followed by a URL encrypted with this server's key";
+
+    private const string OnePipelineAllowed = "one list of options, because chained pipelines (/-/) are not supported";
 
     private const string AbsoluteUrlAllowed = "an absolute URL without control characters";
 
@@ -27,6 +30,7 @@ internal static class SourceReader
         if (IsAbsoluteUrl(source)) return null;
         // Return the same error for every failure of an encrypted URL. Distinct errors would create a padding oracle.
         if (text.StartsWith(Encrypted)) return ImageUrlError.Create("enc", text, EncryptedAllowed);
+        if (text.StartsWith(NextPipeline)) return ImageUrlError.Create("source", text, OnePipelineAllowed);
         // Report the URL as the client wrote it, so that the server's base URL and replacements stay private.
         return source.Length == 0
             ? ImageUrlError.Create("source", text, allowed)

@@ -23,7 +23,7 @@ internal static class RequestExplanation
         };
 
     private static UrlPart ExplainSource(string source, UrlContext context) =>
-        context.Mounted.AllowsSource(source)
+        context.Mounted.AllowsSource(source) && context.Mounted.ServerAllowsSource(source)
             ? new("source", source)
             : new("source", $"rejected: {source} is not in the allowed sources", Rejected: true);
 

@@ -31,4 +31,10 @@ public sealed record UrlOwner(string PathPrefix, SigningPolicy Signing, IReadOnl
 /// <summary>One dialect of a <see cref="UrlOwner"/>.</summary>
 /// <param name="Rules">The owner's rules with the mount's settings applied.</param>
 /// <param name="AllowsSource">Returns whether the dialect's URLs may use a source.</param>
-public sealed record OwnerDialect(DialectMount Mount, ImageUrlRules Rules, Func<string, bool> AllowsSource);
+public sealed record OwnerDialect(DialectMount Mount, ImageUrlRules Rules, Func<string, bool> AllowsSource)
+{
+    /// <summary>
+    /// Returns whether the server's own list allows a source. Signing ignores this list, as in earlier releases.
+    /// </summary>
+    public Func<string, bool> ServerAllowsSource { get; init; } = _ => true;
+}

@@ -1,6 +1,5 @@
 using System.Buffers.Text;
 using System.ComponentModel.DataAnnotations;
-using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Dialects;
@@ -10,7 +9,7 @@ using Millrace.Urls.Signing;
 namespace Millrace.Edge.Delivery;
 
 /// <summary>Settings for serving images by URL. Configuration section: <c>Pictures</c>.</summary>
-public sealed record ImageServingOptions
+public sealed record ImageServingOptions : IValidatableObject
 {
     public const string Section = "Pictures";
 
@@ -140,6 +139,20 @@ public sealed record ImageServingOptions
     internal byte[] ReadFallbackImage() => FallbackData.Length == 0 && FallbackPath.Length > 0
         ? File.ReadAllBytes(FallbackPath)
         : Convert.FromBase64String(FallbackData);
+
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
+    {
+        if (!SigningPairs.All(pair => pair.IsValid))
+            yield return new("SigningPairs: each Key (IMGPROXY_KEY) and Salt (IMGPROXY_SALT) must be hexadecimal.");
+        if (ServerDialects.Check(this) is { } error) yield return new(error);
+        if (!Base64.IsValid(FallbackData)) yield return new("FallbackData: not valid Base64.");
+        foreach (var origin in AllowOrigins.Where(origin => !IsOrigin(origin)))
+            yield return new($"AllowOrigins: '{origin}' is not valid. Use * or an origin such as https://example.com.");
+    }
+
+    private static bool IsOrigin(string text) => text == "*"
+        || (Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
+            && url.GetLeftPart(UriPartial.Authority) == text);
 }
 
 /// <summary>A key and salt for signing URLs. <see cref="ToString"/> reveals neither value.</summary>
@@ -157,27 +170,4 @@ public sealed record SigningPairOptions
 
     private static bool IsHexadecimal(string text) =>
         text.Length > 0 && text.Length % 2 == 0 && text.All(char.IsAsciiHexDigit);
-}
-
-/// <summary>Validates the signing pairs, dialects, fallback and origins in the settings.</summary>
-internal sealed class ImageServingListsValidator : IValidateOptions<ImageServingOptions>
-{
-    public ValidateOptionsResult Validate(string? name, ImageServingOptions options)
-    {
-        if (!options.SigningPairs.All(pair => pair.IsValid))
-            return ValidateOptionsResult.Fail("SigningPairs: each pair must have a Key and a Salt in hexadecimal.");
-        if (ServerDialects.Check(options) is { } error) return ValidateOptionsResult.Fail(error);
-        if (!Base64.IsValid(options.FallbackData)) return ValidateOptionsResult.Fail("FallbackData: not valid Base64.");
-        if (options is { FallbackData: "", FallbackPath: not "" } && !File.Exists(options.FallbackPath))
-            return ValidateOptionsResult.Fail($"FallbackPath: the file '{options.FallbackPath}' does not exist.");
-        var wrong = options.AllowOrigins.FirstOrDefault(origin => !IsOrigin(origin));
-        return wrong is null
-            ? ValidateOptionsResult.Success
-            : ValidateOptionsResult.Fail(
-                $"AllowOrigins: '{wrong}' is not valid. Use * or an origin such as https://example.com.");
-    }
-
-    private static bool IsOrigin(string text) => text == "*"
-        || (Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
-            && url.GetLeftPart(UriPartial.Authority) == text);
 }

@@ -26,10 +26,12 @@ internal static class ImageUrlComposition
     public static IServiceCollection AddImageUrls(this IServiceCollection services)
     {
         services.AddSettings<ImageServingOptions>();
-        services.AddSingleton<IValidateOptions<ImageServingOptions>, ImageServingListsValidator>();
+        services.RequireFile<ImageServingOptions>(
+            nameof(ImageServingOptions.FallbackPath),
+            options => options.FallbackData is "" ? options.FallbackPath : "");
         services.AddSettings<ImageInfoOptions>();
         services.AddSettings<WatermarkOptions>();
-        services.AddSingleton<IValidateOptions<WatermarkOptions>, WatermarkOptionsValidator>();
+        services.RequireFile<WatermarkOptions>(nameof(WatermarkOptions.Path), options => options.Path);
         services.TryAddSingleton(ImageUrlRules.Default);
         services.AddImageSources();
         services.AddSingleton<ISourceStore>(provider => new FallbackImageStore(

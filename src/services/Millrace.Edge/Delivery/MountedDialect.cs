@@ -1,3 +1,4 @@
+using Millrace.Core.Originals;
 using Millrace.Urls;
 using Millrace.Urls.Inspection;
 using Millrace.Urls.Mounting;
@@ -11,8 +12,14 @@ public sealed record MountedDialect(DialectMount Mount, ImageUrlRules Rules, Sou
 {
     public IUrlDialect Dialect => Mount.Dialect;
 
+    /// <summary>The server's allowed sources, or null if the owner is a tenant.</summary>
+    public SourceAllowList? ServerSources { get; init; }
+
     /// <summary>Returns this dialect in the form that signing and explaining a URL require.</summary>
-    public OwnerDialect ToOwnerDialect() => new(Mount, Rules, source => Sources?.AllowsSource(source) ?? true);
+    public OwnerDialect ToOwnerDialect() => new(Mount, Rules, source => Sources?.AllowsSource(source) ?? true)
+    {
+        ServerAllowsSource = source => OriginalPath.IsSource(source) || (ServerSources?.AllowsSource(source) ?? true),
+    };
 
     /// <summary>Returns the first dialect that matches a request, or null if there is none.</summary>
     /// <param name="target">The raw request target. The mount's path prefix is removed from it.</param>

@@ -98,6 +98,9 @@ public sealed partial class ServerDialects
         // imgproxy prepends its base URL to absolute sources too, and its URLs name the directory as local:///.
         if (rules.BaseUrl.Length == 0 && _sources.Folder.Length > 0 && mount.Dialect != UrlDialects.Default)
             rules = rules with { BaseUrl = DirectoryUrl };
-        return new(mount, rules, MountBoundary.ForServer(mount, rules.BaseUrl));
+        return new(mount, rules, MountBoundary.ForServer(mount, rules.BaseUrl))
+        {
+            ServerSources = _sources.CreateAllowList(),
+        };
     }
 }

@@ -1,11 +1,11 @@
-using Microsoft.Extensions.Options;
+using System.ComponentModel.DataAnnotations;
 
 namespace Millrace.Edge.Delivery;
 
 /// <summary>
 /// The default watermark for image URLs. Set at most one property. Configuration section: <c>Pictures:Watermark</c>.
 /// </summary>
-public sealed record WatermarkOptions
+public sealed record WatermarkOptions : IValidatableObject
 {
     /// <summary>The name of the configuration section.</summary>
     public const string Section = "Pictures:Watermark";
@@ -26,23 +26,12 @@ public sealed record WatermarkOptions
 
     /// <summary>The default watermark image, encoded in Base64. Default: none.</summary>
     public string Data { get; init; } = "";
-}
 
-/// <summary>Validates <see cref="WatermarkOptions"/> at startup.</summary>
-internal sealed class WatermarkOptionsValidator : IValidateOptions<WatermarkOptions>
-{
-    public ValidateOptionsResult Validate(string? name, WatermarkOptions options)
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
-        if (new[] { options.Path, options.Source, options.Data }.Count(text => text.Length > 0) > 1)
-            return Fail("set only one of Path, Source and Data.");
-        if (options.Path.Length > 0 && !File.Exists(options.Path))
-            return Fail($"the file '{options.Path}' does not exist.");
-        var bytes = new byte[options.Data.Length];
-        return System.Convert.TryFromBase64String(options.Data, bytes, out _)
-            ? ValidateOptionsResult.Success
-            : Fail("Data is not valid Base64.");
+        if (new[] { Path, Source, Data }.Count(text => text.Length > 0) > 1)
+            yield return new("set only one of Path, Source and Data.");
+        if (!System.Convert.TryFromBase64String(Data, new byte[Data.Length], out _))
+            yield return new("Data is not valid Base64.");
     }
-
-    private static ValidateOptionsResult Fail(string reason) =>
-        ValidateOptionsResult.Fail($"{WatermarkOptions.Section}: {reason}");
 }

@@ -30,7 +30,7 @@ public sealed record AzureSourceOptions : IValidatableObject
     public string? ConnectionString { get; init; }
 
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext) =>
-        (Endpoint is null) == string.IsNullOrEmpty(ConnectionString)
+        Containers.Count > 0 && (Endpoint is null) == string.IsNullOrEmpty(ConnectionString)
             ? [new("Endpoint: set either Endpoint or ConnectionString, but not both.")]
             : EndpointRule.Validate(Endpoint);
 }

@@ -22,9 +22,7 @@ internal sealed partial class ImageSources(
     private static readonly FileExtensionContentTypeProvider Types = new();
 
     private readonly ISourceStore[] _stores = [.. stores];
-    private readonly SourceAllowList _allowed =
-        new(options.Value.Allowed, [FallbackImageStore.Source, .. options.Value.AlsoAllowed]);
-
+    private readonly SourceAllowList _allowed = options.Value.CreateAllowList();
     private readonly string[] _denied = [.. options.Value.DeniedBuckets.Select(bucket => bucket + "/")];
     private readonly FairLimiter _limiter = new(options.Value.BytesMax);
 

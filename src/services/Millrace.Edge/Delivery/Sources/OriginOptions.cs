@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Microsoft.Extensions.Options;
 using Millrace.Imaging.Dialects;
 
 namespace Millrace.Edge.Delivery.Sources;
@@ -38,15 +37,11 @@ public sealed record OriginOptions
     public override string ToString() => Prefix;
 }
 
-/// <summary>Validates <see cref="SourceOptions.Origins"/> at startup. Messages never contain the values.</summary>
-internal sealed partial class OriginOptionsValidator : IValidateOptions<SourceOptions>
+/// <summary>Validates <see cref="SourceOptions.Origins"/>. Messages never contain the values.</summary>
+internal static partial class OriginOptionsValidator
 {
-    public ValidateOptionsResult Validate(string? name, SourceOptions options)
-    {
-        var failures = options.Origins.SelectMany((origin, index) =>
-            FindErrors(origin).Select(error => $"{SourceOptions.Section}:Origins:{index}:{error}")).ToList();
-        return failures.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(failures);
-    }
+    public static IEnumerable<string> FindErrors(IEnumerable<OriginOptions> origins) => origins.SelectMany(
+        (origin, index) => FindErrors(origin).Select(error => $"{SourceOptions.Section}:Origins:{index}:{error}"));
 
     private static IEnumerable<string> FindErrors(OriginOptions origin)
     {

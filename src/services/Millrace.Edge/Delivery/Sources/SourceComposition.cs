@@ -1,6 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Outbound;
 
@@ -25,8 +24,6 @@ internal static class SourceComposition
     {
         services.AddOutbound();
         services.AddSettings<SourceOptions>();
-        services.TryAddEnumerable(
-            ServiceDescriptor.Singleton<IValidateOptions<SourceOptions>, OriginOptionsValidator>());
         services.TryAddSingleton<HttpSourceFetcher>();
         return services;
     }

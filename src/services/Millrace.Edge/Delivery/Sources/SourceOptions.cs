@@ -1,5 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 using Millrace.Outbound;
+using Millrace.Urls.Mounting;
 
 namespace Millrace.Edge.Delivery.Sources;
 
@@ -81,8 +82,15 @@ public sealed record SourceOptions : IValidatableObject
     [Range(typeof(TimeSpan), "00:00:00.010", "00:10:00")]
     public TimeSpan Rest { get; init; } = TimeSpan.FromSeconds(10);
 
-    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext) =>
-        from bucket in DeniedBuckets
-        where bucket.Split('/') is not ["s3:" or "gs:" or "abs:", "", not ""] || bucket.Contains('*')
-        select new ValidationResult($"DeniedBuckets: '{bucket}' must name one bucket, for example s3://backups.");
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
+    {
+        foreach (var bucket in DeniedBuckets.Where(bucket => !IsBucket(bucket)))
+            yield return new($"DeniedBuckets: '{bucket}' must name one bucket, for example s3://backups.");
+        foreach (var error in OriginOptionsValidator.FindErrors(Origins)) yield return new(error);
+    }
+
+    internal SourceAllowList CreateAllowList() => new(Allowed, [FallbackImageStore.Source, .. AlsoAllowed]);
+
+    private static bool IsBucket(string text) =>
+        text.Split('/') is ["s3:" or "gs:" or "abs:", "", not ""] && !text.Contains('*');
 }

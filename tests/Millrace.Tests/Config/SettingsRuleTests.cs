@@ -1,0 +1,43 @@
+namespace Millrace.Tests.Config;
+
+/// <summary>Tests the rules that go beyond the type and range of one value.</summary>
+public sealed class SettingsRuleTests
+{
+    private static readonly (string Variable, string Value, string Setting)[] Violations =
+    [
+        ("Pictures__SigningPairs__0__Key", "xyz", "Pictures:SigningPairs"),
+        ("IMGPROXY_PRESETS", "a=foo:1", "Pictures:Url:Presets"),
+        ("Pictures__Watermark__Data", "%", "Pictures:Watermark:Data"),
+        ("Pictures__Sources__Origins__0__Prefix", "nonsense", "Pictures:Sources:Origins:0:Prefix"),
+        ("Proxies__Trusted__0", "nonsense", "Proxies:Trusted"),
+        ("Outbound__AllowedNetworks__0", "nonsense", "Outbound:AllowedNetworks"),
+        ("Queue__Rabbit__Nodes__0", "http://broker", "Queue:Rabbit:Nodes"),
+        ("Archive__Store__S3__Prefix", "no-slash", "Archive:Store:S3:Prefix"),
+    ];
+
+    [Fact]
+    public async Task Check_WithValuesThatPreventStartup_NamesEachSetting()
+    {
+        var (exitCode, output, errors) = await MillraceProcess.RunAsync(
+            ["config", "check"], null, [.. Violations.Select(each => (each.Variable, each.Value))]);
+
+        Assert.Equal(2, exitCode);
+        Assert.Empty(output);
+        Assert.All(Violations, each => Assert.Contains("millrace: " + each.Setting, errors, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task MissingFiles_PassTheCheckButPreventStartup()
+    {
+        using var data = new TemporaryDirectory();
+        string[] settings = ["Pictures:FallbackPath", "Pictures:Watermark:Path", "WebConsole:OidcClientSecretFile"];
+        var variables = settings.Select(name => (name, data["missing"])).ToArray();
+
+        var (checkCode, _, _) = await MillraceProcess.RunAsync(["config", "check"], null, variables);
+        var (serveCode, _, errors) = await MillraceProcess.RunAsync(
+            ["serve", "--open", "--urls", "http://127.0.0.1:0", "--data", data.Path], null, variables);
+
+        Assert.Equal((0, 2), (checkCode, serveCode));
+        Assert.All(settings, name => Assert.Contains("millrace: " + name, errors, StringComparison.Ordinal));
+    }
+}
