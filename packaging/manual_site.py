@@ -66,6 +66,7 @@ def build(site: Path, sources: Path) -> None:
     settings = {
         "site_name": "Millrace", "docs_dir": str(sources), "site_dir": str(site), "use_directory_urls": False,
         "theme": {"name": "material", "font": False, "logo": LOGO, "favicon": LOGO, "palette": {"primary": "teal"}},
+        "plugins": [{"search": {"separator": r"[\s\-:]+"}}],
         "nav": [{"Millrace": "README.md"}, {"Contents": CONTENTS}, *({key: value} for key, value in sections.items())],
     }
     file = sources.with_suffix(".yml")
@@ -86,13 +87,14 @@ def move_inline_scripts(site: Path) -> None:
         page.write_text(text)
 
 
-def remove_search_throttle(site: Path) -> None:
-    """Fixes the search of the theme's version 8, which never starts if a visitor types early.
+def patch_search(site: Path) -> None:
+    """Adds the search for compound names, and removes the throttle of the theme's version 8.
 
-    While its worker is busy, the theme keeps only the latest message, so a query can replace the index.
+    While its worker is busy, the theme keeps only the latest message, so an early query can replace the index.
     """
+    names = (ROOT / "packaging/manual-search.js").read_text()
     for script in site.glob("assets/javascripts/bundle.*.js"):
-        script.write_text(re.sub(r"[\w$]+\(\(\)=>\w+,\{leading:!0,trailing:!0\}\),", "", script.read_text()))
+        script.write_text(names + re.sub(r"[\w$]+\(\(\)=>\w+,\{leading:!0,trailing:!0\}\),", "", script.read_text()))
 
 
 def remove_unused_files(site: Path) -> None:
@@ -135,7 +137,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as work:
         build(site, Path(work, "sources"))
     move_inline_scripts(site)
-    remove_search_throttle(site)
+    patch_search(site)
     remove_unused_files(site)
     if broken := sorted(find_broken_links(site)):
         sys.exit("\n".join(broken))

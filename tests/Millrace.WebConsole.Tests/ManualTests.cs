@@ -12,6 +12,14 @@ public sealed class ManualTests(ConsoleFixture console)
 {
     private static readonly PageGetByRoleOptions ManualLink = new() { Name = "Manual", Exact = true };
 
+    // No query finds the page of the next one.
+    private static readonly (string Query, string Page)[] NameSearches =
+    [
+        ("Edge:Dispatch:HedgeShare", "advanced-settings.html"), ("rs:fill", "getting-started.html"),
+        ("Edge__Dispatch__HedgeMin", "advanced-settings.html"), ("source-refused", "errors.html"),
+        ("HedgeMultiple", "advanced-settings.html"),
+    ];
+
     [Fact]
     public async Task Menu_WithTheSite_OpensItAndItsSearchWorks()
     {
@@ -46,6 +54,13 @@ public sealed class ManualTests(ConsoleFixture console)
 
         await Expect(manual).ToHaveURLAsync(new Regex("/console/_manual/docs/guides/video.html"));
         await Expect(manual.Locator("h1")).ToContainTextAsync("Video stills");
+        foreach (var (query, page) in NameSearches)
+        {
+            var box = manual.GetByRole(AriaRole.Textbox, new() { Name = "Search" });
+            await box.FillAsync(query);
+            await box.PressAsync("End");
+            await Expect(manual.Locator($".md-search-result__link[href*='{page}']").First).ToBeAttachedAsync();
+        }
         Assert.Empty(errors);
     }
 
