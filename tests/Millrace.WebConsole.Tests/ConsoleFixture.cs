@@ -10,7 +10,10 @@ namespace Millrace.WebConsole.Tests;
 /// <summary>The servers and the browser that all console tests share. Each one starts on first use.</summary>
 public sealed class ConsoleFixture : IAsyncDisposable
 {
-    private const string Chromium = "/usr/bin/chromium";
+    // The same engine without the browser's own interface, which costs a third of these tests' CPU time.
+    private const string HeadlessShell = "/usr/bin/chromium-headless-shell";
+
+    private static readonly string Chromium = File.Exists(HeadlessShell) ? HeadlessShell : "/usr/bin/chromium";
 
     private readonly Lazy<Task<ConsoleServer>> _server = new(() => ConsoleServer.ServeAsync("--kernels", "1"));
 
