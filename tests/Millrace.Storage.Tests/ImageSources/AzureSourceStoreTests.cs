@@ -22,6 +22,7 @@ public sealed class AzureSourceStoreTests(AzureSourceStoreTests.Emulator azurite
     {
         var options = new AzureSourceOptions
         {
+            Containers = ["photos"],
             Endpoint = endpoint is null ? null : new(endpoint),
             ConnectionString = connection,
         };

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Millrace.Tests.Config;
 
 /// <summary>Tests the rules that go beyond the type and range of one value.</summary>
@@ -24,6 +26,21 @@ public sealed class SettingsRuleTests
         Assert.Equal(2, exitCode);
         Assert.Empty(output);
         Assert.All(Violations, each => Assert.Contains("millrace: " + each.Setting, errors, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("Pictures:SignatureSize", "\"\"", 2)]
+    [InlineData("Pictures:Url:Presets", "[null]", 2)]
+    [InlineData("Pictures:Watermark:Data", "null", 0)]
+    [InlineData("Pictures:Sources:Azure:ConnectionString", "\"\"", 0)]
+    public async Task Check_WithAnEmptyValue_AcceptsItOrNamesTheSetting(string name, string json, int expectedCode)
+    {
+        using var data = new TemporaryDirectory();
+        var file = data.Write("settings.json", Encoding.UTF8.GetBytes($$"""{ "{{name}}": {{json}} }"""));
+
+        var (exitCode, _, errors) = await MillraceProcess.RunAsync(["config", "check", "--settings", file]);
+
+        Assert.Equal((expectedCode, expectedCode != 0), (exitCode, errors.Contains(name, StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -54,12 +54,24 @@ internal static partial class SettingsCheck
         return wrong;
     }
 
-    /// <summary>Returns the errors from the configured sections' rules. All values must have valid types.</summary>
-    public static IEnumerable<string> FindRuleViolations(IConfiguration configuration) =>
-        from known in KnownSettings.SectionsWithRules
-        let options = (IValidatableObject?)configuration.GetSection(known.Section).Get(known.Options)
-        from result in options?.Validate(new ValidationContext(options)) ?? []
-        select FormatFailure(result.ErrorMessage!, known.Options, known.Section);
+    /// <summary>Returns the errors from the rules of the configured sections.</summary>
+    public static IReadOnlyList<string> FindRuleViolations(IConfiguration configuration)
+    {
+        var violations =
+            from known in KnownSettings.SectionsWithRules
+            let options = (IValidatableObject?)configuration.GetSection(known.Section).Get(known.Options)
+            from result in options?.Validate(new ValidationContext(options)) ?? []
+            select FormatFailure(result.ErrorMessage!, known.Options, known.Section);
+        try
+        {
+            return [.. violations];
+        }
+        catch (InvalidOperationException unconvertible)
+        {
+            // The binder's message includes the setting and its value.
+            return [unconvertible.Message];
+        }
+    }
 
     /// <summary>
     /// Returns an error message for each environment variable that looks like a misspelling of a known one. Other
@@ -114,9 +126,11 @@ internal static partial class SettingsCheck
     private static string GetSuggestion(string key) =>
         KnownSettings.FindNearest(key) is { } near ? $" Did you mean '{near}'?" : "";
 
-    // Like the binder, treat an empty string as the default value of a non-string setting.
+    // An empty string is left to the binder, which accepts it for an optional setting.
     private static string? ValidateValue(KnownSetting known, ConfiguredSetting setting)
     {
+        if (setting.Value is null && known.Key.EndsWith(KnownSettings.IndexPlaceholder, StringComparison.Ordinal))
+            return $"{setting.Key}: a list item cannot be null. Remove it or give it a value ({setting.Origin}).";
         if (string.IsNullOrEmpty(setting.Value)) return null;
         if (ConvertValue(known.Type, setting.Value) is not { } value)
             return $"{setting.Key}: '{setting.Value}' is not {DescribeType(known.Type)} ({setting.Origin}).";

@@ -15,7 +15,7 @@ internal sealed class SettingsFile : JsonConfigurationSource
         return new Provider(this);
     }
 
-    /// <summary>Accepts whole numbers such as 5e7 and 2000.0 for integer settings.</summary>
+    /// <summary>Accepts whole numbers such as 5e7 and 2000.0 for integers, and null for a default text.</summary>
     private sealed class Provider(SettingsFile file) : JsonConfigurationProvider(file)
     {
         public override void Load(Stream stream)
@@ -23,13 +23,15 @@ internal sealed class SettingsFile : JsonConfigurationSource
             base.Load(stream);
             foreach (var (key, text) in Data.ToList())
             {
-                if (decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
-                    && decimal.IsInteger(number) && KnownSettings.Find(key)?.Type is var type
-                    && (type == typeof(int) || type == typeof(long)))
-                {
-                    Data[key] = number.ToString("0", CultureInfo.InvariantCulture);
-                }
+                if (KnownSettings.Find(key) is { } known) Data[key] = Normalize(known, text);
             }
         }
+
+        private static string? Normalize(KnownSetting known, string? text) =>
+            (known.Type == typeof(int) || known.Type == typeof(long))
+            && decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+            && decimal.IsInteger(number)
+                ? number.ToString("0", CultureInfo.InvariantCulture)
+                : text ?? known.Default as string;
     }
 }

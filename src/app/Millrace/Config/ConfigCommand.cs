@@ -52,7 +52,7 @@ internal static class ConfigCommand
         ImgproxyOption.AddVariables(settings, parsed);
         var given = ConfiguredSetting.Read(settings);
         var failures = Settings.Validate(given);
-        if (failures.Count == 0) failures = [.. SettingsCheck.FindRuleViolations(settings)];
+        if (failures.Count == 0) failures = SettingsCheck.FindRuleViolations(settings);
         tell(parsed, given, failures.Count == 0);
         return failures.Count > 0 ? RoleHost.Fail([.. failures]) : ExitCode.Done;
     }
