@@ -14,7 +14,7 @@ internal sealed class DelayedStreamFault(RunningRegion region, TimeSpan delay, T
 {
     private const string CloseStreamConnections = """
         length([rabbit_networking:close_connection(Pid, "drill")
-            || Pid <- rabbit_networking:connections(),
+            || Pid <- rabbit_networking:connections(), node(Pid) =:= node(),
                [{client_properties, Properties}] <- [catch rabbit_reader:info(Pid, [client_properties])],
                lists:member({<<"connection_name">>, longstr, <<"millrace poison">>}, Properties)])
         """;
@@ -36,7 +36,8 @@ internal sealed class DelayedStreamFault(RunningRegion region, TimeSpan delay, T
             foreach (var role in region.Edges.Concat(region.Workers))
                 await RedirectAsync(role.Start.Host, broker, _proxies[^1].Address);
         }
-        await region.Brokers.Nodes[0].EvaluateAsync(CloseStreamConnections);
+        // A node that hung in an earlier drill can still be partitioned, and then lists only its own connections.
+        foreach (var node in region.Brokers.Nodes) await node.EvaluateAsync(CloseStreamConnections);
         await Task.Delay(MetricsAge, time, cancellationToken);
         await PoisonStream.CountStuckAsync(region, time, cancellationToken);
     }
