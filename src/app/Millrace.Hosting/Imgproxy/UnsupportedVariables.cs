@@ -31,7 +31,8 @@ internal static partial class UnsupportedVariables
             !ImgproxyVariable.IsKnown(name) && !Kubernetes().IsMatch(name)
             && !VariableMaps.IsFalse(variables.Find(name)!)).ToList();
         var errors = names.Where(name => Restriction().IsMatch(name))
-            .Select(name => Describe(name, "can restrict access but is not supported. Remove it to start."))
+            .Select(name => Describe(name, "can restrict access but is not supported. Check its spelling, and remove "
+                + "it only if you do not need the restriction."))
             .ToList();
         return errors.Count > 0
             ? throw new InvalidDataException(string.Join(' ', errors))

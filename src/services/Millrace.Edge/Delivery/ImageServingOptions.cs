@@ -143,7 +143,10 @@ public sealed record ImageServingOptions : IValidatableObject
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
         if (!SigningPairs.All(pair => pair.IsValid))
-            yield return new("SigningPairs: each Key (IMGPROXY_KEY) and Salt (IMGPROXY_SALT) must be hexadecimal.");
+        {
+            yield return new("SigningPairs: each Key (IMGPROXY_KEY) and Salt (IMGPROXY_SALT) must be "
+                + "an even number of hexadecimal digits.");
+        }
         if (ServerDialects.Check(this) is { } error) yield return new(error);
         if (!Base64.IsValid(FallbackData)) yield return new("FallbackData: not valid Base64.");
         foreach (var origin in AllowOrigins.Where(origin => !IsOrigin(origin)))
