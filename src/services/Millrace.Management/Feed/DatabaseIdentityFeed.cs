@@ -26,6 +26,7 @@ internal sealed class DatabaseIdentityFeed(
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
 
     private readonly TimeSpan _poll = options.Value.PollInterval;
+    private readonly FeedQueries _queries = new(database, time);
 
     public async IAsyncEnumerable<IdentityPage> ReadSnapshotAsync(
         IdentityReader reader, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -33,8 +34,7 @@ internal sealed class DatabaseIdentityFeed(
         var after = 0L;
         while (true)
         {
-            var from = after;
-            var page = await QueryAsync(db => ReadSnapshotPageAsync(db, reader, from, cancellationToken));
+            var page = await ReadSnapshotPageAsync(reader, after, cancellationToken);
             yield return page;
             if (page.IsLast) yield break;
             after = page.Reaches;
@@ -47,17 +47,17 @@ internal sealed class DatabaseIdentityFeed(
         ArgumentOutOfRangeException.ThrowIfNegative(after.Revision);
         // If the reader's position is not in this database's history, for example after a restore from backup, the
         // reader must reload all data. Do not wait for changes in that case.
-        var isOurs = await QueryAsync(db => HistoryMarker.IsKnownAsync(db, after.History, cancellationToken));
+        var isOurs = await IsKnownAsync(after, cancellationToken);
         var until = time.GetTimestamp();
         var timeLimit = wait < WaitMax ? wait : WaitMax;
         while (true)
         {
             var next = signal.Next;
-            var head = await QueryAsync(db => GetHeadRevisionAsync(db, cancellationToken));
+            var head = (await ReadCounterAsync(cancellationToken)).Revision;
             var isOver = time.GetElapsedTime(until) >= timeLimit;
             if (!isOurs || head != after.Revision || isOver)
             {
-                return await QueryAsync(db => ReadChangesPageAsync(db, reader, after, cancellationToken));
+                return await ReadChangesPageAsync(reader, after, cancellationToken);
             }
             await WaitAsync(next, timeLimit - time.GetElapsedTime(until), cancellationToken);
         }
@@ -68,7 +68,7 @@ internal sealed class DatabaseIdentityFeed(
     {
         var bytes = new byte[KeyHash.Length];
         hash.CopyTo(bytes);
-        return await QueryAsync<IReadOnlyList<IdentityEntry>>(async db =>
+        return await _queries.RunAsync<IReadOnlyList<IdentityEntry>>(async db =>
         {
             var key = await db.Keys.AsNoTracking().SingleOrDefaultAsync(
                 row => row.Hash == bytes && !row.IsRemoved, cancellationToken);
@@ -84,12 +84,15 @@ internal sealed class DatabaseIdentityFeed(
 
     public async ValueTask<IdentityDigest> GetDigestAsync(IdentityReader reader, CancellationToken cancellationToken)
     {
-        var counter = await QueryAsync(db => db.Counter.AsNoTracking().SingleAsync(cancellationToken));
+        var counter = await ReadCounterAsync(cancellationToken);
         return new IdentityDigest(counter.Revision, counter.DigestEntries, (ulong)counter.DigestSum);
     }
 
-    private static Task<long> GetHeadRevisionAsync(ManagementDb db, CancellationToken cancellationToken) =>
-        db.Counter.AsNoTracking().Select(row => row.Revision).SingleAsync(cancellationToken);
+    private Task<CounterRow> ReadCounterAsync(CancellationToken cancellationToken) =>
+        _queries.HedgeAsync(db => db.Counter.AsNoTracking().SingleAsync(cancellationToken));
+
+    private Task<bool> IsKnownAsync(FeedPosition position, CancellationToken cancellationToken) =>
+        _queries.HedgeAsync(db => HistoryMarker.IsKnownAsync(db, position.History, cancellationToken));
 
     // Changes made by this process are signaled immediately. Changes made by other replicas are found by polling.
     private async Task WaitAsync(Task next, TimeSpan left, CancellationToken cancellationToken)
@@ -107,39 +110,40 @@ internal sealed class DatabaseIdentityFeed(
     }
 
     private async Task<IdentityPage> ReadSnapshotPageAsync(
-        ManagementDb db, IdentityReader reader, long after, CancellationToken cancellationToken)
+        IdentityReader reader, long after, CancellationToken cancellationToken)
     {
-        var page = await CreateEmptyPageAsync(db, reader, cancellationToken);
-        return Fill(page, await ReadEntriesAsync(db, reader, after, page, true, cancellationToken));
+        var page = await CreateEmptyPageAsync(reader, cancellationToken);
+        var entries = await _queries.RunAsync(db => ReadEntriesAsync(db, reader, after, page, true, cancellationToken));
+        return Fill(page, entries);
     }
 
     private async Task<IdentityPage> ReadChangesPageAsync(
-        ManagementDb db, IdentityReader reader, FeedPosition after, CancellationToken cancellationToken)
+        IdentityReader reader, FeedPosition after, CancellationToken cancellationToken)
     {
-        var page = await CreateEmptyPageAsync(db, reader, cancellationToken);
-        var horizon = await db.Counter.AsNoTracking().Select(row => row.Horizon).SingleAsync(cancellationToken);
+        var page = await CreateEmptyPageAsync(reader, cancellationToken);
+        var horizon = (await ReadCounterAsync(cancellationToken)).Horizon;
         var isFollowed = after.Revision >= horizon && after.Revision <= page.Head
-            && await HistoryMarker.IsKnownAsync(db, after.History, cancellationToken);
-        return isFollowed
-            ? Fill(page, await ReadEntriesAsync(db, reader, after.Revision, page, false, cancellationToken))
-            : page with { NeedsSnapshot = true };
+            && await IsKnownAsync(after, cancellationToken);
+        if (!isFollowed) return page with { NeedsSnapshot = true };
+        var entries = await _queries.HedgeAsync(
+            db => ReadEntriesAsync(db, reader, after.Revision, page, false, cancellationToken));
+        return Fill(page, entries);
     }
 
-    private async Task<IdentityPage> CreateEmptyPageAsync(
-        ManagementDb db, IdentityReader reader, CancellationToken cancellationToken)
+    private async Task<IdentityPage> CreateEmptyPageAsync(IdentityReader reader, CancellationToken cancellationToken)
     {
-        var head = await GetHeadRevisionAsync(db, cancellationToken);
-        var regions = await RegionMap.ReadAsync(db, cancellationToken);
+        var head = (await ReadCounterAsync(cancellationToken)).Revision;
+        var regions = await _queries.HedgeAsync(db => RegionMap.ReadAsync(db, cancellationToken));
         return new IdentityPage
         {
             Entries = [],
             Reaches = head,
             Head = head,
             At = time.GetUtcNow(),
-            LiveEdges = await readers.CountAsync(db, reader, regions, cancellationToken),
+            LiveEdges = await _queries.RunAsync(db => readers.CountAsync(db, reader, regions, cancellationToken)),
             Regions = regions.Active,
             ReaderRegion = regions.Assign(reader.Region),
-            History = await HistoryMarker.GetLatestAsync(db, head, cancellationToken),
+            History = await _queries.HedgeAsync(db => HistoryMarker.GetLatestAsync(db, head, cancellationToken)),
         };
     }
 
@@ -234,16 +238,4 @@ internal sealed class DatabaseIdentityFeed(
         Scopes = row.Scopes,
         ExpiresAt = row.ExpiresAt,
     };
-
-    private async Task<T> QueryAsync<T>(Func<ManagementDb, Task<T>> ask)
-    {
-        try
-        {
-            return await database.ReadAsync(ask);
-        }
-        catch (Exception exception) when (exception is ManagementStoreException or InvalidDataException)
-        {
-            throw new IdentityFeedException(exception.Message, exception);
-        }
-    }
 }
