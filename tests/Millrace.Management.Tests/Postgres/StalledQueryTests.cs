@@ -62,7 +62,12 @@ public sealed class StalledQueryTests(SharedPostgres postgres) : IDisposable
     {
         const int count = FeedQueries.CopiesMax * 3;
         var queries = CreateQueries();
-        for (var round = 0; round < 2; round++)
+
+        Assert.Equal(FeedQueries.CopiesMax, await CountCopiesAsync());
+        // A result does not wait for the slower query, so that query can release its slot later.
+        await Wait.UntilAsync(async () => await CountCopiesAsync() == FeedQueries.CopiesMax);
+
+        async Task<int> CountCopiesAsync()
         {
             var (calls, slow) = (0, new TaskCompletionSource<int>());
             var results = Enumerable.Range(0, count).Select(_ => queries.HedgeAsync(_ =>
@@ -73,8 +78,7 @@ public sealed class StalledQueryTests(SharedPostgres postgres) : IDisposable
             _time.Advance(FeedQueries.HedgeDelay);
             slow.SetResult(0);
             await Task.WhenAll(results);
-
-            Assert.Equal(count + FeedQueries.CopiesMax, calls);
+            return calls - count;
         }
     }
 
