@@ -49,6 +49,8 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
             }
             catch (Exception exception) when (IsEnvironmentFailure(exception))
             {
+                // An engine reports an interrupted start as a timeout. With a result, --continue would skip the drills.
+                cancellationToken.ThrowIfCancellationRequested();
                 _results.Add(($"could not start a region for {waiting.Count} drills: {exception.Message}", false));
                 foreach (var drill in waiting) Results.Add(drill.Name, "no region", TimeSpan.Zero);
             }
@@ -139,6 +141,7 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         }
         catch (Exception exception) when (IsEnvironmentFailure(exception))
         {
+            cancellationToken.ThrowIfCancellationRequested();
             Console.Out.WriteLine($"drill {drill.Name} aborted: {exception.Message}; {folder.Path}");
             var minutes = drill.UsesMinutes ? Length.TotalMinutes : 0;
             Console.Out.WriteLine($"  to reproduce: {DrillVerdict.FormatCommand(drill.Name, seed, minutes)}");
