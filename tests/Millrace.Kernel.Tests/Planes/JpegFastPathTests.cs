@@ -44,6 +44,7 @@ public sealed class JpegFastPathTests(Kernels kernels)
     /// This ratio is typical of a phone photograph scaled to 300 pixels. Only the mean of each block is used.
     /// </summary>
     [Fact]
+    [Trait("Length", "long")]
     public async Task Photographs_ReducedThirteenTimes_MatchLibvipsQuality()
     {
         var gains = new SsimComparison();

@@ -28,12 +28,12 @@ public sealed partial class InstructionTests(Kernels kernels)
     [Theory]
     [InlineData("p10-wine.jpg", "width=300", 40.8)]
     [InlineData("p01-aitzgorri.jpg", "width=400&format=webp", 49.2)]
-    [InlineData("p01-aitzgorri.jpg", "width=100", 13.6)]
+    [InlineData("p01-aitzgorri.jpg", "width=100", 13.6, Traits = ["Length", "long"])]
     [InlineData("p01-aitzgorri.jpg", "width=400&progressive=true&metadata=copyright&sharpen=1", 37.2)]
-    [InlineData("p01-aitzgorri.jpg", "crop=203,101,901,601&width=300&padding=15", 36.8)]
-    [InlineData("p01-aitzgorri.jpg", "width=200&height=200&fit=cover&gravity=smart", 36.7)]
-    [InlineData("p2x-kodak23.jpg", "", 48.5)]
-    [InlineData("other/kodak23.png", "width=400&format=webp", 77.3)]
+    [InlineData("p01-aitzgorri.jpg", "crop=203,101,901,601&width=300&padding=15", 36.8, Traits = ["Length", "long"])]
+    [InlineData("p01-aitzgorri.jpg", "width=200&height=200&fit=cover&gravity=smart", 36.7, Traits = ["Length", "long"])]
+    [InlineData("p2x-kodak23.jpg", "", 48.5, Traits = ["Length", "long"])]
+    [InlineData("other/kodak23.png", "width=400&format=webp", 77.3, Traits = ["Length", "long"])]
     public async Task Conversion_ExecutesExpectedInstructionCount(
         string photo, string transform, double millions)
     {

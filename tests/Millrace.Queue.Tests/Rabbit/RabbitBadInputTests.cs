@@ -122,7 +122,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Length", "slow")]
+    [Trait("Length", "long")]
     public async Task Queue_WhenAllNodesAreDownAtStartup_WaitsForThem()
     {
         var nodes = _store.Cluster.Nodes;

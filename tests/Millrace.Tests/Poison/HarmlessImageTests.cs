@@ -46,7 +46,7 @@ public sealed class HarmlessImageTests
 
     // A request that arrives while libvips' idle threads exit hangs, so the threads must outlive their 15 s timeout.
     [Fact]
-    [Trait("Length", "slow")]
+    [Trait("Length", "long")]
     public async Task LibvipsThreads_WhenIdle_NeverExit()
     {
         await using var service = await Service.StartAsync();

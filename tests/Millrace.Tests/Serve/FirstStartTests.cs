@@ -25,7 +25,7 @@ public sealed partial class FirstStartTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Length", "slow")]
+    [Trait("Length", "long")]
     public async Task Serve_KilledAtEachStepOfFirstStartup_StillPrintsAWorkingKey()
     {
         using var data = new TemporaryDirectory();

@@ -85,8 +85,8 @@ public sealed class ReplicaTests(ConsoleFixture console)
     // The last provider is like Entra ID and Okta, whose access tokens are JWTs for their own APIs.
     [Theory]
     [InlineData(null, "Groups", "ops")]
-    [InlineData("millrace", "Groups", "others")]
-    [InlineData("https://graph.example.org", "Users", "Member@example.org")]
+    [InlineData("millrace", "Groups", "others", Traits = ["Length", "long"])]
+    [InlineData("https://graph.example.org", "Users", "Member@example.org", Traits = ["Length", "long"])]
     public async Task SingleSignOn_WithAnyAccessToken_AdmitsOnlyMembers(string? audience, string list, string member)
     {
         using var data = CreateDataDirectory();

@@ -137,6 +137,7 @@ public sealed partial class PlaygroundTests(ConsoleFixture console)
     }
 
     [Fact]
+    [Trait("Length", "long")]
     public async Task Controls_ForFacesHdrAndVideo_ChangeTheRequest()
     {
         await using var tab = await console.OpenAsync(await console.GetOpenServerAsync(), null, "playground");
