@@ -71,16 +71,10 @@ internal sealed record RegionOptions
     /// <summary>Path of the millrace executable, or null for the build of <c>./dev packaged</c>.</summary>
     public string? Program { get; init; }
 
-    // TEST_NATIVE selects the programs of ./dev native, which CI has already built for the tests.
-    private static bool IsNative => Environment.GetEnvironmentVariable("TEST_NATIVE") == "1";
-
-    public string ProgramPath => Program
-        ?? Path.Combine(Root, IsNative ? "artifacts/aot/millrace/millrace" : "artifacts/packaged/millrace");
+    public string ProgramPath => Program ?? Path.Combine(Root, "artifacts/packaged/millrace");
 
     /// <summary>Path of the kernel's test build.</summary>
-    public string FaultyKernelPath => Path.Combine(Root, IsNative
-        ? "artifacts/aot/publish/Millrace.Kernel.Faulty/release/Millrace.Kernel.Faulty"
-        : "artifacts/packaged/faulty/Millrace.Kernel.Faulty");
+    public string FaultyKernelPath => Path.Combine(Root, "artifacts/packaged/faulty/Millrace.Kernel.Faulty");
 
     /// <summary>Returns the hosts of the given number of components of one kind.</summary>
     public IReadOnlyList<EngineHost> Hosts(string kind, int count) =>
