@@ -101,7 +101,8 @@ public sealed class BulkOriginalsTests : IDisposable
         async Task KillAsync(string[] arguments, int stored, params (string, string)[] variables)
         {
             await using var process = MillraceProcess.Start(arguments, variables);
-            await Wait.UntilAsync(async () => await CountAsync(service) >= stored, "originals arrive");
+            await Wait.UntilAsync(
+                async () => process.HasExited || await CountAsync(service) >= stored, "originals arrive");
             Assert.False(process.HasExited, process.Errors);
             process.Kill();
         }
