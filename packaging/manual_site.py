@@ -109,16 +109,20 @@ class Page(HTMLParser):
         super().__init__()
         self.anchors: set[str | None] = {""}
         self.links: set[str] = set()
+        self.titles = 0
         self.feed(file.read_text())
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
+        self.titles += tag == "h1"
         self.anchors.update(value for name, value in attrs if name == "id")
         self.links.update(value for name, value in attrs if name in ("href", "src") and value)
 
 
-def find_broken_links(site: Path) -> Iterator[str]:
+def find_problems(site: Path) -> Iterator[str]:
     pages = {str(file.relative_to(site)): Page(file) for file in site.rglob("*.html") if file.name != "404.html"}
     for name, page in pages.items():
+        if page.titles > 1:
+            yield f"{name}: a second title cuts off the table of contents; look for a line that starts with one #"
         for link in page.links:
             target, anchor = resolve(name, link), unquote(urlsplit(link).fragment)
             if target and not (anchor in pages[target].anchors if target in pages else (site / target).exists()):
@@ -139,8 +143,8 @@ def main() -> None:
     move_inline_scripts(site)
     patch_search(site)
     remove_unused_files(site)
-    if broken := sorted(find_broken_links(site)):
-        sys.exit("\n".join(broken))
+    if problems := sorted(find_problems(site)):
+        sys.exit("\n".join(problems))
     print(f"== the manual is in {site}", flush=True)
     if arguments.serve:
         subprocess.run([sys.executable, "-m", "http.server", "--bind", "127.0.0.1", "--directory", site], check=False)
