@@ -143,8 +143,19 @@ public sealed class VideoSourceTests(VideoServer server) : IClassFixture<VideoSe
         await using var plain = await Service.StartAsync();
 
         Assert.Equal((415, "unsupported-format"), await plain.GetProblemAsync(Read("short.mov")));
-        Assert.DoesNotContain("webm", await plain.Client.GetStringAsync("/v1/service", Cancel));
-        Assert.Contains("webm", await Client.GetStringAsync("/v1/service", Cancel));
+        Assert.DoesNotContain("webm", await GetInputFormatsAsync(plain.Client));
+        Assert.Contains("webm", await GetInputFormatsAsync(Client));
+    }
+
+    // An edge lists the formats of its connected workers, and a worker connects for its first conversion.
+    private static async Task<string[]> GetInputFormatsAsync(HttpClient client)
+    {
+        using var image = new MagickImage(MagickColors.Red, 8, 8);
+        using var content = new ByteArrayContent(image.ToByteArray(MagickFormat.Png));
+        using var response = await client.PostAsync("/v1/images:convert?width=4", content, Cancel);
+        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+        var info = await client.GetFromJsonAsync<JsonElement>("/v1/service", Cancel);
+        return info.GetProperty("formats").GetProperty("read").Deserialize<string[]>()!;
     }
 
     private byte[] Read(string name) => File.ReadAllBytes(Path.Combine(server.Files.Path, name));
