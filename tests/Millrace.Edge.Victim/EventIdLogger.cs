@@ -5,11 +5,6 @@ namespace Millrace.Edge.Victim;
 /// <summary>A logger that writes "logged" and the event ID of each entry to standard output.</summary>
 internal sealed class EventIdLogger : ILoggerProvider, ILogger
 {
-    private static int Lines;
-
-    /// <summary>Whether anything was logged.</summary>
-    public static bool Any => Volatile.Read(ref Lines) > 0;
-
     public ILogger CreateLogger(string categoryName) => this;
 
     public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
@@ -18,11 +13,7 @@ internal sealed class EventIdLogger : ILoggerProvider, ILogger
 
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception,
-        Func<TState, Exception?, string> formatter)
-    {
-        Console.Out.WriteLine($"logged {eventId.Id}");
-        Interlocked.Increment(ref Lines);
-    }
+        Func<TState, Exception?, string> formatter) => Console.Out.WriteLine($"logged {eventId.Id}");
 
     public void Dispose()
     {

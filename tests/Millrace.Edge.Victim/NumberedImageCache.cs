@@ -75,11 +75,16 @@ internal sealed class NumberedImageCache(
     {
         Offer(number, null, tags);
         await Cache.FlushAsync();
+        await WaitUntilAsync(number, isCached: true);
+    }
+
+    public async Task WaitUntilAsync(int number, bool isCached)
+    {
         var start = TimeProvider.System.GetTimestamp();
-        while (!await HasAsync(number))
+        while (await HasAsync(number) != isCached)
         {
             if (TimeProvider.System.GetElapsedTime(start) > StoreTimeout)
-                throw new TimeoutException($"Image {number} was not cached in time.");
+                throw new TimeoutException($"Image {number} was not {(isCached ? "cached" : "dropped")} in time.");
             await Task.Delay(PollInterval, TimeProvider.System);
         }
     }

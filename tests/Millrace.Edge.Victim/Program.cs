@@ -30,17 +30,13 @@ async Task FillAsync()
     for (var number = 1; number < 4; number++)
     {
         pictures.Offer(number);
+        // An image is served while it waits to be written, so it disappears only when the write has failed.
+        await pictures.WaitUntilAsync(number, isCached: false);
         time.Step(FailureBackoff.Length);
     }
-    while (!EventIdLogger.Any) await Task.Delay(TimeSpan.FromMilliseconds(2), TimeProvider.System);
     Console.Out.WriteLine($"full {await pictures.HasAsync(0)} {await pictures.HasAsync(1)}");
     FileLimit.Lift();
-    while (!await pictures.HasAsync(5))
-    {
-        time.Step(FailureBackoff.Length);
-        pictures.Offer(5);
-        await pictures.Cache.FlushAsync();
-    }
+    await pictures.StoreAsync(5);
     Console.Out.WriteLine($"lifted {await pictures.HasAsync(0)} {await pictures.HasAsync(5)}");
     Console.Out.WriteLine("done");
 }
