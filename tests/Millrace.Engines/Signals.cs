@@ -19,8 +19,10 @@ internal static partial class Signals
     /// <exception cref="InvalidOperationException">The process has exited.</exception>
     public static void Send(Process process, int signal)
     {
-        if (process.HasExited || SendSignal(process.Id, signal) != 0)
-            throw new InvalidOperationException($"Process {process.Id} has exited.");
+        if (!process.HasExited && SendSignal(process.Id, signal) == 0) return;
+        throw new InvalidOperationException(process.HasExited
+            ? $"Process {process.Id} exited with status {process.ExitCode} at {process.ExitTime:O}."
+            : $"Process {process.Id} did not accept signal {signal}.");
     }
 
     /// <summary>Sends a signal to a descendant process. Returns false if the process has exited.</summary>

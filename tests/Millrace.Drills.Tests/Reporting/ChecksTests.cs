@@ -66,6 +66,21 @@ public sealed class ChecksTests : IDisposable
     }
 
     [Fact]
+    public async Task Run_WithoutTerminal_LeavesPausedProcessesAlone()
+    {
+        const string script = """
+            sleep 60 & kill -STOP $!
+            drills/run --only hosts loss | grep -x '2 passed, 0 failed'
+            grep -o stopped /proc/$!/status
+            disown; kill -KILL $!
+            """;
+
+        var result = await _folder.RunAsync("setsid", "--wait", "bash", "-c", script);
+
+        Assert.Equal((0, "2 passed, 0 failed\nstopped\n"), result);
+    }
+
+    [Fact]
     public async Task List_IncludesBenchmarksOnlyWithBenchFlag()
     {
         var (_, checks) = await RunAsync("--list");
