@@ -58,7 +58,7 @@ def list_components(program: Path, kernel_assets: Path, includes_runtime: bool) 
         components.append(package := read_package(directory))
         if not is_runtime and any(".so" in PurePosixPath(name).suffixes for name in files):
             components += read_bundled(package, directory)
-    return [*components, read_face_model(), *read_manual_scripts()]
+    return [*components, read_face_model(), read_unicode_table(), *read_manual_scripts()]
 
 
 def read_face_model() -> Component:
@@ -68,6 +68,13 @@ def read_face_model() -> Component:
         model["name"], model["version"], model["license"], model["copyright"], model["url"],
         find_standard_texts(model["name"], model["license"], required=True),
         purl=f"pkg:npm/{quote(model['package'])}@{model['version']}")
+
+
+def read_unicode_table() -> Component:
+    """Returns the data from which packaging/unicode_table.py generates the table for normalizing paths."""
+    return Component(
+        "Unicode Character Database", "", "Unicode-3.0", "Unicode, Inc.", "https://www.unicode.org/ucd/",
+        [HERE / "texts/icu.txt"], purl="pkg:generic/unicode-character-database")
 
 
 def read_manual_scripts() -> Iterator[Component]:

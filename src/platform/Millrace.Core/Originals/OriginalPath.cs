@@ -4,7 +4,7 @@ using System.Text.Unicode;
 
 namespace Millrace.Core.Originals;
 
-/// <summary>Validates the paths of stored originals. Paths are compared exactly, without normalization.</summary>
+/// <summary>Validates and normalizes the paths of stored originals. The index compares paths exactly.</summary>
 public static class OriginalPath
 {
     /// <summary>The text that precedes the path in a source URL.</summary>
@@ -22,6 +22,14 @@ public static class OriginalPath
         && source[SourcePrefix.Length..] is var path && Check(path) is null
             ? path
             : null;
+
+    /// <summary>
+    /// Returns the composed form (NFC) of a path or of any other text. Keyboards produce this form, whereas file names
+    /// from macOS can be decomposed. The result can be longer than the argument.
+    /// </summary>
+    public static string Normalize(string path) =>
+        // Text without characters from U+0300 on, where the combining marks begin, is already composed.
+        path.AsSpan().ContainsAnyExceptInRange('\0', '\u02FF') ? UnicodeComposition.Instance.Normalize(path) : path;
 
     /// <summary>Returns a sentence that explains why a path is invalid, or null if the path is valid.</summary>
     public static string? Check(string path)
