@@ -34,12 +34,12 @@ internal static class DrillCommand
 
     private static readonly Option<bool> Reports = new("--report")
     {
-        Description = "Print the latest result of each drill. Runs no drills.",
+        Description = "Print the latest result of each drill on this machine. Runs no drills.",
     };
 
     private static readonly Option<bool> Writes = new("--guarantees")
     {
-        Description = "Write the latest result of each drill to docs/internals/drills.md. Runs no drills.",
+        Description = "Write the list of drills to docs/internals/drills.md. Runs no drills.",
     };
 
     private static readonly Option<bool> Lists = new("--list") { Description = "List the drills." };
@@ -71,7 +71,9 @@ internal static class DrillCommand
     {
         Sabotage.AcceptOnlyFromAmong("ack-early", "outcome-twice", "unsequenced");
         Names.AcceptOnlyFromAmong([.. AllDrills.List.Select(drill => drill.Name)]);
-        var root = new RootCommand("Inject faults into a region of real processes and verify its guarantees.")
+        var root = new RootCommand(
+            "Inject faults into a region of real processes and verify its guarantees. Exits with 1 if a drill failed, "
+            + "or with 3 if none failed but a result is unknown.")
         {
             Names, Seed, Minutes, Jobs, Reports, Writes, Lists, Short, Sabotage, Results, Root,
         };
@@ -89,12 +91,11 @@ internal static class DrillCommand
             return 0;
         }
         var drills = Path.Combine(root, "artifacts/drills");
-        var table = new RunTable(Path.Combine(root, "drills/runs.jsonl"), Path.Combine(drills, "runs.jsonl"));
+        var table = new RunTable(Path.Combine(drills, "runs.jsonl"));
         if (parsed.GetValue(Writes))
         {
             var page = Path.Combine(root, "docs/internals/drills.md");
-            Guarantees.Write(page, Report.Markdown(AllDrills.List, table.Runs));
-            table.Save();
+            Guarantees.Write(page, Guarantees.CreateTable(AllDrills.List));
             return 0;
         }
         if (parsed.GetValue(Reports))
@@ -112,6 +113,6 @@ internal static class DrillCommand
             Sabotage = parsed.GetValue(Sabotage),
             Results = new ResultFile(parsed.GetValue(Results)),
         };
-        return await session.RunAsync(wanted, cancellationToken) ? 0 : 1;
+        return await session.RunAsync(wanted, cancellationToken);
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Millrace.Drills.Checkers;
 using Millrace.Drills.Reporting;
 using Millrace.Drills.Running;
 using Millrace.Harness.Hosts;
@@ -12,7 +13,7 @@ namespace Millrace.Drills;
 /// <param name="table">Receives one line per run.</param>
 internal sealed class DrillSession(string root, string drills, RunTable table, TimeProvider time)
 {
-    private readonly List<(string Text, bool Passed)> _results = [];
+    private readonly List<(string Text, CheckState State)> _results = [];
 
     /// <summary>The seed of the first round, which selects the targets of faults. Each later round adds one.</summary>
     public required int Seed { get; init; }
@@ -30,11 +31,11 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
     public required ResultFile Results { get; init; }
 
     /// <summary>Runs the drills and prints the results.</summary>
-    /// <returns>Whether all drills passed.</returns>
-    public async Task<bool> RunAsync(List<Drill> wanted, CancellationToken cancellationToken)
+    /// <returns>The exit code.</returns>
+    public async Task<int> RunAsync(List<Drill> wanted, CancellationToken cancellationToken)
     {
         using var only = TakeLock();
-        if (only is null) return false;
+        if (only is null) return 1;
         var left = Leftovers.KillAll();
         if (left > 0) Console.Out.WriteLine($"killed {left} processes left over from an earlier run");
         // Only drills that need the same components share a region.
@@ -51,15 +52,16 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
             {
                 // An engine reports an interrupted start as a timeout. With a result, --continue would skip the drills.
                 cancellationToken.ThrowIfCancellationRequested();
-                _results.Add(($"could not start a region for {waiting.Count} drills: {exception.Message}", false));
+                _results.Add(
+                    ($"could not start a region for {waiting.Count} drills: {exception.Message}", CheckState.Broken));
                 foreach (var drill in waiting) Results.Add(drill.Name, "no region", TimeSpan.Zero);
             }
         }
         Console.Out.WriteLine();
         foreach (var (text, _) in _results) Console.Out.WriteLine(text);
-        var passed = _results.Count(result => result.Passed);
-        Console.Out.WriteLine($"drills: {passed} passed, {_results.Count - passed} failed");
-        return passed == _results.Count;
+        var totals = Totals.From([.. _results.Select(result => result.State)]);
+        Console.Out.WriteLine($"drills: {totals}");
+        return totals.ExitCode;
     }
 
     // Only one session may run at a time, because another would treat this session's region as a leftover.
@@ -113,11 +115,11 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
                     JobCount = JobCount,
                 };
                 var began = time.GetTimestamp();
-                var (verdict, passed) = await TryRunAsync(region, drill, seed, run, cancellationToken);
+                var (verdict, state) = await TryRunAsync(region, drill, seed, run, cancellationToken);
                 Results.Add(drill.Name, verdict, time.GetElapsedTime(began));
-                _results.Add(($"{drill.Name} (seed {seed}): {verdict}", passed));
+                _results.Add(($"{drill.Name} (seed {seed}): {verdict}", state));
                 waiting.TryDequeue(out _);
-                if (!passed) return;
+                if (state is not CheckState.Holds) return;
             }
             seed++;
         }
@@ -126,10 +128,11 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
     }
 
     // An aborted drill has no verdict, but the remaining drills should still run.
-    private async Task<(string Verdict, bool Passed)> TryRunAsync(
+    private async Task<(string Verdict, CheckState State)> TryRunAsync(
         DrillRegion region, Drill drill, int seed, DrillRun run, CancellationToken cancellationToken)
     {
         var folder = new RunDirectory(drills, table, drill.Name, seed, time.GetUtcNow());
+        var passed = false;
         try
         {
             Console.Out.WriteLine($"drill {drill.Name}, seed {seed}: {drill.Promise}");
@@ -137,7 +140,8 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
             var verdict = await run.RunAsync(history, cancellationToken);
             folder.Write(verdict, counts: Sabotage is null);
             Report.Print(verdict, folder.Path);
-            return (verdict.StateText, verdict.Passed);
+            passed = verdict.Passed;
+            return (verdict.StateText, verdict.State);
         }
         catch (Exception exception) when (IsEnvironmentFailure(exception))
         {
@@ -145,12 +149,13 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
             Console.Out.WriteLine($"drill {drill.Name} aborted: {exception.Message}; {folder.Path}");
             var minutes = drill.UsesMinutes ? Length.TotalMinutes : 0;
             Console.Out.WriteLine($"  to reproduce: {DrillVerdict.FormatCommand(drill.Name, seed, minutes)}");
-            return ("aborted", false);
+            return ("aborted", CheckState.Broken);
         }
         finally
         {
+            var failures = run.History is { } recorded ? folder.WriteFailures(recorded) : [];
+            if (!passed) Report.PrintFailures(failures);
             folder.CopyLogs(region.Options.Folder);
-            if (run.History is { } recorded) folder.WriteFailures(recorded);
         }
     }
 

@@ -7,7 +7,7 @@ internal enum CheckState
 
     Broken,
 
-    /// <summary>The history contains nothing that the check applies to.</summary>
+    /// <summary>The history neither confirms nor refutes the rule.</summary>
     Unknown,
 }
 
@@ -18,6 +18,9 @@ internal enum CheckState
 internal sealed record CheckResult(string Judge, CheckState State, string Text, IReadOnlyList<string> Examples)
 {
     private const int ExamplesMax = 10;
+
+    /// <summary>Whether the rule is about lost or wrong data, which no amount of load excuses.</summary>
+    public bool IsSafetyRule { get; init; }
 
     /// <summary>Creates a result that is broken if there are violations, and unknown if nothing was checked.</summary>
     public static CheckResult From(string judge, int judged, string text, IReadOnlyList<string> violations)

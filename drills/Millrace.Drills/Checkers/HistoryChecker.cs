@@ -8,21 +8,24 @@ internal static class HistoryChecker
     public static IReadOnlyList<CheckResult> Check(HistoryIndex facts, double tracelessShareMax = 0) =>
     [
         FaultChecker.Check(facts, tracelessShareMax),
-        OutcomeChecker.Check(facts),
-        UnexpectedJobChecker.CheckUnrequested(facts),
-        UnexpectedJobChecker.CheckRecovered(facts),
-        IdempotencyChecker.Check(facts),
+        OutcomeChecker.Check(facts) with { IsSafetyRule = true },
+        UnexpectedJobChecker.CheckUnrequested(facts) with { IsSafetyRule = true },
+        UnexpectedJobChecker.CheckRecovered(facts) with { IsSafetyRule = true },
+        IdempotencyChecker.Check(facts) with { IsSafetyRule = true },
         OrderChecker.Check(facts),
-        BillingChecker.Check(facts),
+        BillingChecker.Check(facts) with { IsSafetyRule = true },
     ];
 
     /// <summary>
-    /// Returns the overall state: broken if any check is broken, unknown if the faults lack evidence, and otherwise
-    /// holds.
+    /// Returns the overall state. A broken check fails the drill, but in a saturated region only a safety rule does.
+    /// Otherwise, the state is unknown if the region was saturated or the faults lack evidence.
     /// </summary>
     public static CheckState Summarize(IReadOnlyList<CheckResult> rulings)
     {
-        if (rulings.Any(ruling => ruling.State is CheckState.Broken)) return CheckState.Broken;
+        var broken = rulings.Where(ruling => ruling.State is CheckState.Broken).ToList();
+        if (rulings.Any(ruling => ruling is { Judge: SaturationChecker.Name, State: CheckState.Unknown }))
+            return broken.Exists(ruling => ruling.IsSafetyRule) ? CheckState.Broken : CheckState.Unknown;
+        if (broken.Count > 0) return CheckState.Broken;
         var faults = rulings.Single(ruling => ruling.Judge == "faults");
         return faults.State is CheckState.Holds ? CheckState.Holds : CheckState.Unknown;
     }

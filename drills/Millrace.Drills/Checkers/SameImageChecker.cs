@@ -13,7 +13,7 @@ internal static class SameImageChecker
             .DistinctBy(entry => (entry.Image, entry.Sha256)).CountBy(entry => entry.Image).ToList();
         var wrong = images.Where(image => image.Value > 1)
             .Select(image => $"{image.Key}: {image.Value} different results").ToList();
-        return CheckResult.From(
-            "bytes", images.Count, $"{wrong.Count} of {images.Count} images had varying results", wrong);
+        var text = $"{wrong.Count} of {images.Count} images had varying results";
+        return CheckResult.From("bytes", images.Count, text, wrong) with { IsSafetyRule = true };
     }
 }

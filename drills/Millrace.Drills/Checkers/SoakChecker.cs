@@ -27,7 +27,7 @@ internal static class SoakChecker
     /// </summary>
     public static CheckResult CheckAvailability(HistoryIndex facts, DateTimeOffset startedAt)
     {
-        var failures = FailedRequests.Describe(facts, startedAt).ToList();
+        var failures = FailedRequests.Describe(facts, FailedRequests.Find(facts), startedAt).ToList();
         var total = GetRequests(facts).Count(HistoryIndex.IsOk) + failures.Count;
         var text = string.Create(
             CultureInfo.InvariantCulture,

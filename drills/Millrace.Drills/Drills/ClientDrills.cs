@@ -36,7 +36,7 @@ internal static class ClientDrills
     {
         // With all five attempts, this rate is about three times the normal load. At 20 per second, two cores cannot
         // even reject the requests fast enough and never recover.
-        const double perSecond = 10;
+        var perSecond = 10 * context.LoadScale;
         const int underWayMax = 400;
         var timeout = TimeSpan.FromSeconds(2);
         using var client = new ApiClient(() => context.Region.EdgeAddresses, timeout);

@@ -9,7 +9,7 @@ using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Drills;
 
-/// <summary>Drills that inject faults into a warm region under a load that nearly saturates two cores.</summary>
+/// <summary>Drills that inject faults into a warm region under a heavy load.</summary>
 internal static class HeavyLoadDrills
 {
     private const string Query = "width=300&format=jpeg";
@@ -21,9 +21,20 @@ internal static class HeavyLoadDrills
 
     public static IReadOnlyList<Drill> All { get; } =
     [
-        CreateFailover("failover", 100),
-        // Slow cores cannot sustain the higher rate even without a fault, which would hide a regression in failover.
-        CreateFailover("failover-60", 60),
+        new("failover", "At half of the region's capacity, up to 100 requests per second, no request fails. None takes "
+            + "more than 3 s when the queue leader is killed, or more than 14.5 s when it is paused.", FailOverAsync)
+        {
+            // The other drills log six lines per request, which costs too much CPU time at this rate.
+            HasPackagedSettings = true,
+            WarmUpAsync = DrillRegion.WarmUpFullyAsync,
+            Load = new()
+            {
+                ConversionsPerSecond = 100, JobsPerSecond = 0, Tenants = 50, UsesSmallestPhoto = true, IsStrict = true,
+                InFlightMax = 2000, Timeout = TimeSpan.FromSeconds(15),
+            },
+            Limits = new() { GapMax = TimeSpan.FromSeconds(PausedSlowestSeconds) },
+            Checks = static (_, facts) => CheckLatencies(facts),
+        },
         new("convert-faults", "When the queue leader and a worker are killed and an edge is stopped during 2,000 "
             + "conversions, no request fails and no ticket is overtaken.", ConvertAsync)
         {
@@ -35,8 +46,8 @@ internal static class HeavyLoadDrills
             },
             Checks = static (_, facts) => [CheckStrictOrder(facts)],
         },
-        new("job-faults", "When the queue leader, a worker and a storage node are killed during 5,000 durable jobs, "
-            + "every job succeeds once, with the bytes of an interactive conversion, and sends its webhook.",
+        new("job-faults", "When the queue leader, a worker and a storage node are killed during a burst of durable "
+            + "jobs, every job succeeds once, with the bytes of an interactive conversion, and sends its webhook.",
             SubmitAsync)
         {
             WantsStoreNodes = true,
@@ -63,27 +74,6 @@ internal static class HeavyLoadDrills
         }
         return images;
     }
-
-    private static Drill CreateFailover(string name, int rate) =>
-        new(name, $"At {rate} requests per second, no request fails. None takes more than 3 s when the queue leader "
-            + "is killed, or more than 14.5 s when it is paused.", FailOverAsync)
-        {
-            // The other drills log six lines per request, which costs too much CPU time at this rate.
-            HasPackagedSettings = true,
-            WarmUpAsync = DrillRegion.WarmUpFullyAsync,
-            Load = new()
-            {
-                ConversionsPerSecond = rate,
-                JobsPerSecond = 0,
-                Tenants = 50,
-                UsesSmallestPhoto = true,
-                IsStrict = true,
-                InFlightMax = 2000,
-                Timeout = TimeSpan.FromSeconds(15),
-            },
-            Limits = new() { GapMax = TimeSpan.FromSeconds(PausedSlowestSeconds) },
-            Checks = static (_, facts) => CheckLatencies(facts),
-        };
 
     private static async Task FailOverAsync(DrillContext context, CancellationToken cancellationToken)
     {

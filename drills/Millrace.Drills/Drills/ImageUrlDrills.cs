@@ -67,7 +67,7 @@ internal static class ImageUrlDrills
 
     private static async Task ActAsync(DrillContext context, CancellationToken cancellationToken)
     {
-        const double perSecond = 4;
+        var perSecond = 4 * context.LoadScale;
         const int underWayMax = 100;
         await using var sources = await SourceServers.StartAsync(
             HostNetwork.ClientAddress, context.Region.Images, SourceMaxAgeSeconds, cancellationToken);
@@ -101,7 +101,7 @@ internal static class ImageUrlDrills
         DrillContext context, int port, IReadOnlyList<Caller> tenants, CancellationToken cancellationToken)
     {
         const int readersPerTenant = 4;
-        const double perSecond = 3;
+        var perSecond = 3 * context.LoadScale;
         const int underWayMax = 100;
         var edge = context.Region.EdgeAddresses[0];
         var origin = string.Create(CultureInfo.InvariantCulture, $"http://{HostNetwork.ClientName}:{port}");

@@ -63,11 +63,12 @@ internal static class WebhookDrills
         const double fails = 4;
         var (hanging, failing) = (context.Callers[0].Tenant, context.Callers[1].Tenant);
         var listener = context.Region.Region.WebhookReceiver!;
-        context.JobsPerSecond = 2 * JobsPerSecond;
+        var usual = context.JobsPerSecond;
+        context.JobsPerSecond = 2 * usual;
         await Task.WhenAll(
             context.InjectAsync(new ReceiverFault(listener, hanging, ReceiverMode.Hangs), hangs, cancellationToken),
             context.InjectAsync(new ReceiverFault(listener, failing, ReceiverMode.Fails), fails, cancellationToken));
-        context.JobsPerSecond = JobsPerSecond;
+        context.JobsPerSecond = usual;
     }
 
     // Without a redelivery, no message was in flight at a kill and the drill proves nothing.

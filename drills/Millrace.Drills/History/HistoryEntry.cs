@@ -34,6 +34,9 @@ internal sealed record HistoryEntry
 
     public string Error { get; init; } = "";
 
+    /// <summary>For a failed request, the server that it was sent to and the reason for the failure.</summary>
+    public string Detail { get; init; } = "";
+
     /// <summary>Identifies the source image and transform. Used to look up the expected result in the oracle.</summary>
     public string Image { get; init; } = "";
 

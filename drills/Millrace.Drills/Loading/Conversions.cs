@@ -30,12 +30,9 @@ internal sealed class Conversions(ApiClient client, HistoryRecorder history, Can
         };
         history.Append(entry);
         var reply = await client.ConvertAsync(caller.Key, subject.Bytes, subject.Query, cancellationToken);
-        history.Append(entry with
+        history.Append(reply.ToEntry(entry) with
         {
-            Type = reply.Classify(),
             JobId = reply.Job,
-            Status = reply.Status.ToString(CultureInfo.InvariantCulture),
-            Error = reply.Code,
             Sha256 = reply.Status == 200 ? Convert.ToHexStringLower(SHA256.HashData(reply.Body)) : "",
             BytesOut = reply.Status == 200 ? reply.Body.Length : 0,
         });

@@ -125,12 +125,9 @@ internal sealed class DurableJobs(
         var query = receiver is null ? subject.Query : $"{subject.Query}&webhook={receiver}";
         var reply = await client.SendAsync(
             HttpMethod.Post, "/v1/jobs?" + query, caller.Key, subject.Bytes, key, CancellationToken.None);
-        history.Append(entry with
+        history.Append(reply.ToEntry(entry) with
         {
-            Type = reply.Classify(),
             JobId = reply.Classify() is EntryType.Ok ? ReadJobId(reply.Body) : "",
-            Status = Text(reply.Status),
-            Error = reply.Code,
         });
         return reply;
     }
@@ -149,8 +146,7 @@ internal sealed class DurableJobs(
             HttpMethod.Get, $"/v1/jobs/{job}", caller.Key, null, null, CancellationToken.None);
         if (reply.Status != 200)
         {
-            var entry = Entry(Operation.Poll, caller) with { JobId = job };
-            history.Append(entry with { Type = reply.Classify(), Status = Text(reply.Status), Error = reply.Code });
+            history.Append(reply.ToEntry(Entry(Operation.Poll, caller)) with { JobId = job });
             return false;
         }
         using var look = JsonDocument.Parse(reply.Body);
@@ -177,13 +173,10 @@ internal sealed class DurableJobs(
     {
         var reply = await client.SendAsync(
             HttpMethod.Get, $"/v1/jobs/{job}/result", caller.Key, null, null, CancellationToken.None);
-        history.Append(Entry(Operation.Result, caller) with
+        history.Append(reply.ToEntry(Entry(Operation.Result, caller)) with
         {
-            Type = reply.Classify(),
             JobId = job,
             Image = subject.Name,
-            Status = Text(reply.Status),
-            Error = reply.Code,
             Sha256 = reply.Status == 200 ? Hash(reply.Body) : "",
             BytesOut = reply.Status == 200 ? reply.Body.Length : 0,
         });
@@ -220,6 +213,4 @@ internal sealed class DurableJobs(
     }
 
     private static string Hash(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
-
-    private static string Text(int status) => status.ToString(CultureInfo.InvariantCulture);
 }

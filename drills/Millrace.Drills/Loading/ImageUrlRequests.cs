@@ -29,11 +29,8 @@ internal sealed class ImageUrlRequests(ApiClient client, HistoryRecorder history
         history.Append(entry);
         var reply = await client.SendAsync(
             HttpMethod.Get, $"/t/{caller.Tenant}/unsafe/{picture}", caller.Key, null, null, cancellationToken);
-        history.Append(entry with
+        history.Append(reply.ToEntry(entry) with
         {
-            Type = reply.Classify(),
-            Status = reply.Status.ToString(CultureInfo.InvariantCulture),
-            Error = reply.Code,
             Sha256 = reply.Status == 200 ? Convert.ToHexStringLower(SHA256.HashData(reply.Body)) : "",
             BytesOut = reply.Status == 200 ? reply.Body.Length : 0,
             CacheHits = reply.IsCacheHit ? 1 : 0,

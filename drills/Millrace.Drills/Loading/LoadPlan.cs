@@ -2,7 +2,7 @@ using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Loading;
 
-/// <summary>The background load of a drill.</summary>
+/// <summary>The background load of a drill. Its rates are reduced if they exceed half of the capacity.</summary>
 internal sealed record LoadPlan
 {
     /// <summary>Interactive conversions started per second, regardless of earlier responses. Default: 8.</summary>
@@ -10,6 +10,9 @@ internal sealed record LoadPlan
 
     /// <summary>Durable jobs submitted per second. Default: 1.</summary>
     public double JobsPerSecond { get; init; } = 1;
+
+    /// <summary>Whether to skip measuring the capacity, which would warm up the region.</summary>
+    public bool IsFixed { get; init; }
 
     /// <summary>Number of tenants. Default: 6.</summary>
     public int Tenants { get; init; } = 6;

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Millrace.Drills.History;
 using Millrace.Harness.Load;
 
@@ -15,5 +16,14 @@ internal static class ReplyExtensions
         >= 200 and < 400 => EntryType.Ok,
         >= 400 and < 500 => EntryType.Fail,
         _ => RejectionCodes.Contains(reply.Code) ? EntryType.Fail : EntryType.Info,
+    };
+
+    /// <summary>Returns the entry that ends a request, with the status and the reason for a failure.</summary>
+    public static HistoryEntry ToEntry(this Reply reply, HistoryEntry request) => request with
+    {
+        Type = reply.Classify(),
+        Status = reply.Status.ToString(CultureInfo.InvariantCulture),
+        Error = reply.Code,
+        Detail = reply.Detail,
     };
 }

@@ -1,3 +1,5 @@
+using Millrace.Drills.Running;
+
 namespace Millrace.Drills.Reporting;
 
 /// <summary>Updates the generated table of drills in docs/internals/drills.md.</summary>
@@ -8,6 +10,10 @@ internal static class Guarantees
 
     /// <summary>The marker that follows the table.</summary>
     public const string End = "<!-- until here -->";
+
+    /// <summary>Returns a Markdown table with each drill's guarantee.</summary>
+    public static string CreateTable(IEnumerable<Drill> drills) => "| Drill | Guarantee |\n|---|---|\n"
+        + string.Concat(drills.Select(drill => $"| `{drill.Name}` | {drill.Promise} |\n"));
 
     /// <summary>Replaces the text between the markers in a file.</summary>
     /// <exception cref="InvalidOperationException">The markers are missing, repeated or out of order.</exception>

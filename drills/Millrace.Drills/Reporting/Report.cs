@@ -4,9 +4,11 @@ using Millrace.Drills.Running;
 
 namespace Millrace.Drills.Reporting;
 
-/// <summary>Formats drill results for the console and for the manual.</summary>
+/// <summary>Formats drill results for the console.</summary>
 internal static class Report
 {
+    private const int PrintedFailuresMax = 10;
+
     /// <summary>Prints the result of a run and, unless it passed, the command that reproduces it.</summary>
     public static void Print(DrillVerdict verdict, string folder)
     {
@@ -19,6 +21,13 @@ internal static class Report
         foreach (var phase in verdict.Phases) Console.Out.WriteLine("    " + Line(phase));
         Console.Out.WriteLine($"drill {verdict.Name}: {verdict.StateText}; {folder}");
         if (!verdict.Passed) Console.Out.WriteLine($"  again: {verdict.ReproCommand}");
+    }
+
+    /// <summary>Prints the first failed requests, so that their reasons are also in the log of a CI job.</summary>
+    public static void PrintFailures(IReadOnlyList<string> failures)
+    {
+        if (failures.Count > 0) Console.Out.WriteLine($"  {failures.Count} requests failed; failures.txt lists all:");
+        foreach (var failure in failures.Take(PrintedFailuresMax)) Console.Out.WriteLine($"    {failure}");
     }
 
     /// <summary>Returns a Markdown table with each drill's guarantee and latest result.</summary>

@@ -39,9 +39,14 @@ internal sealed class RunDirectory
         if (counts) _table.Append(verdict);
     }
 
-    /// <summary>Lists every failed request in failures.txt.</summary>
-    public void WriteFailures(HistoryRecorder history) => File.WriteAllLines(
-        In("failures.txt"), FailedRequests.Describe(new HistoryIndex(history.Entries), history.StartedAt));
+    /// <summary>Lists every failed request in failures.txt, and returns the lines.</summary>
+    public IReadOnlyList<string> WriteFailures(HistoryRecorder history)
+    {
+        var facts = new HistoryIndex(history.Entries);
+        var lines = FailedRequests.Describe(facts, FailedRequests.FindAll(facts), history.StartedAt).ToList();
+        File.WriteAllLines(In("failures.txt"), lines);
+        return lines;
+    }
 
     /// <summary>Copies the region's logs, which the next region overwrites.</summary>
     public void CopyLogs(string regionFolder)

@@ -38,6 +38,9 @@ internal sealed class DrillContext
     /// <summary>The value of --jobs.</summary>
     public required int JobCount { get; init; }
 
+    /// <summary>The factor that fits the drill's rates to the region's capacity. It is at most 1.</summary>
+    public required double LoadScale { get; init; }
+
     /// <summary>The current rate of conversions.</summary>
     public double ConversionsPerSecond { get; set; }
 

@@ -22,6 +22,8 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
     private string _phase = "starting";
+    private MeasuredLoad? _load;
+    private long _faultsFromNs;
 
     /// <summary>The value of --jobs.</summary>
     public required int JobCount { get; init; }
@@ -29,13 +31,16 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
     /// <summary>The history so far, or null before the load starts.</summary>
     public HistoryRecorder? History { get; private set; }
 
+    private IReadOnlyList<TestImage> Images => drill.Load.UsesSmallestPhoto ? [region.Images[0]] : region.Images;
+
+    private double LoadScale => _load?.Scale ?? 1;
+
     /// <summary>Runs the drill and returns its verdict.</summary>
     /// <param name="lines">Receives the history.</param>
     /// <param name="cancellationToken">Cancels the drill. Active faults are still healed.</param>
     public async Task<DrillVerdict> RunAsync(TextWriter lines, CancellationToken cancellationToken)
     {
-        await region.ServeAsync(cancellationToken);
-        if (drill.WarmUpAsync is { } warmUp) await warmUp(region, cancellationToken);
+        await PrepareAsync(cancellationToken);
         var lostBefore = region.LostEpochs.ToList();
         var callers = await region.CreateCallersAsync(
             $"{drill.Name} {seed}", drill.Load.Tenants, cancellationToken,
@@ -65,6 +70,15 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
         }
         logs.ReadInto(history);
         return CreateVerdict(context, new HistoryIndex(history.Entries), [copies, ledger]);
+    }
+
+    private async Task PrepareAsync(CancellationToken cancellationToken)
+    {
+        await region.ServeAsync(cancellationToken);
+        if (drill.WarmUpAsync is { } warmUp) await warmUp(region, cancellationToken);
+        if (drill.Load.IsFixed) return;
+        _load = await CapacityProbe.MeasureAsync(region, Images, drill.Load, time, cancellationToken);
+        Log(FormattableString.Invariant($"capacity: {_load.Capacity:0.0} requests/s; load: {_load.PerSecond:0.0}"));
     }
 
     // Rebuild the nodes that have dead replicas so that the next drill starts with a healthy cluster.
@@ -98,8 +112,9 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
             Random = new Random(seed),
             Time = time,
             Length = length,
-            ConversionsPerSecond = drill.Load.ConversionsPerSecond,
-            JobsPerSecond = drill.Load.JobsPerSecond,
+            LoadScale = LoadScale,
+            ConversionsPerSecond = LoadScale * drill.Load.ConversionsPerSecond,
+            JobsPerSecond = LoadScale * drill.Load.JobsPerSecond,
         };
 
     private async Task RunUnderLoadAsync(
@@ -109,7 +124,7 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
         using var hearing = drill.WantsWebhooks
             ? new WebhookRecorder(region.Region.WebhookReceiver!, context.History, time)
             : null;
-        var (jobs, images) = (context.Jobs, drill.Load.UsesSmallestPhoto ? [region.Images[0]] : region.Images);
+        var (jobs, images) = (context.Jobs, Images);
         var (converting, handing) = (new Pump(drill.Load.InFlightMax, time), new Pump(drill.Load.InFlightMax, time));
         var conversions = converting.RunAsync(
             () => context.ConversionsPerSecond,
@@ -124,7 +139,7 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
         {
             _phase = "before";
             await context.WaitAsync(BeforeSeconds, cancellationToken);
-            _phase = "faults";
+            (_phase, _faultsFromNs) = ("faults", context.History.NowNs);
             await drill.ActAsync(context, cancellationToken);
             _phase = "after";
             await context.WaitAsync(AfterSeconds, cancellationToken);
@@ -191,6 +206,7 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
             .. context.Results,
             .. drill.Checks(context, facts),
         ];
+        if (_load is not null) rulings.Insert(0, SaturationChecker.Check(facts, _load, _faultsFromNs));
         return new DrillVerdict(
             drill.Name, drill.Promise, seed, time.GetUtcNow(), HistoryChecker.Summarize(rulings), rulings, phases)
         {

@@ -34,6 +34,7 @@ internal sealed class SoakLoad(DrillContext context, int port, Random random)
     {
         ConversionsPerSecond = 2.5,
         JobsPerSecond = 0.3,
+        IsFixed = true,
         Timeout = TimeSpan.FromSeconds(30),
         ResubmitsJobs = false,
     };

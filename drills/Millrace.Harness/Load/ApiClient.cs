@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using System.Text.Json;
 
 namespace Millrace.Harness.Load;
@@ -13,6 +14,7 @@ namespace Millrace.Harness.Load;
 internal sealed class ApiClient : IDisposable
 {
     private const string ProblemPrefix = "urn:millrace:problem:";
+    private const int QuotedBytesMax = 200;
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
 
     // Longer than an edge's longest response time, so a timeout means that no response will come.
@@ -74,7 +76,9 @@ internal sealed class ApiClient : IDisposable
             if (idempotencyKey is not null)
                 request.Headers.TryAddWithoutValidation("Idempotency-Key", $"\"{idempotencyKey}\"");
             if (body is not null) request.Content = CreateContent(body);
+            var earlier = reply.Detail;
             reply = await SendAsync(request, key, cancellationToken);
+            if (reply.Detail != "" && earlier != "") reply = reply with { Detail = $"{earlier}; then {reply.Detail}" };
         }
         return reply;
     }
@@ -91,13 +95,15 @@ internal sealed class ApiClient : IDisposable
     public async Task<Reply> SendAsync(HttpRequestMessage request, string? key, CancellationToken cancellationToken)
     {
         if (key is not null) request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", key);
+        var server = request.RequestUri!.Authority;
         try
         {
             using var response = await _client.SendAsync(request, cancellationToken);
             var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
-            var code = (int)response.StatusCode < 400 ? "" : ReadErrorCode(body);
+            var (code, detail) = (int)response.StatusCode < 400 ? ("", null) : ReadProblem(body);
             return new Reply((int)response.StatusCode, code, GetHeader("Millrace-Job"), body)
             {
+                Detail = detail is null ? "" : $"{server}: {detail}",
                 CacheStatus = GetHeader("Cache-Status"),
                 Region = GetHeader("Millrace-Region"),
                 Location = response.Headers.Location,
@@ -109,11 +115,14 @@ internal sealed class ApiClient : IDisposable
         catch (HttpRequestException exception)
         {
             var unsent = exception.HttpRequestError is HttpRequestError.ConnectionError;
-            return new Reply(0, unsent ? Reply.NotSent : exception.HttpRequestError.ToString(), "", []);
+            return new Reply(0, unsent ? Reply.NotSent : exception.HttpRequestError.ToString(), "", [])
+            {
+                Detail = $"{server}: {exception.GetBaseException().Message}",
+            };
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return new Reply(0, Reply.TimedOut, "", []);
+            return new Reply(0, Reply.TimedOut, "", []) { Detail = $"{server}: no response within {_client.Timeout}" };
         }
     }
 
@@ -148,17 +157,18 @@ internal sealed class ApiClient : IDisposable
         return content;
     }
 
-    private static string ReadErrorCode(byte[] body)
+    private static (string Code, string? Detail) ReadProblem(byte[] body)
     {
         try
         {
             using var problem = JsonDocument.Parse(body);
             var type = problem.RootElement.GetProperty("type").GetString();
-            return type?.Replace(ProblemPrefix, "", StringComparison.Ordinal) ?? "none";
+            var detail = problem.RootElement.TryGetProperty("detail", out var text) ? text.ToString() : "";
+            return (type?.Replace(ProblemPrefix, "", StringComparison.Ordinal) ?? "none", detail);
         }
         catch (Exception exception) when (exception is JsonException or KeyNotFoundException)
         {
-            return "no problem+json";
+            return ("no problem+json", Encoding.UTF8.GetString(body, 0, Math.Min(body.Length, QuotedBytesMax)));
         }
     }
 }

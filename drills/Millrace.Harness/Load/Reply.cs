@@ -27,6 +27,9 @@ internal sealed record Reply(int Status, string Code, string Job, byte[] Body)
     /// <summary>Whether the edge is unreachable or stopping.</summary>
     public bool IsEdgeDown => Code is NotSent or "stopping";
 
+    /// <summary>For a failure, the server and the problem's detail or the exception. Otherwise, empty.</summary>
+    public string Detail { get; init; } = "";
+
     /// <summary>The Cache-Status header, or an empty string.</summary>
     public string CacheStatus { get; init; } = "";
 

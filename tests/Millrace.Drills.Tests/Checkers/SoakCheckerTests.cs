@@ -102,7 +102,7 @@ public sealed class SoakCheckerTests
             Success with { Type = EntryType.Invoke, TNs = 3 * Second },
             Success with { Type = EntryType.Info, Status = "503", Error = "worker-lost", TNs = 9 * Second });
 
-        var line = Assert.Single(FailedRequests.Describe(facts, DateTimeOffset.UnixEpoch));
+        var line = Assert.Single(FailedRequests.Describe(facts, FailedRequests.Find(facts), DateTimeOffset.UnixEpoch));
 
         Assert.Matches("^00:00:09.000 503 worker-lost .*6.0 s[^']*'pause'[^']*$", line);
     }

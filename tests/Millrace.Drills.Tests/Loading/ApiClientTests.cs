@@ -1,5 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
+using Millrace.Drills.Checkers;
+using Millrace.Drills.History;
+using Millrace.Drills.Loading;
 using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Tests.Loading;
@@ -7,7 +11,8 @@ namespace Millrace.Drills.Tests.Loading;
 /// <summary>Covers failover between edges and the classification of missing responses.</summary>
 public sealed class ApiClientTests : IDisposable
 {
-    private static readonly byte[] Found = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"u8.ToArray();
+    private const string Found = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
+    private const string Unavailable = "HTTP/1.1 503 Unavailable\r\nConnection: close\r\n\r\n";
     private readonly List<IDisposable> _open = [];
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -43,6 +48,33 @@ public sealed class ApiClientTests : IDisposable
         Assert.Equal((0, "timeout"), (reply.Status, reply.Code));
     }
 
+    [Theory]
+    [InlineData(Operation.Convert, Unavailable + """{"type":"shed","detail":"The lane\nis full."}""", "lane is full")]
+    [InlineData(Operation.Poison, Unavailable + "<h1>No server</h1>", "No server")]
+    [InlineData(Operation.Convert, "garbage\r\n\r\n", "garbage")]
+    public async Task Send_WhenRequestFails_KeepsTheEdgeAndTheReason(string operation, string response, string reason)
+    {
+        var edge = ListenAndRespond(response);
+
+        var facts = new HistoryIndex([(await SendAsync([edge])).ToEntry(new() { F = operation })]);
+
+        var line = Assert.Single(FailedRequests.Describe(facts, FailedRequests.FindAll(facts), default));
+        Assert.Contains(edge.Authority, line, StringComparison.Ordinal);
+        Assert.Contains(reason, line, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Send_AfterFailover_KeepsEveryReasonOnlyIfTheRequestFails()
+    {
+        const string stopping = Unavailable + """{"type":"stopping"}""";
+        var (one, other, sound) = (ListenAndRespond(stopping), ListenAndRespond(stopping), ListenAndRespond());
+
+        var failed = await SendAsync([one, other]);
+
+        Assert.All([one, other], edge => Assert.Contains(edge.Authority, failed.Detail, StringComparison.Ordinal));
+        Assert.Empty((await SendAsync([sound, one])).Detail);
+    }
+
     private async Task<Reply> SendAsync(IReadOnlyList<Uri> edges, TimeSpan? timeout = null)
     {
         var client = new ApiClient(() => edges, timeout);
@@ -73,14 +105,14 @@ public sealed class ApiClientTests : IDisposable
 
     private Uri ListenWithoutResponding() => GetAddress(Listen(backlog: 8));
 
-    private Uri ListenAndRespond()
+    private Uri ListenAndRespond(string response = Found)
     {
         var listener = Listen(backlog: 8);
-        _ = RespondAsync(listener);
+        _ = RespondAsync(listener, Encoding.UTF8.GetBytes(response));
         return GetAddress(listener);
     }
 
-    private static async Task RespondAsync(TcpListener listener)
+    private static async Task RespondAsync(TcpListener listener, byte[] response)
     {
         var request = new byte[4096];
         while (true)
@@ -89,7 +121,7 @@ public sealed class ApiClientTests : IDisposable
             {
                 using var client = await listener.AcceptTcpClientAsync(Cancel);
                 await client.GetStream().ReadAtLeastAsync(request, 1, cancellationToken: Cancel);
-                await client.GetStream().WriteAsync(Found, Cancel);
+                await client.GetStream().WriteAsync(response, Cancel);
             }
             catch (Exception exception) when (exception is OperationCanceledException or SocketException or IOException)
             {

@@ -12,10 +12,12 @@ public sealed class ChecksTests : IDisposable
           drill) ;;
           *) exit ;;
         esac
+        echo "$*"
         shift; names=; while [ "$1" != --results ] && [ $# != 0 ]; do names="$names $1"; shift; done
         for name in $names; do
           [ $name != broken ] || exit 9
-          printf 'drill:%s\tpassed\t3\n' $name >>"$2"
+          [ $name = last ] && result=${LAST:-passed} || result=passed
+          printf 'drill:%s\t%s\t3\n' $name $result >>"$2"
         done
         """;
 
@@ -78,6 +80,37 @@ public sealed class ChecksTests : IDisposable
         var result = await _folder.RunAsync("setsid", "--wait", "bash", "-c", script);
 
         Assert.Equal((0, "2 passed, 0 failed\nstopped\n"), result);
+    }
+
+    [Theory]
+    [InlineData("loss", 3, "1 passed, 0 failed, 1 unknown\n")]
+    [InlineData("alerts", 1, "0 passed, 1 failed, 1 unknown\n")]
+    public async Task Run_WhenADrillIsUnknown_CountsItSeparately(string other, int expectedCode, string totals)
+    {
+        var (exitCode, output) = await _folder.RunAsync("env", "LAST=unknown", "drills/run", "--only", "last", other);
+
+        Assert.True(exitCode == expectedCode, output);
+        Assert.EndsWith(totals, output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Run_UsesTheShortFormOfJobFaultsUnlessFullIsGiven()
+    {
+        var (_, usual) = await RunAsync("--only", "loss");
+        var (exitCode, full) = await RunAsync("--only", "loss", "--full");
+
+        Assert.Contains("--jobs 800", usual, StringComparison.Ordinal);
+        Assert.Equal((0, false), (exitCode, full.Contains("--jobs", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task List_OmitsTheDrillsThatAreOrdinaryTests()
+    {
+        var (_, checks) = await RunAsync("--list");
+
+        Assert.Equal(
+            ["service:kernel-kill"],
+            checks.Split('\n').Where(name => name.StartsWith("service:", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -39,6 +39,15 @@ public sealed class ReportTests
     }
 
     [Fact]
+    public void Manual_ListsEveryDrillAndItsGuarantee()
+    {
+        var page = File.ReadAllText(Path.Combine(ScriptSandbox.Repository(), "docs/internals/drills.md"));
+
+        Assert.True(
+            page == Guarantees.Replaced(page, Guarantees.CreateTable(AllDrills.List)), "Run ./dev drill --guarantees.");
+    }
+
+    [Fact]
     public void Replaced_ChangesOnlyTheTextBetweenTheMarkers()
     {
         var text = $"before\n{Guarantees.Begin}\n\nold\n{Guarantees.End}\nbehind\n";

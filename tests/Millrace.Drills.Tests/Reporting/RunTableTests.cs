@@ -24,46 +24,29 @@ public sealed class RunTableTests : IDisposable
     }
 
     [Fact]
-    public void Save_RetainsOnlyTheLatestRunOfEachDrill()
+    public void Runs_HasOnlyTheLatestRunOfEachDrill()
     {
         Table().Append(Run(seed: 1, minute: 1) with { Name = "worker-kill" });
-        Table().Append(Run(seed: 2, minute: 2));
-        Table().Save();
         Table().Append(Run(seed: 3, minute: 4));
         Table().Append(Run(seed: 4, minute: 3));
 
-        Table().Save();
-
         Assert.Equal([3, 1], Table().Runs.Select(run => run.Seed));
-        Assert.Equal(2, File.ReadAllLines(Assert.Single(Directory.GetFiles(_folder))).Length);
     }
 
     [Fact]
-    public void Save_WhenTheLocalDirectoryIsMissing_Succeeds()
-    {
-        var saved = Path.Combine(_folder, "saved.jsonl");
-
-        new RunTable(saved, Path.Combine(_folder, "missing", "local.jsonl")).Save();
-
-        Assert.True(File.Exists(saved));
-    }
-
-    [Fact]
-    public void Save_RetainsTheMeasurementsAndOmitsTheDetails()
+    public void Append_RetainsTheMeasurements()
     {
         var run = Run(seed: 1, minute: 1);
+
         Table().Append(run);
 
-        Table().Save();
-
         var saved = Assert.Single(Table().Runs);
-        Assert.Empty(saved.Rulings);
         Assert.Equal((run.State, run.FaultEvents, run.LongestGapSeconds, run.EndedAt),
             (saved.State, saved.FaultEvents, saved.LongestGapSeconds, saved.EndedAt));
         Assert.Equal(run.Phases, saved.Phases);
     }
 
-    private RunTable Table() => new(Path.Combine(_folder, "saved.jsonl"), Path.Combine(_folder, "local.jsonl"));
+    private RunTable Table() => new(Path.Combine(_folder, "runs.jsonl"));
 
     private static DrillVerdict Run(int seed, int minute) => new(
         "leader-kill", "a guarantee", seed, DateTimeOffset.UnixEpoch.AddMinutes(minute), CheckState.Holds,

@@ -41,7 +41,7 @@ internal sealed class ScriptSandbox : IDisposable
         return (exitCode, output);
     }
 
-    private static string Repository()
+    public static string Repository()
     {
         var folder = AppContext.BaseDirectory;
         while (!File.Exists(Path.Combine(folder, "Millrace.slnx"))) folder = Path.GetDirectoryName(folder)!;

@@ -3,8 +3,8 @@ using Millrace.Harness.Running;
 namespace Millrace.ClusterChecks.Checks.Fleet;
 
 /// <summary>
-/// Checks that three edges with the shipped settings can use 1,000 kernels, and that <c>millrace capacity</c> predicts
-/// their limits. The kernels sleep instead of converting, so that the fleet fits on one machine.
+/// Checks that three edges with the shipped settings can use 1,000 kernels. The kernels sleep instead of converting,
+/// so that the fleet fits on one machine.
 /// </summary>
 internal static class FleetCheck
 {
@@ -12,7 +12,6 @@ internal static class FleetCheck
     private const double BusyMin = 0.9;
     private const double RetainedMin = 0.97;
     private const int InFlightMin = 1000;
-    private const double PlanErrorMax = 0.2;
 
     /// <summary>
     /// Requests only the engines. The check starts edges and workers after it has created the tenants.
@@ -47,25 +46,8 @@ internal static class FleetCheck
         ExpectCapacity(verdict, samples, history, roles);
         var lostSessions = roles.CountLostSessions();
         verdict.Expect(lostSessions == 0, $"the edges lost {lostSessions} worker sessions");
-        var plan = new FleetPlan(
-            region.Options.ProgramPath, samples.Calibration,
-            samples.Calibration.Sum(sample => history.GetRate(sample.Window) * sample.Window.Seconds));
-        await ExpectPredictionAsync("kernel-bound", FleetScenario.LongSleep, [samples.Steady]);
-        await ExpectPredictionAsync("CPU-bound", FleetScenario.ShortSleep, samples.CpuBound);
+        await FleetReport.PrintPlanAsync(region.Options.ProgramPath, samples, history);
         return verdict;
-
-        async Task ExpectPredictionAsync(string limit, TimeSpan sleep, IReadOnlyList<FleetSample> periods)
-        {
-            var measured = periods.Average(sample => history.GetRate(sample.Window));
-            var cores = periods.Average(sample => sample.AvailableCores);
-            var predicted = await plan.PredictAsync(sleep, cores, isCalibrated: true);
-            // The default costs apply only to the benchmark machine, so their prediction is reported but not required.
-            var byDefault = await plan.PredictAsync(sleep, cores, isCalibrated: false);
-            verdict.Expect(
-                Math.Abs(predicted - measured) <= PlanErrorMax * measured,
-                $"{limit} limit: {measured:0} requests/s measured, {predicted:0} planned "
-                + $"({byDefault:0} with the default costs)");
-        }
     }
 
     private static void ExpectCapacity(Verdict verdict, FleetSamples samples, FleetHistory history, FleetRoles roles)

@@ -1,6 +1,6 @@
 namespace Millrace.ClusterChecks.Checks.Fleet;
 
-/// <summary>Prints the measurements of the fleet check as a table.</summary>
+/// <summary>Prints the measurements of the fleet check.</summary>
 internal static class FleetReport
 {
     /// <summary>With fewer cores, the CPU also limits the phases with long conversions.</summary>
@@ -23,6 +23,31 @@ internal static class FleetReport
         var cores = new[] { samples.OneEdge, samples.Steady, samples.AfterKill }.Min(sample => sample.AvailableCores);
         if (cores < CoresMin)
             Console.Out.WriteLine($"Only {cores:0.0} cores were available. Repeat the check on an idle machine.");
+    }
+
+    /// <summary>
+    /// Compares the measured limits with those that <c>millrace capacity</c> predicts. This is a benchmark without a
+    /// threshold, because the difference depends on how much the machine's speed varies during the run.
+    /// </summary>
+    public static async Task PrintPlanAsync(string program, FleetSamples samples, FleetHistory history)
+    {
+        var plan = new FleetPlan(
+            program, samples.Calibration,
+            samples.Calibration.Sum(sample => history.GetRate(sample.Window) * sample.Window.Seconds));
+        Console.Out.WriteLine("benchmark of the capacity planner:");
+        await PrintLimitAsync("kernel-bound", FleetScenario.LongSleep, [samples.Steady]);
+        await PrintLimitAsync("CPU-bound", FleetScenario.ShortSleep, samples.CpuBound);
+
+        async Task PrintLimitAsync(string limit, TimeSpan sleep, IReadOnlyList<FleetSample> periods)
+        {
+            var measured = periods.Average(sample => history.GetRate(sample.Window));
+            var cores = periods.Average(sample => sample.AvailableCores);
+            var predicted = await plan.PredictAsync(sleep, cores, isCalibrated: true);
+            var byDefault = await plan.PredictAsync(sleep, cores, isCalibrated: false);
+            Console.Out.WriteLine(
+                $"  {limit} limit: {measured:0} requests/s measured, {predicted:0} planned "
+                + $"({byDefault:0} with the default costs)");
+        }
     }
 
     private static void PrintRow(string phase, FleetSample sample, FleetHistory history)

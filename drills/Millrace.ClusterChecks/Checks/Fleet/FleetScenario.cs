@@ -23,8 +23,8 @@ internal sealed class FleetScenario(FleetRoles roles, FleetClient client, FleetM
     private const int CalibrationClientsPerCore = CpuBoundClientsPerCore / FleetRoles.EdgeCount;
 
     /// <summary>
-    /// Two equal periods can differ by more than the plan's tolerance, because the machine is shared and usage is
-    /// shipped in bursts. Many short periods spread both effects over the calibration and the measured limit.
+    /// Two equal periods can differ by more than 20%, because the machine is shared and usage is shipped in bursts.
+    /// Many short periods spread both effects over the calibration and the measured limit.
     /// </summary>
     private const int PlanRounds = 4;
 
