@@ -6,7 +6,7 @@ internal static class TestFiles
     /// <summary>The root directory of the repository.</summary>
     public static string Root { get; } = FindRoot();
 
-    // ./dev test builds the kernels as native code, as for a release. Native kernels need a third of the work to start.
+    // The engines and e2e suites compile the kernels to native code, as for a release.
     private static bool IsNative { get; } = Environment.GetEnvironmentVariable("TEST_NATIVE") == "1";
 
     /// <summary>The test build of the kernel, which supports fault injection.</summary>
@@ -25,6 +25,9 @@ internal static class TestFiles
 
     /// <summary>The millrace executable, with matching native or managed kernels next to it.</summary>
     public static string Executable => IsNative ? Native("millrace/millrace") : Built("Millrace", "millrace");
+
+    /// <summary>The assembly of the process that tests kill. Its first argument selects the component.</summary>
+    public static string Victim => Built("Millrace.Victim", "Millrace.Victim.dll");
 
     /// <summary>The file names of the 24 photographs, in ordinal order.</summary>
     public static IReadOnlyList<string> Photos { get; } =
@@ -63,7 +66,7 @@ internal static class TestFiles
 
     private static string Existing(string path, string command) => File.Exists(path)
         ? path
-        : throw new FileNotFoundException($"'{path}' does not exist. Run '{command}' or './dev test'.", path);
+        : throw new FileNotFoundException($"'{path}' does not exist. Run '{command}'.", path);
 
     private static string FindRoot()
     {

@@ -16,7 +16,7 @@ public abstract class CreateRaceContract : IAsyncLifetime
     protected abstract ValueTask<IObjectStore> CreateAsync();
 
     /// <summary>
-    /// Returns the start info for a Millrace.Storage.Victim process on the most recently created store.
+    /// Returns the start info for a Millrace.Victim process on the most recently created store.
     /// </summary>
     protected abstract ProcessStartInfo CreateStartInfo();
 

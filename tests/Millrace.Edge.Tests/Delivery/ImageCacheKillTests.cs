@@ -1,6 +1,7 @@
 using System.Globalization;
-using Millrace.Edge.Victim;
 using Millrace.Engines;
+using Millrace.Testing;
+using Millrace.Victim.Caches;
 
 namespace Millrace.Edge.Tests.Delivery;
 
@@ -11,10 +12,6 @@ public sealed class ImageCacheKillTests : IDisposable
 {
     private const int Kills = 12;
     private const int NumbersEach = 10_000;
-
-    private static readonly string Victim = Path.Combine(
-        AppContext.BaseDirectory.Replace("Edge.Tests", "Edge.Victim", StringComparison.Ordinal),
-        "Millrace.Edge.Victim.dll");
 
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-pictures-").FullName;
 
@@ -70,5 +67,5 @@ public sealed class ImageCacheKillTests : IDisposable
     }
 
     private ChildProcess Start(string what, int first) =>
-        new("dotnet", Victim, what, _folder, first.ToString(CultureInfo.InvariantCulture));
+        new("dotnet", TestFiles.Victim, "cache", what, _folder, first.ToString(CultureInfo.InvariantCulture));
 }

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using Millrace.Edge.Victim;
 using Millrace.Testing;
+using Millrace.Victim.Caches;
 
 namespace Millrace.Edge.Tests.Delivery;
 

@@ -1,6 +1,6 @@
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Purges.State;
-using Millrace.Edge.Victim;
+using Millrace.Victim.Caches;
 
 namespace Millrace.Edge.Tests.Delivery;
 

@@ -2,8 +2,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Microsoft.Extensions.Time.Testing;
 using Millrace.Edge.Delivery.Cache;
-using Millrace.Edge.Victim;
 using Millrace.Testing;
+using Millrace.Victim.Caches;
 
 namespace Millrace.Edge.Tests.Delivery;
 

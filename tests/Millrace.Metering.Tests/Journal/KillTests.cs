@@ -1,16 +1,13 @@
 using System.Globalization;
 using Millrace.Engines;
 using Millrace.Metering.Journal;
+using Millrace.Testing;
 
 namespace Millrace.Metering.Tests.Journal;
 
 /// <summary>Verifies that records acknowledged in a child process survive a crash or a full disk.</summary>
 public sealed class KillTests
 {
-    private static readonly string Victim = Path.Combine(
-        AppContext.BaseDirectory.Replace("Metering.Tests", "Metering.Victim", StringComparison.Ordinal),
-        "Millrace.Metering.Victim.dll");
-
     [Theory]
     [InlineData(15)]
     [InlineData(60, Traits = ["Length", "long"])]
@@ -33,7 +30,7 @@ public sealed class KillTests
     public async Task Record_WhenTheDiskIsTemporarilyFull_BuffersThenRejectsThenRecovers()
     {
         using var folder = new TestDirectory();
-        await using var victim = new ChildProcess("dotnet", Victim, "full", folder.Path);
+        await using var victim = new ChildProcess("dotnet", TestFiles.Victim, "journal", "full", folder.Path);
         var (acknowledged, words) = (new HashSet<Guid>(), new List<string>());
 
         while (await victim.ReadLineAsync() is { } line)
@@ -58,7 +55,7 @@ public sealed class KillTests
 
     private static async Task<HashSet<Guid>> RunUntilKilledAsync(string folder, int linesUntilKill)
     {
-        await using var victim = new ChildProcess("dotnet", Victim, "record", folder);
+        await using var victim = new ChildProcess("dotnet", TestFiles.Victim, "journal", "record", folder);
         var (acknowledged, lines) = (new HashSet<Guid>(), 0);
         while (await victim.ReadLineAsync() is { } line)
         {

@@ -2,6 +2,7 @@ using System.Globalization;
 using Millrace.Contracts.Tickets;
 using Millrace.Core.Tickets;
 using Millrace.Engines;
+using Millrace.Testing;
 
 namespace Millrace.Queue.Tests.Sqlite;
 
@@ -12,10 +13,6 @@ public sealed class SqliteKillTests
 {
     private const int Chains = 2;
     private const int LinesMax = 400;
-
-    private static readonly string Victim = Path.Combine(
-        AppContext.BaseDirectory.Replace("Millrace.Queue.Tests", "Millrace.Queue.Victim", StringComparison.Ordinal),
-        "Millrace.Queue.Victim.dll");
 
     [Theory]
     [InlineData(20)]
@@ -46,7 +43,8 @@ public sealed class SqliteKillTests
     // The process keeps running while the test reads its output, so the kill can land at any instruction.
     private static async Task RunAndKillAsync(string folder, VictimHistory history, int lines)
     {
-        await using var victim = new ChildProcess("dotnet", Victim, folder, Number(history.NextFirst));
+        await using var victim = new ChildProcess(
+            "dotnet", TestFiles.Victim, "queue", folder, Number(history.NextFirst));
         for (var heard = 0; heard < lines; heard++)
         {
             var line = await victim.ReadLineAsync();

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Microsoft.Data.Sqlite;
 using Millrace.Storage.Files;
+using Millrace.Testing;
 
 namespace Millrace.Storage.Tests.Files;
 
@@ -68,9 +69,7 @@ internal sealed class StoreDirectory : IDisposable
 
     public static string[] VictimArguments(FileObjectStoreOptions options) =>
     [
-        Path.Combine(
-            AppContext.BaseDirectory.Replace("Storage.Tests", "Storage.Victim", StringComparison.Ordinal),
-            "Millrace.Storage.Victim.dll"),
+        TestFiles.Victim, "store",
         "files", options.Folder, options.RowBytesMax.ToString(CultureInfo.InvariantCulture),
         options.FreeBytesMin.ToString(CultureInfo.InvariantCulture),
     ];

@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Engines.Swift;
 using Millrace.Storage.S3;
+using Millrace.Testing;
 
 [assembly: AssemblyFixture(typeof(Millrace.Storage.Tests.S3.SharedSwift))]
 
@@ -54,10 +55,8 @@ public sealed class SharedSwift : IAsyncDisposable
     public static ProcessStartInfo CreateStartInfo(S3ObjectStoreOptions options, AWSCredentials credentials)
     {
         var keys = credentials.GetCredentials();
-        var victim = Path.Combine(
-            AppContext.BaseDirectory.Replace("Storage.Tests", "Storage.Victim", StringComparison.Ordinal),
-            "Millrace.Storage.Victim.dll");
-        return new("dotnet", [victim, "s3", options.Endpoint!.AbsoluteUri, options.Bucket, options.Prefix])
+        return new(
+            "dotnet", [TestFiles.Victim, "store", "s3", options.Endpoint!.AbsoluteUri, options.Bucket, options.Prefix])
         {
             Environment =
             {

@@ -9,7 +9,7 @@ using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 
-namespace Millrace.Edge.Victim;
+namespace Millrace.Victim.Caches;
 
 /// <summary>Wraps an image cache and fills it with generated images that are identified by number.</summary>
 internal sealed class NumberedImageCache(

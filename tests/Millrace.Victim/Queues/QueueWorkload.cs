@@ -1,7 +1,7 @@
 using Millrace.Contracts.Tickets;
 using Millrace.Core.Tickets;
 
-namespace Millrace.Queue.Victim;
+namespace Millrace.Victim.Queues;
 
 /// <summary>
 /// Enqueues, leases and completes tickets for three tenants until the process is killed. Each step is reported on

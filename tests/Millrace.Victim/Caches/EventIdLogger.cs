@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Millrace.Edge.Victim;
+namespace Millrace.Victim.Caches;
 
 /// <summary>A logger that writes "logged" and the event ID of each entry to standard output.</summary>
 internal sealed class EventIdLogger : ILoggerProvider, ILogger

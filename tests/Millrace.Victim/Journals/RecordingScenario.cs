@@ -6,8 +6,9 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
 using Millrace.Imaging.Formats;
+using Millrace.Metering;
 
-namespace Millrace.Metering.Victim;
+namespace Millrace.Victim.Journals;
 
 /// <summary>Writes usage records and prints the ID of each acknowledged record to standard output.</summary>
 internal sealed class RecordingScenario : IDisposable

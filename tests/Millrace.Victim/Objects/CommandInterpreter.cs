@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Millrace.Core.Objects;
 
-namespace Millrace.Storage.Victim;
+namespace Millrace.Victim.Objects;
 
 /// <summary>
 /// Runs object store commands. <c>create KEY TEXT</c> and <c>fill KEY BYTES</c> store text or zeros and print the

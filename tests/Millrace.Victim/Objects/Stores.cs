@@ -3,10 +3,11 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Objects;
+using Millrace.Storage;
 using Millrace.Storage.Files;
 using Millrace.Storage.S3;
 
-namespace Millrace.Storage.Victim;
+namespace Millrace.Victim.Objects;
 
 /// <summary>Opens the store that the command line specifies.</summary>
 internal static class Stores

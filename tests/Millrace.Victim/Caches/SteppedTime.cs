@@ -1,4 +1,4 @@
-namespace Millrace.Edge.Victim;
+namespace Millrace.Victim.Caches;
 
 /// <summary>The system clock, with a timestamp that can be advanced on demand.</summary>
 internal sealed class SteppedTime : TimeProvider

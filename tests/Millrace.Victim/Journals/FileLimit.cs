@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 
-namespace Millrace.Metering.Victim;
+namespace Millrace.Victim.Journals;
 
 /// <summary>Simulates a full disk by setting the process's file size limit (RLIMIT_FSIZE).</summary>
 internal static partial class FileLimit
