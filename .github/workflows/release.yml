@@ -4,16 +4,39 @@ on:
   push: { tags: ["v*"] }
 permissions: { contents: read }
 jobs:
-  build:
-    # The native kernel needs the glibc version that it was built with, so this is the oldest supported system.
-    runs-on: ubuntu-22.04
+  package:
+    runs-on: ubuntu-24.04
+    # A native kernel that is linked on a newer system would not start on the oldest supported one.
+    container: debian:12
     timeout-minutes: 90
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with: { global-json-file: global.json }
+      - run: git config --global --add safe.directory "$PWD" && ./dev package
+      - name: Check that the package has the tag's version
+        run: ls "artifacts/package/millrace_${GITHUB_REF_NAME#v}_amd64.deb"
+      - uses: actions/upload-artifact@v4
+        with: { name: package, path: artifacts/package }
+  release:
+    needs: package
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-dotnet@v4
         with: { global-json-file: global.json }
-      - run: sudo --preserve-env=DOTNET_ROOT env "PATH=$PATH" ./dev package
-      - run: sudo --preserve-env=DOTNET_ROOT env "PATH=$PATH" ./dev clients
+      - uses: actions/setup-node@v4
+        with: { node-version: 22 }
+      - uses: actions/download-artifact@v4
+        with: { name: package, path: artifacts/package }
+      - name: Convert an image on the oldest supported system
+        run: |
+          docker run --rm -v "$PWD:/clone:ro" ubuntu:22.04 sh -ec '
+            apt-get update && apt-get install -y --no-install-recommends /clone/artifacts/package/*.deb
+            millrace convert /clone/tests/corpus/p10-wine.jpg /tmp/small.webp --width 100'
+      - run: ./dev clients
       - run: sudo ./dev docs
       - run: |
           docker build -f packaging/container/Dockerfile -t "millrace:$GITHUB_REF_NAME" .
