@@ -12,8 +12,17 @@ jobs:
         with: { fetch-depth: 0 }
       - uses: actions/setup-dotnet@v4
         with: { global-json-file: global.json }
+      - uses: actions/setup-node@v4
+        with: { node-version: 22 }
       - uses: mamba-org/setup-micromamba@v2
       - run: sudo --preserve-env=DOTNET_ROOT env "PATH=$PATH" ./dev checks
       - uses: actions/upload-artifact@v4
         if: failure()
-        with: { name: logs, path: artifacts/checks }
+        with:
+          name: logs
+          path: |
+            artifacts/checks
+            artifacts/tests
+            artifacts/drills/*/failures.txt
+            artifacts/drills/*/verdict.json
+            artifacts/drills/*/logs

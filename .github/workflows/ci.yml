@@ -4,21 +4,37 @@ on:
   pull_request:
 permissions: { contents: read }
 jobs:
-  ci:
+  quick:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with: { global-json-file: global.json }
+      - run: ./dev demo && ./dev test
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with: { name: quick, path: artifacts/tests }
+  root:
+    name: ${{ matrix.name }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
         include:
-          - { logs: tests, command: .ci/run }
-          - { logs: drills, command: ./dev drill && ./dev package --check deb tool }
+          - { name: lint, logs: tests, command: ./dev test lint }
+          - { name: engines, logs: tests, command: ./dev test engines }
+          - { name: e2e, logs: tests, command: ./dev test e2e }
+          - { name: drills, logs: drills, command: ./dev drill && ./dev package --check deb tool }
     steps:
       - uses: actions/checkout@v4
         with: { fetch-depth: 0 }
       - uses: actions/setup-dotnet@v4
         with: { global-json-file: global.json }
+      - uses: actions/setup-node@v4
+        with: { node-version: 22 }
       - run: sudo --preserve-env=DOTNET_ROOT env "PATH=$PATH" sh -c '${{ matrix.command }}'
       - uses: actions/upload-artifact@v4
         if: failure()
-        with: { name: '${{ matrix.logs }}', path: 'artifacts/${{ matrix.logs }}' }
+        with: { name: '${{ matrix.name }}', path: 'artifacts/${{ matrix.logs }}' }

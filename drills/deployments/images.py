@@ -66,7 +66,7 @@ def find_image(name: str, engines: Path) -> Image | None:
 
 def require_version(engines: Path, package: str, tag: str) -> None:
     installed = tag and any(engines.glob(f"conda-meta/{package}-{tag}[.-]*"))
-    require(installed, f"The Compose file needs {package} '{tag}'. Change the version in ./dev to match.")
+    require(installed, f"The Compose file needs {package} '{tag}'. Change the version in scripts/drills.sh to match.")
 
 
 def read_dockerfile() -> Image:

@@ -14,7 +14,6 @@ public sealed class SimulationTests
     public static TheoryData<PlantedBug> Bugs => [.. Enum.GetValues<PlantedBug>().Except([PlantedBug.None])];
 
     [Fact]
-    [Trait("Length", "slow")]
     public void Sweep_WithoutPlantedBug_ViolatesNoInvariant()
     {
         var result = Sweep.Run(Sweep.FirstSeed, Seeds, PlantedBug.None, Cancel);

@@ -57,6 +57,9 @@ internal static class Conventions
             ["Millrace.Imaging"] = new([], [], Packages: false),
         };
 
+    /// <summary>The suites of <c>./dev test</c> that run test projects.</summary>
+    public static IReadOnlyList<string> Suites { get; } = ["quick", "engines", "e2e"];
+
     /// <summary>Directory names that describe a kind of type instead of a feature.</summary>
     public static IReadOnlyList<string> FolderNamesForbidden { get; } =
         ["Interfaces", "Services", "Helpers", "Common", "Utils"];

@@ -23,6 +23,14 @@ public sealed class TidyTests
         AssertNone(Repository.Projects.Where(IsProduct).SelectMany(ProjectRules.Packages));
 
     [Fact]
+    public void Tests_BelongToExactlyOneSuite()
+    {
+        var table = Repository.Read("tests/suites");
+        AssertNone(SuiteRules.Table(table, Repository.Projects)
+            .Concat(Repository.Code.SelectMany(file => SuiteRules.Tests(file, table, Repository.Projects))));
+    }
+
+    [Fact]
     public void Files_AreShort() => AssertNone(Repository.Code.SelectMany(SizeRules.FileLength));
 
     [Fact]

@@ -7,7 +7,6 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Millrace.WebConsole.Tests;
 
-[Trait("Length", "slow")]
 public sealed class ManualTests(ConsoleFixture console)
 {
     private static readonly PageGetByRoleOptions ManualLink = new() { Name = "Manual", Exact = true };

@@ -6,6 +6,7 @@ using Millrace.Testing;
 namespace Millrace.Webhooks.Tests;
 
 /// <summary>Verifies sent messages with the Standard Webhooks reference library for JavaScript.</summary>
+[Trait("Suite", "engines")]
 public sealed class VerifyTests : IDisposable
 {
     private const string Other = "whsec_AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";

@@ -108,7 +108,6 @@ public sealed class ArchiverTests : IDisposable
     }
 
     [Fact]
-    [Trait("Length", "slow")]
     public async Task Archive_WhenResumedAfterACrashAtEachStep_LosesNothing()
     {
         await SeedBilledMonthAsync();

@@ -272,7 +272,6 @@ public sealed class BillerTests : IDisposable
     }
 
     [Fact]
-    [Trait("Length", "slow")]
     public async Task Bill_WhenResumedAfterACrashAtEachStep_ProducesIdenticalBytes()
     {
         var expected = await BillWithFailureAsync(null);

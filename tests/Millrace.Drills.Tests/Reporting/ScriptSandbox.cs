@@ -11,10 +11,11 @@ internal sealed class ScriptSandbox : IDisposable
 {
     private readonly string _root = Directory.CreateTempSubdirectory("millrace-scripts-").FullName;
 
-    /// <param name="scripts">Paths of the scripts to copy from this repository.</param>
+    /// <param name="scripts">Paths or patterns of the scripts to copy from this repository.</param>
     public ScriptSandbox(params string[] scripts)
     {
-        foreach (var script in scripts) Write(script, File.ReadAllText(Path.Combine(Repository(), script)));
+        foreach (var path in scripts.SelectMany(script => Directory.GetFiles(Repository(), script)))
+            Write(Path.GetRelativePath(Repository(), path), File.ReadAllText(path));
     }
 
     public void Dispose() => Directory.Delete(_root, recursive: true);

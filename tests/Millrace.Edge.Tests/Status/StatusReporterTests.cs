@@ -11,7 +11,6 @@ namespace Millrace.Edge.Tests.Status;
 public sealed class StatusReporterTests
 {
     [Fact]
-    [Trait("Length", "slow")]
     public async Task Reporter_AfterAFailedReport_ContinuesAndAppliesReleases()
     {
         var receiver = new Receiver();

@@ -87,6 +87,7 @@ public sealed class ProfileTests(Kernels kernels)
     [Theory]
     [InlineData("0")]
     [InlineData("0.5")]
+    [Trait("Suite", "engines")]
     public async Task HighDynamicRange_InJpegXl_IsToneMapped(string distance)
     {
         byte[] plain = [.. "P6\n40 40\n255\n"u8, .. Enumerable.Repeat((byte)148, 40 * 40 * 3)];

@@ -5,6 +5,7 @@ using Millrace.Kernel.Tests.Samples;
 namespace Millrace.Kernel.Tests.Conformance;
 
 /// <summary>Checks that a color depends neither on the route through the kernel nor on the output format.</summary>
+[Trait("Suite", "engines")]
 public sealed class ColorConformanceTests(Kernels kernels)
 {
     // The first three take the fast path if the source allows it.

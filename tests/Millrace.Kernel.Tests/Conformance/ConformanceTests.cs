@@ -6,6 +6,7 @@ namespace Millrace.Kernel.Tests.Conformance;
 /// Converts seeded random images in every mode of every format and compares the results with an independent decoder.
 /// <c>./dev conform</c> runs more rounds and prints a summary table.
 /// </summary>
+[Trait("Suite", "engines")]
 public sealed class ConformanceTests(Kernels kernels)
 {
     public static TheoryData<string> Formats => [.. Modes.All.Select(mode => mode.Format).Distinct()];

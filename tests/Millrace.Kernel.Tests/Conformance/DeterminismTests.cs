@@ -11,8 +11,8 @@ using Millrace.Worker.Kernels;
 namespace Millrace.Kernel.Tests.Conformance;
 
 /// <summary>A result has a strong ETag, so the same request must produce the same bytes in every kernel.</summary>
-[Trait("Length", "slow")]
 [SupportedOSPlatform("linux")]
+[Trait("Suite", "engines")]
 public sealed class DeterminismTests(Kernels kernels)
 {
     private static readonly string[] Operations =

@@ -10,6 +10,7 @@ namespace Millrace.Kernel.Tests.Conformance;
 /// contents and qualities.
 /// </summary>
 [Trait("Length", "long")]
+[Trait("Suite", "engines")]
 public sealed class EncoderConformanceTests(Kernels kernels)
 {
     private const int CellSide = 128;

@@ -4,6 +4,7 @@ namespace Millrace.Kernel.Tests.Conformance;
 
 /// <summary>Applies every geometric option to every raster format, and compares the results with ImageMagick.</summary>
 [Trait("Length", "long")]
+[Trait("Suite", "engines")]
 public sealed class GeometryConformanceTests(Kernels kernels)
 {
     private const int RoundsMax = 3;

@@ -6,6 +6,7 @@ using Millrace.Testing;
 namespace Millrace.Kernel.Tests.Conformance;
 
 /// <summary>Fails when the kernel ignores a parameter of the catalogue.</summary>
+[Trait("Suite", "engines")]
 public sealed class ParameterEffectTests(Kernels kernels)
 {
     private const string Downscale = "width=200&format=jpeg";

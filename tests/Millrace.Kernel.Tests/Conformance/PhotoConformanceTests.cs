@@ -5,6 +5,7 @@ namespace Millrace.Kernel.Tests.Conformance;
 
 /// <summary>Compares HEIC, AVIF and JPEG XL input with the decoders of libheif, libavif and libjxl.</summary>
 [Trait("Length", "long")]
+[Trait("Suite", "engines")]
 public sealed class PhotoConformanceTests(Kernels kernels)
 {
     private static readonly ExternalTool HeifConvert = new("heif-convert", "libheif-examples");

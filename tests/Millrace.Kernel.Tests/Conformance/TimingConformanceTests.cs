@@ -6,6 +6,7 @@ using Millrace.Kernel.Tests.Samples;
 namespace Millrace.Kernel.Tests.Conformance;
 
 /// <summary>Checks that one loop of an animation takes the same time in a browser after every conversion.</summary>
+[Trait("Suite", "engines")]
 public sealed class TimingConformanceTests(Kernels kernels)
 {
     // Pairs of identical frames, which encoders merge.

@@ -10,6 +10,7 @@ namespace Millrace.Kernel.Tests.Conformance;
 /// uses a different drawing.
 /// </summary>
 [Trait("Length", "long")]
+[Trait("Suite", "engines")]
 public sealed class VectorConformanceTests(Kernels kernels)
 {
     // The screenshot is a grid with one cell per case.

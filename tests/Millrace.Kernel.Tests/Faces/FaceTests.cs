@@ -9,6 +9,7 @@ using Millrace.Testing;
 namespace Millrace.Kernel.Tests.Faces;
 
 /// <summary>The drawings have a bright disk in the middle, which attracts a smart crop.</summary>
+[Trait("Suite", "engines")]
 public sealed class FaceTests(Kernels kernels)
 {
     private const string Crop = "fit=cover&gravity=face";

@@ -5,6 +5,7 @@ using Millrace.Kernel.Tests.Samples;
 
 namespace Millrace.Kernel.Tests.Formats;
 
+[Trait("Suite", "engines")]
 public sealed class AnimatedAvifTests(Kernels kernels)
 {
     private static readonly Color[] Colors = [new(200, 60, 50), new(40, 170, 90), new(30, 70, 210)];

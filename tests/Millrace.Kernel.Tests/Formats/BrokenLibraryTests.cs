@@ -11,6 +11,7 @@ namespace Millrace.Kernel.Tests.Formats;
 
 /// <summary>Tests that an unusable optional library disables only its own format.</summary>
 [SupportedOSPlatform("linux")]
+[Trait("Suite", "engines")]
 public sealed class BrokenLibraryTests
 {
     private static readonly Raster Picture = Raster.Noise(32, 24);
@@ -57,7 +58,6 @@ public sealed class BrokenLibraryTests
     }
 
     [Fact]
-    [Trait("Length", "slow")]
     public async Task Start_WithLibrariesThatCrash_DisablesOnlyThoseFormats()
     {
         var crashesWhenUsed = Compile(

@@ -11,6 +11,7 @@ namespace Millrace.Kernel.Tests.Formats;
 /// Tests that text is drawn with real glyphs inside the sandbox. The box that replaces a missing glyph is about as high
 /// as a capital letter, so a low character such as a period or the Chinese digit one reveals it in any font.
 /// </summary>
+[Trait("Suite", "engines")]
 public sealed class FontTests(Kernels kernels)
 {
     [Theory]

@@ -7,6 +7,7 @@ using Millrace.Kernel.Tests.Samples;
 namespace Millrace.Kernel.Tests.Formats;
 
 /// <summary>Tests HEIC input, which is common for phone photographs.</summary>
+[Trait("Suite", "engines")]
 public sealed class HeicTests(Kernels kernels)
 {
     // Red top left, green top right, blue bottom left and white bottom right. Both dimensions are odd.

@@ -16,6 +16,7 @@ public sealed class PhotoFormatTests(Kernels kernels)
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
+    [Trait("Suite", "engines")]
     public async Task Heic_WithToneMapItem_DecodesBaseImage(byte primaryItem)
     {
         var source = Read("heic-ios18-tmap.heic");
@@ -52,6 +53,7 @@ public sealed class PhotoFormatTests(Kernels kernels)
     }
 
     [Fact]
+    [Trait("Suite", "engines")]
     public async Task Jxl_LossyWithProfile_KeepsShadows()
     {
         var found = await kernels.RasterAsync(Read("jxl-lossy-profile-shadows.jxl"), "format=png");
@@ -60,6 +62,7 @@ public sealed class PhotoFormatTests(Kernels kernels)
     }
 
     [Fact]
+    [Trait("Suite", "engines")]
     public async Task Jxl_Premultiplied_HasStraightColors()
     {
         var found = await kernels.RasterAsync(Read("jxl-premultiplied.jxl"), "format=png");
@@ -71,6 +74,7 @@ public sealed class PhotoFormatTests(Kernels kernels)
     [Theory]
     [InlineData("jxl-cmyk.jxl", 255)]
     [InlineData("jxl-cmyk-alpha.jxl", 102)]
+    [Trait("Suite", "engines")]
     public async Task Jxl_Cmyk_KeepsEveryInk(string name, byte alpha)
     {
         Color[] inks = [ColorAssert.White, new(0, 255, 255), new(255, 0, 255), new(255, 255, 0), ColorAssert.Black];
@@ -84,6 +88,7 @@ public sealed class PhotoFormatTests(Kernels kernels)
     [Theory]
     [InlineData("heic-ios18-tmap.heic", "libheif")]
     [InlineData("avif-odd-mirrored.avif", "libvips")]
+    [Trait("Suite", "engines")]
     public async Task CompleteFile_WithUnknownItemType_IsUnsupported(string name, string library)
     {
         var source = Read(name);
@@ -93,6 +98,7 @@ public sealed class PhotoFormatTests(Kernels kernels)
     }
 
     [Fact]
+    [Trait("Suite", "engines")]
     public async Task CompleteJxl_WithUnreadableHeader_IsUnsupported()
     {
         var source = Read("jxl-premultiplied.jxl");
@@ -106,6 +112,7 @@ public sealed class PhotoFormatTests(Kernels kernels)
     [InlineData("avif-odd-mirrored.avif", 0.9)]
     [InlineData("jxl-lossy-profile-shadows.jxl", 0.9)]
     [InlineData("jxl-cmyk.jxl", 0.9)]
+    [Trait("Suite", "engines")]
     public async Task TruncatedFile_IsDamaged(string name, double fraction)
     {
         var source = Read(name);

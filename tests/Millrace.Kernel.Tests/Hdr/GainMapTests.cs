@@ -63,6 +63,7 @@ public sealed class GainMapTests(Kernels kernels)
     }
 
     [Fact]
+    [Trait("Suite", "engines")]
     public async Task Convert_KeepingHdr_ShowsTheBaseImageInABrowser()
     {
         var result = await kernels.ConvertAsync(Source, Keep + "&width=255");
@@ -74,6 +75,7 @@ public sealed class GainMapTests(Kernels kernels)
     }
 
     [Fact]
+    [Trait("Suite", "engines")]
     public async Task Convert_KeepingHdrWithXmp_HasOnePacketThatListsTheGainMap()
     {
         var first = await kernels.ConvertAsync(Source, Keep + "&width=400");
@@ -166,6 +168,7 @@ public sealed class GainMapTests(Kernels kernels)
     [Theory]
     [InlineData(MagickFormat.Heic)]
     [InlineData(MagickFormat.Jpeg)]
+    [Trait("Suite", "engines")]
     public async Task Convert_IphonePhoto_ConvertsItsGainMap(MagickFormat format)
     {
         byte[] samples = [0, 180, 255];

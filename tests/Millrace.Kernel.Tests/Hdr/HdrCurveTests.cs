@@ -5,6 +5,7 @@ using Millrace.Kernel.Tests.Samples;
 
 namespace Millrace.Kernel.Tests.Hdr;
 
+[Trait("Suite", "engines")]
 public sealed class HdrCurveTests(Kernels kernels)
 {
     private static readonly Raster Samples = Raster.Paint(128, 64, (x, y) => new((byte)(2 * x), (byte)(4 * y), 150));

@@ -18,6 +18,7 @@ public sealed class AvifOutputTests(Kernels kernels)
     [InlineData(64, 64, "on")]
     [InlineData(133, 71, "on")]
     [InlineData(133, 71, "off")]
+    [Trait("Suite", "engines")]
     public async Task AnySizeAndSampling_KeepsTheFullRangeOfColors(int width, int height, string subsampling)
     {
         var source = Raster.Paint(width, height, (x, y) => x < 32 ? new Color(255, 255, 255)
@@ -31,6 +32,7 @@ public sealed class AvifOutputTests(Kernels kernels)
     }
 
     [Fact]
+    [Trait("Suite", "engines")]
     public async Task Grayscale_IsMonochrome()
     {
         var source = Raster.Paint(133, 71, (x, y) => new Color((byte)(x + y), (byte)(x + y), (byte)(x + y)));

@@ -29,9 +29,11 @@ public sealed class FastSourceTests(Kernels kernels)
     [InlineData("-y 420 --irot 3 --imir 0")]
     [InlineData("-y 420 --irot 3 --imir 1")]
     [InlineData("-y 420 --crop 0,0,200,100")]
+    [Trait("Suite", "engines")]
     public Task Avif_MatchesLibvips(string options) => AssertMatchesAsync(Avif(Png, options), isFast: true);
 
     [Fact]
+    [Trait("Suite", "engines")]
     public Task AvifGrid_MatchesLibvips() =>
         AssertMatchesAsync(
             Avif(Picture.Crop(0, 0, 256, 128).Encode(MagickFormat.Png24), "-y 420 -g 4x2"), isFast: true);
@@ -40,17 +42,20 @@ public sealed class FastSourceTests(Kernels kernels)
     [InlineData("-d 10")]
     [InlineData("--cicp 1/13/1")]
     [InlineData("--crop 20,10,200,100")]
+    [Trait("Suite", "engines")]
     public Task Avif_WithUnsupportedFeature_UsesLibvips(string options) =>
         AssertMatchesAsync(Avif(Png, options), isFast: false);
 
     [Theory]
     [InlineData("-p chroma=420")]
     [InlineData("-p chroma=444 --full_range_flag=0")]
+    [Trait("Suite", "engines")]
     public Task Heic_WithOddSize_MatchesLibvips(string options) => AssertMatchesAsync(
         Encoders.Heic(Picture.Crop(0, 0, 255, 129).Encode(MagickFormat.Png24), ["-q", "90", .. options.Split(' ')]),
         isFast: true);
 
     [Fact]
+    [Trait("Suite", "engines")]
     public Task Heic_WithProfileAndRotation_MatchesLibvips() => AssertMatchesAsync(
         HeicFile.Rotated(Encoders.Heic(PngFile.Colored(Picture, TestIccProfiles.P3NamedSrgb()), "-q", "90"), 3),
         isFast: true);
@@ -105,6 +110,7 @@ public sealed class FastSourceTests(Kernels kernels)
     }
 
     [Fact]
+    [Trait("Suite", "engines")]
     public async Task TransparentSources_UseLibvips()
     {
         var png = Raster.Paint(256, 130, (x, y) => Picture[x, y] with { Alpha = (byte)(y < 100 ? 255 : 0) }).Png();
@@ -147,6 +153,7 @@ public sealed class FastSourceTests(Kernels kernels)
     [InlineData("avif")]
     [InlineData("heic")]
     [InlineData("webp")]
+    [Trait("Suite", "engines")]
     public async Task DamagedFiles_NeverFailOnlyOnTheFastPath(string format)
     {
         var source = format switch

@@ -5,9 +5,10 @@ namespace Millrace.Kernel.Tests.Planes;
 
 /// <summary>
 /// Tests that output is identical across instruction sets, so that workers with different processors return the same
-/// ETags. Under <c>./dev test</c>, the production kernel is native code without AVX2, and the native test kernel uses
+/// ETags. In the engines suite, the production kernel is native code without AVX2, and the native test kernel uses
 /// AVX2.
 /// </summary>
+[Trait("Suite", "engines")]
 public sealed class InstructionSetTests(Kernels kernels)
 {
     [Theory]

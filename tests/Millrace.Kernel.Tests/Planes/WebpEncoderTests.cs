@@ -163,7 +163,6 @@ public sealed class WebpEncoderTests(Kernels kernels)
     }
 
     [Fact]
-    [Trait("Length", "slow")]
     public async Task Noise_BeyondTheEncodersLimit_IsEncodedByLibwebp()
     {
         var source = Draw("noise", 1700, 1700, new Random(1));

@@ -12,6 +12,7 @@ namespace Millrace.Kernel.Tests.Speed;
 /// Detects performance regressions by counting the instructions that the native kernel executes, which do not depend on
 /// machine load. After an intended change, update the expected count with the value from the failure message.
 /// </summary>
+[Trait("Suite", "engines")]
 public sealed partial class InstructionTests(Kernels kernels)
 {
     private const double DifferenceMax = 0.03;

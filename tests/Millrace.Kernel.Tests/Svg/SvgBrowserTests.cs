@@ -8,7 +8,7 @@ using Millrace.Kernel.Tests.Samples;
 namespace Millrace.Kernel.Tests.Svg;
 
 /// <summary>Loads SVG files in Chromium from a loopback server that sends no content security policy.</summary>
-[Trait("Length", "slow")]
+[Trait("Suite", "engines")]
 public sealed class SvgBrowserTests(Kernels kernels)
 {
     private const string Xhtml = "xmlns='http://www.w3.org/1999/xhtml'";

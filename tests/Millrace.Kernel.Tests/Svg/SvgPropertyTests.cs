@@ -4,7 +4,7 @@ using Millrace.Kernel.Tests.Samples;
 
 namespace Millrace.Kernel.Tests.Svg;
 
-[Trait("Length", "slow")]
+[Trait("Suite", "engines")]
 public sealed class SvgPropertyTests
 {
     private const int Width = 96;

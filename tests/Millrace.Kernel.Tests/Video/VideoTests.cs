@@ -12,6 +12,7 @@ public sealed class VideoKernels : Kernels
 }
 
 /// <summary>Compares stills with the frames of the ffmpeg command. Neighboring frames differ in every pixel.</summary>
+[Trait("Suite", "engines")]
 public sealed class VideoTests(VideoKernels kernels, Kernels withoutVideo) : IClassFixture<VideoKernels>
 {
     private const string Vp9 = "-c:v libvpx-vp9 -deadline realtime -cpu-used 8";

@@ -7,6 +7,7 @@ using Millrace.Testing;
 
 namespace Millrace.Ledger.Tests.Dynamo;
 
+[Trait("Suite", "engines")]
 public sealed class DailyTotalsTests(SharedDynalite dynalite) : IAsyncLifetime
 {
     private static readonly DateTimeOffset Day = new(2026, 2, 10, 0, 0, 0, TimeSpan.Zero);

@@ -4,6 +4,7 @@ using Millrace.Core.Usage;
 namespace Millrace.Ledger.Tests.Dynamo;
 
 /// <summary>Kills and pauses a real dynalite server while batches are being written.</summary>
+[Trait("Suite", "engines")]
 public sealed class DynaliteFaultTests(SharedDynalite dynalite)
 {
     [Fact]

@@ -4,6 +4,7 @@ using Millrace.Ledger.Dynamo;
 namespace Millrace.Ledger.Tests.Dynamo;
 
 /// <summary>Runs the usage ledger contract against the DynamoDB implementation, using dynalite.</summary>
+[Trait("Suite", "engines")]
 public sealed class DynamoContractTests(SharedDynalite dynalite) : UsageLedgerContract
 {
     private readonly List<DynamoLedger> _open = [];

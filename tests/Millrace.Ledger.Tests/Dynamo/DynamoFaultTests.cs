@@ -8,6 +8,7 @@ namespace Millrace.Ledger.Tests.Dynamo;
 /// <summary>
 /// Verifies usage totals when the store throttles, processes partial batches, times out or rejects writes.
 /// </summary>
+[Trait("Suite", "engines")]
 public sealed class DynamoFaultTests(SharedDynalite dynalite)
 {
     private const int TriesMax = 4;

@@ -11,6 +11,7 @@ using Millrace.Testing;
 
 namespace Millrace.Ledger.Tests.Dynamo;
 
+[Trait("Suite", "engines")]
 public sealed class DynamoTableTests(SharedDynalite dynalite)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -7,6 +7,7 @@ namespace Millrace.Management.Tests.Postgres;
 /// A quick check of the behavior that PgBouncer is most likely to break. The long test run covers the full contract.
 /// </summary>
 [Collection(nameof(PostgresTests))]
+[Trait("Suite", "engines")]
 public sealed class PoolerTests(SharedPostgres postgres) : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-pooler-").FullName;

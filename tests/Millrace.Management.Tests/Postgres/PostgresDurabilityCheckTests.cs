@@ -4,6 +4,7 @@ using Npgsql;
 namespace Millrace.Management.Tests.Postgres;
 
 [Collection(nameof(PostgresTests))]
+[Trait("Suite", "engines")]
 public sealed class PostgresDurabilityCheckTests(SharedPostgres postgres)
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

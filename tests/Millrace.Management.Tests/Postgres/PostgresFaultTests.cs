@@ -11,6 +11,7 @@ namespace Millrace.Management.Tests.Postgres;
 
 /// <summary>Tests PostgreSQL crashes at each step of a change.</summary>
 [Collection(nameof(PostgresTests))]
+[Trait("Suite", "engines")]
 public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-management-").FullName;

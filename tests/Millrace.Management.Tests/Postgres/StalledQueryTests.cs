@@ -12,6 +12,7 @@ namespace Millrace.Management.Tests.Postgres;
 
 /// <summary>Tests the identity feed while a database connection waits for a lost packet.</summary>
 [Collection(nameof(PostgresTests))]
+[Trait("Suite", "engines")]
 public sealed class StalledQueryTests(SharedPostgres postgres) : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-management-").FullName;

@@ -14,6 +14,7 @@ namespace Millrace.Queue.Tests.Rabbit;
 /// heartbeats here, so the client library never closes its connections.
 /// </summary>
 [Collection(nameof(RabbitTests))]
+[Trait("Suite", "engines")]
 public sealed class HungNodeTests(SharedRabbit shared) : IAsyncLifetime
 {
     private const string Channels = "rabbit_channel:list_local()";

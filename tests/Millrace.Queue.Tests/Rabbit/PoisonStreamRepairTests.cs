@@ -11,6 +11,7 @@ namespace Millrace.Queue.Tests.Rabbit;
 /// <summary>A damaged poison ledger stream is replaced and restored. An intact stream is never deleted.</summary>
 [Collection(nameof(RabbitTests))]
 [Trait("Length", "long")]
+[Trait("Suite", "engines")]
 public sealed class PoisonStreamRepairTests(SharedRabbit shared) : IAsyncLifetime
 {
     private const int Replaced = 4122;

@@ -9,6 +9,7 @@ namespace Millrace.Queue.Tests.Rabbit;
 
 /// <summary>Tests invalid messages, misconfigured queues and an unavailable broker.</summary>
 [Collection(nameof(RabbitTests))]
+[Trait("Suite", "engines")]
 public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
 {
     private RabbitStore _store = null!;

@@ -9,6 +9,7 @@ namespace Millrace.Queue.Tests.Rabbit;
 /// Nothing is published to an unhealthy cell, so a deleted queue must be redeclared without a publish.
 /// </summary>
 [Collection(nameof(RabbitTests))]
+[Trait("Suite", "engines")]
 public sealed class RabbitDeletedQueueTests(SharedRabbit shared)
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -8,6 +8,7 @@ using ToOptions = Microsoft.Extensions.Options.Options;
 namespace Millrace.Queue.Tests.Rabbit;
 
 [Collection(nameof(RabbitTests))]
+[Trait("Suite", "engines")]
 public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
 {
     private RabbitStore _store = null!;

@@ -9,6 +9,7 @@ namespace Millrace.Queue.Tests.Rabbit;
 /// <summary>Tests node failures while tickets flow through the queue.</summary>
 [Collection(nameof(RabbitTests))]
 [Trait("Length", "long")]
+[Trait("Suite", "engines")]
 public sealed class RabbitFaultTests(SharedRabbit shared) : IAsyncLifetime
 {
     private RabbitStore _store = null!;

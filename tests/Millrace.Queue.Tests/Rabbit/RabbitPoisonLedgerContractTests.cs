@@ -4,6 +4,7 @@ using Millrace.Core.Poison;
 namespace Millrace.Queue.Tests.Rabbit;
 
 [Collection(nameof(RabbitTests))]
+[Trait("Suite", "engines")]
 public sealed class RabbitPoisonLedgerContractTests(SharedRabbit shared) : SharedPoisonLedgerContract
 {
     private RabbitStore? _store;

@@ -12,6 +12,7 @@ using Millrace.Testing;
 namespace Millrace.Queue.Tests.Rabbit;
 
 [Collection(nameof(RabbitTests))]
+[Trait("Suite", "engines")]
 public sealed class RabbitServicesTests(SharedRabbit shared)
 {
     [Fact]

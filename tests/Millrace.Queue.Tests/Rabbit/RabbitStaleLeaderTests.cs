@@ -5,6 +5,7 @@ namespace Millrace.Queue.Tests.Rabbit;
 
 /// <summary>After a network partition, RabbitMQ's metadata for a stream can name a leader that has exited.</summary>
 [Collection(nameof(RabbitTests))]
+[Trait("Suite", "engines")]
 public sealed class RabbitStaleLeaderTests(SharedRabbit shared)
 {
     [Fact]

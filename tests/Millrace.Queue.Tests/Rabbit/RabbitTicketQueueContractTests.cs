@@ -4,6 +4,7 @@ using Millrace.Core.Tickets;
 namespace Millrace.Queue.Tests.Rabbit;
 
 [Collection(nameof(RabbitTests))]
+[Trait("Suite", "engines")]
 public sealed class RabbitTicketQueueContractTests(SharedRabbit shared) : TicketQueueContract
 {
     private RabbitStore? _store;

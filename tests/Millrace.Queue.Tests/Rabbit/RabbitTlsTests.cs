@@ -6,6 +6,7 @@ using Millrace.Testing;
 namespace Millrace.Queue.Tests.Rabbit;
 
 [Collection(nameof(RabbitTests))]
+[Trait("Suite", "engines")]
 public sealed class RabbitTlsTests(SharedRabbit shared) : IAsyncLifetime
 {
     private RabbitStore _store = null!;

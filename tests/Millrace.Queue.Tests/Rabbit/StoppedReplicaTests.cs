@@ -12,6 +12,7 @@ namespace Millrace.Queue.Tests.Rabbit;
 /// local replica to forward deliveries to that node's consumers, so those deliveries never arrive.
 /// </summary>
 [Collection(nameof(RabbitTests))]
+[Trait("Suite", "engines")]
 public sealed class StoppedReplicaTests(SharedRabbit shared) : IAsyncLifetime
 {
     // Consumers start on a random node. With this many, some start on the affected node.

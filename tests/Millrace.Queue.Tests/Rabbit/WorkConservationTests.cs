@@ -9,6 +9,7 @@ namespace Millrace.Queue.Tests.Rabbit;
 
 /// <summary>Tests that consumers stay subscribed, and that tickets reach the workers that have free slots.</summary>
 [Collection(nameof(RabbitTests))]
+[Trait("Suite", "engines")]
 public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
 {
     private const string Subscriptions = "millrace.queue.rabbit.subscriptions";
@@ -64,7 +65,6 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Length", "slow")]
     public async Task Lease_WithTenUnequalWorkersAndOneCell_FillsEverySlotAndLeasesEachTicketOnce()
     {
         var fleet = new List<ConcurrentQueue<ILease>>();
@@ -149,7 +149,6 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Length", "slow")]
     public async Task Job_ThatCirculatesBetweenFullWorkers_LeavesNoCopies()
     {
         var (_, first) = await StartWorkerAsync(credit: 1, peak: 20);

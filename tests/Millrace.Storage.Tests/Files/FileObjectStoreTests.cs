@@ -109,6 +109,7 @@ public sealed class FileObjectStoreTests
     [Theory]
     [InlineData(0)]
     [InlineData(1 << 20)]
+    [Trait("Suite", "engines")]
     public async Task Put_WhenDiskIsFull_FailsUntilSpaceIsFreed(int rowBytesMax)
     {
         // Mount a 24 MB file system that only the child process sees. This does not require root.

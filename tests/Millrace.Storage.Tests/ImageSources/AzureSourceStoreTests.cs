@@ -6,7 +6,7 @@ using Millrace.Storage.ImageSources.Buckets;
 
 namespace Millrace.Storage.Tests.ImageSources;
 
-[Trait("Length", "slow")]
+[Trait("Suite", "engines")]
 public sealed class AzureSourceStoreTests(AzureSourceStoreTests.Emulator azurite)
     : BucketStoreContract, IClassFixture<AzureSourceStoreTests.Emulator>
 {

@@ -9,6 +9,7 @@ using Millrace.Storage.Tests.S3;
 
 namespace Millrace.Storage.Tests.ImageSources;
 
+[Trait("Suite", "engines")]
 public sealed class S3SourceStoreTests(SharedSwift swift) : BucketStoreContract
 {
     protected override string AccessDeniedCode => "AccessDenied";

@@ -10,6 +10,7 @@ namespace Millrace.Storage.Tests.S3;
 /// Races threads and processes to create the same object in an S3 store. Swift's creates are not atomic, so a proxy
 /// serializes the requests for each key. The <see cref="ExternalStore"/> is tested without the proxy.
 /// </summary>
+[Trait("Suite", "engines")]
 public sealed class S3CreateRaceTests(SharedSwift swift) : CreateRaceContract
 {
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _turns = new();

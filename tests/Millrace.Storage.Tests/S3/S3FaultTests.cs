@@ -7,6 +7,7 @@ using Millrace.Testing;
 namespace Millrace.Storage.Tests.S3;
 
 /// <summary>Tests the S3 store with lost, late, truncated and error responses.</summary>
+[Trait("Suite", "engines")]
 public sealed class S3FaultTests(SharedSwift swift)
 {
     private const int TriesMax = 3;

@@ -17,6 +17,7 @@ namespace Millrace.Storage.Tests.S3;
 /// <summary>
 /// Tests the startup check: an unsuitable bucket is rejected with a clear message, and an unavailable store is retried.
 /// </summary>
+[Trait("Suite", "engines")]
 public sealed class S3ProbeTests(SharedSwift swift)
 {
     [Fact]

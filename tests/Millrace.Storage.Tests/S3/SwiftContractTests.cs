@@ -5,6 +5,7 @@ using Millrace.Storage.S3;
 namespace Millrace.Storage.Tests.S3;
 
 /// <summary>Runs the contract tests on the S3 object store, using Swift or the <see cref="ExternalStore"/>.</summary>
+[Trait("Suite", "engines")]
 public sealed class SwiftContractTests(SharedSwift swift) : ObjectStoreContract
 {
     private readonly List<S3ObjectStore> _open = [];

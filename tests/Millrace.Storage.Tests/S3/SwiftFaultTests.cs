@@ -6,7 +6,7 @@ namespace Millrace.Storage.Tests.S3;
 /// <summary>
 /// Injects faults into a real store. Acknowledged objects must survive, and failures must be reported.
 /// </summary>
-[Trait("Length", "slow")]
+[Trait("Suite", "engines")]
 public sealed class SwiftFaultTests(SharedSwift swift) : IAsyncLifetime
 {
     private const int Objects = 4;

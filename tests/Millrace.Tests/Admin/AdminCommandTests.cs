@@ -6,7 +6,6 @@ using Millrace.Testing;
 namespace Millrace.Tests.Admin;
 
 /// <summary>Runs the administration commands against a server, and checks their effects through its API.</summary>
-[Trait("Length", "slow")]
 public sealed class AdminCommandTests(ManagedServer server) : IClassFixture<ManagedServer>
 {
     private const string Plan = """

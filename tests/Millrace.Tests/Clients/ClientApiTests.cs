@@ -5,6 +5,7 @@ using Millrace.Testing;
 namespace Millrace.Tests.Clients;
 
 /// <summary>Compares the public API of the .NET clients with the listing of a release.</summary>
+[Trait("Suite", "quick")]
 public sealed class ClientApiTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using static Millrace.Tests.Clients.ScriptedServer;
 namespace Millrace.Tests.Clients;
 
 /// <summary>Tests the .NET client with failures that a real server does not produce on demand.</summary>
+[Trait("Suite", "quick")]
 public sealed class ClientRequestTests
 {
     private const string OtherRegion = "https://us.example.com/v1/jobs/1";

@@ -6,6 +6,7 @@ using Millrace.Configuration;
 
 namespace Millrace.Tests.Config;
 
+[Trait("Suite", "quick")]
 public sealed class SettingsRegistrationTests
 {
     [Fact]

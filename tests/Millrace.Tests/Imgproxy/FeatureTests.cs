@@ -9,7 +9,6 @@ using Millrace.Tests.Serve;
 namespace Millrace.Tests.Imgproxy;
 
 /// <summary>Tests the effect of imgproxy's variables on a running <c>imgproxy</c> command.</summary>
-[Trait("Length", "slow")]
 public sealed class FeatureTests
 {
     private const string Small = "IMGPROXY_BIND=127.0.0.1:0\nIMGPROXY_WORKERS=1\n";

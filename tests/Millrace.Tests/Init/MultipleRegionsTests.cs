@@ -7,7 +7,6 @@ namespace Millrace.Tests.Init;
 
 /// <summary>Runs the commands of the page on multiple regions against a real management service.</summary>
 [SupportedOSPlatform("linux")]
-[Trait("Length", "slow")]
 public sealed partial class MultipleRegionsTests
 {
     [Fact]

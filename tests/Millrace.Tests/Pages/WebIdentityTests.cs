@@ -10,7 +10,6 @@ using Millrace.Tests.Serve;
 namespace Millrace.Tests.Pages;
 
 /// <summary>Runs the executable with web identity credentials (IRSA) against a mock of STS and S3.</summary>
-[Trait("Length", "slow")]
 public sealed class WebIdentityTests : IAsyncLifetime
 {
     private const string Token = "pod-token";

@@ -4,7 +4,6 @@ using Millrace.Testing;
 namespace Millrace.Tests.Proxies;
 
 /// <summary>Tests the caching proxy configurations in the CDN guide.</summary>
-[Trait("Length", "slow")]
 public sealed class ProxyCachingTests(ImageService images) : IClassFixture<ImageService>
 {
     private static readonly (string Accept, string Type)[] Variants =

@@ -3,7 +3,6 @@ using System.Net;
 namespace Millrace.Tests.Proxies;
 
 /// <summary>Tests which requests each sample proxy configuration forwards, and that they arrive unchanged.</summary>
-[Trait("Length", "slow")]
 public sealed class ProxyForwardingTests(ImageService images) : IClassFixture<ImageService>
 {
     private static readonly string[] PrivatePaths =

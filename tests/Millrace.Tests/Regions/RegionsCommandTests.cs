@@ -6,7 +6,6 @@ using Millrace.Testing;
 namespace Millrace.Tests.Regions;
 
 /// <summary>Runs the commands for regions against a management process.</summary>
-[Trait("Length", "slow")]
 public sealed partial class RegionsCommandTests : IAsyncLifetime, IDisposable
 {
     private const string Owner = "the-owner-token-of-this-test";

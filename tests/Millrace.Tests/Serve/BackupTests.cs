@@ -7,7 +7,6 @@ using Millrace.Tests.Clients;
 
 namespace Millrace.Tests.Serve;
 
-[Trait("Length", "slow")]
 public sealed class BackupTests : IDisposable
 {
     private const int Kept = 5;

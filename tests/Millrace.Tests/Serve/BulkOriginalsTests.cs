@@ -10,7 +10,6 @@ using Millrace.Testing;
 namespace Millrace.Tests.Serve;
 
 /// <summary>Tests the <c>millrace originals</c> commands that work on many files.</summary>
-[Trait("Length", "slow")]
 public sealed class BulkOriginalsTests : IDisposable
 {
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");

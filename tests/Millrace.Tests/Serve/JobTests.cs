@@ -40,6 +40,7 @@ public sealed class JobTests
     }
 
     [Fact]
+    [Trait("Suite", "quick")]
     public async Task Job_WithAPoisonImage_FailsWithItsErrorCodeAndIsQuarantined()
     {
         var settings = JsonSerializer.Serialize(
@@ -57,7 +58,6 @@ public sealed class JobTests
     }
 
     [Fact]
-    [Trait("Length", "slow")]
     public async Task AcceptedJobs_WhenTheServerIsKilledAtRandom_AllSucceed()
     {
         // With one more round, a job that is running during every crash would reach its attempt limit.

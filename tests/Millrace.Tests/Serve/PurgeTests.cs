@@ -6,7 +6,6 @@ using Millrace.Testing;
 namespace Millrace.Tests.Serve;
 
 /// <summary>Tests purges through the management service of <c>millrace serve</c>.</summary>
-[Trait("Length", "slow")]
 public sealed class PurgeTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

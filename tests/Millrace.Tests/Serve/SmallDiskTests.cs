@@ -5,7 +5,6 @@ using Millrace.Testing;
 namespace Millrace.Tests.Serve;
 
 /// <summary>Runs a server with default settings on a disk of 200 MB.</summary>
-[Trait("Length", "slow")]
 public sealed class SmallDiskTests
 {
     private static readonly byte[] Photo = [.. TestFiles.Photo("p16-fossa.jpg"), .. new byte[4_200_000]];

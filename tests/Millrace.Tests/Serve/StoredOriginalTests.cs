@@ -6,7 +6,6 @@ using Millrace.Testing;
 
 namespace Millrace.Tests.Serve;
 
-[Trait("Length", "slow")]
 public sealed class StoredOriginalTests
 {
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");

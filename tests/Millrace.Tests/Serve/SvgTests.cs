@@ -16,7 +16,6 @@ public sealed class SvgTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Length", "slow")]
     public async Task Serve_WithSvg_SanitizesAndWarnsOnEveryRoute()
     {
         using var images = new TemporaryDirectory();

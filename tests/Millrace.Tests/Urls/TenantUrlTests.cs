@@ -9,7 +9,6 @@ using Millrace.Tests.Imgproxy;
 namespace Millrace.Tests.Urls;
 
 /// <summary>Follows a tenant of a single server from the startup message to a working image URL.</summary>
-[Trait("Length", "slow")]
 public sealed partial class TenantUrlTests
 {
     private const string Target = "/pr:thumb/f:auto/plain/original:///a.jpg";

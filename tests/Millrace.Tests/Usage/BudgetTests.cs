@@ -6,7 +6,6 @@ using Millrace.Tests.Serve;
 namespace Millrace.Tests.Usage;
 
 /// <summary>Uses up a budget on a server with the default intervals.</summary>
-[Trait("Length", "slow")]
 public sealed class BudgetTests
 {
     private static readonly string[] Events = ["budget.exceeded", "budget.warning"];

@@ -7,7 +7,6 @@ using Millrace.Tests.Serve;
 namespace Millrace.Tests.Usage;
 
 /// <summary>Tests the usage report, invoice preview and billing status of <c>millrace serve</c>.</summary>
-[Trait("Length", "slow")]
 public sealed class ServedReportsTests
 {
     private const string Settings =

@@ -26,7 +26,6 @@ public sealed class VideoSourceTests(VideoServer server) : IClassFixture<VideoSe
     }
 
     [Theory]
-    [Trait("Length", "slow")]
     [InlineData("mp4")]
     [InlineData("mkv")]
     public async Task ImageUrl_OfAVideoOf500Megabytes_ReadsLessThanTen(string container)

@@ -8,7 +8,6 @@ public sealed class OpenServerTests(ConsoleFixture console)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    // This test is not marked as slow, so that ./dev test opens the console in a browser.
     [Fact]
     public async Task HomePage_LinksToThePlayground_AndOperatorPagesNeedTheToken()
     {
@@ -35,7 +34,6 @@ public sealed class OpenServerTests(ConsoleFixture console)
     }
 
     [Theory]
-    [Trait("Length", "slow")]
     [InlineData("Host", "localhost:8080", HttpStatusCode.OK)]
     [InlineData("Host", "[::1]:8080", HttpStatusCode.OK)]
     [InlineData("Host", "rebound.example", HttpStatusCode.Forbidden)]
@@ -53,7 +51,6 @@ public sealed class OpenServerTests(ConsoleFixture console)
     }
 
     [Theory]
-    [Trait("Length", "slow")]
     [InlineData("console/rs:fit:40:40/plain/local:///p10-wine.jpg@png")]
     [InlineData("console/_api/unsafe/rs:fit:40:40/plain/local:%2F%2F%2Fp10-wine.jpg@png")]
     public async Task ImageUrl_BelowTheConsolePath_ReturnsTheImage(string path)
@@ -66,7 +63,6 @@ public sealed class OpenServerTests(ConsoleFixture console)
     }
 
     [Theory]
-    [Trait("Length", "slow")]
     [InlineData("console/_api/metrics", HttpStatusCode.NotFound)]
     [InlineData("console/_api/v1/..%2Fmetrics", HttpStatusCode.BadRequest)]
     [InlineData("console/_API/a?/console/_api/v1/account/whoami", HttpStatusCode.BadRequest)]

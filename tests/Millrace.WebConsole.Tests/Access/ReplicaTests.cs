@@ -6,7 +6,6 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Millrace.WebConsole.Tests.Access;
 
-[Trait("Length", "slow")]
 public sealed class ReplicaTests(ConsoleFixture console)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -6,7 +6,6 @@ using static Millrace.WebConsole.Tests.Access.Sessions;
 namespace Millrace.WebConsole.Tests.Access;
 
 /// <summary>Tests the console's HTTP routes without a browser.</summary>
-[Trait("Length", "slow")]
 public sealed class RequestTests(ConsoleFixture console)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -4,7 +4,6 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Millrace.WebConsole.Tests.Access;
 
-[Trait("Length", "slow")]
 public sealed partial class SignInTests(ConsoleFixture console)
 {
     [Fact]

@@ -5,7 +5,6 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Millrace.WebConsole.Tests.Operators;
 
-[Trait("Length", "slow")]
 public sealed class OnboardingTests(ConsoleFixture console)
 {
     private const string TenantName = "Northwind <img src=x onerror=alert(1)>";

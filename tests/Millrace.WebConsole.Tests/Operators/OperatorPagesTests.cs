@@ -4,7 +4,6 @@ using static Microsoft.Playwright.Assertions;
 namespace Millrace.WebConsole.Tests.Operators;
 
 /// <summary>Tests the operator pages of a separate management service.</summary>
-[Trait("Length", "slow")]
 public sealed class OperatorPagesTests(ConsoleFixture console, SampleInstallation sample)
     : IClassFixture<SampleInstallation>
 {

@@ -9,7 +9,6 @@ using static Microsoft.Playwright.Assertions;
 namespace Millrace.WebConsole.Tests.Tenants;
 
 /// <summary>Tests the pages that show a tenant's traffic: jobs, webhooks, usage and invoices.</summary>
-[Trait("Length", "slow")]
 public sealed class ActivityTests(ConsoleFixture console)
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -12,7 +12,6 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Millrace.WebConsole.Tests.Tenants;
 
-[Trait("Length", "slow")]
 public sealed class OriginalsTests(ConsoleFixture console)
 {
     private const string Name = "<img src=x> #1?.jpg";

@@ -9,7 +9,6 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Millrace.WebConsole.Tests.Tenants;
 
-[Trait("Length", "slow")]
 public sealed partial class PlaygroundTests(ConsoleFixture console)
 {
     // 768 × 512 pixels.

@@ -180,6 +180,7 @@ public sealed class ManagedKernelTests : KernelContract
 }
 
 /// <summary>Runs the contract tests against the Native AOT kernel, which is the published form.</summary>
+[Trait("Suite", "engines")]
 public sealed class NativeKernelTests : KernelContract
 {
     protected override string Path => TestFiles.NativeFaultyKernel;

@@ -116,7 +116,6 @@ public sealed class RegionUsageTests : IAsyncDisposable
     }
 
     [Fact]
-    [Trait("Length", "slow")]
     public async Task Get_AfterARegionTimedOut_WaitsForItInOneQueryAtATime()
     {
         const int queries = 8;

@@ -40,6 +40,7 @@ public sealed class MountBoundaryTests
     [Theory]
     [InlineData("nginx")]
     [InlineData("python")]
+    [Trait("Suite", "engines")]
     public async Task ParentDirectory_InAnyEncodingAndPlace_IsNeverServed(string program)
     {
         await using var origin = await FileServer.StartAsync(program, "public/a.png", "private/secret.png");
@@ -62,6 +63,7 @@ public sealed class MountBoundaryTests
     }
 
     [Fact]
+    [Trait("Suite", "engines")]
     public async Task AbsoluteUrl_OnAnAllowedHost_IsServedOnlyIfTheTenantsMountListsNoSources()
     {
         await using var origin = await FileServer.StartAsync("nginx", "private/secret.png");

@@ -1,0 +1,131 @@
+# shellcheck shell=bash
+# Installs the system and Node.js packages that tasks need.
+
+# want COMMAND-OR-FILE PACKAGE…: marks the packages for installation if the command or file is missing.
+missing=()
+want() {
+  local what=$1; shift
+  command -v "$what" >/dev/null 2>&1 || compgen -G "$what" >/dev/null || missing+=("$@")
+}
+
+# Installs the marked packages. Without root, prints the installation command and exits.
+install_missing() {
+  [ ${#missing[@]} != 0 ] || return 0
+  # A machine that has just booted may still hold the dpkg lock.
+  local install="apt-get install -y --no-install-recommends -o DPkg::Lock::Timeout=300 ${missing[*]}"
+  [ "$(id -u)" = 0 ] || die "packages are missing. Install them as root: apt-get update && $install"
+  say "installing ${missing[*]}"
+  export DEBIAN_FRONTEND=noninteractive
+  forbid_services
+  $install >/dev/null 2>&1 || { apt-get update -q >/dev/null && $install >/dev/null; }
+  allow_services
+  missing=()
+}
+
+# Prevents packages from starting their services during installation. The tests start their own instances.
+policy=/usr/sbin/policy-rc.d
+forbid_services() {
+  [ ! -e "$policy" ] || return 0
+  printf '#!/bin/sh\nexit 101\n' >"$policy" && chmod 755 "$policy"
+  trap allow_services EXIT
+  forbidden=1
+}
+allow_services() {
+  [ "${forbidden:-0}" = 1 ] || return 0
+  rm -f "$policy"
+  forbidden=0
+}
+
+want_sandbox() { want '/usr/lib/*/libseccomp.so.2' libseccomp2; }
+want_engines() { want '/usr/lib/rabbitmq/lib/rabbitmq_server-*/sbin/rabbitmq-server' rabbitmq-server; want setpriv util-linux; }
+want_postgres() {
+  want '/usr/lib/postgresql/*/bin/initdb' postgresql; want /usr/sbin/pgbouncer pgbouncer; want setpriv util-linux
+}
+want_clock() { want '/usr/lib/*/faketime/libfaketimeMT.so.1' libfaketime; }
+want_nemesis() { want ip iproute2; want iptables iptables; want nsenter util-linux; want /usr/sbin/haproxy haproxy; }
+# VDE delays packets where Linux was built without netem.
+want_wide_area() { want_nemesis; want curl curl; want vde_switch vde-switch; want wirefilter vde-wirefilter; }
+want_fonts() {
+  want /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf fonts-dejavu-core; want /etc/fonts/fonts.conf fontconfig-config
+  want /usr/share/fonts/truetype/wqy/wqy-microhei.ttc fonts-wqy-microhei
+  want /usr/share/fonts/truetype/liberation/LiberationSans-Regular.ttf fonts-liberation
+}
+want_node() { check_node; want node nodejs; want npm npm; }
+want_swift() { want memcached memcached; want /usr/lib/python3/dist-packages/swift/__init__.py python3-swift; }
+# These encoders create test inputs, and their packages provide the decoders that the kernel loads.
+want_encoders() { want heif-enc libheif-examples; want cjxl libjxl-tools; want avifenc libavif-bin; }
+want_imagemagick() { want /usr/bin/convert imagemagick; }
+# The conformance tests compare SVG with Chromium and PDF with poppler.
+want_renderers() { want chromium chromium; want pdftoppm poppler-utils; want_fonts; }
+want_thumbor() { want /usr/lib/python3/dist-packages/libthumbor/crypto.py python3-libthumbor; }
+want_monitoring() { want prometheus prometheus; want chromium chromium; }
+want_browser() {
+  want chromium chromium; want_node
+  # Ubuntu does not package the headless shell.
+  ! grep -qx ID=debian /etc/os-release || want chromium-headless-shell chromium-headless-shell
+}
+want_proxies() {
+  want /usr/sbin/nginx nginx-light; want /usr/sbin/haproxy haproxy; want /usr/sbin/varnishd varnish; want caddy caddy
+}
+want_site() {
+  want mkdocs mkdocs; want /usr/share/mkdocs/themes/material/base.html mkdocs-material
+  want /usr/lib/python3/dist-packages/pymdownx python3-pymdownx
+}
+want_valgrind() { want valgrind valgrind; }
+want_native() { want gcc gcc libc6-dev; want '/usr/include/zlib.h' zlib1g-dev; }
+want_python() { want python3 python3; }
+want_linters() {
+  want_python; want_node; want_site; want shellcheck shellcheck; want flake8 flake8; want mypy mypy; want promtool prometheus
+}
+
+# The locked versions of Playwright, ESLint and the emulators need at least this version of Node.js.
+node_min=20.19
+
+# Exits if Node.js, or the version that apt would install, is too old. Debian 12 and Ubuntu 24.04 have version 18.
+check_node() {
+  local version
+  version=$(node --version 2>/dev/null || LC_ALL=C apt-cache policy nodejs 2>/dev/null | awk '/Candidate: [0-9]/ { print $2 }') || true
+  version=${version#v}
+  [ -z "$version" ] || printf '%s\n' "$node_min" "$version" | sort -VC ||
+    die "this task needs Node.js $node_min or later, but this system has ${version%%[+-]*}.
+Install the current LTS version from https://nodejs.org/en/download, and put its bin directory first in PATH.
+With sudo, pass that PATH on: sudo env \"PATH=\$PATH\" ./dev …"
+}
+
+# From Debian 13 and Ubuntu 24.04 on, libheif's HEVC codecs are optional packages. Debian 12 has no such packages.
+install_hevc() {
+  [[ $(heif-enc --list-encoders) == *x265* ]] || missing+=(libheif-plugin-x265 libheif-plugin-libde265)
+  install_missing
+}
+
+# Any version of npm can download the model.
+face_model() { want npm nodejs npm; install_missing; packaging/face-model; }
+optional_face_model() {
+  if command -v npm >/dev/null; then packaging/face-model; else say "npm is missing, so this build will not detect faces"; fi
+}
+
+engines() {
+  want_python; want_sandbox; want_native; want_valgrind; want_encoders; want_engines; want_postgres; want_swift; want_browser
+  want_proxies; want_thumbor; want_clock; want_renderers; want_imagemagick; want curl curl; want openssl openssl; want pgrep procps
+  want exiftool libimage-exiftool-perl; want ffmpeg ffmpeg; want jq jq; want_linters
+  install_missing; install_hevc; fetch_swift
+}
+
+# Installs the Node.js packages that the tests use, if their lock file has changed.
+webhook_verifier() { node_packages tests/Millrace.Webhooks.Tests/verify; }
+dynalite() { node_packages tests/Millrace.Engines/Dynalite; }
+azurite() { node_packages tests/Millrace.Engines/Azurite; }
+browser() { node_packages tests/Millrace.Tests/Pages/browser; }
+identity_provider() { node_packages tests/Millrace.WebConsole.Tests/Access/provider; }
+url_builders() { node_packages tests/Millrace.Tests/Dialects/builders; }
+typescript_tools() { node_packages clients/typescript; }
+node_packages() {
+  local folder=$1
+  check_node
+  [ ! "$folder/node_modules/.package-lock.json" -nt "$folder/package-lock.json" ] || return 0
+  npm ci --prefix "$folder" --no-audit --no-fund --loglevel=error >/dev/null
+}
+
+install_test_dependencies() {
+  engines; webhook_verifier; dynalite; azurite; browser; identity_provider; url_builders; typescript_tools
+}

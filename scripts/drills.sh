@@ -1,0 +1,115 @@
+# shellcheck shell=bash
+# Runs regions, the simulation, the drills and the deployment checks.
+
+cluster() {
+  need_dotnet
+  want_sandbox; want_engines; want_postgres; want_node; want_swift; want_clock
+  [[ " $* " != *" alerts "* ]] || want_monitoring
+  [[ " $* " != *" fleet "* ]] || want_native
+  local isolate=()
+  if [[ " $* " == *[\ =]"regions "* ]]; then
+    [ "$(id -u)" = 0 ] || die "the check 'regions' creates network namespaces; run it as root"
+    want_wide_area
+    isolate=(unshare --net --mount sh -c 'ip link set lo up && exec "$@"' sh)
+  fi
+  install_missing
+  fetch_swift; dynalite; webhook_verifier
+  build_harness Millrace.ClusterChecks "$@"
+  exec "${isolate[@]}" artifacts/bin/Millrace.ClusterChecks/debug/Millrace.ClusterChecks "$@"
+}
+
+simulate() {
+  need_dotnet
+  dotnet build tests/Millrace.Simulation -v quiet -nologo -clp:ErrorsOnly >&2
+  DOTNET_GCgen0size=0x4000000 DOTNET_ReadyToRun=0 exec artifacts/bin/Millrace.Simulation/debug/Millrace.Simulation "$@"
+}
+
+# kernel-kill, poison and stop test a single service. The other drills run a region in network namespaces. Without a
+# name, the four drills of CI run.
+drills() {
+  need_dotnet
+  case "${1:-}" in
+    kernel-kill | poison | stop | docs | upgrade) ;;
+    *) region_drills "$@" ;;
+  esac
+  local name
+  for name in "$@"; do
+    say "drill: $name"
+    case "$name" in
+      kernel-kill) bench/run death --deaths 100 ;;
+      poison) drill_tests '*FaultTests' ;;
+      stop) drill_tests '*EndTests' ;;
+      docs) prepare_machines; drills/machines/run docs/operate/{regions,runbook,security,backup,upgrade}.md ;;
+      upgrade)
+        prepare_machines
+        upgrade_drill 0.2 c95931dc docs/region.md
+        upgrade_drill 0.3 d34eade1 docs/operate/regions.md
+        upgrade_drill 0.4 c3ffbf79 docs/operate/regions.md
+        ;;
+      *) die "'$name' is a region drill and cannot be combined with single-service drills" ;;
+    esac
+  done
+}
+
+drill_tests() {
+  build_one tests/Millrace.Tests src clients/dotnet tests
+  artifacts/bin/Millrace.Tests/debug/Millrace.Tests --output Detailed --filter-class "$1"
+}
+
+# The drills run in private network and mount namespaces, which disappear with their last process.
+region_drills() {
+  [ "$(id -u)" = 0 ] || die "drills create network namespaces; run them as root"
+  want_sandbox; want_engines; want_postgres; want_swift; want_node; want_clock; want_nemesis; install_missing
+  fetch_swift; dynalite; webhook_verifier
+  build_harness Millrace.Drills "$@"
+  exec unshare --net --mount artifacts/bin/Millrace.Drills/debug/Millrace.Drills "$@"
+}
+
+# build_harness PROJECT ARGS…: builds a program in drills/ and, if the arguments start a region, what the region runs.
+build_harness() {
+  say "building"
+  build_one "drills/$1" drills tests/Millrace.Engines src packaging/systemd
+  [[ " $* " =~ \ --(help|list|report|guarantees)\  ]] || build_packaged
+}
+
+# The simulated machines run the commands of the operations manual exactly as written.
+prepare_machines() {
+  [ "$(id -u)" = 0 ] || die "this drill creates namespaces; run it as root"
+  want_sandbox; want_engines; want_postgres; want_swift; want_node; want_nemesis
+  want rclone rclone; want caddy caddy; want nginx nginx-light; install_missing
+  fetch_swift; dynalite
+  build_packaged
+}
+
+# upgrade_drill RELEASE COMMIT PAGE: sets up a region with a release and its own manual, and upgrades it.
+upgrade_drill() {
+  local source=artifacts/releases/$1
+  if [ ! -x "$source/program/kernel/Millrace.Kernel" ]; then
+    git cat-file -e "$2^{commit}" || die "release $1 is not in this clone; run git fetch --unshallow"
+    say "building release $1"
+    mkdir -p "$source" && git archive "$2" | tar -x -C "$source" && "$source/dev" publish program
+  fi
+  drills/machines/run --from "$source" "$source/$3" docs/operate/upgrade.md
+}
+
+# Debian has no SeaweedFS, Kubernetes API server or Compose 2, so these engines come from conda-forge. The versions of
+# SeaweedFS and RabbitMQ must match packaging/container/region.yaml.
+deployments() {
+  [ "$(id -u)" = 0 ] || die "this check creates namespaces; run it as root"
+  local engines=/var/cache/millrace/deployments
+  local packages=(seaweedfs=4.18 rabbitmq-server=4.2 docker-compose kubernetes-server=1.34 kubernetes-client=1.34 etcd
+    kubernetes-helm=3 actionlint)
+  need_dotnet
+  want_python; want_sandbox; want_postgres; want_node; want_nemesis; want bwrap bubblewrap; want caddy caddy
+  want prometheus prometheus; want curl curl; want wget wget; want openssl openssl; install_missing
+  dynalite
+  if [ "$(cat "$engines/packages" 2>/dev/null)" != "${packages[*]}" ]; then
+    command -v micromamba >/dev/null || die "micromamba is missing; it installs ${packages[*]} from conda-forge"
+    say "installing ${packages[*]} in $engines"
+    rm -rf "$engines" && micromamba create -y -q -p "$engines" -c conda-forge "${packages[@]}"
+    echo "${packages[*]}" >"$engines/packages"
+  fi
+  build_one src/app/Millrace src clients/dotnet packaging
+  build_one tests/Millrace.Storage.Tests src tests
+  PYTHONPATH=drills exec python3 -m deployments --engines "$engines" "$@"
+}
