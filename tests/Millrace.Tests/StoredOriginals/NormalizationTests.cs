@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Millrace.Core.Originals;
-using Millrace.Testing;
+using Millrace.Engines;
 
 namespace Millrace.Tests.StoredOriginals;
 
@@ -23,8 +23,9 @@ public sealed class NormalizationTests
             .Where(code => CharUnicodeInfo.GetUnicodeCategory(code) != UnicodeCategory.OtherNotAssigned)
             .Select(char.ConvertFromUtf32));
         string[] decomposed = [.. characters.Where(each => each[0] != each[1]).Select(each => each[1])];
-        string[] marks = [.. characters.Select(each => each[0]).Where(text => CharUnicodeInfo.GetUnicodeCategory(text, 0)
-            is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark)];
+        string[] marks = [.. characters.Select(each => each[0])
+            .Where(text => CharUnicodeInfo.GetUnicodeCategory(text, 0)
+                is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark)];
         string[] parts = [.. decomposed.SelectMany(text => text.EnumerateRunes()).Select(rune => $"{rune}")];
         string[][] pools = [[.. decomposed.Where(text => text[0] is < '\u1100' or > '\u11FF')], marks, parts];
         var random = new Random(1);
