@@ -30,6 +30,17 @@ internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStor
     /// <summary>Each head request waits for this task.</summary>
     public Task HeadGate { get; set; } = Task.CompletedTask;
 
+    /// <summary>The size of the disk that the store pretends to be on, or null for a bucket.</summary>
+    public long? CapacityBytes { get; set; }
+
+    public long? FreeBytes
+    {
+        get
+        {
+            lock (_lock) return CapacityBytes is null ? null : CapacityBytes - _objects.Sum(x => x.Value.Bytes.Length);
+        }
+    }
+
     public IReadOnlyList<string> Keys
     {
         get

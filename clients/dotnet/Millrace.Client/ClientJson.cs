@@ -20,6 +20,10 @@ namespace Millrace.Client;
 [JsonSerializable(typeof(CopyDto))]
 [JsonSerializable(typeof(PrefixDto))]
 [JsonSerializable(typeof(DeletionDto))]
+[JsonSerializable(typeof(TrashRequestDto))]
+[JsonSerializable(typeof(TrashPageDto))]
+[JsonSerializable(typeof(RestorationDto))]
+[JsonSerializable(typeof(TrashDeletionDto))]
 internal sealed partial class ClientJson : JsonSerializerContext
 {
     public static HttpRequestMessage CreatePost<T>(string path, T body, JsonTypeInfo<T> type) =>
@@ -46,6 +50,17 @@ internal sealed record CopyDto(string Source, string Path, bool Overwrite, bool?
 internal sealed record PrefixDto(string Prefix);
 
 internal sealed record DeletionDto(int Deleted, bool More);
+
+internal sealed record TrashRequestDto(
+    string? Id = null, string? Path = null, string? Prefix = null, string? Since = null, string? Until = null,
+    string? Cursor = null, bool? Overwrite = null, bool? All = null, long? KeepSeconds = null);
+
+internal sealed record TrashPageDto(
+    IReadOnlyList<TrashEntry> Entries, string? Next, long KeepSeconds, long TrashBytes, long TrashCount);
+
+internal sealed record RestorationDto(int Restored, IReadOnlyList<SkippedEntry> Skipped, string? Next);
+
+internal sealed record TrashDeletionDto(int Deleted, string? Next);
 
 internal sealed record SignUploadDto(
     string Path, long? ExpiresInSeconds, long? BytesMax, bool? Overwrite, bool? SingleUse,

@@ -12,7 +12,10 @@ public sealed partial class OriginalsClient
     private const int PageSize = 1000;
     private readonly Transport _transport;
 
-    internal OriginalsClient(Transport transport) => _transport = transport;
+    internal OriginalsClient(Transport transport) => (_transport, Trash) = (transport, new(transport));
+
+    /// <summary>The originals that were deleted or replaced, and can be restored.</summary>
+    public TrashClient Trash { get; }
 
     /// <summary>Stores an image under a path, and replaces any original that has the path.</summary>
     public async Task<Original> UploadAsync(
@@ -91,7 +94,7 @@ public sealed partial class OriginalsClient
     public Task<byte[]> DownloadAsync(string path, CancellationToken cancellationToken = default) =>
         _transport.GetBytesAsync(GetUrl(path), cancellationToken);
 
-    /// <summary>Deletes an original. Fails with the code <c>original-not-found</c> if there is none.</summary>
+    /// <summary>Moves an original to the trash. Fails with <c>original-not-found</c> if there is none.</summary>
     public async Task DeleteAsync(string path, CancellationToken cancellationToken = default)
     {
         var url = GetUrl(path);
@@ -109,8 +112,8 @@ public sealed partial class OriginalsClient
     }
 
     /// <summary>
-    /// Deletes all originals whose paths start with a prefix, such as <c>shoes/</c>, and returns their number. The
-    /// deletion is not atomic, and the number is too low if a response was lost.
+    /// Moves all originals whose paths start with a prefix, such as <c>shoes/</c>, to the trash, and returns their
+    /// number. The deletion is not atomic, and the number is too low if a response was lost.
     /// </summary>
     public async Task<long> DeletePrefixAsync(string prefix, CancellationToken cancellationToken = default)
     {

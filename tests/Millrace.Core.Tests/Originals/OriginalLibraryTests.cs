@@ -161,13 +161,16 @@ public sealed class OriginalLibraryTests
     private async Task AssertPageCostAsync(int count)
     {
         var (store, time) = (_harness.Store, _harness.Time);
-        var log = new CommitLog(store);
-        var writer = new IndexWriter(store, log, new(log, time), new(store), time);
+        var (log, tree) = (new CommitLog(store), new IndexTree(store));
+        var writer = new IndexWriter(store, log, new(log, time), tree, new(store, log, tree), time);
         var sample = (await PutAsync(_harness.Open(), "sample", "1")).After!;
         foreach (var paths in Enumerable.Range(0, count).Select(i => $"photos/{i:D7}").Chunk(5_000))
         {
-            await writer.WriteAsync(Tenant, [.. paths.Select(
-                path => new OriginalChange(default, path, sample with { Path = path }, WriteConditions.None))]);
+            await writer.CommitAsync(Tenant, async (editor, canceled) =>
+            {
+                foreach (var path in paths)
+                    await editor.ApplyAsync(new(default, path, sample with { Path = path }, new()), canceled);
+            });
         }
         var gets = store.Gets;
 

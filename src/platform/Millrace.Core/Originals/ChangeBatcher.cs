@@ -19,16 +19,21 @@ internal sealed class ChangeBatcher(IndexWriter writer, TimeProvider time)
     private readonly Lock _lock = new();
     private readonly Dictionary<string, List<Waiter>> _waiting = new(StringComparer.Ordinal);
 
-    /// <summary>Commits a change. If the task fails, the change may or may not have been committed.</summary>
-    public Task<WriteResult> WriteAsync(string tenant, OriginalChange change)
+    /// <summary>Commits an edit. If the task fails, the edit may or may not have been committed.</summary>
+    /// <returns>The result of the edit's last attempt.</returns>
+    public async Task<T> WriteAsync<T>(string tenant, Func<IndexEditor, CancellationToken, Task<T>> edit)
     {
-        var waiter = new Waiter(change, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        T result = default!;
+        var waiter = new Waiter(
+            async (editor, cancellationToken) => result = await edit(editor, cancellationToken),
+            new(TaskCreationOptions.RunContinuationsAsynchronously));
         lock (_lock)
         {
             if (_waiting.TryAdd(tenant, [])) _ = Task.Run(() => RunAsync(tenant));
             _waiting[tenant].Add(waiter);
         }
-        return waiter.Result.Task;
+        await waiter.Result.Task;
+        return result;
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "The exception is passed to every waiting caller.")]
@@ -50,10 +55,13 @@ internal sealed class ChangeBatcher(IndexWriter writer, TimeProvider time)
     private async Task CommitAsync(string tenant, List<Waiter> batch)
     {
         var started = time.GetTimestamp();
-        var (results, number) = await writer.WriteAsync(tenant, [.. batch.Select(waiter => waiter.Change)]);
+        var commit = await writer.CommitAsync(tenant, async (editor, cancellationToken) =>
+        {
+            foreach (var waiter in batch) await waiter.Edit(editor, cancellationToken);
+        });
         var pause = time.GetElapsedTime(started) * PauseFactor;
-        foreach (var (waiter, result) in batch.Zip(results)) waiter.Result.SetResult(result);
-        if (number % CommitsPerPause == 0) await Task.Delay(pause < PauseMax ? pause : PauseMax, time);
+        foreach (var waiter in batch) waiter.Result.SetResult();
+        if (commit.Number % CommitsPerPause == 0) await Task.Delay(pause < PauseMax ? pause : PauseMax, time);
     }
 
     private List<Waiter> Take(string tenant)
@@ -67,5 +75,5 @@ internal sealed class ChangeBatcher(IndexWriter writer, TimeProvider time)
         }
     }
 
-    private sealed record Waiter(OriginalChange Change, TaskCompletionSource<WriteResult> Result);
+    private sealed record Waiter(Func<IndexEditor, CancellationToken, Task> Edit, TaskCompletionSource Result);
 }

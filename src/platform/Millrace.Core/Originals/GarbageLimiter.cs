@@ -2,17 +2,25 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Core.Originals;
 
-/// <summary>A limit on a tenant's garbage: its replaced files, deleted files and outdated parts of the index.</summary>
+/// <summary>
+/// A limit on a tenant's trash, and separately on its garbage: the files that have left the trash or bypassed it, and
+/// outdated parts of the index.
+/// </summary>
 /// <param name="BytesMax">The limit, or null for the store's default. A tenant's stored bytes raise it.</param>
 /// <param name="Grace">The time for which readers can still use an outdated commit.</param>
-public sealed record GarbageLimit(long? BytesMax, TimeSpan Grace);
-
-/// <summary>Deletes garbage ahead of the sweep, so that one tenant cannot fill the store. Thread-safe.</summary>
-internal sealed class GarbageLimiter(IObjectStore store, CommitLog log, OriginalSweep sweep)
+public sealed record GarbageLimit(long? BytesMax, TimeSpan Grace)
 {
-    private const long LocalBytesDefault = 32L << 20;
+    internal const long BytesDefault = 32L << 20;
+
     private const long LowSpaceBytes = 64L << 20;
 
+    /// <summary>Returns the number of bytes to delete before a store is no longer low on space.</summary>
+    internal static long GetShortfall(IObjectStore store) => Math.Max(0, LowSpaceBytes - store.FreeBytes ?? 0);
+}
+
+/// <summary>Deletes garbage ahead of the sweep, so that one tenant cannot fill the store. Thread-safe.</summary>
+internal sealed class GarbageLimiter(IObjectStore store, CommitLog log, OriginalSweep sweep, OriginalTrash trash)
+{
     // Small steps spread the work over many uploads.
     private const int CommitsPerStep = 16;
     private const int StepsMax = 64;
@@ -21,7 +29,7 @@ internal sealed class GarbageLimiter(IObjectStore store, CommitLog log, Original
     private readonly Dictionary<(string Tenant, string Path), long> _uploading = [];
     private readonly Dictionary<string, Task<int>> _steps = new(StringComparer.Ordinal);
 
-    public bool IsLowOnSpace => store.FreeBytes < LowSpaceBytes;
+    public bool IsLowOnSpace => GarbageLimit.GetShortfall(store) > 0;
 
     /// <summary>Changes the size of the uploads in flight for a path, and returns its previous value.</summary>
     public long AddUploading(string tenant, string path, long bytes)
@@ -38,9 +46,11 @@ internal sealed class GarbageLimiter(IObjectStore store, CommitLog log, Original
     /// <param name="uploading">The size of the uploads in flight that will become garbage.</param>
     public async Task<bool> TryMakeRoomAsync(string tenant, IndexCommit latest, long uploading, GarbageLimit limit)
     {
-        if ((limit.BytesMax ?? (store.FreeBytes is null ? null : LocalBytesDefault)) is not { } bytesMax) return true;
+        if (limit.BytesMax is null && store.FreeBytes is null) return true;
         if (IsLowOnSpace) await ReleaseAllAsync(tenant, limit.Grace);
-        var required = latest.GarbageBytes + uploading - Math.Max(bytesMax, latest.Bytes);
+        if (IsLowOnSpace) await trash.ExpireAsync(tenant, DateTimeOffset.MinValue, limit, CancellationToken.None);
+        var bytesMax = Math.Max(limit.BytesMax ?? GarbageLimit.BytesDefault, latest.Bytes);
+        var required = latest.GarbageBytes + uploading - bytesMax;
         if (required <= 0) return true;
         for (var step = 0; step < StepsMax; step++)
         {

@@ -12,9 +12,12 @@ namespace Millrace.Core.Originals;
 /// <param name="History">The name of the object that lists the earlier days, or null if there are none.</param>
 /// <param name="Garbage">The keys of the objects that are not needed after this commit.</param>
 /// <param name="GarbageBytes">The estimated size of the garbage of this commit and all earlier ones.</param>
+/// <param name="Trash">
+/// The name of the <see cref="TrashState"/>, or null if it is unknown because release 0.4 has dropped the property.
+/// </param>
 internal sealed record IndexCommit(
     long Number, Guid Id, DateTimeOffset At, IndexNode Root, long Count, StoredBytesDay Today, string? History,
-    IReadOnlyList<string> Garbage, long GarbageBytes = 0)
+    IReadOnlyList<string> Garbage, long GarbageBytes = 0, string? Trash = null)
 {
     /// <summary>The state of a tenant that has never stored an original.</summary>
     public static IndexCommit None { get; } = new(0, default, default, IndexNode.Empty, 0, default, null, []);
@@ -28,7 +31,8 @@ internal sealed record IndexNode(IReadOnlyList<StoredOriginal> Originals, IReadO
     /// <summary>The maximum number of originals or children. A million originals need four levels.</summary>
     public const int ItemsMax = 64;
 
-    private const int ItemBytes = 400;
+    /// <summary>The approximate size of an original or a child, without its path.</summary>
+    public const int ItemBytes = 400;
 
     public static IndexNode Empty { get; } = new([], []);
 
@@ -41,7 +45,8 @@ internal sealed record IndexNode(IReadOnlyList<StoredOriginal> Originals, IReadO
 
     /// <summary>Estimates the memory that the node uses, in bytes.</summary>
     public long EstimateBytes() => (ItemBytes * (1L + Originals.Count + Children.Count))
-        + (sizeof(char) * (Originals.Sum(each => each.Path.Length) + Children.Sum(each => each.First.Length)));
+        + (sizeof(char) * Originals.Sum(each => each.Path.Length + (each.Trashed?.Path.Length ?? 0)))
+        + (sizeof(char) * Children.Sum(each => each.First.Length));
 }
 
 /// <summary>A reference to a node.</summary>
@@ -54,6 +59,7 @@ internal sealed record IndexChild(string First, string Name);
     RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(IndexCommit))]
 [JsonSerializable(typeof(IndexNode))]
+[JsonSerializable(typeof(TrashState))]
 [JsonSerializable(typeof(StoredBytesDay[]))]
 [JsonSerializable(typeof(long))]
 [JsonSerializable(typeof(string))]

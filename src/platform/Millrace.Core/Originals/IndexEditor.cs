@@ -1,25 +1,20 @@
-using System.Globalization;
-
 namespace Millrace.Core.Originals;
 
-/// <summary>
-/// Prepares the successor of a commit in memory, by copying the nodes on the way to each changed path. Nodes are split
-/// when they are full and dropped when they are empty. Not thread-safe.
-/// </summary>
-/// <param name="id">The ID of the new commit.</param>
-internal sealed class IndexEditor(string tenant, IndexCommit basis, Guid id, IndexTree tree)
+/// <summary>Prepares the successor of a commit in memory. Not thread-safe.</summary>
+internal sealed class IndexEditor(CommitDraft draft, IndexTree tree, TrashIndex trashIndex)
 {
-    private readonly Dictionary<string, IndexNode> _added = new(StringComparer.Ordinal);
-    private readonly List<string> _garbage = [];
-    private IndexNode _root = basis.Root;
-    private long _bytes = basis.Bytes;
-    private long _peak = basis.Bytes;
-    private long _count = basis.Count;
-    private long _garbageBytes = basis.GarbageBytes + basis.Root.EstimateBytes();
-    private int _names;
+    private TreeEditor _live = new(draft, tree, draft.Basis.Root);
+    private long _bytes = draft.Basis.Bytes;
+    private long _peak = draft.Basis.Bytes;
+    private long _count = draft.Basis.Count;
+    private bool _isCleared;
 
-    /// <summary>The nodes that must be stored before the commit, by name.</summary>
-    public IReadOnlyDictionary<string, IndexNode> AddedNodes => _added;
+    public CommitDraft Draft => draft;
+
+    /// <summary>The editor of the trash, or null if this commit has not needed it.</summary>
+    public TrashEditor? Trash { get; private set; }
+
+    public bool HasChanges => _isCleared || draft.Garbage.Count > 0;
 
     /// <summary>The time at which the first of the applied uploads began, or null if there is none.</summary>
     public DateTimeOffset? OldestUpload { get; private set; }
@@ -27,28 +22,54 @@ internal sealed class IndexEditor(string tenant, IndexCommit basis, Guid id, Ind
     /// <summary>Applies a change if its conditions are met.</summary>
     public async Task<WriteResult> ApplyAsync(OriginalChange change, CancellationToken cancellationToken)
     {
-        var current = await FindAsync(change.Path, cancellationToken);
+        var current = await _live.FindAsync(change.Path, cancellationToken);
         var result = change.Evaluate(current, _bytes);
         if (result.Status != WriteStatus.Written) return result;
         if (change.MovedFrom is { } source)
         {
-            if ((await FindAsync(source.Path, cancellationToken))?.Version != source.Version)
+            if ((await _live.FindAsync(source.Path, cancellationToken))?.Version != source.Version)
                 return result with { Status = WriteStatus.NotFound, After = current };
-            await ReplaceAsync(source, change with { Path = source.Path, Original = null }, cancellationToken);
+            await SetAsync(source.Path, source, null, cancellationToken);
+            Discard(source);
         }
-        await ReplaceAsync(current, change, cancellationToken);
-        _garbage.Add(OriginalKeys.Change(tenant, change.Id).ToString());
+        await SetAsync(change.Path, current, change.Original, cancellationToken);
         _peak = Math.Max(_peak, _bytes);
+        await UpdateTrashAsync(change, current, cancellationToken);
+        Acknowledge(change.Id, change.Original?.ModifiedAt);
         return result;
     }
 
-    /// <summary>Removes all originals. The caller must delete their objects.</summary>
-    public void Clear() => (_root, _bytes, _count) = (IndexNode.Empty, 0, 0);
-
-    /// <summary>Returns the commit. If it names a new history, the caller must store that object first.</summary>
-    public IndexCommit Build(DateTimeOffset now)
+    /// <summary>Records that an announced write is part of the commit.</summary>
+    /// <param name="uploadedAt">The time at which the write began, if it has stored a file.</param>
+    public void Acknowledge(Guid id, DateTimeOffset? uploadedAt)
     {
-        var today = new StoredBytesDay(DateOnly.FromDateTime(now.UtcDateTime), _peak, _bytes);
+        draft.Discard(OriginalKeys.Change(draft.Tenant, id));
+        OldestUpload = OldestUpload < uploadedAt ? OldestUpload : uploadedAt ?? OldestUpload;
+    }
+
+    public async ValueTask<TrashEditor> OpenTrashAsync(CancellationToken cancellationToken)
+    {
+        if (Trash is not null) return Trash;
+        var state = await trashIndex.ReadAsync(draft.Tenant, draft.Basis, cancellationToken);
+        return Trash = new(draft, state, new(draft, tree, state.Root), _live);
+    }
+
+    /// <summary>Removes the oldest files from the trash until the rest is within its bounds.</summary>
+    public async Task TrimTrashAsync(GarbageLimit limit, CancellationToken cancellationToken)
+    {
+        var trash = await OpenTrashAsync(cancellationToken);
+        var bytesMax = await trashIndex.GetBytesMaxAsync(draft, trash, limit, (_bytes, _peak), cancellationToken);
+        await trash.RemoveOldestAsync(_ => trash.Bytes > bytesMax, trashIndex.GetReleaseAge(limit), cancellationToken);
+    }
+
+    /// <summary>Removes all originals and the trash. The caller must delete their objects.</summary>
+    public void Clear() => (_live, _bytes, _count, _isCleared) = (new(draft, tree, IndexNode.Empty), 0, 0, true);
+
+    /// <summary>Returns the commit. The caller must first store any new history or trash that it names.</summary>
+    public async ValueTask<(IndexCommit Commit, TrashState? Trash)> BuildAsync(CancellationToken cancellationToken)
+    {
+        var basis = draft.Basis;
+        var today = new StoredBytesDay(DateOnly.FromDateTime(draft.Now.UtcDateTime), _peak, _bytes);
         var history = basis.History;
         // The clock of the previous writer may be ahead of this one.
         if (today.Day <= basis.Today.Day)
@@ -57,86 +78,50 @@ internal sealed class IndexEditor(string tenant, IndexCommit basis, Guid id, Ind
         }
         else if (basis.Number > 0)
         {
-            if (history is not null) _garbage.Add(OriginalKeys.Node(tenant, history).ToString());
-            history = CreateName();
+            if (history is not null) draft.Discard(OriginalKeys.Node(draft.Tenant, history));
+            history = draft.CreateName();
         }
-        return new(basis.Number + 1, id, now, _root, _count, today, history, _garbage, _garbageBytes);
+
+        // The first commit stores the empty trash, whose period distinguishes the tenant from those of release 0.4.
+        var hasNewTrash = !_isCleared && (basis.Number == 0 || Trash is { HasChanges: true });
+        var trash = hasNewTrash ? (await OpenTrashAsync(cancellationToken)).Build() : null;
+        var commit = new IndexCommit(
+            basis.Number + 1, draft.Id, draft.Now, _live.Root, _count, today, history, draft.Garbage,
+            draft.GarbageBytes, _isCleared ? TrashState.None.Name : trash?.Name ?? basis.Trash);
+        return (commit, trash);
     }
 
-    private async Task ReplaceAsync(StoredOriginal? current, OriginalChange change, CancellationToken cancellationToken)
+    private async Task UpdateTrashAsync(
+        OriginalChange change, StoredOriginal? previous, CancellationToken cancellationToken)
     {
-        _root = await ToRootAsync(await SetAsync(_root, change, cancellationToken), cancellationToken);
-        if (current is not null)
+        var limit = change.Conditions.Garbage;
+        if (change.Original?.RestoredFrom is { } id)
         {
-            _garbage.Add(OriginalKeys.Content(tenant, current.Version).ToString());
-            (_bytes, _count, _garbageBytes) = (_bytes - current.Bytes, _count - 1, _garbageBytes + current.Bytes);
+            var releaseAge = trashIndex.GetReleaseAge(limit);
+            await (await OpenTrashAsync(cancellationToken)).RemoveAsync(id, releaseAge, cancellationToken);
         }
-        if (change.Original is { } added)
+        if (previous is null) return;
+        var isKept = change.Conditions.UsesTrash && previous.Sha256 != change.Original?.Sha256
+            && (await OpenTrashAsync(cancellationToken)).Keep > TimeSpan.Zero;
+        if (!isKept)
         {
-            (_bytes, _count) = (_bytes + added.Bytes, _count + 1);
-            OldestUpload = OldestUpload < added.ModifiedAt ? OldestUpload : added.ModifiedAt;
+            Discard(previous);
+            return;
         }
+        await Trash!.AddAsync(previous, isReplaced: change.Original is not null, cancellationToken);
+        if (limit is not null) Trash.Limit = limit;
     }
 
-    private ValueTask<StoredOriginal?> FindAsync(string path, CancellationToken cancellationToken)
+    private Task SetAsync(
+        string path, StoredOriginal? current, StoredOriginal? added, CancellationToken cancellationToken)
     {
-        // Only new nodes can refer to new nodes.
-        var node = _root;
-        while (node.Children.Count > 0 && _added.TryGetValue(node.Children[node.FindChild(path)].Name, out var child))
-            node = child;
-        return tree.FindAsync(tenant, node, path, cancellationToken);
+        if (current is not null) (_bytes, _count) = (_bytes - current.Bytes, _count - 1);
+        if (added is not null) (_bytes, _count) = (_bytes + added.Bytes, _count + 1);
+        return _live.SetAsync(path, added, cancellationToken);
     }
 
-    // Returns the zero, one or two nodes that replace the given node.
-    private async Task<IndexNode[]> SetAsync(IndexNode node, OriginalChange change, CancellationToken cancellationToken)
-    {
-        if (node.Children.Count == 0)
-        {
-            var originals = node.Originals.Where(each => each.Path != change.Path).ToList();
-            if (change.Original is { } added) originals.Add(added);
-            originals.Sort((left, right) => string.CompareOrdinal(left.Path, right.Path));
-            return [.. Split(originals).Select(part => new IndexNode(part, []))];
-        }
-        var (children, at) = (node.Children.ToList(), node.FindChild(change.Path));
-        var parts = await SetAsync(await TakeAsync(children[at], cancellationToken), change, cancellationToken);
-        children.RemoveAt(at);
-        children.InsertRange(at, [.. parts.Select(Add)]);
-        return [.. Split(children).Select(part => new IndexNode([], part))];
-    }
-
-    private async Task<IndexNode> ToRootAsync(IndexNode[] parts, CancellationToken cancellationToken)
-    {
-        if (parts is not [var root]) return new([], [.. parts.Select(Add)]);
-        while (root.Children is [var only]) root = await TakeAsync(only, cancellationToken);
-        return root;
-    }
-
-    private static List<T>[] Split<T>(List<T> items) => items.Count switch
-    {
-        0 => [],
-        <= IndexNode.ItemsMax => [items],
-        _ => [items[..(items.Count / 2)], items[(items.Count / 2)..]],
-    };
-
-    // Returns a node that is about to be replaced.
-    private async ValueTask<IndexNode> TakeAsync(IndexChild child, CancellationToken cancellationToken)
-    {
-        if (_added.Remove(child.Name, out var node)) return node;
-        _garbage.Add(OriginalKeys.Node(tenant, child.Name).ToString());
-        node = await tree.ReadAsync(tenant, child.Name, cancellationToken);
-        _garbageBytes += node.EstimateBytes();
-        return node;
-    }
-
-    private IndexChild Add(IndexNode node)
-    {
-        var name = CreateName();
-        _added.Add(name, node);
-        return new(node.GetFirstPath(), name);
-    }
-
-    private string CreateName() =>
-        OriginalKeys.GetNodeNamePrefix(basis.Number + 1, id) + (_names++).ToString(CultureInfo.InvariantCulture);
+    private void Discard(StoredOriginal original) =>
+        draft.Discard(OriginalKeys.Content(draft.Tenant, original.Version), original.Bytes);
 }
 
 /// <summary>An upload or a deletion.</summary>

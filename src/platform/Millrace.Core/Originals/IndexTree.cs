@@ -31,6 +31,20 @@ internal sealed class IndexTree(IObjectStore store)
         }
     }
 
+    /// <summary>Lists the originals before the given path in descending order, reading nodes on demand.</summary>
+    public async IAsyncEnumerable<StoredOriginal> ListBackwardAsync(
+        string tenant, IndexNode node, string end, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        foreach (var original in node.Originals.Where(each => string.CompareOrdinal(each.Path, end) < 0).Reverse())
+            yield return original;
+        foreach (var child in node.Children.Take(node.FindChild(end) + 1).Reverse())
+        {
+            var subtree = await ReadAsync(tenant, child.Name, cancellationToken);
+            await foreach (var original in ListBackwardAsync(tenant, subtree, end, cancellationToken))
+                yield return original;
+        }
+    }
+
     // A name contains the random ID of its commit, so it is unique across tenants.
     public async ValueTask<IndexNode> ReadAsync(string tenant, string name, CancellationToken cancellationToken)
     {

@@ -4,7 +4,7 @@ namespace Millrace.Core.Originals;
 
 /// <summary>Stores commits, and starts again whenever another server commits first. Thread-safe.</summary>
 internal sealed class IndexWriter(
-    IObjectStore store, CommitLog log, LatestCommits latest, IndexTree tree, TimeProvider time)
+    IObjectStore store, CommitLog log, LatestCommits latest, IndexTree tree, TrashIndex trash, TimeProvider time)
 {
     /// <summary>The age beyond which an upload is not committed, because the sweep may delete its file.</summary>
     public static readonly TimeSpan UploadAgeMax = TimeSpan.FromMinutes(15);
@@ -13,30 +13,16 @@ internal sealed class IndexWriter(
     private const int ConcurrentWritesMax = 16;
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>Applies changes in order, as one commit.</summary>
-    /// <returns>The result of each change, and the number of the tenant's latest commit.</returns>
-    public async Task<(WriteResult[] Results, long Number)> WriteAsync(
-        string tenant, IReadOnlyList<OriginalChange> changes)
-    {
-        var results = new WriteResult[changes.Count];
-        var commit = await CommitAsync(tenant, async (editor, cancellationToken) =>
-        {
-            for (var i = 0; i < results.Length; i++)
-                results[i] = await editor.ApplyAsync(changes[i], cancellationToken);
-            return results.Any(result => result.Status == WriteStatus.Written);
-        });
-        return (results, commit.Number);
-    }
-
     /// <summary>Stores a commit without originals. The caller must delete the objects of the earlier commits.</summary>
     public Task<IndexCommit> ClearAsync(string tenant) => CommitAsync(tenant, (editor, _) =>
     {
         editor.Clear();
-        return Task.FromResult(true);
+        return Task.CompletedTask;
     });
 
-    // The edit returns whether it has changed anything.
-    private async Task<IndexCommit> CommitAsync(string tenant, Func<IndexEditor, CancellationToken, Task<bool>> edit)
+    /// <summary>Commits an edit, unless it changes nothing, and returns the tenant's latest commit.</summary>
+    /// <param name="edit">Runs once for each attempt.</param>
+    public async Task<IndexCommit> CommitAsync(string tenant, Func<IndexEditor, CancellationToken, Task> edit)
     {
         using var timeout = new CancellationTokenSource(Timeout, time);
         try
@@ -44,8 +30,10 @@ internal sealed class IndexWriter(
             for (var attempt = 0; attempt < AttemptsMax; attempt++)
             {
                 var basis = await latest.ReadAsync(tenant, timeout.Token);
-                var editor = new IndexEditor(tenant, basis, Guid.CreateVersion7(time.GetUtcNow()), tree);
-                if (!await edit(editor, timeout.Token)) return basis;
+                var editor = new IndexEditor(new(tenant, basis, time.GetUtcNow()), tree, trash);
+                await edit(editor, timeout.Token);
+                if (!editor.HasChanges) return basis;
+                if (editor.Trash?.Limit is { } limit) await editor.TrimTrashAsync(limit, timeout.Token);
                 if (await TryStoreAsync(tenant, basis, editor, timeout.Token) is { } commit) return commit;
             }
         }
@@ -61,7 +49,7 @@ internal sealed class IndexWriter(
     private async Task<IndexCommit?> TryStoreAsync(
         string tenant, IndexCommit basis, IndexEditor editor, CancellationToken cancellationToken)
     {
-        var (commit, started) = (editor.Build(time.GetUtcNow()), time.GetTimestamp());
+        var ((commit, state), started) = (await editor.BuildAsync(cancellationToken), time.GetTimestamp());
         if (basis.Number == 0)
         {
             await store.PutAsync(
@@ -75,13 +63,29 @@ internal sealed class IndexWriter(
                 IndexJson.Default.StoredBytesDayArray, PutMode.Create, cancellationToken);
         }
         await Parallel.ForEachAsync(
-            editor.AddedNodes,
+            editor.Draft.Nodes,
             new ParallelOptions { MaxDegreeOfParallelism = ConcurrentWritesMax, CancellationToken = cancellationToken },
             async (node, canceled) => await tree.WriteAsync(tenant, node.Key, node.Value, canceled));
+        if (state is not null) await trash.WriteAsync(tenant, state, cancellationToken);
         if (time.GetUtcNow() - editor.OldestUpload > UploadAgeMax)
             throw new ObjectStoreException(ObjectStoreFault.Unavailable, $"An upload of {tenant} took too long.");
         if (!await log.TryAppendAsync(tenant, commit, cancellationToken)) return null;
         latest.Record(tenant, commit, started);
+        await ReleaseAsync(editor.Draft.Released);
         return commit;
+    }
+
+    private async Task ReleaseAsync(List<ObjectKey> files)
+    {
+        try
+        {
+            await Parallel.ForEachAsync(
+                files, new ParallelOptions { MaxDegreeOfParallelism = ConcurrentWritesMax },
+                async (file, canceled) => await store.DeleteAsync(file, canceled));
+        }
+        catch (ObjectStoreException)
+        {
+            // The commit has succeeded and lists the files as garbage, so the sweep deletes them.
+        }
     }
 }

@@ -8,11 +8,13 @@ namespace Millrace.Core.Originals;
 /// <remarks>
 /// <list type="bullet">
 /// <item><c>originals/{tenant}/commits/{number}</c>: an <see cref="IndexCommit"/>.</item>
-/// <item><c>originals/{tenant}/nodes/{commit number}.{commit ID}.{n}</c>: an <see cref="IndexNode"/>, or the history
-/// of stored bytes.</item>
+/// <item><c>originals/{tenant}/nodes/{commit number}.{commit ID}.{n}</c>: an <see cref="IndexNode"/>, a
+/// <see cref="TrashState"/>, or the history of stored bytes.</item>
 /// <item><c>originals/{tenant}/contents/{version}</c>: an uploaded file.</item>
 /// <item><c>originals/{tenant}/collected</c>: the number of the last commit whose garbage has been deleted.</item>
 /// <item><c>original-changes/{ID}.{tenant}</c>: announces a write to the sweep, and contains the path.</item>
+/// <item><c>original-trash/{tenant}/{name}~{time}</c>: an empty object for each <see cref="TrashState"/>, with the Unix
+/// time in milliseconds at which its first file expires, or 0.</item>
 /// <item><c>original-tenants/{tenant}</c> and <c>original-erasures/{tenant}</c>: empty objects that list the tenants
 /// that have stored originals, and the tenants that have been erased.</item>
 /// </list>
@@ -21,6 +23,7 @@ internal static class OriginalKeys
 {
     public const string Changes = "original-changes/";
     public const string Tenants = "original-tenants/";
+    public const string Trash = "original-trash/";
     public const string Erasures = "original-erasures/";
     public const string Sweeps = "original-sweeps/";
 
@@ -34,6 +37,8 @@ internal static class OriginalKeys
     public static string GetNodesPrefix(string tenant) => GetPrefix(tenant) + "nodes/";
 
     public static string GetContentsPrefix(string tenant) => GetPrefix(tenant) + "contents/";
+
+    public static string GetTrashPrefix(string tenant) => $"{Trash}{tenant}/";
 
     public static ObjectKey Commit(string tenant, long number) =>
         ObjectKey.Parse(GetCommitsPrefix(tenant) + FormatNumber(number));
@@ -51,6 +56,7 @@ internal static class OriginalKeys
     public static ObjectKey Change(string tenant, Guid id) => ObjectKey.Parse($"{Changes}{id:N}.{tenant}");
 
     public static bool IsIndex(string key) => key.StartsWith(Changes, StringComparison.Ordinal)
+        || key.StartsWith(Trash, StringComparison.Ordinal)
         || (key.StartsWith("originals/", StringComparison.Ordinal) && key.Split('/') is not [_, _, "contents", _]);
 
     /// <summary>Parses the result of <see cref="Change"/>. Returns null for any other key.</summary>

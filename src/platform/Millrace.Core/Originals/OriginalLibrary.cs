@@ -23,15 +23,19 @@ public sealed class OriginalLibrary
     {
         var log = new CommitLog(store);
         (Store, _time, _tree, _latest) = (store, time, new(store), new(log, time));
-        var writer = new IndexWriter(store, log, _latest, _tree, time);
+        var trash = new TrashIndex(store, log, _tree);
+        var writer = new IndexWriter(store, log, _latest, _tree, trash, time);
         _batcher = new(writer, time);
-        Sweep = new(store, log, _tree, writer, time);
-        _garbage = new(store, log, Sweep);
+        Trash = new(store, _latest, trash, _batcher, time);
+        Sweep = new(store, log, _tree, writer, Trash, time);
+        _garbage = new(store, log, Sweep, Trash);
     }
 
     public IObjectStore Store { get; }
 
     public OriginalSweep Sweep { get; }
+
+    public OriginalTrash Trash { get; }
 
     /// <summary>Whether the store's disk is almost full, so that garbage should not be kept.</summary>
     public bool IsLowOnSpace => _garbage.IsLowOnSpace;
@@ -46,16 +50,20 @@ public sealed class OriginalLibrary
         return await _tree.FindAsync(tenant, commit.Root, path, cancellationToken);
     }
 
+    /// <summary>Returns the current original at a path or, if there is none, at the path's NFC form.</summary>
+    public async Task<StoredOriginal?> ResolveAsync(string tenant, string path, CancellationToken cancellationToken) =>
+        await ResolveAsync(tenant, await _latest.ReadAsync(tenant, cancellationToken), path, cancellationToken);
+
     /// <summary>
-    /// Returns the original at a path, usually from memory. A replacement or deletion by another process is noticed
-    /// after <paramref name="ageMax"/>, or when the store is available again. A new path is found immediately.
+    /// Resolves a path, usually from memory. A replacement or deletion by another process is noticed after
+    /// <paramref name="ageMax"/>, or when the store is available again. A new path is found immediately.
     /// </summary>
     public async ValueTask<StoredOriginal?> FindRecentAsync(
         string tenant, string path, TimeSpan ageMax, CancellationToken cancellationToken)
     {
         var commit = await _latest.ReadRecentAsync(tenant, ageMax, cancellationToken);
-        return await _tree.FindAsync(tenant, commit.Root, path, cancellationToken)
-            ?? await FindAsync(tenant, path, cancellationToken);
+        return await ResolveAsync(tenant, commit, path, cancellationToken)
+            ?? await ResolveAsync(tenant, path, cancellationToken);
     }
 
     /// <summary>Opens the file of an original that was found recently. The caller must dispose the result.</summary>
@@ -94,6 +102,11 @@ public sealed class OriginalLibrary
             return current?.Version == original.Version ? exception.Message : null;
         }
     }
+
+    /// <summary>Returns whether the file of an original exists and has the right size, without reading it.</summary>
+    public async Task<bool> HasFileAsync(string tenant, StoredOriginal original, CancellationToken cancellationToken) =>
+        (await Store.HeadAsync(OriginalKeys.Content(tenant, original.Version), cancellationToken))?.Length
+        == original.Bytes;
 
     /// <summary>Returns a page of a tenant's originals.</summary>
     public async Task<OriginalPage> ListAsync(
@@ -142,7 +155,7 @@ public sealed class OriginalLibrary
         }
     }
 
-    /// <summary>Deletes an original. <see cref="Sweep"/> deletes its file later, unless space is low.</summary>
+    /// <summary>Deletes an original. Its file remains for some time, unless space is low.</summary>
     public async Task<WriteResult> DeleteAsync(
         string tenant, string path, WriteConditions conditions, CancellationToken cancellationToken)
     {
@@ -157,8 +170,13 @@ public sealed class OriginalLibrary
         return result;
     }
 
-    /// <summary>Deletes a tenant's replaced and deleted files now. No server may be reading its originals.</summary>
+    /// <summary>Deletes a tenant's garbage now. No server may be reading its originals.</summary>
     public Task ReleaseGarbageAsync(string tenant) => _garbage.ReleaseAllAsync(tenant, grace: null);
+
+    private async ValueTask<StoredOriginal?> ResolveAsync(
+        string tenant, IndexCommit commit, string path, CancellationToken cancellationToken) =>
+        await _tree.FindAsync(tenant, commit.Root, path, cancellationToken)
+        ?? await _tree.FindAsync(tenant, commit.Root, OriginalPath.Normalize(path), cancellationToken);
 
     // Keeping the version keeps its cached results. A damaged file is replaced, because that is how it is repaired.
     private async Task<bool> IsStoredAsync(
@@ -193,7 +211,13 @@ public sealed class OriginalLibrary
             await Store.DeleteAsync(announcement, cancellationToken);
             throw;
         }
-        var result = await _batcher.WriteAsync(tenant, change).WaitAsync(cancellationToken);
+        var (result, editor) = await _batcher
+            .WriteAsync(tenant, async (editor, canceled) => (await editor.ApplyAsync(change, canceled), editor))
+            .WaitAsync(cancellationToken);
+
+        // A large file can displace more entries than one commit removes.
+        if (editor.Trash is { Removed: >= TrashEditor.RemovalsMax, Limit: { } limit })
+            await Trash.TrimAsync(tenant, DateTimeOffset.MinValue, limit, cancellationToken);
         if (result.Status == WriteStatus.Written || result.After?.Version == change.Id) return result;
 
         // No commit lists the objects of a write that lost a race, so they would not count as garbage.

@@ -13,7 +13,7 @@ public sealed record OriginalQuery(string Prefix, string? After, int Limit)
     /// <summary>Whether paths that have a slash after the prefix are listed as one entry for their folder.</summary>
     public bool GroupsFolders { get; init; }
 
-    /// <summary>Text that the last segment of a path must contain, in any case.</summary>
+    /// <summary>Text that the last segment of a path must contain, in any case and Unicode form.</summary>
     public string Search { get; init; } = "";
 }
 
@@ -33,12 +33,13 @@ internal sealed class OriginalListing(IndexTree tree, string tenant, IndexCommit
     {
         var page = new OriginalPage([], [], null, commit.Bytes, commit.Count);
         var (originals, folders, examined, last) = (new List<StoredOriginal>(), new List<string>(), 0, "");
+        var search = OriginalPath.Normalize(query.Search);
         await foreach (var (path, original) in ListAsync(cancellationToken))
         {
             if (originals.Count + folders.Count == query.Limit || ++examined > OriginalQuery.ExaminedMax)
                 return page with { Originals = originals, Folders = folders, Next = last };
             last = path;
-            if (!GetName(path).Contains(query.Search, StringComparison.OrdinalIgnoreCase)) continue;
+            if (!OriginalPath.Normalize(GetName(path)).Contains(search, StringComparison.OrdinalIgnoreCase)) continue;
             if (original is null) folders.Add(path);
             else originals.Add(original);
         }

@@ -20,10 +20,13 @@ public sealed class OriginalSweep
     private readonly CommitLog _log;
     private readonly IndexTree _tree;
     private readonly IndexWriter _writer;
+    private readonly OriginalTrash _trash;
     private readonly TimeProvider _time;
 
-    internal OriginalSweep(IObjectStore store, CommitLog log, IndexTree tree, IndexWriter writer, TimeProvider time) =>
-        (_store, _log, _tree, _writer, _time) = (store, log, tree, writer, time);
+    internal OriginalSweep(
+        IObjectStore store, CommitLog log, IndexTree tree, IndexWriter writer, OriginalTrash trash,
+        TimeProvider time) =>
+        (_store, _log, _tree, _writer, _trash, _time) = (store, log, tree, writer, trash, time);
 
     /// <summary>Returns true to only one of the processes that call this method during the same interval.</summary>
     public async Task<bool> TryClaimAsync(TimeSpan interval, CancellationToken cancellationToken)
@@ -38,6 +41,32 @@ public sealed class OriginalSweep
         return true;
     }
 
+    /// <summary>Removes expired files from all trashes, and the oldest other files while space is low.</summary>
+    public async Task ExpireTrashAsync(GarbageLimit limit, CancellationToken cancellationToken)
+    {
+        var now = await ReadClockAsync(cancellationToken);
+        var tenants = await ListKeysAsync(OriginalKeys.Trash, null, cancellationToken).Select(TrashMarker.Parse)
+            .Where(marker => marker?.DueAt <= now || (marker?.DueAt is not null && IsLowOnSpace()))
+            .OrderBy(marker => marker!.DueAt).GroupBy(marker => marker!.Tenant).ToListAsync(cancellationToken);
+
+        // One tenant at a time frees no more than the disk needs.
+        var options = IsLowOnSpace() ? new() { MaxDegreeOfParallelism = 1 } : Limit(cancellationToken);
+        var failure = await VisitAsync(tenants, options, async (markers, _) =>
+        {
+            await _trash.ExpireAsync(markers.Key, now, limit, cancellationToken);
+
+            // An older release deletes states without their markers.
+            foreach (var marker in markers)
+            {
+                if (await _store.HeadAsync(OriginalKeys.Node(marker!.Tenant, marker.Name), cancellationToken) is null)
+                    await _store.DeleteAsync(marker.Key, cancellationToken);
+            }
+        });
+        if (failure is not null) throw failure;
+
+        bool IsLowOnSpace() => GarbageLimit.GetShortfall(_store) > 0;
+    }
+
     /// <summary>Deletes the objects that have not been needed for the given time.</summary>
     public async Task CollectAsync(TimeSpan keep, CancellationToken cancellationToken)
     {
@@ -50,18 +79,9 @@ public sealed class OriginalSweep
         await foreach (var batch in changes.Chunk(BatchSize))
         {
             var tenants = batch.GroupBy(change => change.Tenant, change => change.Id);
-            await Parallel.ForEachAsync(tenants, Limit(cancellationToken), async (tenant, canceled) =>
-            {
-                try
-                {
-                    await CollectTenantAsync(tenant.Key, tenant, before, canceled);
-                }
-                catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Broken)
-                {
-                    // One tenant's corrupt index must not block the cleanup for the other tenants.
-                    failure = exception;
-                }
-            });
+            failure = await VisitAsync(
+                tenants, Limit(cancellationToken),
+                (tenant, canceled) => CollectTenantAsync(tenant.Key, tenant, before, canceled)) ?? failure;
         }
         if (failure is not null) throw failure;
     }
@@ -71,7 +91,7 @@ public sealed class OriginalSweep
         ListKeysAsync(OriginalKeys.Tenants, null, cancellationToken).Select(OriginalKeys.GetName)
             .Except(ListKeysAsync(OriginalKeys.Erasures, null, cancellationToken).Select(OriginalKeys.GetName));
 
-    /// <summary>Deletes all of a tenant's files and paths. Only the history of its stored bytes remains.</summary>
+    /// <summary>Deletes a tenant's files, paths and trash. Only the history of its stored bytes remains.</summary>
     public async Task EraseAsync(string tenant, CancellationToken cancellationToken)
     {
         // Announcements contain paths. Those of later writes must remain, because they reopen the erasure.
@@ -83,7 +103,10 @@ public sealed class OriginalSweep
             .Where(key => OriginalKeys.ParseNumber(key) <= commit.Number)
             .Where(key => OriginalKeys.GetName(key) != commit.History);
         var contents = ListKeysAsync(OriginalKeys.GetContentsPrefix(tenant), null, cancellationToken);
-        await DeleteAsync(contents.Concat(nodes).Concat(announced.ToAsyncEnumerable()), cancellationToken);
+        var markers = ListKeysAsync(OriginalKeys.GetTrashPrefix(tenant), null, cancellationToken)
+            .Where(key => OriginalKeys.ParseNumber(key) <= commit.Number);
+        await DeleteAsync(
+            contents.Concat(nodes).Concat(markers).Concat(announced.ToAsyncEnumerable()), cancellationToken);
         await _store.PutAsync(OriginalKeys.Erasure(tenant), Stream.Null, 0, PutMode.Replace, cancellationToken);
     }
 
@@ -95,6 +118,25 @@ public sealed class OriginalSweep
             ?? throw IndexObjects.Missing(OriginalKeys.Clock);
         var own = _time.GetUtcNow();
         return head.ModifiedAt < own ? head.ModifiedAt : own;
+    }
+
+    // One tenant's corrupt index must not block the cleanup for the other tenants, so its error is returned.
+    private static async Task<ObjectStoreException?> VisitAsync<T>(
+        IEnumerable<T> tenants, ParallelOptions options, Func<T, CancellationToken, Task> visit)
+    {
+        ObjectStoreException? failure = null;
+        await Parallel.ForEachAsync(tenants, options, async (tenant, canceled) =>
+        {
+            try
+            {
+                await visit(tenant, canceled);
+            }
+            catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Broken)
+            {
+                failure = exception;
+            }
+        });
+        return failure;
     }
 
     // An edge that has not learned of the tenant's deletion can store an original after the erasure. The tenant is
@@ -142,8 +184,11 @@ public sealed class OriginalSweep
             committedNodes.Add(OriginalKeys.GetNodeNamePrefix(commit.Number, commit.Id));
         }
         if (committedNodes.Count == 0) return 0;
-        var uncommitted = ListUncommittedNodesAsync(tenant, first, committedNodes, cancellationToken);
-        await DeleteAsync(uncommitted, cancellationToken);
+        foreach (var prefix in (string[])[OriginalKeys.GetNodesPrefix(tenant), OriginalKeys.GetTrashPrefix(tenant)])
+        {
+            var uncommitted = ListUncommittedAsync(prefix, first, committedNodes, cancellationToken);
+            await DeleteAsync(uncommitted, cancellationToken);
+        }
         await _log.TruncateAsync(tenant, first + committedNodes.Count - 1, cancellationToken);
         return committedNodes.Count;
     }
@@ -157,12 +202,12 @@ public sealed class OriginalSweep
         await DeleteAsync(byIsAnnouncement[true].ToAsyncEnumerable(), cancellationToken);
     }
 
-    // A writer leaves nodes behind if it crashes or if another writer commits first.
-    private IAsyncEnumerable<ObjectKey> ListUncommittedNodesAsync(
-        string tenant, long first, List<string> namePrefixes, CancellationToken cancellationToken)
+    // A writer leaves nodes and trash markers behind if it crashes or if another writer commits first.
+    private IAsyncEnumerable<ObjectKey> ListUncommittedAsync(
+        string prefix, long first, List<string> namePrefixes, CancellationToken cancellationToken)
     {
-        var start = OriginalKeys.Node(tenant, OriginalKeys.FormatNumber(first));
-        return ListKeysAsync(OriginalKeys.GetNodesPrefix(tenant), start, cancellationToken)
+        var start = ObjectKey.Parse(prefix + OriginalKeys.FormatNumber(first));
+        return ListKeysAsync(prefix, start, cancellationToken)
             .Select(key => (Key: key, Index: OriginalKeys.ParseNumber(key) - first))
             .TakeWhile(node => node.Index < namePrefixes.Count)
             .Where(node => node.Index >= 0

@@ -15,6 +15,18 @@ public sealed record StoredOriginal(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Request { get; init; }
 
+    /// <summary>A hash of the path from which <see cref="Request"/> moved the file, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RequestSource { get; init; }
+
+    /// <summary>The <see cref="TrashedOriginal.Id"/> from which this version was restored, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RestoredFrom { get; init; }
+
+    /// <summary>Set only in the tree of a trash, where <see cref="Path"/> is the entry's ID.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TrashOrigin? Trashed { get; init; }
+
     /// <summary>The strong entity tag, including its quotes.</summary>
     [JsonIgnore] public string ETag => $"\"{Sha256}\"";
 
@@ -40,6 +52,12 @@ public sealed record OriginalUpload(
     /// <inheritdoc cref="StoredOriginal.Request"/>
     public string? Request { get; init; }
 
+    /// <inheritdoc cref="StoredOriginal.RequestSource"/>
+    public string? RequestSource { get; init; }
+
+    /// <summary>The ID of an entry that leaves the trash in the same commit, or null.</summary>
+    public string? RestoredFrom { get; init; }
+
     /// <summary>An original that is deleted in the same commit. The write fails if it has changed.</summary>
     public StoredOriginal? MovedFrom { get; init; }
 
@@ -53,5 +71,5 @@ public sealed record OriginalUpload(
     internal StoredOriginal ToOriginal(Guid version, DateTimeOffset now) => new(
         Path, version, Content.Length, Convert.ToHexStringLower(Hash ?? SHA256.HashData(Content.Span)), Format,
         ContentType, Width, Height, DateTimeOffset.FromUnixTimeMilliseconds(now.ToUnixTimeMilliseconds()))
-    { Request = Request };
+    { Request = Request, RequestSource = RequestSource, RestoredFrom = RestoredFrom };
 }

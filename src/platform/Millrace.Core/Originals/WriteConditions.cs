@@ -26,6 +26,9 @@ public sealed record WriteConditions
     /// <summary>The limit on the tenant's garbage, which is checked before the write, or null for no limit.</summary>
     public GarbageLimit? Garbage { get; init; }
 
+    /// <summary>Whether a replaced or deleted original goes to the trash.</summary>
+    public bool UsesTrash { get; init; }
+
     /// <summary>Whether an upload of the current bytes stores a new version, which records its request.</summary>
     public bool RewritesIdentical { get; init; }
 

@@ -37,6 +37,62 @@ public sealed class OriginalActionTests : IDisposable
     }
 
     [Theory]
+    [InlineData("copy")]
+    [InlineData("move")]
+    public async Task CopyAndMove_WithIfMatch_ReplaceOnlyThatVersion(string action)
+    {
+        await using var server = await StartAsync();
+        await server.PutAsync("a", 1);
+        var stale = (await server.PutAsync("b", 2)).Header("ETag");
+        var current = (await server.PutAsync("b", 3)).Header("ETag");
+
+        Assert.Equal((412, 3), (await SendAsync(stale), (await server.ViewAsync("b")).Version));
+        Assert.Equal((200, 1), (await SendAsync(current), (await server.ViewAsync("b")).Version));
+
+        async Task<int> SendAsync(string etag) => (await server.SendAsync(
+            "POST", "/v1/originals:" + action,
+            JsonContent.Create(new { source = "original:///a", path = "b", overwrite = true }), ("If-Match", etag)))
+            .Status;
+    }
+
+    [Theory]
+    [InlineData("b")]
+    [InlineData("none")]
+    public async Task Move_WithTheIdempotencyKeyOfAnotherSource_Fails(string other)
+    {
+        await using var server = await StartAsync();
+        await server.PutAsync("a", 1);
+        await server.PutAsync("b", 2);
+
+        Assert.Equal(["201", "422 idempotency-mismatch"], [await MoveAsync("a"), await MoveAsync(other)]);
+
+        async Task<string> MoveAsync(string from) => (await server.SendAsync(
+            "POST", "/v1/originals:move",
+            JsonContent.Create(new { source = "original:///" + from, path = "c", overwrite = true }),
+            ("Idempotency-Key", "k"))).Outcome;
+    }
+
+    [Fact]
+    public async Task DecomposedPath_ThatIsMissing_ReadsTheComposedOne()
+    {
+        const string composed = "caf%C3%A9", decomposed = "cafe%CC%81";
+        await using var server = await StartAsync();
+        var etag = (await server.PutAsync(composed, 1)).Header("ETag");
+        using var copy = JsonContent.Create(new { source = "original:///cafe\u0301", path = "copy" });
+
+        Assert.Equal(1, (await server.ViewAsync(decomposed)).Version);
+        Assert.Equal(etag, (await server.SendAsync("GET", "/v1/originals/" + decomposed)).Header("ETag"));
+        Assert.Equal(etag, (await server.SendAsync("POST", "/v1/originals:copy", copy)).Header("ETag"));
+        Assert.Equal(404, (await server.SendAsync("DELETE", "/v1/originals/" + decomposed)).Status);
+        Assert.Equal(200, (await server.PutAsync(decomposed, 2, ("If-Match", etag))).Status);
+
+        Assert.Equal(201, (await server.PutAsync(decomposed, 3)).Status);
+        Assert.Equal((2, 3), ((await server.ViewAsync(composed)).Version, (await server.ViewAsync(decomposed)).Version));
+        foreach (var text in (string[])[composed, decomposed])
+            Assert.Equal(["cafe\u0301", "caf\u00e9"], await ListAsync(server, "search=" + text, "originals"));
+    }
+
+    [Theory]
     [InlineData("copy", """{"source":"original:///none","path":"b"}""", "404 source-not-found")]
     [InlineData("copy", """{"source":"https://example.com/a.png","path":"b"}""", "403 source-refused")]
     [InlineData("copy", """{"source":"original:///a","path":"../b"}""", "400 bad-original-path")]

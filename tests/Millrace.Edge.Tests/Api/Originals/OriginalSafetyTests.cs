@@ -81,6 +81,23 @@ public sealed class OriginalSafetyTests
     }
 
     [Theory]
+    [InlineData("bytes=0-0", 200, "206")]
+    [InlineData("bytes=0-0", 199, "500 original-corrupt")]
+    [InlineData("bytes=1-", 200, "500 original-corrupt")]
+    public async Task Range_VerifiesTheHashOnlyIfItIsLarge(string range, int length, string outcome)
+    {
+        await using var server = await StartAsync();
+        await server.PutAsync("a", 1);
+        var key = server.Store.Keys.Single(each => each.Contains("/contents/", StringComparison.Ordinal));
+        server.Store.Set(ObjectKey.Parse(key), FakeImages.Png(2, bytes: length));
+        var before = server.Store.Gets;
+
+        var reply = await server.SendAsync("GET", One, null, ("Range", range));
+
+        Assert.Equal((outcome, 1), (reply.Outcome, server.Store.Gets - before));
+    }
+
+    [Theory]
     [InlineData(199)]
     [InlineData(200)]
     [InlineData(201)]

@@ -139,7 +139,7 @@ internal sealed class JobSourceReader(
     private async Task<StoredObject?> OpenAsync(JobSourceReference named, CancellationToken cancellationToken)
     {
         if (named.Original is not var (library, path)) return await store.GetAsync(named.Key, null, cancellationToken);
-        return await library.FindAsync(named.Tenant, path, cancellationToken) is { } original
+        return await library.ResolveAsync(named.Tenant, path, cancellationToken) is { } original
             ? await library.OpenAsync(named.Tenant, original, null, cancellationToken)
             : null;
     }

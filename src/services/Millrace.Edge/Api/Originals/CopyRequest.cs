@@ -12,7 +12,7 @@ internal sealed record CopyRequest(string Source = "", string Path = "", bool Ov
 
     public bool RemoveLocation { get; private init; }
 
-    public WriteConditions Conditions => new() { IfNoneMatch = Overwrite ? null : [WriteConditions.Any] };
+    public WriteConditions Conditions { get; init; } = WriteConditions.None;
 
     /// <summary>Parses a JSON body. Returns an error if the body is invalid.</summary>
     public static Problem? Parse(ReadOnlyMemory<byte> text, bool isMove, out CopyRequest request)

@@ -23,6 +23,7 @@ internal sealed partial class OriginalEndpoint(
     private async Task<Problem?> HandlePutAsync(HttpContext context)
     {
         if (OriginalRequest.Read(context, out var path, out var conditions) is { } invalid) return invalid;
+        path = await ResolveAsync(context, path, conditions);
         var text = (string?)context.Request.Query[UploadRules.RemoveLocationName] ?? bool.FalseString;
         return bool.TryParse(text, out var removes)
             ? await uploader.UploadAsync(context, new(path, conditions, new(RemoveLocation: removes)))
@@ -31,14 +32,22 @@ internal sealed partial class OriginalEndpoint(
 
     private async Task<Problem?> HandleDeleteAsync(HttpContext context) =>
         OriginalRequest.Read(context, out var path, out var conditions)
-        ?? await writer.DeleteAsync(context, path, conditions);
+        ?? await writer.DeleteAsync(context, await ResolveAsync(context, path, conditions), conditions);
+
+    // An ETag comes from a read, so it can refer to the NFC form of the path. Other writes use the exact path.
+    private async Task<string> ResolveAsync(HttpContext context, string path, WriteConditions conditions)
+    {
+        if (conditions.IfMatch is null || OriginalPath.Normalize(path) == path) return path;
+        var caller = AuthenticatedCaller.From(context).Caller;
+        return (await libraries.Select(caller).ResolveAsync(caller.Tenant, path, context.RequestAborted))?.Path ?? path;
+    }
 
     private async Task<Problem?> HandleGetAsync(HttpContext context)
     {
         if (OriginalRequest.Read(context, out var path, out var conditions) is { } invalid) return invalid;
         var caller = AuthenticatedCaller.From(context).Caller;
         var library = libraries.Select(caller);
-        if (await library.FindAsync(caller.Tenant, path, context.RequestAborted) is not { } original)
+        if (await library.ResolveAsync(caller.Tenant, path, context.RequestAborted) is not { } original)
             return Problem.Create(OriginalProblems.NotFound);
         if (!conditions.IsUnchanged(original)) return OriginalResponse.PreconditionFailed(original);
         if (conditions.IfNoneMatch is not { } known || !WriteConditions.Matches(known, original))
@@ -58,9 +67,12 @@ internal sealed partial class OriginalEndpoint(
             return Problem.Create(ProblemKinds.RangeNotSatisfiable);
         }
 
-        // The file is read twice, because the status cannot change once the body has started.
+        // The file is read twice, because the status cannot change once the body has started. For less than half of
+        // the file, only its size is verified.
         var isHead = HttpMethods.IsHead(context.Request.Method);
-        if (!isHead && await library.FindDamageAsync(tenant, original, context.RequestAborted) is { } damage)
+        var isTrusted = isHead || (range.Bytes?.Length < original.Bytes / 2
+            && await library.HasFileAsync(tenant, original, context.RequestAborted));
+        if (!isTrusted && await library.FindDamageAsync(tenant, original, context.RequestAborted) is { } damage)
         {
             LogDamaged(damage);
             return Problem.Create(OriginalProblems.Corrupt);

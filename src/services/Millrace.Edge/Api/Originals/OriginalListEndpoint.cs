@@ -18,11 +18,21 @@ internal sealed class OriginalListEndpoint(JobErrorHandler errors, OriginalLibra
 
     public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Originals, ListAsync);
 
+    /// <summary>Reads the size of a page. Returns an error if it is invalid.</summary>
+    public static Problem? ReadLimit(IQueryCollection query, out int limit)
+    {
+        limit = LimitDefault;
+        return query["limit"].ToString() is not { Length: > 0 } text
+            || (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out limit)
+                && limit is >= 1 and <= LimitMax)
+            ? null
+            : OriginalRequest.BadParameter("limit", $"an integer from 1 to {LimitMax}");
+    }
+
     private async Task<Problem?> ListAsync(HttpContext context)
     {
         var (query, caller) = (context.Request.Query, AuthenticatedCaller.From(context).Caller);
-        if (ParseLimit(query["limit"].ToString()) is not { } limit)
-            return OriginalRequest.BadParameter("limit", $"an integer from 1 to {LimitMax}");
+        if (ReadLimit(query, out var limit) is { } badLimit) return badLimit;
         if (!TryParseCursor(query["cursor"].ToString(), out var after))
             return OriginalRequest.BadParameter("cursor", "the value of 'next' from a previous response");
         if (query["delimiter"].ToString() is not (("" or "/") and var delimiter))
@@ -39,11 +49,6 @@ internal sealed class OriginalListEndpoint(JobErrorHandler errors, OriginalLibra
         { Folders = selection.GroupsFolders ? page.Folders : null });
         return null;
     }
-
-    private static int? ParseLimit(string text) => text.Length == 0 ? LimitDefault
-        : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var limit)
-            && limit is >= 1 and <= LimitMax ? limit
-        : null;
 
     private static string ToCursor(string path) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(path));
 

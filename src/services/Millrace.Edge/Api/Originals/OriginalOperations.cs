@@ -79,7 +79,8 @@ internal static class OriginalOperations
         "headOriginal", "Get the size, type and ETag of an original", Found(200, "The original exists."), NotModified);
 
     public static Operation Delete => Lookup(
-        "deleteOriginal", "Delete an original and its cached images", new Response(204, "The original was deleted."));
+        "deleteOriginal", "Move an original to the trash, and delete its cached images",
+        new Response(204, "The original was deleted."));
 
     public static Operation ListOriginals => new(
         "listOriginals", "List originals in the order of their paths",
@@ -91,8 +92,7 @@ internal static class OriginalOperations
             Query("delimiter", "A slash lists each folder below the prefix as one entry of 'folders'."),
             Query("search", "Text that the file name must contain, in any case. A request examines at most "
                 + $"{OriginalQuery.ExaminedMax} paths, so a page can be empty although more pages follow."),
-            Query("limit", $"Maximum number of entries to return. Range: 1 to {OriginalListEndpoint.LimitMax}. "
-                + $"Default: {OriginalListEndpoint.LimitDefault}.", Integer()),
+            DescribeLimit(),
             Query("cursor", "The value of 'next' from the previous response."),
         ],
         Problems = [.. KeyProblems, .. CommonProblems],
@@ -108,7 +108,7 @@ internal static class OriginalOperations
 
     public static Operation Copy => new("copyOriginal", "Copy an original, or store an image from a URL", Stored)
     {
-        Parameters = [DescribeIdempotencyKey()],
+        Parameters = [.. DescribeConditions(), DescribeIdempotencyKey()],
         Body = document => JsonRequest(document.AddSchema("CopyOriginalRequest", DescribeCopy(
             "original:///PATH, upload:ID, or the URL of an allowed source.",
             (UploadRules.RemoveLocationName, Flag(Removal))))),
@@ -117,11 +117,14 @@ internal static class OriginalOperations
 
     public static Operation Move => new("moveOriginal", "Give an original another path, atomically", Stored)
     {
-        Parameters = [DescribeIdempotencyKey()],
+        Parameters = [.. DescribeConditions(), DescribeIdempotencyKey()],
         Body = document => JsonRequest(
             document.AddSchema("MoveOriginalRequest", DescribeCopy("The original to move, as original:///PATH."))),
         Problems =
-            [.. LookupProblems, ProblemKinds.LaneNotAllowed, OriginalProblems.ReplacingTooFast, .. CommonProblems],
+        [
+            .. LookupProblems, ProblemKinds.LaneNotAllowed, ProblemKinds.IdempotencyMismatch,
+            OriginalProblems.ReplacingTooFast, .. CommonProblems,
+        ],
     };
 
     public static Operation DeletePrefix => new(
@@ -133,6 +136,10 @@ internal static class OriginalOperations
             Object(("prefix", Text("The start of the paths. A folder ends in a slash."))).WithRequired("prefix"))),
         Problems = [.. KeyProblems, .. CommonProblems],
     };
+
+    public static OpenApiParameter DescribeLimit() => Query(
+        "limit", $"Maximum number of entries to return. Range: 1 to {OriginalListEndpoint.LimitMax}. "
+        + $"Default: {OriginalListEndpoint.LimitDefault}.", Integer());
 
     private static OpenApiSchema DescribeCopy(string source, params (string, IOpenApiSchema)[] others) => Object(
     [

@@ -49,9 +49,10 @@ internal static partial class OriginalRequest
 
     /// <summary>Returns the hash of the request's idempotency key, or null if it has none.</summary>
     public static string? HashIdempotencyKey(HttpRequest request) =>
-        request.Headers[IdempotencyKey.Name].ToString() is { Length: > 0 } key
-            ? Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)), 0, 8)
-            : null;
+        request.Headers[IdempotencyKey.Name].ToString() is { Length: > 0 } key ? Hash(key) : null;
+
+    public static string Hash(string text) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 8);
 
     public static Problem BadPath(string reason) =>
         Problem.Create(OriginalProblems.BadPath, reason) with { Parameter = "path", ClosesConnection = true };

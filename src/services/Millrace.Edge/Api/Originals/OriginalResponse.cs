@@ -9,6 +9,10 @@ namespace Millrace.Edge.Api.Originals;
 /// <summary>Writes the API representation of originals, and creates the errors for rejected writes.</summary>
 internal static class OriginalResponse
 {
+    public static Problem PathInUse { get; } = Problem.Create(
+        OriginalProblems.PreconditionFailed,
+        "Another file exists at this path and was not changed. Choose another path, or set overwrite to true.");
+
     /// <summary>Responds to a successful upload.</summary>
     public static Task SendAsync(HttpContext context, StoredOriginal original, bool isNew)
     {

@@ -30,6 +30,7 @@ internal sealed partial class OriginalSweepService(
             if (!isClaimed) continue;
             await TryAsync(() => EraseTenantsAsync(sweep, cancellationToken));
             await TryAsync(() => sweep.CollectAsync(GetKeep(library), cancellationToken));
+            await TryAsync(() => sweep.ExpireTrashAsync(options.Value.GetGarbageLimit(), cancellationToken));
             await TryAsync(() => UploadClaim.DeleteExpiredAsync(library.Store, time, cancellationToken));
             await TryAsync(() => library.Store.CompactAsync(cancellationToken));
         }

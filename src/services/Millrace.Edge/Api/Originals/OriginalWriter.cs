@@ -31,19 +31,24 @@ internal sealed partial class OriginalWriter(
     {
         var caller = AuthenticatedCaller.From(context).Caller;
         var library = libraries.Select(caller);
-        conditions = AddLimits(conditions, caller) with { RewritesIdentical = claim is not null };
         if (claim is not null && !await claim.TryTakeAsync(library.Store))
             return await RepeatAsync(context, library, caller.Tenant, upload);
-        var result = await library.PutAsync(caller.Tenant, upload, conditions, CancellationToken.None);
-        if (OriginalResponse.ToProblem(result, conditions) is { } rejected)
-        {
-            if (claim is not null) await claim.ReleaseAsync(library.Store);
-            return rejected;
-        }
+        var (result, problem) =
+            await StoreAsync(caller, upload, conditions with { RewritesIdentical = claim is not null });
+        if (problem is null) await OriginalResponse.SendAsync(context, result.After!, isNew: result.Before is null);
+        else if (claim is not null) await claim.ReleaseAsync(library.Store);
+        return problem;
+    }
+
+    /// <summary>Stores an original without responding.</summary>
+    public async Task<(WriteResult Result, Problem? Problem)> StoreAsync(
+        Caller caller, OriginalUpload upload, WriteConditions conditions)
+    {
+        conditions = AddLimits(conditions, caller);
+        var result = await libraries.Select(caller).PutAsync(caller.Tenant, upload, conditions, CancellationToken.None);
         if (result is { Status: WriteStatus.Written, Before: { } replaced }) Retire(caller, "replaced", replaced);
         if (result.Status == WriteStatus.Written && upload.MovedFrom is { } moved) Retire(caller, "moved", moved);
-        await OriginalResponse.SendAsync(context, result.After!, isNew: result.Before is null);
-        return null;
+        return (result, OriginalResponse.ToProblem(result, conditions));
     }
 
     public async Task<Problem?> DeleteAsync(HttpContext context, string path, WriteConditions conditions)
@@ -84,8 +89,12 @@ internal sealed partial class OriginalWriter(
         return null;
     }
 
-    private WriteConditions AddLimits(WriteConditions conditions, Caller caller) =>
-        conditions with { StoredBytesMax = caller.Limits?.StoredBytesMax, Garbage = options.Value.GetGarbageLimit() };
+    private WriteConditions AddLimits(WriteConditions conditions, Caller caller) => conditions with
+    {
+        StoredBytesMax = caller.Limits?.StoredBytesMax,
+        Garbage = options.Value.GetGarbageLimit(),
+        UsesTrash = true,
+    };
 
     private void Retire(Caller caller, string action, StoredOriginal original)
     {

@@ -23,7 +23,8 @@ public static class OriginalsComposition
         services.AddSingleton<OriginalLibraries>().AddSingleton<OriginalUploader>().AddSingleton<UploadTokens>();
         services.AddSingleton<OriginalEndpoint>().AddSingleton<OriginalListEndpoint>().AddSingleton<OriginalWriter>();
         services.AddSingleton<SignUploadEndpoint>().AddSingleton<SignedUploadEndpoint>();
-        services.AddSingleton<OriginalActionsEndpoint>();
+        services.AddSingleton<OriginalActions>().AddSingleton<OriginalActionsEndpoint>();
+        services.AddSingleton<TrashEndpoint>().AddSingleton<RestoreEndpoint>();
         services.AddSingleton<OriginalPurger>().AddSingleton<OriginalSweepService>();
         services.AddHostedService(provider => provider.GetRequiredService<OriginalPurger>());
         services.AddHostedService(provider => provider.GetRequiredService<OriginalSweepService>());
@@ -66,6 +67,24 @@ public static class OriginalsComposition
             .Requires(KeyScopes.OriginalsWrite);
         routes.Map(
             "POST", OriginalRequest.Path + ":delete-prefix", OriginalOperations.DeletePrefix, actions.DeletePrefixAsync)
+            .Requires(KeyScopes.OriginalsDelete);
+        MapTrash(routes, services.GetRequiredService<TrashEndpoint>(), services.GetRequiredService<RestoreEndpoint>());
+    }
+
+    private static void MapTrash(IEndpointRouteBuilder routes, TrashEndpoint trash, RestoreEndpoint restore)
+    {
+        const string path = OriginalRequest.Path;
+        routes.Map("GET HEAD", path + ":trash", TrashOperations.ListTrash, trash.ListAsync)
+            .Requires(KeyScopes.OriginalsRead);
+        routes.Map("POST", path + ":restore", TrashOperations.Restore, restore.RestoreAsync)
+            .Requires(KeyScopes.OriginalsWrite);
+        routes.Map("POST", path + ":restore-prefix", TrashOperations.RestorePrefix, restore.RestorePrefixAsync)
+            .Requires(KeyScopes.OriginalsWrite);
+        routes.Map("POST", path + ":empty-trash", TrashOperations.Empty, trash.EmptyAsync)
+            .Requires(KeyScopes.OriginalsDelete);
+
+        // A shorter period deletes entries.
+        routes.Map("POST", path + ":configure-trash", TrashOperations.Configure, trash.ConfigureAsync)
             .Requires(KeyScopes.OriginalsDelete);
     }
 }

@@ -17,9 +17,9 @@ public sealed record OriginalsOptions
     public TimeSpan RefreshInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Time for which replaced and deleted files remain in the object store, where they are neither served nor billed.
-    /// It must exceed the duration of a bucket's backup. Use the same value on all edges. Range: 10 min to 30 days.
-    /// Default: 1 h.
+    /// Time for which files remain in the object store after they have left the trash. They are neither served nor
+    /// billed. It must exceed the duration of a bucket's backup. Use the same value on all edges. Range: 10 min to 30
+    /// days. Default: 1 h.
     /// </summary>
     [Range(typeof(TimeSpan), "00:10:00", "30.00:00:00")]
     public TimeSpan ReplacedKeep { get; init; } = TimeSpan.FromHours(1);
@@ -32,9 +32,10 @@ public sealed record OriginalsOptions
     public TimeSpan SweepInterval { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// Maximum size of one tenant's replaced and deleted files, or the tenant's stored bytes if those are more. Above
-    /// it, the oldest files are deleted early, which can make a running backup of a bucket incomplete. Default: 32 MiB
-    /// on a local disk, and no limit in a bucket.
+    /// Maximum size of one tenant's trash, or the tenant's stored bytes if those are more. Above it, the oldest files
+    /// are deleted immediately, which can make a running backup of a bucket incomplete. The same limit applies to the
+    /// files that wait for ReplacedKeep. Default: the tenant's peak stored bytes during the trash's period, and at
+    /// least 32 MiB.
     /// </summary>
     [Range(0L, 1L << 50)] public long? ReplacedBytesMax { get; init; }
 

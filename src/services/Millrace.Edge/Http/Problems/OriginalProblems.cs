@@ -19,6 +19,10 @@ internal static class OriginalProblems
     public static ProblemKind NotFound { get; } = new(404, "original-not-found",
         "The original was not found", "Check the path, which is case-sensitive, with GET /v1/originals.");
 
+    public static ProblemKind NotInTrash { get; } = new(404, "trash-entry-not-found",
+        "The trash has no such entry",
+        "The entry has expired, or was restored or deleted. List the entries with GET /v1/originals:trash.");
+
     public static ProblemKind PreconditionFailed { get; } = new(412, "precondition-failed",
         "The original does not meet the request's conditions",
         "Get the current ETag with a HEAD request before you retry.");
@@ -43,6 +47,6 @@ internal static class OriginalProblems
     public static IReadOnlyList<ProblemKind> All { get; } =
     [
         BadPath, DigestMismatch, UploadUrlInvalid, UploadUrlExpired, UploadUrlUsed, StorageLimitExceeded, NotFound,
-        PreconditionFailed, FormatNotAllowed, ReplacingTooFast, Corrupt,
+        NotInTrash, PreconditionFailed, FormatNotAllowed, ReplacingTooFast, Corrupt,
     ];
 }

@@ -1,0 +1,42 @@
+using System.ComponentModel;
+using Millrace.Core.Originals;
+
+namespace Millrace.Core.Api;
+
+/// <summary>The API representation of an entry of the trash.</summary>
+public sealed record TrashEntryDto(
+    string Id,
+    [property: Description("Why the original is in the trash: deleted or replaced.")] string Reason,
+    [property: Description("When the original was deleted or replaced.")] DateTimeOffset DeletedAt,
+    [property: Description("When the entry expires. A full trash drops it sooner.")] DateTimeOffset ExpiresAt,
+    OriginalDto Original)
+{
+    public static TrashEntryDto From(TrashedOriginal entry, TimeSpan keep) => new(
+        entry.Id, entry.IsReplaced ? "replaced" : "deleted", entry.DeletedAt, entry.DeletedAt + keep,
+        OriginalDto.From(entry.Original));
+}
+
+public sealed record TrashPageDto(
+    IReadOnlyList<TrashEntryDto> Entries,
+    [property: Description("The cursor for the next page, or null on the last page.")] string? Next,
+    [property: Description("The period for which entries are kept.")] long KeepSeconds,
+    [property: Description("The size of all entries, regardless of the filters.")] long TrashBytes,
+    [property: Description("The number of all entries.")] long TrashCount);
+
+public sealed record TrashSettingsDto(
+    [property: Description("The period for which entries are kept.")] long KeepSeconds);
+
+public sealed record TrashRestorationDto(
+    [property: Description("The number of originals that this request restored.")] int Restored,
+    [property: Description("The entries that remain in the trash because of an error.")]
+    IReadOnlyList<SkippedEntryDto> Skipped,
+    [property: Description("The cursor with which to repeat the request, or null when it is finished.")] string? Next);
+
+public sealed record SkippedEntryDto(
+    string Id,
+    [property: Description("The entry's path, or null if the key cannot read originals.")] string? Path,
+    [property: Description("The error code, such as precondition-failed if the path is in use.")] string Code);
+
+public sealed record TrashDeletionDto(
+    [property: Description("The number of entries that this request deleted.")] int Deleted,
+    [property: Description("The cursor with which to repeat the request, or null when it is finished.")] string? Next);
