@@ -9,13 +9,7 @@ internal sealed record BenchPaths(string Root)
 
     public string NativeKernel => KernelProgram.SelectBuildForCpu(Published("millrace", "kernel", "Millrace.Kernel"));
 
-    public string BareServer => Published("bare", "BareServer");
-
     public string SharpServer => Existing(Path.Combine(Root, "bench", "sharp", "server.mjs"));
-
-    /// <summary>The JIT-compiled kernel, which the build copies next to this program.</summary>
-    public static string ManagedKernel =>
-        Existing(Path.Combine(AppContext.BaseDirectory, "kernel", "Millrace.Kernel.dll"));
 
     public string Corpus => Path.Combine(Root, "tests", "corpus");
 

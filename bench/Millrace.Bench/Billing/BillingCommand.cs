@@ -11,25 +11,22 @@ using Millrace.Storage.Files;
 
 namespace Millrace.Bench.Billing;
 
-/// <summary>Measures the time and peak memory needed to seal one day of usage and generate its invoices.</summary>
+/// <summary>Measures sealing and billing one hour of a region's usage at the design scale.</summary>
 internal static class BillingCommand
 {
-    private const int WholeRecords = 10_000_000;
+    // One hour at 10,000 requests per second.
+    private const int WholeRecords = 36_000_000;
     private const int BriefRecords = 1_000_000;
-    private const int LongRecords = 50_000_000;
-    private const int Tenants = 10_000;
-    private const double RegionDay = 864e6;
+    private const int Tenants = 100_000;
 
     private static readonly Option<int?> Records =
-        BenchOptions.CreateCountOption("--records", "Number of usage records in the day", WholeRecords, BriefRecords);
-
-    private static readonly Option<bool> Long = new("--long") { Description = "Also measure 50 million records." };
+        BenchOptions.CreateCountOption("--records", "Number of usage records in the hour", WholeRecords, BriefRecords);
 
     public static Command Create()
     {
-        var command = new Command("billing", "Measure sealing and billing of one generated day with 10,000 tenants.")
+        var command = new Command("billing", "Measure sealing and billing one generated hour of 100,000 tenants.")
         {
-            Records, Long,
+            Records,
         };
         command.SetAction(RunAsync);
         return command;
@@ -38,36 +35,27 @@ internal static class BillingCommand
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var records = BenchOptions.Get(parsed, Records, WholeRecords, BriefRecords);
-        BenchOptions.PrintTitle("Billing", $"billing --records {records}{(parsed.GetValue(Long) ? " --long" : "")}");
-        var figures = new Table(
-            "records", "segments MB", "seal s", "million records/s", "bill s", "invoices", "peak memory MB",
-            "region-day (864 M) min");
-        int[] sizes = parsed.GetValue(Long) ? [records / 4, records, LongRecords] : [records / 4, records];
-        foreach (var size in sizes)
+        BenchOptions.PrintTitle("Billing", $"billing --records {records}");
+        // Avoid /tmp, which may be a RAM-backed file system.
+        var folder = Path.Combine(BenchOptions.GetRoot(parsed), "artifacts", "bench-billing");
+        if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
+        Directory.CreateDirectory(folder);
+        try
         {
-            // Avoid /tmp, which may be a RAM-backed file system.
-            var folder = Path.Combine(BenchOptions.GetRoot(parsed), "artifacts", "bench-billing");
-            if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
-            Directory.CreateDirectory(folder);
-            try
-            {
-                await MeasureAsync(folder, size, figures, cancellationToken);
-            }
-            finally
-            {
-                Directory.Delete(folder, recursive: true);
-            }
+            await MeasureAsync(folder, records, cancellationToken);
         }
-        figures.Print();
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
     }
 
-    private static async Task MeasureAsync(
-        string folder, int records, Table figures, CancellationToken cancellationToken)
+    private static async Task MeasureAsync(string folder, int records, CancellationToken cancellationToken)
     {
         using var store = new FileObjectStore(
             Options.Create(new FileObjectStoreOptions { Folder = Path.Combine(folder, "objects") }),
             TimeProvider.System, () => new Guid(RandomNumberGenerator.GetBytes(16)));
-        var bytes = await GeneratedDay.WriteAsync(store, folder, records, Tenants, cancellationToken);
+        var bytes = await GeneratedHour.WriteAsync(store, folder, records, Tenants, cancellationToken);
         var options = new BillingOptions
         {
             WorkFolder = Path.Combine(folder, "work"),
@@ -76,26 +64,26 @@ internal static class BillingCommand
         var time = new NextDayTimeProvider();
         var plans = PlanFile.Parse(Encoding.UTF8.GetBytes(CreatePlansJson()), "plans");
         ResetPeak();
-        var start = TimeProvider.System.GetTimestamp();
+        var start = ProcessCpu.Seconds;
         using var sealer = new Sealer(store, null, plans, options, time);
         var report = await sealer.RunAsync(null, cancellationToken);
-        var seal = TimeProvider.System.GetElapsedTime(start).TotalSeconds;
+        var seal = ProcessCpu.Seconds - start;
         if (report.OpenHours.Count > 0)
             throw new InvalidOperationException(report.OpenHours.First().Value[0].ToString());
-        start = TimeProvider.System.GetTimestamp();
+        start = ProcessCpu.Seconds;
         var outcome = await new Biller(store, sealer.Log, plans, options, time).RunAsync(
             new Period(2026, 10), null, cancellationToken);
-        var bill = TimeProvider.System.GetElapsedTime(start).TotalSeconds;
+        var bill = ProcessCpu.Seconds - start;
         if (outcome.Close is not { } close) throw new InvalidOperationException(outcome.Refusals[0]);
-        figures.Add(
-            records, bytes / 1e6, seal, records / seal / 1e6, bill, close.Invoices.Count, PeakBytes() / 1e6,
-            RegionDay / (records / seal) / 60);
+        var figures = new Table("records", "segments MB", "seal CPU s", "bill CPU s", "invoices", "peak memory MB");
+        figures.Add(records, bytes / 1e6, seal, bill, close.Invoices.Count, PeakBytes() / 1e6);
+        figures.Print();
     }
 
     private static string CreatePlansJson()
     {
         var tenants = Enumerable.Range(0, Tenants).Select(
-            number => $"\"{GeneratedDay.Tenant(number)}\":[{{\"plan\":\"p\",\"from\":\"2020-01-01T00:00:00Z\"}}]");
+            number => $"\"{GeneratedHour.Tenant(number)}\":[{{\"plan\":\"p\",\"from\":\"2020-01-01T00:00:00Z\"}}]");
         return $$$"""
             {"plans":{"p":[{"from":"2020-01-01T00:00:00Z","currency":"EUR","monthlyMicros":0,"charges":[
             {"unit":"StandardResults","includedUnits":10,"perUnits":1000,"tiers":[{"priceMicros":500000}]}]}]},
@@ -120,6 +108,6 @@ internal static class BillingCommand
 
     private sealed class NextDayTimeProvider : TimeProvider
     {
-        public override DateTimeOffset GetUtcNow() => GeneratedDay.Day.AddDays(1).AddHours(1);
+        public override DateTimeOffset GetUtcNow() => GeneratedHour.Start.AddHours(2);
     }
 }

@@ -54,8 +54,7 @@ internal static class CompareCommand
         var jobs = CompareJob.CreateAll(sources);
         paths = paths with { Images = sources.Folder };
         await using var millrace = await RunningServer.MillraceAsync(paths, "", cancellationToken);
-        var settings = new SharpSettings(Processes: 2, Threads: 1, Fast: true);
-        await using var sharp = await RunningServer.SharpAsync(paths, optimise: true, settings, cancellationToken);
+        await using var sharp = await RunningServer.SharpAsync(paths, cancellationToken);
         await using var baseline = parsed.GetValue(Baseline) is { } program
             ? await RunningServer.MillraceAsync(paths, "", cancellationToken, program: Path.GetFullPath(program))
             : null;

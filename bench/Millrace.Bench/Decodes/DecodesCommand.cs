@@ -44,13 +44,13 @@ internal static class DecodesCommand
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
         var paths = new BenchPaths(BenchOptions.GetRoot(parsed));
         BenchOptions.PrintTitle("Decodes", $"decodes --rounds {rounds}");
-        PlainNetVips.Initialize();
+        (NetVips.NetVips.Concurrency, Cache.Max) = (1, 0);
         using var photo = Enlarged(Photo.Jpegs(paths)[0].Bytes);
         Console.Out.WriteLine(
             $"One native kernel and a {Width} × {Height} photo. Times are the kernel's mean CPU time per job. "
             + "Separate: one request per transform. Shared: transforms grouped as a worker groups them.\n");
         var table = new Table("source", "job", "requests", "ms separate", "ms shared", "saved", "identical");
-        await using var kernel = await ConversionVariant.StartKernelAsync(
+        await using var kernel = await BenchKernel.StartAsync(
             paths.NativeKernel, TimeProvider.System, cancellationToken);
         foreach (var (format, source) in Sources(photo))
         {

@@ -45,7 +45,6 @@ internal static class ImageUrlsCommand
         var paths = new BenchPaths(BenchOptions.GetRoot(parsed));
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
         BenchOptions.PrintTitle("Image URLs", $"pictures --rounds {rounds}");
-        UrlCost.Print();
         var photos = Photo.Jpegs(paths);
         await using var server = await RunningServer.MillraceAsync(paths, Query, cancellationToken);
         using var load = new LoadGenerator(TimeProvider.System);

@@ -51,7 +51,7 @@ internal static class EncodersCommand
             "One native kernel. ms: CPU time of the whole conversion. SSIM: mean similarity of the luminance to the "
             + "lossless PNG result. Defaults are in bold.\n");
         await using var kernel =
-            await ConversionVariant.StartKernelAsync(paths.NativeKernel, TimeProvider.System, cancellationToken);
+            await BenchKernel.StartAsync(paths.NativeKernel, TimeProvider.System, cancellationToken);
         foreach (var width in Widths)
         {
             await CompareAsync(kernel, photos, width, cancellationToken);
@@ -100,7 +100,7 @@ internal static class EncodersCommand
         var results = new List<byte[]>();
         foreach (var photo in photos)
         {
-            results.Add(await ConversionVariant.ConvertAsync(kernel, photo, transform));
+            results.Add(await BenchKernel.ConvertAsync(kernel, photo, transform));
         }
         return results;
     }

@@ -20,7 +20,6 @@ internal static class FairnessCommand
     private const int BriefRounds = 2;
     private const int WholeSeconds = 10;
     private const int BriefSeconds = 3;
-    private const int Alone = 500;
     private const int KernelCount = 8;
     private static readonly TimeSpan Conversion = TimeSpan.FromMilliseconds(20);
 
@@ -51,8 +50,6 @@ internal static class FairnessCommand
         (string, string)[] small = [("Edge:Admission:RequestsMax", "64"), ("Edge:Admission:Lanes", "8")];
         await CompareAsync("no rate limit, 64 slots", NoLimits, small, rounds, span, table, cancellationToken);
         table.Print();
-        await PrintIdleRejectionsAsync(cancellationToken);
-        AdmissionCost.Print();
     }
 
     private static TenantLimits RateLimited(int tenant) =>
@@ -68,8 +65,7 @@ internal static class FairnessCommand
         using var kernels = new SlowConverter(KernelCount, Conversion);
         var tenants = new BenchTenants(Others + 1, limits);
         var refusals = new ConcurrentQueue<double>();
-        await using var edge = await BenchEdge.StartAsync(
-            name, tenants, cancellationToken, kernels, usage: null, refusals, add: null, settings);
+        await using var edge = await BenchEdge.StartAsync(tenants, kernels, refusals, settings, cancellationToken);
         using var without = new TenantLoads(edge.Address, tenants);
         using var with = new TenantLoads(edge.Address, tenants);
         for (var round = -1; round < rounds; round++)
@@ -85,23 +81,6 @@ internal static class FairnessCommand
         }
         without.Add(table, name, "no", without, []);
         with.Add(table, name, "yes", without, refusals);
-    }
-
-    // Measures 429 responses on an idle edge by sending sequential requests for a tenant that is over its rate limit.
-    private static async Task PrintIdleRejectionsAsync(CancellationToken cancellationToken)
-    {
-        var tenants = new BenchTenants(1, _ => BenchTenants.Limits with { RequestsPerSecond = 0.001, Burst = 1 });
-        await using var edge = await BenchEdge.StartAsync("alone", tenants, cancellationToken);
-        using var load = new PacedLoad(edge.Address, tenants.GetKey(0), 1, TimeProvider.System);
-        await load.RunAsync(Alone, cancellationToken);
-        load.Reset();
-        await load.RunAsync(Alone, cancellationToken);
-        var times = load.Responses.Where(answer => answer.Status == HttpStatusCode.TooManyRequests)
-            .Select(answer => answer.Milliseconds).ToList();
-        var figures = new Table("429 on an idle edge", "responses", "p50 ms", "p99 ms");
-        figures.Add(
-            "sequential, new connection each", times.Count, Statistics.Median(times), Statistics.Quantile(times, 0.99));
-        figures.Print();
     }
 
     /// <summary>The load of the well-behaved tenants and the greedy tenant.</summary>

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using Millrace.Bench.Identity;
 using Millrace.Harness.Load;
 
 namespace Millrace.Bench.Fairness;
@@ -37,13 +36,6 @@ internal sealed class PacedLoad(Uri address, string key, double perSecond, TimeP
         }
         await Task.WhenAll(open);
         Sent += sent;
-    }
-
-    /// <summary>Sends the given number of requests sequentially.</summary>
-    public async Task RunAsync(int requests, CancellationToken cancellationToken)
-    {
-        for (var i = 0; i < requests; i++) await SendAsync(cancellationToken);
-        Sent += requests;
     }
 
     /// <summary>Clears the recorded results.</summary>

@@ -1,4 +1,3 @@
-using Millrace.Bench.Identity;
 using Millrace.Imaging.Conversions;
 
 namespace Millrace.Bench.Fairness;

@@ -13,11 +13,9 @@ internal sealed record LoadRun(TimeSpan Elapsed, IReadOnlyCollection<double> Mil
 }
 
 /// <summary>Measures a closed-loop load. Requests with a photo use POST, and the others use GET.</summary>
-/// <param name="keys">API keys that POST requests use in rotation.</param>
-internal sealed class LoadGenerator(TimeProvider time, params string[] keys) : IDisposable
+internal sealed class LoadGenerator(TimeProvider time) : IDisposable
 {
     private readonly ApiClient _client = new(timeout: TimeSpan.FromSeconds(60));
-    private int _posts;
 
     public async Task<LoadRun> RunAsync(
         Func<int, (Uri Address, Photo? Photo)> request, int requests, int concurrency,
@@ -40,11 +38,8 @@ internal sealed class LoadGenerator(TimeProvider time, params string[] keys) : I
 
     /// <summary>Posts the photo, or sends a GET request if there is no photo, and returns the response body.</summary>
     /// <exception cref="HttpRequestException">The request failed.</exception>
-    public async Task<byte[]> SendAsync(Uri address, Photo? photo, CancellationToken cancellationToken)
-    {
-        var key = photo is null || keys is [] ? null : keys[(uint)Interlocked.Increment(ref _posts) % keys.Length];
-        return (await _client.SendAsync(address, key, photo?.Bytes, cancellationToken)).EnsureSuccess().Body;
-    }
+    public async Task<byte[]> SendAsync(Uri address, Photo? photo, CancellationToken cancellationToken) =>
+        (await _client.SendAsync(address, null, photo?.Bytes, cancellationToken)).EnsureSuccess().Body;
 
     public void Dispose() => _client.Dispose();
 }

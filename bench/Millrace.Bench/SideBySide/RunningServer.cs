@@ -6,14 +6,6 @@ using System.Net.Sockets;
 
 namespace Millrace.Bench.SideBySide;
 
-/// <summary>Settings of the sharp server.</summary>
-/// <param name="Processes">Number of Node.js processes.</param>
-/// <param name="Threads">Threads per image (sharp's concurrency setting).</param>
-/// <param name="Fast">
-/// sharp's fastShrinkOnLoad option. If false, sharp decodes at the same size as the libvips thumbnail operation.
-/// </param>
-internal sealed record SharpSettings(int Processes, int Threads, bool Fast);
-
 /// <summary>A server process that listens on a free loopback port and is stopped on disposal.</summary>
 internal sealed class RunningServer : IAsyncDisposable
 {
@@ -47,40 +39,26 @@ internal sealed class RunningServer : IAsyncDisposable
     /// Starts Millrace, with <see cref="BenchPaths.Images"/> available through <c>local:///</c> URLs.
     /// </summary>
     /// <param name="query">The transform, as a query string.</param>
-    /// <param name="processors">The CPU list to pass to taskset.</param>
     /// <param name="program">Another build of millrace, or null for the published one.</param>
     public static Task<RunningServer> MillraceAsync(
-        BenchPaths paths, string query, CancellationToken cancellationToken, string processors = "0-1023",
-        string? program = null)
+        BenchPaths paths, string query, CancellationToken cancellationToken, string? program = null)
     {
         var folder = Directory.CreateTempSubdirectory("millrace-bench-");
         return StartAsync(
-            "Millrace", "taskset",
+            "Millrace", program ?? paths.Service,
             port =>
             [
-                "--cpu-list", processors, program ?? paths.Service, "serve", "--open",
-                "--urls", $"http://127.0.0.1:{port}", "--data", folder.FullName,
+                "serve", "--open", "--urls", $"http://127.0.0.1:{port}", "--data", folder.FullName,
                 "--images", paths.Images,
             ],
             "/v1/images:convert?" + query, folder, cancellationToken);
     }
 
-    public static Task<RunningServer> BareAsync(BenchPaths paths, bool optimise, CancellationToken cancellationToken) =>
-        StartAsync(
-            "bare ASP.NET + NetVips", paths.BareServer, port => ["--urls", $"http://127.0.0.1:{port}"],
-            "/?optimise=" + FormatBool(optimise), Directory.CreateTempSubdirectory("millrace-bench-"),
-            cancellationToken);
-
-    public static Task<RunningServer> SharpAsync(
-        BenchPaths paths, bool optimise, SharpSettings settings, CancellationToken cancellationToken) =>
-        StartAsync(
-            $"node + sharp, {settings.Processes} processes", "node",
-            port =>
-            [
-                paths.SharpServer, $"{port}", FormatBool(optimise), $"{settings.Processes}", $"{settings.Threads}",
-                FormatBool(settings.Fast), paths.Images,
-            ],
-            "/", Directory.CreateTempSubdirectory("millrace-bench-"), cancellationToken);
+    public static Task<RunningServer> SharpAsync(BenchPaths paths, CancellationToken cancellationToken) => StartAsync(
+        "node + sharp, 2 processes", "node",
+        // Optimized Huffman tables, two processes, one thread per image, and fast shrink-on-load.
+        port => [paths.SharpServer, $"{port}", "true", "2", "1", "true", paths.Images],
+        "/", Directory.CreateTempSubdirectory("millrace-bench-"), cancellationToken);
 
     /// <summary>Starts nginx to serve the given static files.</summary>
     public static Task<RunningServer> NginxAsync(
@@ -190,6 +168,4 @@ internal sealed class RunningServer : IAsyncDisposable
         listener.Start();
         return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
-
-    private static string FormatBool(bool value) => value ? "true" : "false";
 }

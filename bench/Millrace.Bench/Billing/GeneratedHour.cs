@@ -7,14 +7,13 @@ using Millrace.Core.Usage;
 namespace Millrace.Bench.Billing;
 
 /// <summary>
-/// Generates the usage segments of two recorders for the last day of a month. Each segment has up to 250,000 records in
-/// time order, and a tenth of the records are durable jobs.
+/// Generates the usage segments of two recorders for the last hour of a month. Each segment has up to 250,000 records
+/// in time order, and a tenth of the records are durable jobs.
 /// </summary>
-internal static class GeneratedDay
+internal static class GeneratedHour
 {
-    public static readonly DateTimeOffset Day = new(2026, 10, 31, 0, 0, 0, TimeSpan.Zero);
+    public static readonly DateTimeOffset Start = new(2026, 10, 31, 23, 0, 0, TimeSpan.Zero);
     private const int SegmentRecords = 250_000;
-    private const int Hours = 24;
     private static readonly string[] Recorders = ["edge-1", "edge-2"];
 
     public static string Tenant(int number) => $"tenant-{number.ToString("D6", CultureInfo.InvariantCulture)}";
@@ -30,20 +29,15 @@ internal static class GeneratedDay
         foreach (var recorder in Recorders)
         {
             var sequence = 1L;
-            var own = records / Recorders.Length;
-            for (var hour = 0; hour < Hours; hour++)
+            for (long left = records / Recorders.Length; left > 0; left -= SegmentRecords)
             {
-                var left = (own * (hour + 1L) / Hours) - (own * (long)hour / Hours);
-                for (; left > 0; left -= SegmentRecords)
-                {
-                    var count = Math.Min(left, SegmentRecords);
-                    var made = CreateSegment(connection, folder, recorder, sequence, count, hour, tenants);
-                    await StoreAsync(store, recorder, sequence, count, hour, made, cancellationToken);
-                    (sequence, bytes) = (sequence + count, bytes + made.Length);
-                }
+                var count = Math.Min(left, SegmentRecords);
+                var segment = CreateSegment(connection, folder, recorder, sequence, count, tenants);
+                await StoreAsync(store, recorder, sequence, count, segment, cancellationToken);
+                (sequence, bytes) = (sequence + count, bytes + segment.Length);
             }
             var word = new UsageEpoch(
-                recorder, Day.ToUnixTimeMilliseconds(), Day, sequence - 1, Day.AddDays(1), HasEnded: true);
+                recorder, Start.ToUnixTimeMilliseconds(), Start, sequence - 1, Start.AddHours(1), HasEnded: true);
             await store.PutAsync(
                 UsageKeys.Epoch(recorder, word.Epoch), UsageSerializer.Write(word), PutMode.Replace, cancellationToken);
         }
@@ -51,10 +45,10 @@ internal static class GeneratedDay
     }
 
     private static byte[] CreateSegment(
-        DuckDBConnection connection, string folder, string recorder, long first, long count, int hour, int tenants)
+        DuckDBConnection connection, string folder, string recorder, long first, long count, int tenants)
     {
         var path = Path.Combine(folder, "segment.parquet");
-        var from = Day.AddHours(hour).ToUnixTimeMilliseconds();
+        var from = Start.ToUnixTimeMilliseconds();
         using var command = connection.CreateCommand();
         command.CommandText = string.Create(CultureInfo.InvariantCulture, $"""
             COPY (
@@ -68,7 +62,7 @@ internal static class GeneratedDay
                 CAST(1000 + floor(random() * 8) * 500 AS BIGINT) * 3000 AS pixels, CAST(1 AS INTEGER) AS results,
                 CAST(200 AS INTEGER) AS status, CAST(15 + random() * 40 AS BIGINT) * 1000 AS duration_us,
                 true AS billable,
-                '{recorder}' AS recorder, CAST({Day.ToUnixTimeMilliseconds()} AS BIGINT) AS epoch,
+                '{recorder}' AS recorder, CAST({Start.ToUnixTimeMilliseconds()} AS BIGINT) AS epoch,
                 CAST({first} + i AS BIGINT) AS sequence, CAST(0 AS BIGINT) AS shift_ms
               FROM range({count}) AS numbers(i)
             ) TO '{path}' (FORMAT parquet, COMPRESSION zstd)
@@ -78,23 +72,22 @@ internal static class GeneratedDay
     }
 
     private static async Task StoreAsync(
-        IObjectStore store, string recorder, long first, long count, int hour, byte[] bytes,
+        IObjectStore store, string recorder, long first, long count, byte[] bytes,
         CancellationToken cancellationToken)
     {
-        var begin = Day.AddHours(hour);
-        var key = UsageKeys.Segment("bench", begin, recorder, Day.ToUnixTimeMilliseconds(), first, first + count - 1);
+        var key = UsageKeys.Segment("bench", Start, recorder, Start.ToUnixTimeMilliseconds(), first, first + count - 1);
         await store.PutAsync(key, bytes, PutMode.Create, cancellationToken);
         var manifest = new UsageManifest
         {
             Recorder = recorder,
-            Epoch = Day.ToUnixTimeMilliseconds(),
+            Epoch = Start.ToUnixTimeMilliseconds(),
             First = first,
             Last = first + count - 1,
             Records = count,
             Bytes = bytes.Length,
             Hash = Convert.ToHexStringLower(SHA256.HashData(bytes)),
-            EarliestAt = begin,
-            LatestAt = begin.AddHours(1).AddMilliseconds(-1),
+            EarliestAt = Start,
+            LatestAt = Start.AddHours(1).AddMilliseconds(-1),
             Schema = UsageColumns.Version,
         };
         await store.PutAsync(

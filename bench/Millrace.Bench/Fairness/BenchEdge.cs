@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Millrace.Bench.SideBySide;
 using Millrace.Core.Identity;
 using Millrace.Core.Usage;
 using Millrace.Edge;
@@ -15,9 +14,9 @@ using Millrace.Identity.Following;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 
-namespace Millrace.Bench.Identity;
+namespace Millrace.Bench.Fairness;
 
-/// <summary>An in-process edge. By default, its converter returns immediately.</summary>
+/// <summary>An in-process edge with a stub converter.</summary>
 internal sealed class BenchEdge : IAsyncDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
@@ -27,65 +26,35 @@ internal sealed class BenchEdge : IAsyncDisposable
     public static readonly Photo FakeImage = new("made.png", Png());
 
     private readonly WebApplication _app;
-    private readonly Uri _address;
 
-    private BenchEdge(string name, WebApplication app)
-    {
-        (Name, _app) = (name, app);
-        _address = new Uri(new Uri(app.Urls.Single()), "/v1/images:convert?width=300&format=jpeg");
-    }
-
-    public string Name { get; }
+    private BenchEdge(WebApplication app) => _app = app;
 
     /// <summary>The URL of the convert endpoint.</summary>
-    public Uri Address => _address;
-
-    public List<double> PerSecond { get; } = [];
-
-    public List<double> Milliseconds { get; } = [];
+    public Uri Address => new(new Uri(_app.Urls.Single()), "/v1/images:convert?width=300&format=jpeg");
 
     /// <summary>Starts an edge.</summary>
-    /// <param name="name">Label in the results table.</param>
-    /// <param name="feed">The identity feed, or null to disable authentication.</param>
-    /// <param name="convert">The converter, or null for one that returns immediately.</param>
-    /// <param name="usage">The usage recorder, or null to disable metering.</param>
     /// <param name="refusals">Receives the server-side duration of each 429 response in milliseconds.</param>
-    /// <param name="add">Registers additional services.</param>
     public static async Task<BenchEdge> StartAsync(
-        string name, IIdentityFeed? feed, CancellationToken cancellationToken, IConverter? convert = null,
-        IUsageRecorder? usage = null, ConcurrentQueue<double>? refusals = null,
-        Action<IServiceCollection>? add = null, params (string Key, string Value)[] settings)
+        IIdentityFeed feed, IConverter converter, ConcurrentQueue<double> refusals,
+        (string Key, string Value)[] settings, CancellationToken cancellationToken)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Configuration.AddInMemoryCollection(settings.ToDictionary(s => s.Key, s => (string?)s.Value));
-        builder.Services.AddSingleton(usage ?? new DiscardingUsageRecorder());
+        builder.Services.AddSingleton<IUsageRecorder>(new DiscardingUsageRecorder());
         builder.Services.AddEdge();
-        if (feed is null) builder.Services.AddEdgeOpen();
-        else builder.Services.AddSingleton(feed).AddEdgeIdentity(seed: 1);
-        add?.Invoke(builder.Services);
+        builder.Services.AddSingleton(feed).AddEdgeIdentity(seed: 1);
 
         // Register the converter last so that it replaces the dispatcher, which would need workers.
-        builder.Services.AddSingleton(convert ?? new InstantConverter());
+        builder.Services.AddSingleton(converter);
         var app = builder.Build();
-        if (refusals is not null) app.Use(next => context => TimeRejectionAsync(context, next, refusals));
+        app.Use(next => context => TimeRejectionAsync(context, next, refusals));
         app.MapEdge();
         await app.StartAsync(cancellationToken);
         while (app.Services.GetService<IdentityCache>() is { Table: null })
             await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
-        return new BenchEdge(name, app);
-    }
-
-    public async Task RunAsync(
-        LoadGenerator load, IReadOnlyList<Photo> photos, int requests, int concurrency, bool isCounted,
-        CancellationToken cancellationToken)
-    {
-        var run = await load.RunAsync(
-            index => (_address, photos[index % photos.Count]), requests, concurrency, cancellationToken);
-        if (!isCounted) return;
-        PerSecond.Add(run.PerSecond);
-        Milliseconds.Add(Statistics.Median(run.Milliseconds));
+        return new BenchEdge(app);
     }
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();
@@ -119,11 +88,4 @@ internal sealed class BenchEdge : IAsyncDisposable
         "IDAT"u8.CopyTo(picture.AsSpan(37));
         return picture;
     }
-}
-
-/// <summary>A stub converter that returns immediately.</summary>
-internal sealed class InstantConverter : IConverter
-{
-    public Task<ConversionOutcome> ConvertAsync(ConversionOrder order, CancellationToken cancellationToken) =>
-        Task.FromResult(BenchEdge.CreateOutcome());
 }

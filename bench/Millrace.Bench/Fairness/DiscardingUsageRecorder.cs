@@ -1,6 +1,6 @@
 using Millrace.Core.Usage;
 
-namespace Millrace.Bench.Identity;
+namespace Millrace.Bench.Fairness;
 
 /// <summary>A recorder that discards all records. Used as the baseline without metering.</summary>
 internal sealed class DiscardingUsageRecorder : IUsageRecorder
