@@ -173,7 +173,8 @@ public sealed partial class MeteringPipeline : IDisposable
     private partial void LogBegan(string recorder, long epoch, int earlier);
 
     [LoggerMessage(8041, LogLevel.Warning,
-        "The usage journal in {Folder} ended with an incomplete record; truncated {Bytes} unacknowledged bytes")]
+        "The usage journal in {Folder} ended with an unreadable record; truncated {Bytes} bytes. If the disk had "
+        + "space, the original file was kept beside that directory with the extension .damaged")]
     private partial void LogCut(string folder, long bytes);
 
     [LoggerMessage(8043, LogLevel.Critical,

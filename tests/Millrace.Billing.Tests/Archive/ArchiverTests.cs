@@ -149,6 +149,26 @@ public sealed class ArchiverTests : IDisposable
         Assert.Equal(cold, _cold.Keys);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Archive_WhenRestoredDataHasNoIdenticalArchivedCopy_KeepsIt(bool isVolumeLost)
+    {
+        await SeedBilledMonthAsync();
+        await ArchiveAsync();
+        await CreateService().RestoreAsync("2026-11-29", "2026-11-29", Cancel);
+        var segment = GetRawObjects().Keys.First(key => key.EndsWith(".parquet", StringComparison.Ordinal));
+        if (!isVolumeLost) _office.Store.Set(ObjectKey.Parse(segment), [1, 2, 3]);
+        foreach (var key in _cold.Keys.Where(key => isVolumeLost && key.EndsWith(".tar", StringComparison.Ordinal)))
+            await _cold.DeleteAsync(ObjectKey.Parse(key), Cancel);
+        var before = GetRawObjects();
+
+        var run = await ArchiveAsync();
+
+        Assert.Equal(before, GetRawObjects());
+        Assert.Single(run.Failures);
+    }
+
     private async Task ArchiveUntilFailureAsync()
     {
         try

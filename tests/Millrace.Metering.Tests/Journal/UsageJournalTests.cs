@@ -52,6 +52,24 @@ public sealed class UsageJournalTests
         Assert.Equal(0, RecoverEntries(folder.Path).Cut);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(200)]
+    public void Recover_WhenTheHeaderOrAnEarlyRecordIsDamaged_KeepsTheFile(int offset)
+    {
+        using var folder = new TestDirectory();
+        using (var recorder = new Recorder(folder.Path, null, null)) recorder.Record(10);
+        var file = Directory.EnumerateFiles(folder.Path, "*.journal", SearchOption.AllDirectories).Min()!;
+        var bytes = File.ReadAllBytes(file);
+        bytes[offset] ^= 0xFF;
+        File.WriteAllBytes(file, bytes);
+
+        Assert.InRange(RecoverEntries(folder.Path).Entries.Count, 0, 9);
+
+        var kept = Directory.GetFiles(Path.Combine(folder.Path, Recorder.Name), "*.damaged");
+        Assert.Contains(kept, path => File.ReadAllBytes(path).AsSpan().SequenceEqual(bytes));
+    }
+
     [Fact]
     public void Record_WhenTheClockIsSetBack_StaysMonotonicAndStoresTheShift()
     {

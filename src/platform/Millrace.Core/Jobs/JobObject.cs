@@ -35,6 +35,10 @@ public readonly record struct JobObject(string TenantSegment, Guid Id, JobPart P
     internal const string SourceName = "source";
     internal const string WatermarkName = "watermark";
 
+    /// <summary>The key of the job's record.</summary>
+    public ObjectKey RecordKey =>
+        ObjectKey.Parse($"{JobKeys.Jobs}{TenantSegment}/{JobKeys.EncodeId(Id)}.{RecordName}");
+
     /// <summary>Parses an object key. Returns null if the key does not belong to a job.</summary>
     public static JobObject? Parse(ObjectKey key)
     {

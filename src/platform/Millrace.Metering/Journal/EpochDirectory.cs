@@ -12,6 +12,9 @@ internal sealed class EpochDirectory
 {
     private const string NameFile = "epoch.json";
 
+    // The errno value ENOSPC, which .NET reports in HResult.
+    private const int NoSpace = 28;
+
     private EpochDirectory(string path, EpochName name) => (Path, Name) = (path, name);
 
     /// <summary>The path of the directory.</summary>
@@ -73,7 +76,10 @@ internal sealed class EpochDirectory
         return scan?.Position.Sequence + 1;
     }
 
-    /// <summary>Finds the last complete record of an inactive epoch and truncates any data after that record.</summary>
+    /// <summary>
+    /// Finds the last complete record of an inactive epoch and truncates any data after that record. Unreadable data is
+    /// usually an interrupted write, but can be damaged records, so its file is kept beside the epoch's directory.
+    /// </summary>
     /// <returns>The last sequence number (0 if there are no records) and the number of bytes truncated.</returns>
     public (long Last, long BytesCut) Recover()
     {
@@ -83,8 +89,10 @@ internal sealed class EpochDirectory
             using var scan = JournalScanner.Open(Path, number, Name.Epoch);
             if (scan is null)
             {
-                cut += CountTrailingBytes(number, 0);
-                File.Delete(JournalFile.GetPath(Path, number));
+                var (path, unreadable) = (JournalFile.GetPath(Path, number), CountTrailingBytes(number, 0));
+                if (unreadable > 0) File.Move(path, GetDamagedPath(number), overwrite: true);
+                else File.Delete(path);
+                cut += unreadable;
                 continue;
             }
             while (scan.MoveNext())
@@ -119,14 +127,31 @@ internal sealed class EpochDirectory
 
     private long Truncate(JournalPosition end)
     {
-        using var file = File.OpenHandle(
-            JournalFile.GetPath(Path, end.Number), FileMode.Open, FileAccess.ReadWrite);
-        if (RandomAccess.GetLength(file) == end.Offset) return 0;
+        var path = JournalFile.GetPath(Path, end.Number);
+        if (new FileInfo(path).Length == end.Offset) return 0;
         var behind = CountTrailingBytes(end.Number, end.Offset);
+        if (behind > 0) KeepCopy(path, GetDamagedPath(end.Number));
+        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite);
         RandomAccess.SetLength(file, end.Offset);
         Disk.Flush(file);
         return behind;
     }
+
+    private static void KeepCopy(string path, string copy)
+    {
+        try
+        {
+            File.Copy(path, copy, overwrite: true);
+        }
+        catch (IOException exception) when (exception.HResult == NoSpace)
+        {
+            // The process must start, because shipping its journal frees space. The caller logs the truncation.
+            File.Delete(copy);
+        }
+    }
+
+    private string GetDamagedPath(int number) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Path}-{number}.damaged");
 
     // Counts the bytes after an offset, excluding the trailing zeros of a preallocated file.
     private long CountTrailingBytes(int number, long offset)

@@ -53,10 +53,10 @@ internal sealed class Archiver(
             run.AddSkippedDay(name, reason);
             return;
         }
-        var packed = chain.Manifests.Where(manifest => manifest.Day == name)
-            .SelectMany(manifest => manifest.Volumes).SelectMany(volume => volume.Files)
-            .DistinctBy(file => file.Key).ToDictionary(file => file.Key, file => file.Hash);
-        var fresh = segments.Where(segment => !packed.ContainsKey(segment.Key.ToString())).ToList();
+        var earlier = chain.Manifests.Where(manifest => manifest.Day == name)
+            .SelectMany(manifest => manifest.Volumes).ToList();
+        var packed = earlier.SelectMany(volume => volume.Files).Select(file => file.Key).ToHashSet();
+        var fresh = segments.Where(segment => !packed.Contains(segment.Key.ToString())).ToList();
         if (fresh.Count > 0)
         {
             var volumes = await PackAsync(day, fresh, run, cancellationToken);
@@ -74,7 +74,11 @@ internal sealed class Archiver(
             if (!isMine) throw new IOException("Another process has updated the archive. Run the command again.");
             run.AddManifest(chain.Manifests[^1]);
         }
-        await RemoveAsync(name, segments, chain, run, cancellationToken);
+        await RemoveAsync(await SelectDueAsync(fresh, cancellationToken), run, cancellationToken);
+        var restored = await SelectDueAsync(segments.Except(fresh), cancellationToken);
+        if (await FindMismatchAsync(restored, earlier, cancellationToken) is { } mismatch)
+            run.AddSkippedDay(name, mismatch);
+        else await RemoveAsync(restored, run, cancellationToken);
     }
 
     private async Task<string?> GetSkipReasonAsync(DateTimeOffset day, CancellationToken cancellationToken)
@@ -148,18 +152,44 @@ internal sealed class Archiver(
         }
     }
 
-    // Delete each segment before its manifest. Segments are discovered through their manifests, so a crash in the
-    // opposite order would leave an orphaned segment.
-    private async Task RemoveAsync(
-        string day, List<RawSegment> segments, ArchiveChain chain, ArchiveRun run, CancellationToken cancellationToken)
+    private async Task<List<RawSegment>> SelectDueAsync(
+        IEnumerable<RawSegment> segments, CancellationToken cancellationToken)
     {
-        var packed = chain.Manifests.Where(manifest => manifest.Day == day)
-            .SelectMany(manifest => manifest.Volumes).SelectMany(volume => volume.Files).Select(file => file.Key)
-            .ToHashSet(StringComparer.Ordinal);
-        foreach (var segment in segments.Where(segment => packed.Contains(segment.Key.ToString())))
+        List<RawSegment> due = [];
+        foreach (var segment in segments)
         {
             var head = await hot.HeadAsync(segment.Key, cancellationToken);
-            if (head is { } found && found.ModifiedAt + options.RestoredFor > time.GetUtcNow()) continue;
+            if (head is not { } found || found.ModifiedAt + options.RestoredFor <= time.GetUtcNow()) due.Add(segment);
+        }
+        return due;
+    }
+
+    // A manifest of an earlier run does not prove that its volumes still exist, or that a key still has the same data.
+    private async Task<string?> FindMismatchAsync(
+        List<RawSegment> segments, List<ArchiveVolume> volumes, CancellationToken cancellationToken)
+    {
+        var keys = segments.Select(segment => segment.Key.ToString()).ToHashSet();
+        foreach (var volume in volumes.Where(volume => volume.Files.Any(file => keys.Contains(file.Key))))
+        {
+            if (await VolumeReader.ReadAsync(cold.Objects, volume, take: null, cancellationToken) is [var fault, ..])
+                return $"{fault} The main store keeps its copy of the day until the volume has been restored";
+            foreach (var file in volume.Files.Where(file => keys.Contains(file.Key)))
+            {
+                var bytes = await SmallObjects.ReadAsync(
+                    hot, ObjectKey.Parse(file.Key), int.MaxValue, cancellationToken);
+                if (bytes is not null && SmallObjects.Hash(bytes) != file.Hash)
+                    return $"'{file.Key}' differs from its archived copy. Delete it if the archived copy is correct";
+            }
+        }
+        return null;
+    }
+
+    // Delete each segment before its manifest. Segments are discovered through their manifests, so a crash in the
+    // opposite order would leave an orphaned segment.
+    private async Task RemoveAsync(List<RawSegment> segments, ArchiveRun run, CancellationToken cancellationToken)
+    {
+        foreach (var segment in segments)
+        {
             await hot.DeleteAsync(segment.Key, cancellationToken);
             await hot.DeleteAsync(UsageKeys.Manifest(segment.Key), cancellationToken);
             run.RecordRemovedSegment();

@@ -1,4 +1,5 @@
 using Millrace.Core.Jobs;
+using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Api.Jobs.Cleanup;
 using Millrace.Edge.Internal;
@@ -29,6 +30,23 @@ public sealed class JobSweepTests
         Assert.Equal(
             ["claim", "job", "outcome"], expired.Select(key => key[(key.LastIndexOf('.') + 1)..]));
         Assert.Empty(server.Keys);
+    }
+
+    [Fact]
+    public async Task Sweep_WhenTheListingOmitsTheRecord_KeepsTheResult()
+    {
+        await using var server = await JobServer.StartAsync();
+        var ticket = await SubmitAsync(server, "?width=20&keepSeconds=172800");
+        await server.ClaimAsync(ticket);
+        await server.EndAsync(ticket);
+        var before = server.Keys;
+        var listed = before.Select(key => JobObject.Parse(ObjectKey.Parse(key))!.Value)
+            .Where(part => part.Part != JobPart.Record);
+        server.Parts.Time.Shift(TimeSpan.FromHours(30));
+
+        await ((JobExpiry)server.App.Services.GetService(typeof(JobExpiry))!).SweepAsync([.. listed], Cancel);
+
+        Assert.Equal(before, server.Keys);
     }
 
     [Fact]

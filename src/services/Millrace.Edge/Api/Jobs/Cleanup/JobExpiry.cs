@@ -25,6 +25,14 @@ internal sealed partial class JobExpiry(
         var kinds = parts.Select(part => part.Part).ToHashSet();
         var (id, now) = (parts[0].Id, time.GetUtcNow());
         var step = JobSweepPolicy.Decide(id, kinds, null, now, _rules);
+
+        // A listing can omit objects, so only a read proves that the job was never accepted.
+        if (step == SweepStep.Forget && !kinds.Contains(JobPart.Record)
+            && await store.HeadAsync(parts[0].RecordKey, cancellationToken) is not null)
+        {
+            return await SweepAsync(
+                [.. parts, parts[0] with { Part = JobPart.Record, Key = parts[0].RecordKey }], cancellationToken);
+        }
         JobRecord? record = null;
         if (step == SweepStep.Read)
         {
