@@ -33,9 +33,9 @@ public sealed class FileKillTests
 
         Assert.InRange(acknowledged, Kills, int.MaxValue);
 
-        // The sweep must delete only the orphaned files of the killed processes.
+        // The sweep must remove only the orphaned files of the killed processes.
         folder.Time = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddDays(1));
-        Assert.InRange(await folder.Open().SweepAsync(CancellationToken.None), 0, Kills * 4);
+        Assert.InRange((await folder.Open().SweepAsync(CancellationToken.None)).SetAside, 0, Kills * 4);
         await VerifyAsync(store, $"life-{Kills - 1}/", last);
     }
 

@@ -278,12 +278,12 @@ public sealed class FileObjectStoreTests
         var late = await sweeper.SweepAsync(Token);
         held.Connection.Execute("ROLLBACK");
 
-        Assert.Equal((0, 0, PutOutcome.Stored), (early, late, await put));
+        Assert.Equal((default, default, PutOutcome.Stored), (early, late, await put));
         Assert.Equal(2 * half.Length, (await store.GetAsync("a"))!.Length);
     }
 
     [Fact]
-    public async Task Sweep_DeletesOnlyOldOrphanedFiles()
+    public async Task Sweep_SetsAsideOnlyOldOrphanedFiles()
     {
         var time = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
         using var folder = new StoreDirectory { Time = time };
@@ -291,15 +291,66 @@ public sealed class FileObjectStoreTests
         await store.PutAsync("long", Long);
         var orphan = folder.CreateOrphan(new string('a', 32), time.GetUtcNow());
         File.Copy(orphan, Path.Combine(Path.GetDirectoryName(orphan)!, ".DS_Store"));
-        Assert.Equal(0, await store.SweepAsync(CancellationToken.None));
+        Assert.Equal(default, await store.SweepAsync(CancellationToken.None));
 
         time.Advance(folder.Options.OrphanAge + TimeSpan.FromMinutes(1));
         var young = folder.CreateOrphan(new string('f', 32), time.GetUtcNow());
 
-        Assert.Equal(1, await store.SweepAsync(CancellationToken.None));
+        Assert.Equal(new(Deleted: 0, SetAside: 1), await store.SweepAsync(CancellationToken.None));
         Assert.Equal(3, folder.Contents.Count());
         Assert.Contains(young, folder.Contents);
         Assert.Equal(Long, await store.GetAsync("long"));
+    }
+
+    [Fact]
+    public async Task Sweep_DeletesTheFileOfItsOwnFailedWrite()
+    {
+        var time = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
+        using var folder = new StoreDirectory { Time = time };
+        var store = folder.Open();
+        using var table = folder.OpenDatabase();
+        table.Connection.Execute("CREATE TRIGGER fail BEFORE INSERT ON objects BEGIN SELECT RAISE(ABORT, 'no'); END");
+        await Assert.ThrowsAsync<ObjectStoreException>(() => store.PutAsync("long", Long));
+        time.Advance(folder.Options.OrphanAge * 2);
+
+        Assert.Equal(new(Deleted: 1, SetAside: 0), await store.SweepAsync(Token));
+        Assert.Empty(folder.Contents);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task SetAsideFile_WhoseRowReturns_IsBroughtBackByASweepOrARead(bool sweeps)
+    {
+        var time = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
+        using var folder = new StoreDirectory { Time = time };
+        var store = folder.Open();
+        await store.PutAsync("long", Long);
+        using var table = folder.OpenDatabase();
+        var row = table.Read(ObjectKey.Parse("long"))!;
+        table.Remove(row.Head.Key);
+        time.Advance(folder.Options.OrphanAge * 2);
+        Assert.Equal(new(Deleted: 0, SetAside: 1), await store.SweepAsync(Token));
+        Assert.NotNull(store.DescribeSetAside());
+
+        table.Replace(row);
+        if (sweeps) await store.SweepAsync(Token);
+        else Assert.Equal(Long, await store.GetAsync("long"));
+
+        Assert.Single(folder.Contents);
+        Assert.Null(store.DescribeSetAside());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Open_WithFilesButAMissingOrEmptyDatabase_IsRejected(bool isEmpty)
+    {
+        using var folder = new StoreDirectory();
+        folder.CreateOrphan(new string('a', 32), DateTimeOffset.UnixEpoch);
+        if (isEmpty) File.WriteAllBytes(Path.Combine(folder.Options.Folder, FileObjectStore.DatabaseName), []);
+
+        Assert.Equal(ObjectStoreFault.Refused, Assert.Throws<ObjectStoreException>(folder.Open).Fault);
     }
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
@@ -15,13 +16,23 @@ internal sealed class ContentFiles : IDisposable
     /// </summary>
     public const int DirectoryCount = 256;
 
-    private const string RootName = "contents";
+    /// <summary>The directory in the store that contains the files with unique IDs.</summary>
+    public const string RootName = "contents";
+
+    /// <summary>The directory in the store for files that have no row, but are not known to be garbage.</summary>
+    public const string AsideName = "set-aside";
+
     private const uint DirectoryMode = 0x1C0; // 0700
     private const uint FileMode = 0x180; // 0600
 
+    private readonly string _store;
     private readonly string _path;
     private readonly SafeFileHandle _root;
     private readonly SafeFileHandle?[] _directories = new SafeFileHandle?[DirectoryCount];
+
+    // The files that this process has not committed yet, or has failed to delete. Only these are known to be garbage if
+    // they have no row. Any other file may belong to a newer database than the one that is open.
+    private readonly ConcurrentDictionary<string, bool> _disposable = new(StringComparer.Ordinal);
 
     /// <summary>
     /// Opens the store's directory, creating it if necessary. The directory itself may be a symbolic link, but its
@@ -30,7 +41,8 @@ internal sealed class ContentFiles : IDisposable
     /// <exception cref="IOException">The directory cannot be opened or created.</exception>
     public ContentFiles(string path)
     {
-        _path = Path.Combine(Path.GetFullPath(path), RootName);
+        _store = Path.GetFullPath(path);
+        _path = Path.Combine(_store, RootName);
 
         // The store supports only Linux. This check satisfies the platform compatibility analyzer.
         if (!OperatingSystem.IsWindows())
@@ -59,8 +71,15 @@ internal sealed class ContentFiles : IDisposable
 
         // If the file system does not support locks, only the minimum orphan age protects the file.
         _ = Posix.Lock(file, Posix.LockShared);
+        _disposable[id] = true;
         return file;
     }
+
+    /// <summary>Records that the write of a file has been committed.</summary>
+    public void MarkCommitted(string id) => _disposable.TryRemove(id, out _);
+
+    /// <summary>Records that a file's row has been deleted, so that a sweep may retry the file's deletion.</summary>
+    public void MarkGarbage(string id) => _disposable[id] = true;
 
     /// <summary>Flushes a file and its directory entry to disk.</summary>
     public void Flush(string id, SafeFileHandle file)
@@ -82,32 +101,49 @@ internal sealed class ContentFiles : IDisposable
     {
         if (Posix.Remove(GetDirectory(id), id, 0) != 0 && !IsNoEntry)
             throw DiskFailure.FromLastError($"remove '{GetPath(id)}'");
+        _disposable.TryRemove(id, out _);
     }
 
-    /// <summary>Deletes a file that no row references, unless a write in progress still has it open.</summary>
+    /// <summary>
+    /// Deletes a file that no row references if it is known to be garbage, and otherwise sets it aside. A file that a
+    /// write in progress has open stays.
+    /// </summary>
     /// <param name="hasRow">
     /// Checked again after the file is locked, because the row may have been committed in the meantime.
     /// </param>
-    /// <returns>True if the file was deleted.</returns>
-    public bool RemoveOrphan(string id, Func<string, bool> hasRow)
+    public OrphanCounts RemoveOrphan(string id, Func<string, bool> hasRow)
     {
         using var file = Open(id);
         if (file is null || (Posix.Lock(file, Posix.LockExclusive) != 0 && IsLockedElsewhere) || hasRow(id))
-            return false;
-        Remove(id);
-        return true;
+            return default;
+        if (_disposable.ContainsKey(id))
+        {
+            Remove(id);
+            return new(Deleted: 1, SetAside: 0);
+        }
+        using var aside = OpenAside();
+        return new(Deleted: 0, SetAside: TryMove(id, GetDirectory(id), aside) ? 1 : 0);
     }
+
+    /// <summary>Returns a file from the set-aside directory, if it is there.</summary>
+    public void BringBack(string id)
+    {
+        if (!File.Exists(Path.Combine(_store, AsideName, id))) return;
+        using var aside = OpenAside();
+        _ = TryMove(id, aside, GetDirectory(id));
+    }
+
+    /// <summary>Lists the files in a store's set-aside directory.</summary>
+    public static IEnumerable<FileInfo> ListAside(string store) => List(Path.Combine(store, AsideName), "*");
+
+    /// <summary>Returns whether a store's directory has any content file.</summary>
+    public static bool HasAny(string store) =>
+        Enumerable.Range(0, DirectoryCount).Any(folder => List(Path.Combine(store, RootName), folder).Any());
 
     /// <summary>Lists the files in a subdirectory that were last modified before the given time.</summary>
     /// <param name="folder">The subdirectory index, from 0 to 255.</param>
-    public List<string> ListOlderThan(int folder, DateTimeOffset before)
-    {
-        var path = Path.Combine(_path, GetDirectoryName(folder));
-        if (!Directory.Exists(path)) return [];
-        return [.. new DirectoryInfo(path).EnumerateFiles(GetDirectoryName(folder) + "*")
-            .Where(file => Guid.TryParseExact(file.Name, "N", out _))
-            .Where(file => file.LastWriteTimeUtc < before.UtcDateTime).Select(file => file.Name)];
-    }
+    public List<string> ListOlderThan(int folder, DateTimeOffset before) =>
+        [.. List(_path, folder).Where(file => file.LastWriteTimeUtc < before.UtcDateTime).Select(file => file.Name)];
 
     public void Dispose()
     {
@@ -120,6 +156,27 @@ internal sealed class ContentFiles : IDisposable
     private static bool IsNoEntry => Marshal.GetLastPInvokeError() == Posix.NoEntry;
 
     private static string GetDirectoryName(int folder) => folder.ToString("x2", CultureInfo.InvariantCulture);
+
+    private static IEnumerable<FileInfo> List(string root, int folder) =>
+        List(Path.Combine(root, GetDirectoryName(folder)), GetDirectoryName(folder) + "*");
+
+    private static IEnumerable<FileInfo> List(string path, string pattern) => Directory.Exists(path)
+        ? new DirectoryInfo(path).EnumerateFiles(pattern).Where(file => Guid.TryParseExact(file.Name, "N", out _))
+        : [];
+
+    private bool TryMove(string id, SafeFileHandle from, SafeFileHandle to)
+    {
+        if (Posix.Rename(from, id, to, id) == 0) return true;
+        return IsNoEntry ? false : throw DiskFailure.FromLastError($"move '{GetPath(id)}' to or from '{AsideName}'");
+    }
+
+    private SafeFileHandle OpenAside()
+    {
+        using var store = OpenPath(_store);
+        return store.IsInvalid
+            ? throw DiskFailure.FromLastError($"open '{_store}'")
+            : OpenOrCreateDirectory(store, AsideName);
+    }
 
     private string GetPath(string id) => $"{_path}/{id[..2]}/{id}";
 
@@ -149,4 +206,10 @@ internal sealed class ContentFiles : IDisposable
         using var unused = new SafeFileHandle(-1, ownsHandle: false);
         return Posix.Open(unused, Path.Combine(Path.GetFullPath(path), "."), Posix.ReadDirectory, 0);
     }
+}
+
+/// <summary>The numbers of files without a row that a sweep has deleted and has set aside.</summary>
+internal readonly record struct OrphanCounts(int Deleted, int SetAside)
+{
+    public OrphanCounts Add(OrphanCounts other) => new(Deleted + other.Deleted, SetAside + other.SetAside);
 }

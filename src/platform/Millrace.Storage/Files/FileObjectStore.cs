@@ -14,6 +14,9 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     /// <summary>The name of the database file in the store's directory.</summary>
     internal const string DatabaseName = "objects.db";
 
+    /// <summary>The directory in the store for files that the database does not list.</summary>
+    public const string AsideName = ContentFiles.AsideName;
+
     private const int PageObjects = 256;
 
     // A read is retried if the row's file is missing, because the object may have just been replaced or deleted.
@@ -21,6 +24,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
 
     private readonly FileObjectStoreOptions _options;
     private readonly TimeProvider _time;
+    private readonly DateTimeOffset _openedAt;
     private readonly DiskThreads _disk;
     private readonly DiskSpaceGuard _space;
     private readonly ContentFiles _files;
@@ -32,8 +36,9 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     /// <exception cref="IOException">The directory cannot be opened or created.</exception>
     public FileObjectStore(IOptions<FileObjectStoreOptions> options, TimeProvider time, Func<Guid> newId)
     {
-        (_options, _time) = (options.Value, time);
+        (_options, _time, _openedAt) = (options.Value, time, time.GetUtcNow());
         ThrowIfLegacyLayout(_options.Folder);
+        ThrowIfDatabaseIsLost(_options);
         _files = new ContentFiles(_options.Folder);
         _space = new DiskSpaceGuard(_options);
         _database = new ObjectDatabase(Path.Combine(Path.GetFullPath(_options.Folder), DatabaseName), _options.Timeout);
@@ -46,7 +51,20 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
 
     /// <summary>Returns whether a store has been created with these settings.</summary>
     public static bool Exists(FileObjectStoreOptions options) =>
-        options.Folder.Length > 0 && File.Exists(Path.Combine(options.Folder, DatabaseName));
+        options.Folder.Length > 0
+        && new FileInfo(Path.Combine(options.Folder, DatabaseName)) is { Exists: true, Length: > 0 };
+
+    /// <summary>Returns a warning that says what to do about set-aside files, or null if there are none.</summary>
+    public string? DescribeSetAside()
+    {
+        var (count, bytes) = ContentFiles.ListAside(_options.Folder)
+            .Aggregate((Count: 0, Bytes: 0L), (sum, file) => (sum.Count + 1, sum.Bytes + file.Length));
+        return count == 0
+            ? null
+            : $"'{Path.Combine(_options.Folder, AsideName)}' has {count} files ({bytes} bytes) that {DatabaseName} "
+                + "does not list. If the database was replaced by an older copy, stop the server and put the newer one "
+                + "back, which also returns the files. A few files can remain from a crash, and can be deleted.";
+    }
 
     public async Task<PutOutcome> PutAsync(
         ObjectKey key, Stream content, long length, PutMode mode, CancellationToken cancellationToken)
@@ -59,7 +77,9 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
             return await PutAsync(new ObjectRow(CreateHead(key, length), null, bytes), mode, cancellationToken);
         }
         using var file = await _transfer.WriteAsync(content, length, cancellationToken);
-        return await PutAsync(new ObjectRow(CreateHead(key, length), file.Id, null), mode, cancellationToken);
+        var outcome = await PutAsync(new ObjectRow(CreateHead(key, length), file.Id, null), mode, cancellationToken);
+        if (outcome == PutOutcome.Stored) _files.MarkCommitted(file.Id);
+        return outcome;
     }
 
     public Task<StoredObject?> GetAsync(ObjectKey key, ByteRange? range, CancellationToken cancellationToken) =>
@@ -117,17 +137,30 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
         _files.Dispose();
     }
 
-    /// <summary>Deletes orphaned files left by interrupted writes and failed deletions.</summary>
-    /// <returns>The number of files deleted.</returns>
-    internal async Task<int> SweepAsync(CancellationToken cancellationToken)
+    /// <summary>Removes the files that have no row, and returns the set-aside files that have one again.</summary>
+    internal async Task<OrphanCounts> SweepAsync(CancellationToken cancellationToken)
     {
-        var count = 0;
+        var aside = await _disk.RunAsync(
+            () => ContentFiles.ListAside(_options.Folder).Select(file => file.Name).ToList(), cancellationToken);
+        foreach (var ids in aside.Chunk(PageObjects)) await _disk.RunAsync(() => BringBack(ids), cancellationToken);
+        var counts = default(OrphanCounts);
         for (var folder = 0; folder < ContentFiles.DirectoryCount; folder++)
         {
             var each = folder;
-            count += await _disk.RunAsync(() => Sweep(each), cancellationToken);
+            counts = counts.Add(await _disk.RunAsync(() => Sweep(each), cancellationToken));
         }
-        return count;
+        return counts;
+    }
+
+    // The files are checked first, because another process may be creating the store.
+    private static void ThrowIfDatabaseIsLost(FileObjectStoreOptions options)
+    {
+        if (!ContentFiles.HasAny(options.Folder) || Exists(options)) return;
+        throw new ObjectStoreException(
+            ObjectStoreFault.Refused,
+            $"'{options.Folder}' has stored files, but their database {DatabaseName} is missing or empty. Put it back, "
+            + "or restore a backup. To start with an empty store instead, move "
+            + $"'{Path.Combine(options.Folder, ContentFiles.RootName)}' away.");
     }
 
     // A ".tmp" directory indicates the legacy layout without a database, whose objects this version cannot read.
@@ -140,13 +173,22 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
             + "another location, where the older version can still read it.");
     }
 
-    // A file that is still being written is never deleted, because it is both locked and too recent. Either condition
-    // alone is sufficient.
-    private int Sweep(int folder)
+    // A file that is still being written is never deleted, because it is both locked and too recent. A file from before
+    // the store was opened can only be set aside, which a read reverses, so an older database is reported at startup.
+    private OrphanCounts Sweep(int folder)
     {
-        var old = _files.ListOlderThan(folder, _time.GetUtcNow() - _options.OrphanAge);
-        var orphans = _database.Read(table => old.FindAll(id => !table.HasFile(id)));
-        return orphans.Count(id => _files.RemoveOrphan(id, file => _database.Read(table => table.HasFile(file))));
+        var before = _time.GetUtcNow() - _options.OrphanAge;
+        var old = _files.ListOlderThan(folder, before > _openedAt ? before : _openedAt);
+        return _database.Read(table => old.FindAll(id => !table.HasFile(id))).Aggregate(
+            default(OrphanCounts),
+            (sum, id) => sum.Add(_files.RemoveOrphan(id, file => _database.Read(table => table.HasFile(file)))));
+    }
+
+    private int BringBack(string[] ids)
+    {
+        var listed = _database.Read(table => Array.FindAll(ids, table.HasFile));
+        Array.ForEach(listed, _files.BringBack);
+        return listed.Length;
     }
 
     private StoredObject? Open(ObjectKey key, ByteRange? range)
@@ -159,6 +201,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
                 return new StoredObject(row.Head, new MemoryStream(bytes, (int)offset, (int)length, writable: false));
             if (_files.Open(row.File!) is { } file)
                 return new StoredObject(row.Head, FileRangeStream.Open(file, $"{key}", offset, length, _disk));
+            _files.BringBack(row.File!);
         }
         throw new ObjectStoreException(
             ObjectStoreFault.Broken,
@@ -187,6 +230,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     private async Task DeleteFileAsync(string? file)
     {
         if (file is null) return;
+        _files.MarkGarbage(file);
         try
         {
             await _disk.RunAsync(

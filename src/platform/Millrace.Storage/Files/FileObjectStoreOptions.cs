@@ -41,8 +41,8 @@ public sealed record FileObjectStoreOptions
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Minimum age at which an orphaned file is deleted. A file that is still being written is never deleted. Range: 1
-    /// min to 7 days. Default: 1 h.
+    /// Minimum age at which the file of a failed write is deleted. Any other file that the database does not list is
+    /// moved to <c>set-aside</c>. Range: 1 min to 7 days. Default: 1 h.
     /// </summary>
     [Range(typeof(TimeSpan), "00:01:00", "7.00:00:00")]
     public TimeSpan OrphanAge { get; init; } = TimeSpan.FromHours(1);

@@ -1,11 +1,10 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Objects;
 
 namespace Millrace.Storage.Files;
 
-/// <summary>Deletes orphaned content files at startup and then periodically.</summary>
+/// <summary>Removes orphaned content files at startup and then periodically.</summary>
 internal sealed partial class OrphanSweepService(
     FileObjectStore store, IOptions<FileObjectStoreOptions> options, TimeProvider time,
     ILogger<OrphanSweepService> logger) : BackgroundService
@@ -28,10 +27,11 @@ internal sealed partial class OrphanSweepService(
     {
         try
         {
-            var count = await store.SweepAsync(cancellationToken);
-            if (count > 0) LogSwept(count);
+            var (deleted, setAside) = await store.SweepAsync(cancellationToken);
+            if (deleted > 0) LogSwept(deleted);
+            if (setAside > 0 && store.DescribeSetAside() is { } warning) LogSetAside(warning);
         }
-        catch (ObjectStoreException exception)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             LogFailed(exception.Message);
         }
@@ -42,4 +42,7 @@ internal sealed partial class OrphanSweepService(
 
     [LoggerMessage(5001, LogLevel.Warning, "Could not delete orphaned files; the next cleanup will retry. {Reason}")]
     private partial void LogFailed(string reason);
+
+    [LoggerMessage(5002, LogLevel.Warning, "{Warning}")]
+    private partial void LogSetAside(string warning);
 }

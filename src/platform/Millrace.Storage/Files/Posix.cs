@@ -58,6 +58,9 @@ internal static partial class Posix
     [LibraryImport("libc", EntryPoint = "unlinkat", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Remove(SafeFileHandle folder, string name, int flags);
 
+    [LibraryImport("libc", EntryPoint = "renameat", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int Rename(SafeFileHandle fromFolder, string fromName, SafeFileHandle folder, string name);
+
     /// <summary>
     /// Takes an advisory lock, which is held until the file is closed or the process exits. Fails if a conflicting lock
     /// is held.
