@@ -1,3 +1,4 @@
+using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 using Millrace.Testing;
 using static Millrace.Core.Tests.Originals.LibraryHarness;
@@ -68,6 +69,22 @@ public sealed class OriginalBulkTests
             Task<string?> MoveAsync() =>
                 new OriginalTransfer(from.Open(), to.Open()).MoveAsync(Tenant, original, Cancel);
         }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Transfer_ToAStoreWithTheSameIndex_DeletesOnlyIfThatStoreIsACopy(bool isCopy)
+    {
+        var original = (await PutAsync(_harness.Open(), "a", "one")).After!;
+        var to = isCopy ? new LibraryHarness() : _harness;
+        foreach (var key in _harness.Store.Keys.Select(ObjectKey.Parse)) to.Store.Set(key, _harness.Store.Bytes(key)!);
+
+        var reason = await new OriginalTransfer(_harness.Open(), to.Open()).MoveAsync(Tenant, original, Cancel);
+
+        Assert.Equal("one", await ReadAsync(to.Open(), "a"));
+        Assert.Equal((isCopy, isCopy), (reason is null, await ReadAsync(_harness.Open(), "a") is null));
+        Assert.Equal(0, to.Count("probes"));
     }
 
     [Fact]

@@ -65,7 +65,7 @@ public sealed class BackupTests : IDisposable
         Assert.Contains("BAD  original '7'", Encoding.UTF8.GetString(output), StringComparison.Ordinal);
 
         // The intact file is not copied again.
-        await RunAsync(0, "backup", "data");
+        await RunAsync(1, "backup", "data");
         await RunAsync(2, "restore", "data");
         await RunAsync(0, "restore", "intact");
         Assert.Equal(CreateFile(7), await File.ReadAllBytesAsync(Find("intact/objects/contents"), Cancel));

@@ -17,7 +17,7 @@ public sealed partial class FirstStartTests
     private static readonly string[] Steps =
     [
         "millrace.lock", ".gitignore", "operator.secret", "management/management.seal", "management/management.db",
-        "first.key", "management.url", "queue/queue.db", "objects/objects.db", "ledger/ledger.db",
+        "first.key", "management.url", "objects/objects.db", "objects.id", "queue/queue.db", "ledger/ledger.db",
     ];
 
     private static readonly UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Text;
 using System.Text.Json.Nodes;
 using Amazon.Runtime;
 using Amazon.S3;
@@ -8,7 +9,7 @@ using Millrace.Testing;
 
 namespace Millrace.Tests.Serve;
 
-/// <summary>Tests two servers that have their own object stores and share an S3 bucket for originals.</summary>
+/// <summary>Tests servers that store their originals in a shared S3 bucket.</summary>
 [Trait("Length", "long")]
 public sealed class SharedOriginalsTests
 {
@@ -21,10 +22,7 @@ public sealed class SharedOriginalsTests
     {
         using var folder = new TemporaryDirectory();
         await using var swift = await SwiftCluster.StartAsync(folder.Path, 1, Cancel);
-        using var s3 = new AmazonS3Client(
-            new BasicAWSCredentials(SwiftCluster.AccessKey, SwiftCluster.SecretKey),
-            new AmazonS3Config { ServiceURL = swift.Endpoint.AbsoluteUri, ForcePathStyle = true });
-        await s3.PutBucketAsync(Bucket, Cancel);
+        await CreateBucketAsync(swift.Endpoint);
         await using var first = await StartAsync(swift.Endpoint);
         await using var second = await StartAsync(swift.Endpoint);
         var photo = TestFiles.Photo("p16-fossa.jpg");
@@ -50,10 +48,78 @@ public sealed class SharedOriginalsTests
             "the first server notices the deletion");
     }
 
+    [Fact]
+    public async Task OneBucket_UnderTwoNames_IsOneStore()
+    {
+        using var data = new TemporaryDirectory();
+        using var folder = new TemporaryDirectory();
+        await using var swift = await SwiftCluster.StartAsync(folder.Path, 1, Cancel);
+        await CreateBucketAsync(swift.Endpoint);
+        (string, string)[] environment =
+        [
+            .. GetEnvironment(new($"http://localhost:{swift.Endpoint.Port}/")), ("Storage__S3__Bucket", Bucket),
+            ("Storage__S3__Endpoint", swift.Endpoint.AbsoluteUri.TrimEnd('/')),
+            ("Storage__S3__AllowRacingCreates", "true"),
+        ];
+        await using var server = MillraceProcess.Start(
+            ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--kernels", "1"], environment);
+        using var client = await KeyedClient.ConnectAsync(server);
+        await DataDirectories.PutAsync(client, "a");
+
+        var doctor = await MillraceProcess.RunAsync(["doctor", "--scan", "--data", data.Path], null, environment);
+        var report = await client.GetFromJsonAsync<JsonNode>("/v1/account/usage-report", Cancel);
+        var migrate = await MillraceProcess.RunAsync(["originals", "migrate", "--data", data.Path], null, environment);
+        await using var second = await Service.StartAsync(["--kernels", "1"], "{}", environment);
+
+        await DataDirectories.AssertOriginalsAsync(client, "a");
+        Assert.Equal((2, DataDirectories.GetImage("a").Length), (migrate.ExitCode, (int)report!["storage"]!["bytes"]!));
+        Assert.Contains(" 1 originals", Encoding.UTF8.GetString(doctor.Output));
+        Assert.DoesNotContain("originals migrate", Encoding.UTF8.GetString(doctor.Output) + second.Process.Errors);
+    }
+
+    [Fact]
+    public async Task Server_ThatMovesToABucket_KeepsItsOriginalsAndItsBackup()
+    {
+        using var all = new DataDirectories();
+        using var folder = new TemporaryDirectory();
+        await using var swift = await SwiftCluster.StartAsync(folder.Path, 1, Cancel);
+        await CreateBucketAsync(swift.Endpoint);
+        await all.UploadAsync("data", "a");
+        await all.RunAsync(0, "backup", "data");
+
+        // Both settings name the bucket, which replaces the local store.
+        (string, string)[] environment =
+        [
+            .. GetEnvironment(swift.Endpoint), ("Storage__S3__Bucket", Bucket),
+            ("Storage__S3__Endpoint", swift.Endpoint.AbsoluteUri), ("Storage__S3__AllowRacingCreates", "true"),
+        ];
+        await using var server = MillraceProcess.Start(
+            ["serve", "--urls", "http://127.0.0.1:0", "--data", all["data"], "--open", "--kernels", "1"], environment);
+        using var client = await Service.ConnectAsync(server);
+        var run = await MillraceProcess.RunAsync(["originals", "migrate", "--data", all["data"]], null, environment);
+
+        Assert.True(run.ExitCode == 0, run.Errors);
+        await DataDirectories.AssertOriginalsAsync(client, "a");
+        await all.RunAsync(0, "backup", "data");
+    }
+
+    private static async Task CreateBucketAsync(Uri endpoint)
+    {
+        using var s3 = new AmazonS3Client(
+            new BasicAWSCredentials(SwiftCluster.AccessKey, SwiftCluster.SecretKey),
+            new AmazonS3Config { ServiceURL = endpoint.AbsoluteUri, ForcePathStyle = true });
+        await s3.PutBucketAsync(Bucket, Cancel);
+    }
+
     // Swift's creates are not atomic, so only one server writes at a time.
-    private static Task<Service> StartAsync(Uri endpoint) => Service.StartAsync(
-        ["--kernels", "1"], "{}", ("Storage__Originals__Region", "eu"), ("Storage__Originals__S3__Bucket", Bucket),
+    private static Task<Service> StartAsync(Uri endpoint) =>
+        Service.StartAsync(["--kernels", "1"], "{}", GetEnvironment(endpoint));
+
+    private static (string, string)[] GetEnvironment(Uri endpoint) =>
+    [
+        ("Storage__Originals__Region", "eu"), ("Storage__Originals__S3__Bucket", Bucket),
         ("Storage__Originals__S3__Endpoint", endpoint.AbsoluteUri),
         ("Storage__Originals__S3__AllowRacingCreates", "true"), ("AWS_ACCESS_KEY_ID", SwiftCluster.AccessKey),
-        ("AWS_SECRET_ACCESS_KEY", SwiftCluster.SecretKey), ("AWS_EC2_METADATA_DISABLED", "true"));
+        ("AWS_SECRET_ACCESS_KEY", SwiftCluster.SecretKey), ("AWS_EC2_METADATA_DISABLED", "true"),
+    ];
 }

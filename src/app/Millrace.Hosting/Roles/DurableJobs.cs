@@ -35,7 +35,8 @@ internal static class DurableJobs
         AddStoreIdentity(builder.Services);
     }
 
-    private static void AddStoreIdentity(IServiceCollection services)
+    /// <summary>Gives the store an ID, by which workers and billing recognize it under any URL.</summary>
+    public static void AddStoreIdentity(IServiceCollection services)
     {
         services.AddSingleton(StoreIdentity.CreateUnread());
         services.AddHostedService<StoreIdentityRefresher>();

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
@@ -19,7 +20,7 @@ internal sealed class HiddenOriginals : IDisposable
     private readonly FileObjectStore? _files;
     private readonly ITenantDirectory? _tenants;
     private readonly OriginalLibraries _libraries;
-    private readonly List<OriginalLibrary> _sources = [];
+    private IReadOnlyList<OriginalLibrary>? _sources;
 
     /// <param name="services">The services of a process that has an object store.</param>
     /// <exception cref="IOException">The file store cannot be opened.</exception>
@@ -32,25 +33,30 @@ internal sealed class HiddenOriginals : IDisposable
         var files = services.GetRequiredService<IConfiguration>().GetSection(FileObjectStoreOptions.Section)
             .Get<FileObjectStoreOptions>();
         if (services.GetService<S3ObjectStore>() is not null && files is not null && FileObjectStore.Exists(files))
-        {
             _files = new(Options.Create(files), time, () => new Guid(RandomNumberGenerator.GetBytes(IdBytes)));
-            _sources.Add(new(_files, time));
-        }
-        _sources.AddRange(_libraries.All.SkipLast(1));
     }
-
-    /// <summary>Whether any store has been replaced by a bucket.</summary>
-    public bool HasSources => _sources.Count > 0;
 
     /// <summary>The library that is in use.</summary>
     public OriginalLibrary Target => _libraries.All[^1];
 
+    /// <summary>Returns whether a bucket has replaced another store. Two names of one bucket are one store.</summary>
+    /// <exception cref="ObjectStoreException">A store failed.</exception>
+    public async Task<bool> HasSourcesAsync(CancellationToken cancellationToken) =>
+        (await FindSourcesAsync(cancellationToken)).Count > 0;
+
     /// <summary>Lists each tenant that has stored originals in a library that it no longer uses.</summary>
-    public IAsyncEnumerable<(OriginalLibrary Library, string Tenant)> ListAsync(CancellationToken cancellationToken) =>
-        _sources.ToAsyncEnumerable().SelectMany(library => library.Sweep.ListTenantsAsync(cancellationToken)
-            .Where(tenant =>
-                _libraries.Select(new(tenant, null, default, null, _tenants?.GetExtras(tenant))) != library)
-            .Select(tenant => (library, tenant)));
+    public async IAsyncEnumerable<(OriginalLibrary Library, string Tenant)> ListAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        foreach (var library in await FindSourcesAsync(cancellationToken))
+        {
+            await foreach (var tenant in library.Sweep.ListTenantsAsync(cancellationToken))
+            {
+                if (_libraries.Select(new(tenant, null, default, null, _tenants?.GetExtras(tenant))) != library)
+                    yield return (library, tenant);
+            }
+        }
+    }
 
     /// <summary>Returns a warning that says what to do, or null if no original is hidden.</summary>
     /// <exception cref="ObjectStoreException">A store cannot be read.</exception>
@@ -66,6 +72,13 @@ internal sealed class HiddenOriginals : IDisposable
     }
 
     public void Dispose() => _files?.Dispose();
+
+    private async Task<IReadOnlyList<OriginalLibrary>> FindSourcesAsync(CancellationToken cancellationToken)
+    {
+        if (_sources is not null) return _sources;
+        var replaced = (await _libraries.FindDistinctAsync(cancellationToken)).SkipLast(1);
+        return _sources = _files is null ? [.. replaced] : [new(_files, TimeProvider.System), .. replaced];
+    }
 }
 
 /// <summary>Logs a warning at startup if a bucket hides originals.</summary>
@@ -79,7 +92,7 @@ internal sealed partial class HiddenOriginalsCheck(
         try
         {
             using var hidden = new HiddenOriginals(services);
-            if (!hidden.HasSources) return;
+            if (!await hidden.HasSourcesAsync(stoppingToken)) return;
 
             // A tenant that is restricted to other regions rightly keeps its originals out of the shared bucket.
             while (tenants is { TimeSinceSync: null })

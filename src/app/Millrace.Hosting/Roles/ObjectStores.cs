@@ -40,6 +40,9 @@ internal static class ObjectStores
     /// <summary>Determines whether an object store is configured.</summary>
     public static bool IsConfigured(ConfigurationManager settings) => GetKind(settings).Length > 0;
 
+    /// <summary>Determines whether the configured object store is in a directory.</summary>
+    public static bool UsesFiles(ConfigurationManager settings) => GetKind(settings) == "files";
+
     // Only S3 needs a readiness check. If the file store is unusable, the process does not start.
     private static void AddReadiness(IServiceCollection services) =>
         services.AddSingleton<IReadinessCheck, StoreReadiness>();

@@ -6,10 +6,12 @@ namespace Millrace.Hosting.SingleServer;
 /// <summary>The data directory of a single server. Only one process can lock it at a time.</summary>
 internal sealed class DataDirectory : IDisposable
 {
+    /// <summary>The file that a server locks. It remains after the server has stopped.</summary>
+    public const string LockName = "millrace.lock";
+
     private const string SecretName = "operator.secret";
     private const string AddressName = "operator.url";
     private const string ManagementName = "management.url";
-    private const string LockName = "millrace.lock";
     private const string IgnoreName = ".gitignore";
     private const int SecretBytes = 32;
 
@@ -54,10 +56,11 @@ internal sealed class DataDirectory : IDisposable
 
     /// <summary>Creates the directory if necessary and locks it until the instance is disposed.</summary>
     /// <exception cref="IOException">
-    /// The directory cannot be created or written, or another process has locked it.
+    /// The directory cannot be created or written, another process has locked it, or its restore is unfinished.
     /// </exception>
     public static DataDirectory Open(DirectoryInfo folder)
     {
+        UnfinishedRestore.Reject(folder.FullName);
         var opened = AcquireLock(folder);
         try
         {

@@ -17,6 +17,9 @@ internal sealed record ServeArguments
     /// <summary>An optional JSON settings file. The data directory's settings file takes precedence over it.</summary>
     public FileInfo? SettingsFile { get; init; }
 
+    /// <summary>Whether to use the directory's object store even if it is missing or is another store.</summary>
+    public bool AcceptsStore { get; init; }
+
     public bool Open { get; init; }
 
     public DirectoryInfo? Images { get; init; }

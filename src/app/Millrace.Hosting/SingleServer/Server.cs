@@ -46,6 +46,8 @@ internal static class Server
                 ? null
                 : await EmbeddedManagement.StartAsync(arguments, folder, cancellationToken);
             var builder = Compose(arguments, folder, management);
+            if (!arguments.AcceptsStore) DataStoreCheck.Verify(arguments.Data.FullName, builder.Configuration);
+            await DataStoreCheck.RecordAsync(arguments.Data.FullName, builder.Configuration, cancellationToken);
             return await RoleHost.RunAsync(
                 builder, app => Map(app, folder, management),
                 (app, address) => GetReadyMessage(address, management, folder.FirstKey)
@@ -73,6 +75,7 @@ internal static class Server
         ResponseCountStore.Add(builder, ServiceDefinition.Edge, ServiceDefinition.Worker, ServiceDefinition.Webhooks);
         builder.Services.AddKernelPool();
         ObjectStores.Add(builder);
+        DurableJobs.AddStoreIdentity(builder.Services);
         SourceStores.Add(builder);
         Ledgers.AddToEdge(builder);
         builder.Services.AddSqliteQueue();

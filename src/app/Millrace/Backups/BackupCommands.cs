@@ -18,40 +18,61 @@ internal static class BackupCommands
 
     private static readonly Option<DirectoryInfo> Target = new("--data")
     {
-        Description = "Data directory to create. If it exists, it must be empty.",
+        Description = "Data directory to create. If it exists, it must have no files, except those of an interrupted "
+            + "restore.",
         Required = true,
     };
 
+    private static readonly Option<bool> Force = new(BackupWriter.ForceOption)
+    {
+        Description = "Replace the backup even if it belongs to another server or store, or to a later state of this "
+            + "one. Data that only the backup has is deleted.",
+    };
+
+    private static readonly Option<bool> Quick = new("--quick")
+    {
+        Description = "Do not read the server's files that the backup already has. Their damage is not reported.",
+    };
+
     public static Command CreateBackup() => Create(
-        "backup", "Creates or updates a consistent, verified backup of a single server.", Source,
-        (backup, data, cancel) => new BackupWriter(data, backup, cancel).Run());
+        new("backup", "Creates or updates a consistent, verified backup of a single server.")
+        {
+            Backup, Source, Force, Quick,
+        },
+        Source,
+        (parsed, backup, data, cancel) => new BackupWriter(data, backup, cancel)
+        {
+            IsForced = parsed.GetValue(Force),
+            IsQuick = parsed.GetValue(Quick),
+        }.RunAsync());
 
     public static Command CreateRestore() => Create(
-        "restore", "Verifies a backup, and creates a data directory from it.", Target, BackupReader.Restore);
+        new("restore", "Verifies a backup, and creates a data directory from it.") { Backup, Target }, Target,
+        (_, backup, data, cancel) => BackupReader.RestoreAsync(backup, data, cancel));
 
     private static Command Create(
-        string name, string description, Option<DirectoryInfo> data,
-        Func<string, string, CancellationToken, BackupResult> run)
+        Command command, Option<DirectoryInfo> data,
+        Func<ParseResult, string, string, CancellationToken, Task<BackupResult>> run)
     {
-        var command = new Command(name, description) { Backup, data };
         command.SetAction((parsed, cancel) => RoleHost.GuardAsync(async () =>
         {
             var (backup, folder) = (parsed.GetRequiredValue(Backup).FullName, parsed.GetRequiredValue(data).FullName);
             try
             {
-                var result = await Task.Run(() => run(backup, folder, cancel), cancel);
+                var result = await Task.Run(() => run(parsed, backup, folder, cancel), cancel);
                 Console.Out.WriteLine(result.Summary);
                 RoleHost.Fail([.. result.Damage]);
                 return result.Damage.Count == 0 ? ExitCode.Done : ExitCode.Failed;
             }
             catch (SqliteException exception)
             {
-                return RoleHost.Fail($"The {name} failed: {exception.Message} Check free space and permissions.");
+                return RoleHost.Fail(
+                    $"The {command.Name} failed: {exception.Message} Check free space and permissions.");
             }
         }));
         return command;
     }
 }
 
-/// <param name="Damage">A message for each file that had to be left out.</param>
+/// <param name="Damage">A message for each file that is damaged or missing.</param>
 internal sealed record BackupResult(string Summary, IReadOnlyList<string> Damage);

@@ -15,6 +15,19 @@ internal static class BackupDirectory
     public const string Manifest = "SHA256SUMS";
     public const string LockName = "backup.lock";
 
+    private const int ConcurrencyMax = 8;
+
+    /// <summary>Returns the path in a backup of the object store's file with an ID.</summary>
+    public static string GetContentName(string id) => $"{Contents}/{id[..2]}/{id}";
+
+    /// <summary>Returns whether a path in a backup is that of a file of the object store.</summary>
+    public static bool IsContent(string name) =>
+        name.Split('/') is [Contents, _, var id] && Guid.TryParseExact(id, "N", out _);
+
+    /// <summary>Limits the number of files that are read concurrently.</summary>
+    public static ParallelOptions Limit(CancellationToken cancellationToken) =>
+        new() { MaxDegreeOfParallelism = ConcurrencyMax, CancellationToken = cancellationToken };
+
     /// <summary>Returns the hash of each file by its relative path. Empty if no backup has been completed.</summary>
     public static Dictionary<string, string> ReadManifest(string backup)
     {
@@ -65,8 +78,10 @@ internal static class BackupDirectory
     public static string ComputeHash(string path)
     {
         using var file = File.OpenRead(path);
-        return System.Convert.ToHexStringLower(SHA256.HashData(file));
+        return ComputeHash(file);
     }
+
+    public static string ComputeHash(Stream content) => System.Convert.ToHexStringLower(SHA256.HashData(content));
 
     /// <summary>Opens a file that a server may be using. Returns null if it does not exist.</summary>
     public static FileStream? TryOpen(string path)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using static Millrace.Backups.BackupDirectory;
 
 namespace Millrace.Backups;
@@ -6,51 +7,79 @@ namespace Millrace.Backups;
 internal static class BackupReader
 {
     /// <summary>Leaves out damaged image files, and restores nothing if any other file is damaged.</summary>
-    public static BackupResult Restore(string backup, string data, CancellationToken cancellationToken)
+    public static async Task<BackupResult> RestoreAsync(string backup, string data, CancellationToken cancellationToken)
     {
         // The shared lock keeps a backup from deleting files meanwhile.
-        using var held = TryOpen(Path.Combine(backup, LockName));
+        await using var held = TryOpen(Path.Combine(backup, LockName));
         var hashes = ReadManifest(backup);
-        if (!hashes.Keys.Any(name => ToDataPath(name) == DataSnapshot.Objects))
-            throw new InvalidDataException($"'{backup}' has no complete backup. Create one with 'millrace backup'.");
-        if (!IsUnused(data))
-            throw new IOException($"--data: '{data}' is not empty. Stop its server and move its contents away.");
-
-        // A server must not find half of the data if this process is killed.
-        var staging = Directory.CreateDirectory(Path.Combine(data, "restoring"));
-        try
+        var database = hashes.Keys.FirstOrDefault(name => ToDataPath(name) == DataSnapshot.Objects)
+            ?? throw new InvalidDataException($"'{backup}' has no complete backup. Create one with 'millrace backup'.");
+        using var target = RestoreTarget.Open(data);
+        if (hashes.Keys.FirstOrDefault(name => !IsContent(name) && !IsIntact(backup, name, hashes[name])) is { } needed)
         {
-            var damaged = CopyAll(backup, staging.FullName, hashes, cancellationToken);
-            foreach (var entry in staging.GetFileSystemInfos())
-                Directory.Move(entry.FullName, Path.Combine(data, entry.Name));
-            FlushDirectories(data);
-            var messages = damaged.ConvertAll(
-                name => $"'{name}' is damaged or missing. Run 'millrace doctor --scan' to find its original.");
-            return new($"Restored and verified {hashes.Count - damaged.Count} files in '{data}'.", messages);
+            target.Abandon();
+            throw CreateDamagedException(needed);
         }
-        finally
-        {
-            staging.Delete(recursive: true);
-        }
+        target.Begin(hashes.Keys.Select(name => ToDataPath(name)!));
+        var omitted = CopyAll(backup, data, hashes, cancellationToken);
+        var damage = await FindDamageAsync(Path.Combine(backup, database), hashes, omitted, cancellationToken);
+        target.Complete();
+        var count = hashes.Count - omitted.Count;
+        return new(
+            damage.Count == 0
+                ? $"Restored and verified {count} files in '{data}'."
+                : $"Restored {count} files in '{data}', but the backup has damage.",
+            damage);
     }
 
-    private static List<string> CopyAll(
-        string backup, string target, Dictionary<string, string> hashes, CancellationToken cancellationToken)
+    private static bool IsIntact(string backup, string name, string hash)
     {
-        List<string> damaged = [];
+        using var file = TryOpen(Path.Combine(backup, name));
+        return file is not null && ComputeHash(file) == hash;
+    }
+
+    private static HashSet<string> CopyAll(
+        string backup, string data, Dictionary<string, string> hashes, CancellationToken cancellationToken)
+    {
+        HashSet<string> omitted = [];
         foreach (var (name, hash) in hashes.OrderBy(file => IsContent(file.Key)))
         {
             cancellationToken.ThrowIfCancellationRequested();
             using var file = TryOpen(Path.Combine(backup, name));
-            var path = Path.Combine(target, ToDataPath(name)!);
+            var path = Path.Combine(data, ToDataPath(name)!);
             if (file is not null && Write(path, file) == hash) continue;
-            if (!IsContent(name))
-                throw new InvalidDataException($"'{name}' is damaged or missing. Restore another copy of the backup.");
+            if (!IsContent(name)) throw CreateDamagedException(name);
             if (file is not null) File.Delete(path);
-            damaged.Add(name);
+            omitted.Add(name);
         }
-        return damaged;
+        return omitted;
     }
 
-    private static bool IsContent(string name) => name.StartsWith(Contents, StringComparison.Ordinal);
+    // The manifest shows only that a file is as it was copied. It may have been damaged before that.
+    private static async Task<List<string>> FindDamageAsync(
+        string database, Dictionary<string, string> hashes, HashSet<string> omitted,
+        CancellationToken cancellationToken)
+    {
+        using var rows = ObjectRows.OpenSaved(database);
+        var damaged = new ConcurrentQueue<SavedOriginal>();
+        var indexes = await rows.ForEachOriginalAsync(
+            original =>
+            {
+                if (original.Row?.GetHash(FindRestoredHash) != original.Sha256) damaged.Enqueue(original);
+            },
+            cancellationToken);
+        return
+        [
+            .. indexes,
+            .. damaged.Select(original => $"The {original.Label} is damaged or missing. Upload the file again.")
+                .Order(StringComparer.Ordinal),
+            .. omitted.Except(damaged.Select(original => original.Row?.Name))
+                .Select(name => $"'{name}' is damaged or missing. It is not the file of a live original."),
+        ];
+
+        string? FindRestoredHash(string name) => omitted.Contains(name) ? null : hashes.GetValueOrDefault(name);
+    }
+
+    private static InvalidDataException CreateDamagedException(string name) =>
+        new($"'{name}' is damaged or missing. Restore another copy of the backup.");
 }

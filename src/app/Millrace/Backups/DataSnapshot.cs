@@ -50,7 +50,7 @@ internal sealed class DataSnapshot(string data) : IDisposable
     public List<string> ListContents()
     {
         using var query = new Statement(_databases[Objects], "SELECT file FROM objects WHERE file IS NOT NULL");
-        return query.Query(row => row.GetString(0)).ConvertAll(id => $"{BackupDirectory.Contents}/{id[..2]}/{id}");
+        return query.Query(row => row.GetString(0)).ConvertAll(BackupDirectory.GetContentName);
     }
 
     /// <summary>Copies everything except the object store's files, and returns the hashes by relative path.</summary>
@@ -71,7 +71,8 @@ internal sealed class DataSnapshot(string data) : IDisposable
         foreach (var connection in _databases.Values) connection.Dispose();
     }
 
-    private static SqliteConnection Open(string path) =>
+    /// <summary>Opens an existing database that a server may be using.</summary>
+    public static SqliteConnection Open(string path) =>
         SqliteConnections.Open(path, SqliteOpenMode.ReadWrite, LockTimeout);
 
     private static string Copy(SqliteConnection source, string path)

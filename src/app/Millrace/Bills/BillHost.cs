@@ -62,6 +62,7 @@ internal static class BillHost
 
     /// <summary>Adds the settings that point to the stores in a server's data directory.</summary>
     /// <exception cref="InvalidDataException">The directory does not exist.</exception>
+    /// <exception cref="IOException">The directory lacks its object store.</exception>
     public static void AddDataDirectory(ConfigurationManager settings, DirectoryInfo data)
     {
         if (!data.Exists) throw new InvalidDataException($"--data: The directory '{data.FullName}' does not exist.");
@@ -72,6 +73,7 @@ internal static class BillHost
             new("Ledger:Sqlite:Folder", DataDirectory.GetLedgerPath(data.FullName)),
             new(WorkFolderSetting, Path.Combine(data.FullName, "billing")),
         ]);
+        DataStoreCheck.Verify(data.FullName, settings);
 
         // A server that runs with --open has no management database. Check first to avoid creating one.
         var database = Path.Combine(data.FullName, "management", "management.db");

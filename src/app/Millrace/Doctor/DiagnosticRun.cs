@@ -11,6 +11,7 @@ using Millrace.Hosting.SingleServer;
 using Millrace.Identity;
 using Millrace.Ledger.Sqlite;
 using Millrace.Queue.Rabbit;
+using Millrace.Storage.Files;
 using Millrace.Storage.ImageSources.Buckets;
 
 namespace Millrace.Doctor;
@@ -127,6 +128,11 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         {
             return (null, [Finding.Error("settings", exception.Message)]);
         }
+        catch (IOException exception)
+        {
+            // The other checks would create an empty store in place of the missing one.
+            return (null, [Finding.Error("store", exception.Message)]);
+        }
     }
 
     private WebApplicationBuilder Compose()
@@ -137,6 +143,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         if (arguments.Data is { } folder)
             Settings.AddFile(builder.Configuration, DataDirectory.GetSettingsPath(folder), isOptional: true);
         builder.Configuration.AddInMemoryCollection(FromCommandLine());
+        if (arguments.Data is { } data) DataStoreCheck.Verify(data, builder.Configuration);
         foreach (var open in ReadableSecrets.Find(builder.Configuration.AsEnumerable())) ReadableSecrets.Warn(open);
         ObjectStores.Add(builder);
         SourceStores.AddBuckets(builder);
@@ -183,6 +190,8 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
             yield return ("store", new StoreDiagnostics(store, TimeProvider.System).RunAsync);
             yield return (OriginalDiagnostics.Part, token => OriginalDiagnostics.FindHiddenAsync(services, token));
         }
+        if (services.GetService<FileObjectStore>() is { } files)
+            yield return ("store", _ => Task.FromResult(StoreDiagnostics.FindSetAside(files)));
         foreach (var source in services.GetServices<ISourceStore>().OfType<BucketSourceStore>())
             yield return ("sources", token => SourceDiagnostics.RunAsync(source, token));
         if (services.GetService<IUsageLedger>() is { } ledger)

@@ -32,10 +32,17 @@ internal static class OriginalDiagnostics
             return [Finding.Error(Part, "--scan requires an object store. Specify --data or --settings.")];
         var libraries = new OriginalLibraries(store, TimeProvider.System, services.GetService<SharedOriginalsStore>());
         var (damage, intact) = (new List<Finding>(), 0L);
-        foreach (var library in libraries.All)
+        try
         {
-            await foreach (var tenant in library.Sweep.ListTenantsAsync(cancellationToken))
-                intact += await ScanAsync(library, tenant, damage, cancellationToken);
+            foreach (var library in await libraries.FindDistinctAsync(cancellationToken))
+            {
+                await foreach (var tenant in library.Sweep.ListTenantsAsync(cancellationToken))
+                    intact += await ScanAsync(library, tenant, damage, cancellationToken);
+            }
+        }
+        catch (ObjectStoreException exception)
+        {
+            damage.Add(Finding.Error(Part, exception.Message));
         }
         return [.. damage, Finding.Ok(Part, $"{intact} originals match their hashes")];
     }

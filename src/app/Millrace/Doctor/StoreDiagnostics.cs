@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Millrace.Core.Objects;
+using Millrace.Storage.Files;
 
 namespace Millrace.Doctor;
 
@@ -26,6 +27,10 @@ internal sealed class StoreDiagnostics(IObjectStore store, TimeProvider time)
             return [Finding.Error("store", exception.Message)];
         }
     }
+
+    /// <summary>Warns if a local store has files that its database does not list.</summary>
+    public static IReadOnlyList<Finding> FindSetAside(FileObjectStore files) =>
+        files.DescribeSetAside() is { } warning ? [Finding.Warning("store", warning)] : [];
 
     private async Task<IReadOnlyList<Finding>> ExamineAsync(ObjectKey key, CancellationToken cancellationToken)
     {

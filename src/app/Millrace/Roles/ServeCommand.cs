@@ -32,6 +32,12 @@ internal static class ServeCommand
             + "command-line options take precedence over it.",
     };
 
+    private static readonly Option<bool> AcceptStore = new(DataStoreCheck.AcceptOption)
+    {
+        Description = "Start even if the data directory's object store is missing or is another store, and expect "
+            + "that store from now on. Use this option only once, because it hides a volume that is not mounted.",
+    };
+
     private static readonly Option<bool> Open = RoleOptions.Open();
 
     private static readonly Option<DirectoryInfo?> Images = new("--images")
@@ -53,6 +59,7 @@ internal static class ServeCommand
         var command = new Command("serve", "Runs the complete service in one process, with no external dependencies.")
         {
             Urls, AdminUrls, MetricsUrls, Data, SettingsFile, Open, Images, Dialect, Kernels, Sandbox, Log,
+            AcceptStore,
         };
         command.SetAction((parsed, cancellationToken) => Server.RunAsync(
             new ServeArguments
@@ -62,6 +69,7 @@ internal static class ServeCommand
                 MetricsUrls = parsed.GetValue(MetricsUrls),
                 Data = parsed.GetRequiredValue(Data),
                 SettingsFile = parsed.GetValue(SettingsFile),
+                AcceptsStore = parsed.GetValue(AcceptStore),
                 Open = parsed.GetValue(Open),
                 Images = parsed.GetValue(Images),
                 Dialect = parsed.GetValue(Dialect),

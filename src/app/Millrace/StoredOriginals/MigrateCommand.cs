@@ -42,8 +42,13 @@ internal static class MigrateCommand
             return RoleHost.Fail("Specify --data, or --settings and --tenant. --dry-run lists the tenants.");
         await using var app = Compose(parsed.GetValue(SettingsFile), parsed.GetValue(Data)).Build();
         using var hidden = new HiddenOriginals(app.Services);
-        if (!hidden.HasSources)
-            return RoleHost.Fail("The settings have no bucket to move to. Set Storage:Originals or Storage:S3 first.");
+        if (!await hidden.HasSourcesAsync(cancel))
+        {
+            return RoleHost.Fail(app.Services.GetService<SharedOriginalsStore>() is null
+                ? "The settings have no bucket to move to. Set Storage:Originals or Storage:S3 first."
+                : "Storage:Originals:S3 and Storage:S3 name the same bucket, so there is nothing to move. To move the "
+                    + "originals, set Storage:Originals:S3 to another bucket or prefix.");
+        }
         var owners = await hidden.ListAsync(cancel).Where(each => named.Length == 0 || named.Contains(each.Tenant))
             .ToListAsync(cancel);
         var total = await PrintCountsAsync(owners, cancel);
@@ -97,6 +102,7 @@ internal static class MigrateCommand
             Settings.AddFile(builder.Configuration, DataDirectory.GetSettingsPath(data.FullName), isOptional: true);
             builder.Configuration.AddInMemoryCollection(
                 [new("Storage:Files:Folder", Path.Combine(data.FullName, "objects"))]);
+            DataStoreCheck.Verify(data.FullName, builder.Configuration);
         }
         if (!ObjectStores.Add(builder)) throw new InvalidDataException("The settings have no Storage section.");
         SharedOriginals.Add(builder.Services, builder.Configuration);

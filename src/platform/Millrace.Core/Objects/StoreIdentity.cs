@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 
 namespace Millrace.Core.Objects;
@@ -16,6 +17,9 @@ public sealed class StoreIdentity
 
     public static readonly ObjectKey Key = ObjectKey.Parse("store-identity");
 
+    // The credentials of a bucket of originals may be limited to keys that start with "original".
+    private const string ProbePrefix = "original-probes/";
+    private const int ProbeDigits = 32;
     private const int LengthMax = 64;
     private volatile string _text;
 
@@ -50,6 +54,26 @@ public sealed class StoreIdentity
             found = await FindAsync(store, cancellationToken) ?? Unread;
         }
         if (_text == Unread) _text = found;
+    }
+
+    /// <summary>
+    /// Returns whether two clients reach the same objects, by writing a temporary object through one and looking for it
+    /// through the other. An ID cannot prove this, because a copy of a store has the same ID.
+    /// </summary>
+    /// <exception cref="ObjectStoreException">A store failed.</exception>
+    public static async Task<bool> AreSameAsync(
+        IObjectStore written, IObjectStore read, CancellationToken cancellationToken)
+    {
+        var key = ObjectKey.Parse(ProbePrefix + RandomNumberGenerator.GetHexString(ProbeDigits, lowercase: true));
+        await written.PutAsync(key, Stream.Null, 0, PutMode.Create, cancellationToken);
+        try
+        {
+            return await read.HeadAsync(key, cancellationToken) is not null;
+        }
+        finally
+        {
+            await written.DeleteAsync(key, CancellationToken.None);
+        }
     }
 
     /// <summary>Returns a store's ID, or null if the store has none.</summary>

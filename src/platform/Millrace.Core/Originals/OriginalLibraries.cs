@@ -29,15 +29,16 @@ public sealed class OriginalLibraries(IObjectStore store, TimeProvider time, Sha
         await store.PutAsync(marker, ReadOnlyMemory<byte>.Empty, PutMode.Create, cancellationToken);
     }
 
-    /// <summary>Returns the sum of a tenant's stored bytes in <see cref="All"/>.</summary>
+    /// <summary>Returns <see cref="All"/>, or only the shared library if both are in the same store.</summary>
     /// <exception cref="ObjectStoreException">A store failed.</exception>
-    public async Task<StoredBytes> ReadStoredBytesAsync(string tenant, CancellationToken cancellationToken)
-    {
-        var sum = StoredBytes.None;
-        foreach (var library in All)
-            sum = sum.Add(await new StoredBytesReader(library.Store).ReadAsync(tenant, cancellationToken));
-        return sum;
-    }
+    public async Task<IReadOnlyList<OriginalLibrary>> FindDistinctAsync(CancellationToken cancellationToken) =>
+        _shared is not null && await StoreIdentity.AreSameAsync(_shared.Store, store, cancellationToken)
+            ? [_shared]
+            : All;
+
+    /// <summary>Returns the key of the object that contains an original's file.</summary>
+    public static ObjectKey GetContentKey(string tenant, StoredOriginal original) =>
+        OriginalKeys.Content(tenant, original.Version);
 }
 
 /// <summary>An object store for originals that several regions use.</summary>

@@ -27,6 +27,13 @@ public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary tar
         var copy = (await target.PutAsync(tenant, upload, IfAbsent, cancellationToken)).After!;
         if (copy.Sha256 != original.Sha256)
             return "The bucket has another file at this path. Rename or delete that one, and run the command again.";
+
+        // A copy has its own version, unless another tool has copied the whole index.
+        if (copy.Version == original.Version
+            && await StoreIdentity.AreSameAsync(target.Store, source.Store, cancellationToken))
+        {
+            return "The source and the target are the same store, so there is nothing to move.";
+        }
         if (await target.FindDamageAsync(tenant, copy, cancellationToken) is { } damage) return damage;
         await source.DeleteAsync(tenant, original.Path, new() { IfMatch = [original.ETag] }, cancellationToken);
         return null;
