@@ -35,7 +35,8 @@ public sealed class NormalizationTests
 
         Assert.True(decomposed.Length > 13_000 && sequences.Count > 30_000);
         Assert.Empty(characters.Concat(sequences)
-            .Where(forms => forms.Any(form => OriginalPath.Normalize(form) != forms[2]))
+            .Where(forms => forms.Any(
+                form => (OriginalPath.Decompose(form), OriginalPath.Normalize(form)) != (forms[1], forms[2])))
             .Select(forms => JsonSerializer.Serialize(forms)).Take(5));
     }
 

@@ -11,6 +11,7 @@ internal sealed class DataDirectory : IDisposable
 
     private const string SecretName = "operator.secret";
     private const string AddressName = "operator.url";
+    private const string PublicName = "server.url";
     private const string ManagementName = "management.url";
     private const string IgnoreName = ".gitignore";
     private const int SecretBytes = 32;
@@ -80,14 +81,15 @@ internal sealed class DataDirectory : IDisposable
     /// Returns the internal URL and the operator secret file of the server that uses a data directory.
     /// </summary>
     /// <exception cref="IOException">No server is running with this directory.</exception>
-    public static (Uri Address, string SecretPath) GetOperatorEndpoint(DirectoryInfo folder)
-    {
-        var address = Path.Combine(folder.FullName, AddressName);
-        return IsCurrent(address)
-            ? (new Uri(File.ReadAllText(address).Trim()), Path.Combine(folder.FullName, SecretName))
-            : throw new IOException(
-                $"--data: No server is running in '{folder.FullName}'. Start one with 'millrace serve --data'.");
-    }
+    public static (Uri Address, string SecretPath) GetOperatorEndpoint(DirectoryInfo folder) =>
+        (new Uri(ReadUrl(folder, AddressName)), Path.Combine(folder.FullName, SecretName));
+
+    /// <summary>Returns the URL at which this machine reaches the public API of a data directory's server.</summary>
+    /// <exception cref="IOException">No server is running with this directory, or it has no TCP port.</exception>
+    public static Uri GetPublicEndpoint(DirectoryInfo folder) =>
+        Uri.TryCreate(ReadUrl(folder, PublicName), UriKind.Absolute, out var url) && url.Host != "unix"
+            ? url.Host is "0.0.0.0" or "[::]" ? new UriBuilder(url) { Host = "localhost" }.Uri : url
+            : throw new IOException("--data: The server does not listen on a TCP port. Use --server instead.");
 
     /// <summary>Returns the path of the settings file in a data directory.</summary>
     public static string GetSettingsPath(string folder) => Path.Combine(folder, "millrace.json");
@@ -122,6 +124,10 @@ internal sealed class DataDirectory : IDisposable
     public void WriteOperatorUrl(string address) =>
         AtomicFile.Write(Path.Combine(_path, AddressName), address, AtomicFile.Readable);
 
+    /// <summary>Writes the public listener's URL to a file, where the commands for originals find it.</summary>
+    public void WritePublicUrl(string address) =>
+        AtomicFile.Write(Path.Combine(_path, PublicName), address, AtomicFile.Readable);
+
     public void Dispose()
     {
         if (Directory.Exists(_path)) RemoveUrls();
@@ -133,7 +139,14 @@ internal sealed class DataDirectory : IDisposable
     {
         File.Delete(Path.Combine(_path, AddressName));
         File.Delete(Path.Combine(_path, ManagementName));
+        File.Delete(Path.Combine(_path, PublicName));
     }
+
+    private static string ReadUrl(DirectoryInfo folder, string name) =>
+        Path.Combine(folder.FullName, name) is var path && IsCurrent(path)
+            ? File.ReadAllText(path).Trim()
+            : throw new IOException(
+                $"--data: No server is running in '{folder.FullName}'. Start one with 'millrace serve --data'.");
 
     // A server that is killed leaves its URL files, but releases its lock. Another program may now have its ports.
     private static bool IsCurrent(string urlPath)

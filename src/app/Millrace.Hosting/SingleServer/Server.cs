@@ -147,6 +147,7 @@ internal static class Server
         app.MapMillraceTelemetry(isForClients: true);
         app.Lifetime.ApplicationStarted.Register(
             () => folder.WriteOperatorUrl(app.Services.GetRequiredService<InternalAddresses>().All.First()));
+        app.Lifetime.ApplicationStarted.Register(() => folder.WritePublicUrl(RoleHost.GetListenUrls(app).First()));
     }
 
     // Scripts parse the first line of this message, so its format must not change.

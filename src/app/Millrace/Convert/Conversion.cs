@@ -24,7 +24,8 @@ internal static class Conversion
     {
         try
         {
-            var work = WorkList.Create(arguments, OutputSize.Parse(arguments));
+            var work = await DirectoryContent.RunScanAsync(
+                () => WorkList.Create(arguments, OutputSize.Parse(arguments)), cancellationToken);
             if (work.Refusal is { } refusal) return Fail(refusal);
             if (work.Items.Count == 0)
             {
@@ -64,7 +65,7 @@ internal static class Conversion
     private static async Task<Report> ConvertAllAsync(
         KernelPool pool, WorkList work, byte[] watermark, CancellationToken cancellationToken)
     {
-        var report = new Report(TimeProvider.System, work.Items.Count);
+        var report = new Report(TimeProvider.System, work.Items.Count) { Skipped = work.Content?.Failed ?? 0 };
         var converter = new ImageConverter(pool, watermark, BytesMax, report);
         await report.ShowAsync(() => Parallel.ForEachAsync(
             work.Items.GroupBy(item => item.Input),

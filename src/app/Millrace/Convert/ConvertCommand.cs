@@ -56,7 +56,7 @@ internal static class ConvertCommand
     {
         var command = new Command(Name, "Converts an image or a directory of images without a server.")
         {
-            Input, Output, InPlace, Continue, Kernels, Sandbox,
+            Input, Output, InPlace, Continue, TargetDirectory.FollowLinks, Kernels, Sandbox,
         };
         foreach (var (_, option) in Parameters)
         {
@@ -90,6 +90,7 @@ internal static class ConvertCommand
             Output = parsed.GetValue(Output),
             InPlace = parsed.GetValue(InPlace),
             Continue = parsed.GetValue(Continue),
+            FollowLinks = parsed.GetValue(TargetDirectory.FollowLinks),
             Query = query,
             WatermarkPath = watermark,
             Kernels = parsed.GetValue(Kernels),

@@ -4,64 +4,81 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Convert;
 
 /// <summary>
-/// The files in a directory tree, sorted by path. Hidden files and operating system files that are not images are
-/// ignored.
+/// The files in a directory tree, sorted by path. Hidden files, sidecar files and operating system files that are not
+/// images are ignored.
 /// </summary>
 /// <param name="Images">Files that have an image signature or an image file extension.</param>
 /// <param name="Others">All other files.</param>
-internal sealed record DirectoryContent(IReadOnlyList<string> Images, IReadOnlyList<string> Others)
+/// <param name="Repeated">Links to an ancestor, or to a directory that was read under another name.</param>
+/// <param name="Unreachable">Dangling links and other entries that cannot be examined.</param>
+/// <param name="Empty">Directories without any image or other file, which is how an unmounted disk looks.</param>
+internal sealed record DirectoryContent(
+    IReadOnlyList<string> Images, IReadOnlyList<string> Others, IReadOnlyList<string> Repeated,
+    IReadOnlyList<string> Unreachable, IReadOnlyList<string> Empty)
 {
-    private const int ListedMax = 10;
-
     // macOS stores the metadata of photo.jpg in a companion file named ._photo.jpg.
     private const string Companion = "._";
     private static readonly string[] SystemFiles = ["Thumbs.db", "desktop.ini"];
 
-    /// <summary>The exit code to return if no conversion fails.</summary>
-    public int Result => Others.Count == 0 ? ExitCode.Done : ExitCode.Failed;
+    // Photo editors store their settings for an image in these files.
+    private static readonly string[] Sidecars = [".xmp", ".aae", ".pp3", ".dop"];
 
-    /// <summary>Scans a directory tree and classifies its files.</summary>
+    /// <summary>The number of skipped files that count as failed.</summary>
+    public int Failed => Others.Count + Unreachable.Count(path => !IsIgnored(path));
+
+    /// <summary>The exit code to return if no conversion fails.</summary>
+    public int Result => Failed == 0 ? ExitCode.Done : ExitCode.Failed;
+
+    /// <summary>Scans a directory tree and classifies its files. Call it through <see cref="RunScanAsync"/>.</summary>
     /// <param name="target">
     /// The output directory. Unless it is also the input directory, its files are excluded, even if they are reached
     /// through a link.
     /// </param>
-    public static DirectoryContent Scan(string root, string target)
+    /// <param name="followsLinks">False to leave out all links and what they lead to.</param>
+    public static DirectoryContent Scan(string root, string? target = null, bool followsLinks = true)
     {
         // Path.GetDirectoryName returns paths without a trailing separator, so the root must not have one either.
         root = Path.TrimEndingDirectorySeparator(root);
-        var results = FileIdentity.FromPath(target);
-        var isApart = results is not null && results != FileIdentity.FromPath(root);
-        var isResults = new Dictionary<string, bool>(StringComparer.Ordinal) { [root] = false };
-        var files = FileTree.List(root)
-            .Where(path => !isApart || !IsIn(Path.GetDirectoryName(path)!))
-            .Order(StringComparer.Ordinal)
-            .ToLookup(IsImage);
-        return new DirectoryContent([.. files[true]], [.. files[false].Where(path => !IsSystemFile(path))]);
+        var walk = new DirectoryWalk(root, target is null ? null : FileIdentity.FromPath(target), followsLinks);
 
-        bool IsIn(string folder)
+        // Opening a pipe would block.
+        var files = walk.Files.OrderBy(file => file.Path, StringComparer.Ordinal)
+            .ToLookup(file => file.Kind == FileKind.Regular && IsImage(file.Path), file => file.Path);
+        List<string> others = [.. files[false].Where(path => !IsIgnored(path))];
+        var used = new HashSet<string>();
+        foreach (var file in files[true].Concat(others))
         {
-            if (isResults.TryGetValue(folder, out var known)) return known;
-            return isResults[folder] = FileIdentity.FromPath(folder) == results || IsIn(Path.GetDirectoryName(folder)!);
+            var folder = Path.GetDirectoryName(file);
+            while (folder is not null && used.Add(folder)) folder = Path.GetDirectoryName(folder);
         }
+        return new([.. files[true]], others, walk.Repeated, walk.Unreachable, [.. walk.Directories.Except(used)]);
     }
 
-    /// <summary>Prints to stderr the names of the files that were skipped because they are not images.</summary>
+    /// <summary>Runs a scan so that a signal ends the command, even while the scan waits for a disk.</summary>
+    public static Task<T> RunScanAsync<T>(Func<T> scan, CancellationToken cancellationToken) =>
+        Task.Run(scan, cancellationToken).WaitAsync(cancellationToken);
+
+    /// <summary>Prints to stderr the names of the files and links that were skipped.</summary>
     public void PrintSkipped()
     {
-        if (Others.Count == 0) return;
-        var more = Others.Count > ListedMax ? $" and {Others.Count - ListedMax} more" : "";
-        Console.Error.WriteLine(
-            "Skipped files that are not images: "
-            + $"{string.Join(", ", Others.Take(ListedMax).Select(path => $"'{path}'"))}{more}");
+        Print("files that are not images", Others);
+        Print("dangling links and unreadable entries", Unreachable);
+        Print("links to a parent directory, or to a directory that was already read", Repeated);
+
+        static void Print(string kind, IReadOnlyList<string> paths)
+        {
+            if (paths.Count > 0) Console.Error.WriteLine($"Skipped {kind}: {Report.ListNames(paths)}");
+        }
     }
 
     private static bool IsImage(string path) =>
         (ImageFileExtensions.IsImage(Path.GetExtension(path)) && !IsCompanion(path))
-            || ImageFile.DetectFormat(path)?.IsVideo() == false;
+            || (!ImageFile.IsTemporary(path) && ImageFile.DetectFormat(path)?.IsVideo() == false);
 
     private static bool IsCompanion(string path) =>
         Path.GetFileName(path).StartsWith(Companion, StringComparison.Ordinal);
 
-    private static bool IsSystemFile(string path) => Path.GetFileName(path) is var name
-        && (name.StartsWith('.') || SystemFiles.Contains(name, StringComparer.OrdinalIgnoreCase));
+    private static bool IsIgnored(string path) => Path.GetFileName(path) is var name
+        && (name.StartsWith('.') || SystemFiles.Contains(name, StringComparer.OrdinalIgnoreCase)
+            || Sidecars.Contains(Path.GetExtension(name), StringComparer.OrdinalIgnoreCase));
 }

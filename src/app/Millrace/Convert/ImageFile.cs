@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Convert;
@@ -7,6 +9,8 @@ internal static class ImageFile
 {
     private const int FirstBytes = 4096;
     private const int BlockBytes = 128 * 1024;
+    private const int NameBytesMax = 255;
+    private const string TemporarySuffix = ".part";
 
     /// <summary>
     /// Detects a file's format from its first bytes. Returns null if the file is not an image or cannot be read.
@@ -61,9 +65,14 @@ internal static class ImageFile
             await output.WriteAsync(bytes, cancellationToken);
             return;
         }
+        if (FileIdentity.FromPath(path) is { Kind: FileKind.Special })
+            throw new IOException($"'{path}' is a device, a pipe or a socket. Specify a file, or - for stdout.");
         var folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
         Directory.CreateDirectory(folder);
-        var part = Path.Combine(folder, $".{Path.GetFileName(path)}.part");
+        var part = Path.Combine(folder, GetTemporaryName(Path.GetFileName(path)));
+
+        // If the name is taken by a link, writing to it would change the link's target.
+        File.Delete(part);
         try
         {
             await File.WriteAllBytesAsync(part, bytes, cancellationToken);
@@ -76,6 +85,16 @@ internal static class ImageFile
             throw;
         }
     }
+
+    /// <summary>Returns whether a file can be the incomplete output of a command that was killed.</summary>
+    public static bool IsTemporary(string path) =>
+        Path.GetFileName(path).StartsWith('.') && path.EndsWith(TemporarySuffix, StringComparison.Ordinal);
+
+    // The name is the same in every run, so that the next run removes the file that a killed one left.
+    private static string GetTemporaryName(string name) =>
+        Encoding.UTF8.GetByteCount($".{name}{TemporarySuffix}") <= NameBytesMax
+            ? $".{name}{TemporarySuffix}"
+            : $".{System.Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)))}{TemporarySuffix}";
 
     // Without the flush, a power failure could lose both the old and the new content.
     private static void PrepareReplacement(string path, string part)

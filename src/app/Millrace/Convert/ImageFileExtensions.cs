@@ -26,8 +26,11 @@ internal static class ImageFileExtensions
             : null;
 
     /// <summary>Determines whether an extension belongs to an image format, supported or not.</summary>
-    public static bool IsImage(string extension) => ImageFormats.FromExtension(Normalize(extension)) is not null
-        || Others.Contains(Normalize(extension)) || IsRaw(extension);
+    public static bool IsImage(string extension) =>
+        ImageFormats.FromExtension(Normalize(extension)) is not null || IsUnsupported(extension);
+
+    /// <summary>Determines whether an extension belongs to an image format that Millrace cannot read.</summary>
+    public static bool IsUnsupported(string extension) => Others.Contains(Normalize(extension)) || IsRaw(extension);
 
     /// <summary>Determines whether an extension belongs to a camera RAW format.</summary>
     public static bool IsRaw(string extension) => Raw.Contains(Normalize(extension));

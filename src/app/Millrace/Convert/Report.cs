@@ -9,6 +9,7 @@ namespace Millrace.Convert;
 internal sealed class Report(TimeProvider time, int total, string done = "converted")
 {
     private const double Kilo = 1024;
+    private const int NamesMax = 10;
     private readonly IAnsiConsole _console = AnsiConsole.Create(
         new AnsiConsoleSettings { Out = new AnsiConsoleOutput(Console.Error) });
     private readonly long _start = time.GetTimestamp();
@@ -26,6 +27,14 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
 
     /// <summary>Whether files are only transferred, so that the summary has one size and is never omitted.</summary>
     public bool IsTransfer { get; init; }
+
+    /// <summary>The number of files that were skipped before the run. The summary counts them as failed.</summary>
+    public int Skipped { get; init; }
+
+    /// <summary>Formats the first few of some names for a message.</summary>
+    public static string ListNames(IReadOnlyList<string> names) =>
+        string.Join(", ", names.Take(NamesMax).Select(name => $"'{name}'"))
+        + (names.Count > NamesMax ? $" and {names.Count - NamesMax} more" : "");
 
     /// <summary>Runs the work. Shows a progress bar if stderr is a terminal and there is more than one image.</summary>
     public async Task ShowAsync(Func<Task> work)
@@ -116,10 +125,14 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
         if (IsTransfer || total != 1) Console.Error.WriteLine(Summarize(time.GetElapsedTime(_start).TotalSeconds));
     }
 
-    private string Summarize(double seconds) => IsTransfer
-        ? FormattableString.Invariant(
-            $"{_done} {done} ({_bytesIn / 1e6:0.0} MB), {_unchanged} unchanged, {Failed} failed, {seconds:0.0} s")
-        : FormattableString.Invariant(
-            $"{_done} {done}, {Failed} failed, {_bytesIn / Kilo:0} KB in, {_bytesOut / Kilo:0} KB out, ")
-            + FormattableString.Invariant($"{seconds:0.0} s, {_done / seconds:0.0} images/s");
+    private string Summarize(double seconds)
+    {
+        var failed = Failed + Skipped;
+        return IsTransfer
+            ? FormattableString.Invariant(
+                $"{_done} {done} ({_bytesIn / 1e6:0.0} MB), {_unchanged} unchanged, {failed} failed, {seconds:0.0} s")
+            : FormattableString.Invariant(
+                $"{_done} {done}, {failed} failed, {_bytesIn / Kilo:0} KB in, {_bytesOut / Kilo:0} KB out, ")
+                + FormattableString.Invariant($"{seconds:0.0} s, {_done / seconds:0.0} images/s");
+    }
 }

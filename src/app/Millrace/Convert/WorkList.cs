@@ -43,7 +43,8 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
         if (sizes.Count > 1 && (arguments.InPlace || arguments.Output == ConvertArguments.StandardStream))
             return FromError("Several sizes need an output file or directory, not --in-place or stdout.");
         var list = Build(arguments, sizes[0].Transform).Expand(sizes);
-        if (list.Refusal is null && FindOverwriteError(list.Items, arguments) is { } harm) return FromError(harm);
+        if ((FindOverwriteError(list.Items, arguments) ?? list.FindEscapeError(arguments)) is { } harm)
+            return FromError(harm);
         return arguments.Continue ? list with { Items = [.. list.Items.Where(item => !IsUpToDate(item))] } : list;
     }
 
@@ -52,6 +53,13 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
         Items = [.. Items.SelectMany(item => sizes.Select(size => Resize(item, size)))],
         Collisions = [.. Collisions.SelectMany(item => sizes.Select(size => Resize(item, size)))],
     };
+
+    private string? FindEscapeError(ConvertArguments arguments)
+    {
+        if (Content is null || arguments.FollowLinks) return null;
+        var target = new TargetDirectory(arguments.Output ?? arguments.Input);
+        return Items.Select(item => target.FindEscapeError(item.Output)).FirstOrDefault(error => error is not null);
+    }
 
     private static WorkItem Resize(WorkItem item, OutputSize size) =>
         new(item.Input, size.GetPath(item.Output), size.Transform);

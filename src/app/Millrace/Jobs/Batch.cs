@@ -23,12 +23,15 @@ internal sealed class Batch : IDisposable
     private readonly BatchJournal _journal;
     private readonly Report _report;
 
-    private Batch(BatchArguments arguments, IReadOnlyList<BatchTransform> transforms, int images)
+    private Batch(BatchArguments arguments, IReadOnlyList<BatchTransform> transforms, int images, int skipped)
     {
         (_arguments, _transforms) = (arguments, transforms);
         _journal = BatchJournal.Open(arguments.Output);
         _server = Connect(arguments);
-        _report = new Report(TimeProvider.System, images, arguments.Watch ? "converted" : "submitted");
+        _report = new Report(TimeProvider.System, images, arguments.Watch ? "converted" : "submitted")
+        {
+            Skipped = skipped,
+        };
     }
 
     private JobsClient Jobs => _server.Client.Jobs;
@@ -39,13 +42,17 @@ internal sealed class Batch : IDisposable
         {
             var (transforms, refusal) = arguments.Parse();
             if (refusal is not null) return RoleHost.Fail(refusal);
-            var (images, result, none) = BatchDirectory.FindImages(arguments.Folder, arguments.Output);
+            var scan = DirectoryContent.RunScanAsync(
+                () => BatchDirectory.FindImages(arguments.Folder, arguments.Output), cancellationToken);
+            await ((Task)scan).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (scan.IsCanceled) return ServerConnection.Reject("Interrupted. No jobs were submitted.");
+            var (images, skipped, none) = await scan;
             if (none is not null) return RoleHost.Fail(none);
             if (BatchDirectory.FindOverwriteError(arguments, images, transforms) is { } harm)
                 return RoleHost.Fail(harm);
-            using var batch = new Batch(arguments, transforms, images.Count);
+            using var batch = new Batch(arguments, transforms, images.Count, skipped);
             var ended = await batch.RunAsync(images, cancellationToken);
-            return ended == ExitCode.Done ? result : ended;
+            return ended == ExitCode.Done && skipped > 0 ? ExitCode.Failed : ended;
         });
 
     public void Dispose()

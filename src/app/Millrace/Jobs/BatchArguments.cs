@@ -16,6 +16,8 @@ internal sealed record BatchArguments
 
     public bool Watch { get; init; }
 
+    public bool FollowLinks { get; init; }
+
     public string? KeyPath { get; init; }
 
     public string? Tenant { get; init; }

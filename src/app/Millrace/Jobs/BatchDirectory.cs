@@ -1,5 +1,4 @@
 using Millrace.Convert;
-using Millrace.Hosting;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Jobs;
@@ -8,9 +7,9 @@ namespace Millrace.Jobs;
 internal static class BatchDirectory
 {
     /// <summary>
-    /// Returns the images sorted by path and the exit code to use if no job fails, or an error message.
+    /// Returns the images sorted by path and the number of skipped files that count as failed, or an error message.
     /// </summary>
-    public static (IReadOnlyList<BatchImage> Images, int Result, string? Refusal) FindImages(
+    public static (IReadOnlyList<BatchImage> Images, int Skipped, string? Refusal) FindImages(
         string folder, string output)
     {
         if (!Directory.Exists(folder)) return Refused($"'{folder}' is not a directory.");
@@ -24,13 +23,14 @@ internal static class BatchDirectory
 
         // If two images differ only in their extension, their output names include the original extension.
         var images = paths.Select(path => new BatchImage(path, stems[Stem(path)] == 1 ? Stem(path) : path));
-        return ([.. images], content.Result, null);
+        return ([.. images], content.Failed, null);
 
-        static (IReadOnlyList<BatchImage>, int, string?) Refused(string reason) => ([], ExitCode.Unusable, reason);
+        static (IReadOnlyList<BatchImage>, int, string?) Refused(string reason) => ([], 0, reason);
     }
 
     /// <summary>
-    /// Returns an error message if a result would overwrite an input file, directly or through a link; otherwise, null.
+    /// Returns an error message if a result would overwrite an input file, or if a link would lead it out of the output
+    /// directory; otherwise, null.
     /// </summary>
     public static string? FindOverwriteError(
         BatchArguments arguments, IReadOnlyList<BatchImage> images, IReadOnlyList<BatchTransform> transforms)
@@ -40,7 +40,12 @@ internal static class BatchDirectory
             .SelectMany(image => transforms.SelectMany(transform => GetResultPaths(image, transform)))
             .Select(result => originals.Find(Path.Combine(arguments.Output, result)))
             .FirstOrDefault(original => original is not null);
-        return lost is null ? null : $"A result would overwrite '{lost}'. Specify a different --output directory.";
+        if (lost is not null) return $"A result would overwrite '{lost}'. Specify a different --output directory.";
+        var target = new TargetDirectory(arguments.Output);
+        return arguments.FollowLinks
+            ? null
+            : images.Select(image => target.FindEscapeError(Path.Combine(arguments.Output, image.Path)))
+                .FirstOrDefault(error => error is not null);
     }
 
     // If the transform specifies no format, the server chooses one, so consider every possible extension.

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Millrace.Convert;
 using Millrace.Roles;
 
 namespace Millrace.Jobs;
@@ -63,7 +64,8 @@ internal static class JobsCommand
         var submit = new Command("submit", "Submits a directory of images as jobs and optionally downloads the "
             + "results.")
         {
-            Folder, Transforms, Output, Server, Watch, KeyFile, Tenant, Webhook, Concurrency, RetryTimeout,
+            Folder, Transforms, Output, TargetDirectory.FollowLinks, Server, Watch, KeyFile, Tenant, Webhook,
+            Concurrency, RetryTimeout,
         };
         submit.SetAction((parsed, cancellationToken) => Batch.RunAsync(
             new BatchArguments
@@ -73,6 +75,7 @@ internal static class JobsCommand
                 Output = parsed.GetRequiredValue(Output).FullName,
                 Server = parsed.GetRequiredValue(Server),
                 Watch = parsed.GetValue(Watch),
+                FollowLinks = parsed.GetValue(TargetDirectory.FollowLinks),
                 KeyPath = parsed.GetValue(KeyFile)?.FullName,
                 Tenant = parsed.GetValue(Tenant),
                 Webhook = parsed.GetValue(Webhook),

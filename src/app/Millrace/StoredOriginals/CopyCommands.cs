@@ -1,18 +1,25 @@
 using System.CommandLine;
+using System.Text;
+using Millrace.Client;
 using Millrace.Connections;
-using Millrace.Convert;
 using static Millrace.StoredOriginals.OriginalsConnection;
 
 namespace Millrace.StoredOriginals;
 
-/// <summary>The <c>millrace originals copy</c> and <c>rename</c> commands.</summary>
+/// <summary>
+/// The <c>millrace originals copy</c> and <c>rename</c> commands. No new path is also a source, so running one again
+/// resumes it.
+/// </summary>
 internal static class CopyCommands
 {
     private static readonly Argument<string> From =
         new("from") { Description = "Path of an original, or of a folder if it ends in a slash." };
 
-    private static readonly Argument<string> To =
-        new("to") { Description = "New path. If it ends in a slash, it names the folder to put the files in." };
+    private static readonly Argument<string> To = new("to")
+    {
+        Description = "New path. If it ends in a slash, it names the folder to put the files in. If that folder is "
+            + "inside the source folder, the originals that are already in it are left alone.",
+    };
 
     private static readonly Option<bool> Overwrite =
         new("--overwrite") { Description = "Replace originals that exist at the new paths." };
@@ -22,42 +29,77 @@ internal static class CopyCommands
     public static Command CreateRename() =>
         Create("rename", "Gives an original or a folder another path. The old URLs stop working.", moves: true);
 
-    private static Command Create(string name, string description, bool moves) =>
-        Complete(new(name, description) { From, To, Overwrite, Concurrency }, call => RunAsync(call, moves));
+    private static Command Create(string name, string description, bool moves) => Complete(
+        new(name, description) { From, To, Overwrite, ExactNames, Concurrency }, call => RunAsync(call, moves));
 
     private static async Task<int> RunAsync(OriginalsConnection call, bool moves)
     {
-        var pairs = await ListPairsAsync(call, call.Parsed.GetRequiredValue(From), call.Parsed.GetRequiredValue(To));
-        var report = new Report(TimeProvider.System, pairs.Count, moves ? "renamed" : "copied") { IsTransfer = true };
-        var overwrite = call.Parsed.GetValue(Overwrite);
-        return await call.CreateRun(report).RunAsync(
-            pairs.ToAsyncEnumerable(), pair => pair.From,
-            async (pair, cancel) =>
-            {
-                var stored = moves
-                    ? await call.Patient.MoveAsync(pair.From, pair.To, overwrite, cancel)
-                    : await call.Patient.CopyAsync(pair.From, pair.To, new() { Overwrite = overwrite }, cancel);
-                report.AddSuccess(stored.Bytes, 0);
-            },
-            call.Cancel);
+        var (from, to) = (call.Parsed.GetRequiredValue(From), call.Parsed.GetRequiredValue(To));
+        var pairs = from.EndsWith('/')
+            ? await ListPairsAsync(call, ToFolder(from), ToFolder(to))
+            : [await FindPairAsync(call, from, to)];
+        var sources = pairs.CountBy(pair => call.Names.Normalize(pair.To)).ToDictionary();
+        return await SyncRun.TransferAsync(
+            call, pairs, pair => pair.From.Path, moves ? "renamed" : "copied",
+            (pair, cancel) => sources[call.Names.Normalize(pair.To)] == 1
+                ? TransferAsync(call, pair, moves, cancel)
+                : throw new InvalidDataException(TwinError));
     }
 
-    private static async Task<List<(string From, string To)>> ListPairsAsync(
-        OriginalsConnection call, string from, string to)
+    private static async Task<long?> TransferAsync(
+        OriginalsConnection call, Pair pair, bool moves, CancellationToken cancel)
     {
-        if (!from.EndsWith('/'))
+        var overwrite = call.Parsed.GetValue(Overwrite);
+        try
         {
-            _ = await call.Originals.FindAsync(Check(from), call.Cancel) ?? throw new RequestRejectedException(
-                $"No original has the path '{from}'. If it is a folder, end it with a slash.");
-            return [(from, to.EndsWith('/') ? ToFolder(to) + from.Split('/')[^1] : Check(to))];
+            return (moves
+                ? await call.Patient.MoveAsync(pair.From.Path, pair.To, overwrite, cancel)
+                : await call.Patient.CopyAsync(pair.From.Path, pair.To, new() { Overwrite = overwrite }, cancel)).Bytes;
         }
-        var (source, target) = (ToFolder(from), ToFolder(to));
-        var paths = await call.Originals.ListAsync(source, call.Cancel).Select(each => each.Path)
-            .ToHashSetAsync(cancellationToken: call.Cancel);
-        if (paths.Count == 0) throw new RequestRejectedException($"The folder '{from}' has no originals.");
-        List<(string From, string To)> pairs = [.. paths.Select(path => (path, target + path[source.Length..]))];
-        return pairs.Find(pair => paths.Contains(pair.To)).To is { } both
-            ? throw new InvalidDataException($"'{both}' would be both read and replaced. Choose another folder.")
-            : pairs;
+        catch (MillraceException exception) when (exception.Code == "precondition-failed" && !overwrite)
+        {
+            return !moves && (await call.Patient.FindAsync(pair.To, cancel))?.Sha256 == pair.From.Sha256
+                ? null
+                : throw new InvalidDataException($"'{pair.To}' already exists. To replace it, add --overwrite.");
+        }
     }
+
+    private static async Task<Pair> FindPairAsync(OriginalsConnection call, string from, string to)
+    {
+        var source = await call.Names.FindAsync(Check(from)) ?? throw new RequestRejectedException(
+            $"No original has the path '{from}'. If it is a folder, end it with a slash.");
+        var path = to.EndsWith('/') ? ToFolder(to) + from.Split('/')[^1] : Check(to);
+        var known = await call.Names.ResolveAsync(path) ?? path;
+
+        // Renaming a decomposed path to itself composes it.
+        return new(source, known == source.Path ? call.Names.Normalize(path) : known);
+    }
+
+    private static async Task<List<Pair>> ListPairsAsync(OriginalsConnection call, string from, string to)
+    {
+        var (source, target) = (call.Names.Normalize(from), call.Names.Normalize(to));
+        if (source == target)
+        {
+            throw new InvalidDataException(
+                "Both folders are the same. To change only the Unicode form, add --exact-names.");
+        }
+        var stored = await call.Names.ListAsync(from);
+        if (stored.Count == 0) throw new RequestRejectedException($"The folder '/{from}' has no originals.");
+        if (IsIn(target, source))
+            stored.RemoveAll(each => IsIn(call.Names.Normalize(each.Original.Path), target));
+        else if (stored.Find(each => IsIn(target + call.Names.Normalize(each.Name), source)).Original is { } nested)
+            throw new InvalidDataException($"'{nested.Path}' would end up in '{from}' again, so an interrupted run "
+                + "could not be resumed. Use two steps, through a new folder.");
+        var existing = (Ascii.IsValid(to) && stored.TrueForAll(each => Ascii.IsValid(each.Name))
+            ? []
+            : await call.Names.ListAsync(to)).ToLookup(each => call.Names.Normalize(each.Name), each => each.Original);
+        return stored.ConvertAll(each => new Pair(
+            each.Original,
+            call.Names.Choose(existing[call.Names.Normalize(each.Name)], to + each.Name)?.Path
+                ?? call.Names.Normalize(to + each.Name)));
+
+        static bool IsIn(string path, string folder) => path.StartsWith(folder, StringComparison.Ordinal);
+    }
+
+    private sealed record Pair(Original From, string To);
 }

@@ -1,10 +1,10 @@
 using System.CommandLine;
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Millrace.Client;
 using Millrace.Convert;
 using Millrace.Hosting;
-using Millrace.Roles;
 using Millrace.TenantSettings;
 using static Millrace.StoredOriginals.OriginalsConnection;
 
@@ -13,12 +13,7 @@ namespace Millrace.StoredOriginals;
 /// <summary>The <c>millrace originals</c> command, which manages stored originals with a tenant's API key.</summary>
 internal static class OriginalsCommand
 {
-    private const string PathDescription = "Path of the original. Image URLs and jobs refer to it as original:///PATH.";
-
     private static readonly Argument<string> StoredPath = new("path") { Description = PathDescription };
-
-    private static readonly Argument<string?> DeletedPath =
-        new("path") { Description = PathDescription, Arity = ArgumentArity.ZeroOrOne };
 
     private static readonly Argument<string?> NewPath = new("path")
     {
@@ -41,30 +36,21 @@ internal static class OriginalsCommand
         Description = "List the folders and originals directly in this folder. Use / for the root.",
     };
 
-    private static readonly Option<string?> DeletedPrefix = new("--prefix")
-    {
-        Description = "Delete all originals whose path starts with this text. End a folder's name with a slash.",
-    };
-
-    private static readonly Option<int> Limit =
-        RoleOptions.Integer("--limit", "Maximum number of items to list.", 1000, 1, int.MaxValue - 1);
-
-    private static readonly Option<bool> Json = new("--json") { Description = "Print JSON instead of text." };
-
     public static Command Create() => new("originals", "Manages the source images that tenants store in Millrace.")
     {
         Complete(new("list", "Lists stored originals in path order.") { Prefix, Folder, Limit, Json }, ListAsync),
         Complete(
-            new("upload", "Stores an image, or replaces an original.") { Input, NewPath, RemoveLocation, Json },
+            new("upload", "Stores an image, or replaces an original.")
+            {
+                Input, NewPath, RemoveLocation, ExactNames, Json,
+            },
             UploadAsync),
         Complete(new("download", "Writes a stored original to a file.") { StoredPath, Output }, DownloadAsync),
-        Complete(
-            new("delete", "Deletes stored originals and their cached results.") { DeletedPath, DeletedPrefix, DryRun },
-            DeleteAsync),
+        DeleteCommand.Create(),
         CopyCommands.CreateCopy(),
         CopyCommands.CreateRename(),
-        SyncCommands.CreateImport(),
-        SyncCommands.CreateExport(),
+        ImportCommand.Create(),
+        ExportCommand.Create(),
         MigrateCommand.Create(),
         ListSetting.Directories.CreateCommand(
             "directories", "Manages the directories in the operator's storage from which tenants may load images."),
@@ -103,12 +89,15 @@ internal static class OriginalsCommand
         return ExitCode.Done;
     }
 
-    private static Task<Original> FetchAsync(OriginalsConnection call, string text, string? path) =>
-        Uri.TryCreate(text, UriKind.Absolute, out var url)
-            ? call.Originals.UploadFromUrlAsync(
-                Check(path ?? Uri.UnescapeDataString(url.Segments[^1])), url,
-                new() { Overwrite = true, RemoveLocation = call.Parsed.GetValue(RemoveLocation) }, call.Cancel)
-            : throw new InvalidDataException($"'{text}' is neither a file nor a valid URL.");
+    private static async Task<Original> FetchAsync(OriginalsConnection call, string text, string? path)
+    {
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var url))
+            throw new InvalidDataException($"'{text}' is neither a file nor a valid URL.");
+        path = Check(path ?? Uri.UnescapeDataString(url.Segments[^1]));
+        return await call.Originals.UploadFromUrlAsync(
+            await call.Names.ResolveAsync(path) ?? path, url,
+            new() { Overwrite = true, RemoveLocation = call.Parsed.GetValue(RemoveLocation) }, call.Cancel);
+    }
 
     private static async Task<Original> SendAsync(OriginalsConnection call, string file, string? path)
     {
@@ -117,38 +106,38 @@ internal static class OriginalsCommand
             : Path.GetFileName(file);
 
         // The server enforces its own size limit.
-        using var image = new MemoryStream(await ImageFile.ReadAsync(file, Array.MaxLength, call.Cancel));
-        var options = new UploadConditions { RemoveLocation = call.Parsed.GetValue(RemoveLocation) };
-        return await call.Originals.UploadAsync(Check(path), image, options, call.Cancel);
+        var bytes = await ImageFile.ReadAsync(file, Array.MaxLength, call.Cancel);
+        if (await call.Names.ResolveAsync(Check(path)) is { } known) return await PutAsync(known, ifMatch: null);
+
+        // The API key cannot list. A conditional upload finds an original that is stored in another form.
+        var composed = call.Names.Normalize(path);
+        foreach (var form in call.Names.GetForms(path).Where(form => form != composed))
+        {
+            try
+            {
+                return await PutAsync(form, ifMatch: "*");
+            }
+            catch (MillraceException exception) when (exception.StatusCode == HttpStatusCode.PreconditionFailed)
+            {
+                // No original has this form.
+            }
+        }
+        return await PutAsync(composed, ifMatch: null);
+
+        async Task<Original> PutAsync(string target, string? ifMatch)
+        {
+            using var image = new MemoryStream(bytes);
+            return await call.Originals.UploadAsync(
+                target, image, new() { IfMatch = ifMatch, RemoveLocation = call.Parsed.GetValue(RemoveLocation) },
+                call.Cancel);
+        }
     }
 
     private static async Task<int> DownloadAsync(OriginalsConnection call)
     {
-        var bytes = await call.Originals.DownloadAsync(Check(call.Parsed.GetRequiredValue(StoredPath)), call.Cancel);
+        var path = Check(call.Parsed.GetRequiredValue(StoredPath));
+        var bytes = await call.Originals.DownloadAsync(await call.Names.ResolveAsync(path) ?? path, call.Cancel);
         await ImageFile.WriteAsync(call.Parsed.GetRequiredValue(Output), bytes, call.Cancel);
-        return ExitCode.Done;
-    }
-
-    private static async Task<int> DeleteAsync(OriginalsConnection call)
-    {
-        var (path, prefix) = (call.Parsed.GetValue(DeletedPath), call.Parsed.GetValue(DeletedPrefix));
-        if (path is null == string.IsNullOrEmpty(prefix))
-            throw new InvalidDataException("Specify either a path or a --prefix that is not empty.");
-        if (call.Parsed.GetValue(DryRun))
-        {
-            var found = call.Originals.ListAsync(path ?? prefix!, call.Cancel).Select(original => original.Path);
-            await foreach (var each in found.TakeWhile(each => path is null || each == path))
-                Console.Out.WriteLine($"delete {each}");
-        }
-        else if (path is null)
-        {
-            Console.Out.WriteLine($"Deleted {await call.Originals.DeletePrefixAsync(prefix!, call.Cancel)} originals.");
-        }
-        else
-        {
-            await call.Originals.DeleteAsync(Check(path), call.Cancel);
-            Console.Out.WriteLine($"Deleted {path}.");
-        }
         return ExitCode.Done;
     }
 

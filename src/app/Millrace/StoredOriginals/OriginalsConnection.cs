@@ -3,6 +3,7 @@ using Millrace.Client;
 using Millrace.Connections;
 using Millrace.Convert;
 using Millrace.Hosting.Roles;
+using Millrace.Hosting.SingleServer;
 using Millrace.Roles;
 
 namespace Millrace.StoredOriginals;
@@ -10,11 +11,21 @@ namespace Millrace.StoredOriginals;
 /// <summary>The server, the arguments and the cancellation of one <c>millrace originals</c> command.</summary>
 internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResult Parsed, CancellationToken Cancel)
 {
+    public const string PathDescription = "Path of the original. Image URLs and jobs refer to it as original:///PATH.";
+
+    public const string TwinError = "Another file has the same name in another Unicode form. Rename or remove one of "
+        + "them, or add --exact-names to keep both.";
+
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(2);
 
     private static readonly Option<Uri> Server =
         RoleOptions.Address("--server", "URL of the Millrace server.", "http://127.0.0.1:8080");
+
+    private static readonly Option<DirectoryInfo?> Data = new("--data")
+    {
+        Description = "Data directory of a server running on this machine (serve --data), instead of --server.",
+    };
 
     private static readonly Option<FileInfo?> KeyFile = new("--key-file")
     {
@@ -36,16 +47,33 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
         Description = "Print what would be done, and change nothing.",
     };
 
+    public static Option<bool> ExactNames { get; } = new("--exact-names")
+    {
+        Description = "Store and compare names exactly. By default, new names are stored in the composed Unicode form "
+            + "(NFC), and a name matches in either form.",
+    };
+
+    public static Option<int> Limit { get; } =
+        RoleOptions.Integer("--limit", "Maximum number of items to list.", 1000, 1, int.MaxValue - 1);
+
+    public static Option<bool> Json { get; } = new("--json") { Description = "Print JSON instead of text." };
+
     public static Option<int> Concurrency { get; } =
         RoleOptions.Integer("--concurrency", "Number of files to transfer at the same time.", 8, 1, 64);
 
     /// <summary>The same client, but it outlasts a restart of the server and waits out the rate limit.</summary>
     public required OriginalsClient Patient { get; init; }
 
+    public required Uri Address { get; init; }
+
+    public StoredNames Names { get; } = new(Originals, Parsed.GetValue(ExactNames), Cancel);
+
+    public bool IsDryRun => Parsed.GetValue(DryRun);
+
     /// <summary>Adds the connection's options and an action, which returns an exit code, to a command.</summary>
     public static Command Complete(Command command, Func<OriginalsConnection, Task<int>> action)
     {
-        foreach (Option option in (Option[])[Server, KeyFile, Tenant]) command.Add(option);
+        foreach (Option option in (Option[])[Server, Data, KeyFile, Tenant]) command.Add(option);
         command.SetAction((parsed, cancel) => RoleHost.GuardAsync(() => RunAsync(action, parsed, cancel)));
         return command;
     }
@@ -59,14 +87,28 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
     /// <summary>Returns a folder with one final slash, or an empty string for the root.</summary>
     public static string ToFolder(string? text) => text?.Trim('/') is { Length: > 0 } path ? Check(path) + "/" : "";
 
-    public BulkRun CreateRun(Report report) =>
-        new(report, Parsed.GetValue(Concurrency), $"{Parsed.GetValue(Server)}", RetryTimeout);
+    public BulkRun CreateRun(Report report) => new(report, Parsed.GetValue(Concurrency), $"{Address}", RetryTimeout);
+
+    /// <summary>In a dry run, prints an action and returns true.</summary>
+    public bool PrintIfDryRun(string action, string path)
+    {
+        if (IsDryRun) Console.Out.WriteLine($"{action} {path}");
+        return IsDryRun;
+    }
+
+    private static Uri GetAddress(ParseResult parsed) => parsed.GetValue(Data) switch
+    {
+        null => parsed.GetRequiredValue(Server),
+        _ when parsed.GetResult(Server) is { Implicit: false } =>
+            throw new InvalidDataException("Specify either --server or --data."),
+        var data => DataDirectory.GetPublicEndpoint(data),
+    };
 
     private static async Task<int> RunAsync(
         Func<OriginalsConnection, Task<int>> action, ParseResult parsed, CancellationToken cancel)
     {
         var key = parsed.GetValue(KeyFile) is { } file ? SecretFile.Read(file.FullName, "an API key") : null;
-        var (url, tenant) = (parsed.GetValue(Server), parsed.GetValue(Tenant));
+        var (url, tenant) = (GetAddress(parsed), parsed.GetValue(Tenant));
         using var server = new ServerConnection(new() { BaseUrl = url, ApiKey = key }, ResponseTimeout, tenant);
         using var patient = new ServerConnection(
             new() { BaseUrl = url, ApiKey = key, MaxRetries = int.MaxValue, RetryTimeout = RetryTimeout },
@@ -76,7 +118,11 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
             try
             {
                 return await action(
-                    new(server.Client.Originals, parsed, cancel) { Patient = patient.Client.Originals });
+                    new(server.Client.Originals, parsed, cancel) { Patient = patient.Client.Originals, Address = url });
+            }
+            catch (OperationCanceledException) when (cancel.IsCancellationRequested)
+            {
+                return ServerConnection.Reject("Interrupted. Run the same command again to resume.");
             }
             catch (MillraceException exception) when (exception.Code == "key-missing")
             {

@@ -29,7 +29,13 @@ public static class OriginalPath
     /// </summary>
     public static string Normalize(string path) =>
         // Text without characters from U+0300 on, where the combining marks begin, is already composed.
-        path.AsSpan().ContainsAnyExceptInRange('\0', '\u02FF') ? UnicodeComposition.Instance.Normalize(path) : path;
+        path.AsSpan().ContainsAnyExceptInRange('\0', '\u02FF')
+            ? UnicodeComposition.Instance.Normalize(path, composes: true)
+            : path;
+
+    /// <summary>Returns the decomposed form (NFD) of a path, in which macOS writes file names.</summary>
+    public static string Decompose(string path) =>
+        Ascii.IsValid(path) ? path : UnicodeComposition.Instance.Normalize(path, composes: false);
 
     /// <summary>Returns a sentence that explains why a path is invalid, or null if the path is valid.</summary>
     public static string? Check(string path)

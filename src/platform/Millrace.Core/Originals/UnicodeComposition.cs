@@ -5,7 +5,7 @@ using System.Text;
 namespace Millrace.Core.Originals;
 
 /// <summary>
-/// Converts text to Unicode Normalization Form C (UAX #15). Millrace runs without ICU, where
+/// Converts text to Unicode Normalization Form C or D (UAX #15). Millrace runs without ICU, where
 /// <see cref="string.Normalize()"/> returns every text unchanged.
 /// </summary>
 internal sealed class UnicodeComposition
@@ -28,8 +28,8 @@ internal sealed class UnicodeComposition
 
     public static UnicodeComposition Instance => field ??= new();
 
-    /// <summary>Returns the NFC form of a text. A text with an unpaired surrogate is returned unchanged.</summary>
-    public string Normalize(string text)
+    /// <summary>Returns the NFC or NFD form of a text, or the text itself if it has an unpaired surrogate.</summary>
+    public string Normalize(string text, bool composes)
     {
         var codes = new List<int>(text.Length);
         for (var rest = text.AsSpan(); !rest.IsEmpty;)
@@ -38,7 +38,8 @@ internal sealed class UnicodeComposition
             Decompose(rune.Value, codes);
             rest = rest[length..];
         }
-        return string.Concat(Compose(SortMarks(codes)).Select(char.ConvertFromUtf32));
+        var sorted = SortMarks(codes);
+        return string.Concat((composes ? Compose(sorted) : sorted).Select(char.ConvertFromUtf32));
     }
 
     private static int ParseHex(string text) => int.Parse(text, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
@@ -56,29 +57,35 @@ internal sealed class UnicodeComposition
 
     private int GetClass(int code) => _classes.GetValueOrDefault(code);
 
-    // Hangul syllables stay whole, because they would be composed again in the same way.
     private void Decompose(int code, List<int> codes)
     {
+        if (code - FirstSyllable is >= 0 and < Leads * Vowels * Trails and var syllable)
+        {
+            codes.AddRange(FirstLead + (syllable / Trails / Vowels), FirstVowel + (syllable / Trails % Vowels));
+            if (syllable % Trails > 0) codes.Add(NoTrail + (syllable % Trails));
+            return;
+        }
         if (!_decompositions.TryGetValue(code, out var parts)) codes.Add(code);
         foreach (var part in parts ?? []) Decompose(part, codes);
     }
 
     // Sorts each run of combining marks by class. The sort is stable, and a starter (class 0) begins a new run.
-    private IEnumerable<(int Code, int Class)> SortMarks(List<int> codes)
+    private IEnumerable<int> SortMarks(List<int> codes)
     {
         var run = 0;
         return codes.Select(code => (Code: code, Class: GetClass(code)))
             .Select(each => (Run: each.Class == 0 ? ++run : run, each.Code, each.Class))
             .OrderBy(each => (each.Run, each.Class))
-            .Select(each => (each.Code, each.Class));
+            .Select(each => each.Code);
     }
 
-    private List<int> Compose(IEnumerable<(int Code, int Class)> sorted)
+    private List<int> Compose(IEnumerable<int> sorted)
     {
         var result = new List<int>();
         var starter = -1;
-        foreach (var (code, combiningClass) in sorted)
+        foreach (var code in sorted)
         {
+            var combiningClass = GetClass(code);
             var isReachable = starter >= 0 && (starter == result.Count - 1 || GetClass(result[^1]) < combiningClass);
             if (isReachable && FindComposite(result[starter], code) is { } composite)
             {

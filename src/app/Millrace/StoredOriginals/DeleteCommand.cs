@@ -1,0 +1,116 @@
+using System.CommandLine;
+using System.Net;
+using Millrace.Client;
+using Millrace.Convert;
+using Millrace.Hosting;
+using static Millrace.StoredOriginals.OriginalsConnection;
+
+namespace Millrace.StoredOriginals;
+
+/// <summary>The <c>millrace originals delete</c> command. It needs no scope other than that for deleting.</summary>
+internal static class DeleteCommand
+{
+    private static readonly Argument<string?> StoredPath =
+        new("path") { Description = PathDescription, Arity = ArgumentArity.ZeroOrOne };
+
+    private static readonly Option<string?> Prefix = new("--prefix")
+    {
+        Description = "Delete all originals whose path starts with this text. End a folder's name with a slash, or "
+            + "shoes also matches shoes-archive/.",
+    };
+
+    public static Command Create() => Complete(
+        new("delete", "Deletes stored originals and their cached results.")
+        {
+            StoredPath, Prefix, DeletionGuard.Yes, DryRun, ExactNames,
+        },
+        call => (call.Parsed.GetValue(StoredPath), call.Parsed.GetValue(Prefix)) switch
+        {
+            ({ } path, null or "") => DeleteOneAsync(call, Check(path)),
+            (null, { Length: > 0 } prefix) => DeletePrefixAsync(call, prefix),
+            _ => throw new InvalidDataException("Specify either a path or a --prefix that is not empty."),
+        });
+
+    private static async Task<int> DeleteOneAsync(OriginalsConnection call, string given)
+    {
+        if (call.IsDryRun)
+        {
+            if (await call.Names.FindAsync(given) is { } found) call.PrintIfDryRun("delete", found.Path);
+            return ExitCode.Done;
+        }
+        List<string> forms =
+            await call.Names.ResolveAsync(given) is { } known ? [known] : [.. call.Names.GetForms(given)];
+        for (var i = 0; ; i++)
+        {
+            try
+            {
+                await call.Originals.DeleteAsync(forms[i], call.Cancel);
+                Console.Out.WriteLine($"Deleted {forms[i]}.");
+                return ExitCode.Done;
+            }
+            catch (MillraceException exception) when (exception.Code == "original-not-found" && i + 1 < forms.Count)
+            {
+                // The API key cannot list, so the next form is tried.
+            }
+        }
+    }
+
+    private static async Task<int> DeletePrefixAsync(OriginalsConnection call, string given)
+    {
+        var (prefix, warning) = await InspectAsync(call, given);
+        if (warning is not null)
+        {
+            Console.Error.WriteLine($"millrace: warning: {warning} To delete one folder, use --prefix '{prefix}/'.");
+            await DeletionGuard.ConfirmAsync(
+                call, $"Every original whose path starts with '{prefix}' will be deleted.");
+        }
+        if (call.IsDryRun)
+        {
+            await foreach (var each in call.Originals.ListAsync(prefix, call.Cancel))
+                call.PrintIfDryRun("delete", each.Path);
+            return ExitCode.Done;
+        }
+        Console.Out.WriteLine($"Deleted {await call.Originals.DeletePrefixAsync(prefix, call.Cancel)} originals.");
+        return ExitCode.Done;
+    }
+
+    // Returns the prefix as the server spells it, and a warning if it matches more than the folder of that name.
+    private static async Task<(string Prefix, string? Warning)> InspectAsync(OriginalsConnection call, string given)
+    {
+        try
+        {
+            var prefix = await FindSpellingAsync(call, given);
+            var others = prefix.EndsWith('/') ? [] : await ListOthersAsync(call, prefix);
+            return (prefix, others.Count == 0 ? null : $"The prefix also matches {Report.ListNames(others)}.");
+        }
+        catch (MillraceException exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
+        {
+            return (given, given.EndsWith('/') ? null : "The API key cannot list the folders that the prefix matches.");
+        }
+    }
+
+    // Another form is used only if the given one matches nothing, so that one of two twin folders can be deleted.
+    private static async Task<string> FindSpellingAsync(OriginalsConnection call, string given)
+    {
+        if (call.Names.GetForms(given).Count() == 1) return given;
+
+        // A part of a name is not decomposed, because it would then also match letters with further accents.
+        var name = given[(given.LastIndexOf('/') + 1)..];
+        var folders = await call.Names.GetSpellingsAsync(given[..^name.Length]);
+        return await folders.SelectMany(folder => new[] { folder + name, folder + call.Names.Normalize(name) })
+            .ToAsyncEnumerable().Where((prefix, cancel) => call.Originals.ListAsync(prefix, cancel).AnyAsync(cancel))
+            .FirstOrDefaultAsync(call.Cancel) ?? given;
+    }
+
+    // A prefix that matches only files, such as IMG_, was not meant as a folder.
+    private static async Task<List<string>> ListOthersAsync(OriginalsConnection call, string prefix)
+    {
+        var entries = await call.Originals.ListAsync(prefix, call.Cancel)
+            .Select(each =>
+                each.Path.IndexOf('/', prefix.Length) is >= 0 and var end ? each.Path[..(end + 1)] : each.Path)
+            .Distinct().ToListAsync(call.Cancel);
+        return entries.Exists(entry => entry.EndsWith('/'))
+            ? [.. entries.Where(entry => entry != prefix + "/").OrderBy(entry => !entry.EndsWith('/'))]
+            : [];
+    }
+}

@@ -1,0 +1,49 @@
+using System.CommandLine;
+using Millrace.Connections;
+using Millrace.Roles;
+
+namespace Millrace.StoredOriginals;
+
+/// <summary>Stops a deletion that is larger than the user expects. Scripts are never asked a question.</summary>
+internal static class DeletionGuard
+{
+    public static Option<bool> Yes { get; } =
+        new("--yes") { Description = "Do not ask for confirmation on a terminal." };
+
+    public static Option<int> MaxDelete { get; } = CreateMaxDelete();
+
+    /// <summary>Applies <c>--max-delete</c>, and asks before more than half of the items are deleted.</summary>
+    /// <param name="items">The kind and location of the items, such as <c>originals in '/shoes/'</c>.</param>
+    /// <exception cref="RequestRejectedException">The deletion must not take place.</exception>
+    public static async Task CheckAsync(OriginalsConnection call, int count, int total, string items)
+    {
+        var text = $"--delete would delete {count} of the {total} {items}.";
+        if (call.Parsed.GetResult(MaxDelete) is not null && count > call.Parsed.GetValue(MaxDelete))
+            throw new RequestRejectedException($"{text} Nothing was changed. To allow it, use --max-delete {count}.");
+        if (count > total / 2) await ConfirmAsync(call, text);
+    }
+
+    public static bool CanAsk(OriginalsConnection call) =>
+        !call.IsDryRun && !call.Parsed.GetValue(Yes) && !Console.IsInputRedirected && !Console.IsErrorRedirected;
+
+    /// <summary>On a terminal, states a consequence and asks whether to continue.</summary>
+    /// <exception cref="RequestRejectedException">The user did not agree.</exception>
+    public static async Task ConfirmAsync(OriginalsConnection call, string consequence)
+    {
+        if (!CanAsk(call)) return;
+        Console.Error.Write($"{consequence} Continue? [y/N] ");
+        var answer = await Task.Run(Console.In.ReadLine, call.Cancel).WaitAsync(call.Cancel);
+        if (answer?.Trim().ToUpperInvariant() is not ("Y" or "YES"))
+            throw new RequestRejectedException("Nothing was changed. To continue without the question, add --yes.");
+    }
+
+    private static Option<int> CreateMaxDelete()
+    {
+        var option = RoleOptions.Integer(
+            "--max-delete",
+            "Change nothing if --delete would delete more than this number of images. Default: no limit.",
+            otherwise: 0, least: 0, most: int.MaxValue);
+        option.DefaultValueFactory = null;
+        return option;
+    }
+}

@@ -1,0 +1,68 @@
+using Millrace.Client;
+using Millrace.Convert;
+
+namespace Millrace.StoredOriginals;
+
+/// <summary>An original and the file to which it is exported.</summary>
+/// <param name="File">Empty if the original has no single file.</param>
+/// <param name="Error">The reason why the file must not be written, if any.</param>
+/// <param name="IsDuplicate">Whether another item writes the same content to the same file.</param>
+internal sealed record ExportItem(Original Original, string File, string? Error = null, bool IsDuplicate = false);
+
+/// <summary>Decides which files an export writes and deletes, before it changes any.</summary>
+internal sealed class ExportPlan
+{
+    private readonly string _root;
+    private readonly StoredNames _names;
+    private readonly HashSet<string> _keys;
+
+    /// <param name="stored">The originals, with their paths relative to the exported folder.</param>
+    public ExportPlan(string root, List<(Original Original, string Name)> stored, StoredNames names, bool followsLinks)
+    {
+        (_root, _names, _keys) = (root, names, [.. stored.Select(each => names.Normalize(each.Name))]);
+        var (local, target) = (new LocalNames(root, names), new TargetDirectory(root));
+        Items = [.. stored.Select(each => Locate(each.Original, each.Name))
+            .GroupBy(item => item.File).SelectMany(group => group.Key == "" ? group : Share([.. group]))];
+
+        ExportItem Locate(Original original, string name)
+        {
+            try
+            {
+                // The check keeps a faulty server from naming a file outside the directory.
+                var file = local.Resolve(OriginalsConnection.Check(name));
+                return new(original, target.Resolve(file), followsLinks ? null : target.FindEscapeError(file));
+            }
+            catch (Exception exception) when (exception is InvalidDataException or UnauthorizedAccessException)
+            {
+                return new(original, "", exception.Message);
+            }
+        }
+    }
+
+    public IReadOnlyList<ExportItem> Items { get; }
+
+    /// <summary>Returns the images that belong to no original, and the number of all images.</summary>
+    public (List<string> Extra, int Total) FindExtra()
+    {
+        // Files are compared by identity, because a link or a case-insensitive disk gives a file several paths.
+        var exported = new InputFileSet(Items.Select(item => item.File));
+
+        // A RAW file cannot be stored, so the lack of an original says nothing about it.
+        List<string> images = [.. DirectoryContent.Scan(_root, followsLinks: false).Images
+            .Where(file => !ImageFileExtensions.IsUnsupported(Path.GetExtension(file)))];
+        return (images.FindAll(file =>
+            exported.Find(file) is null && !_keys.Contains(_names.Normalize(Path.GetRelativePath(_root, file)))),
+            images.Count);
+    }
+
+    // Links and Unicode forms can lead several originals to one file.
+    private static IEnumerable<ExportItem> Share(List<ExportItem> items)
+    {
+        if (items.TrueForAll(item => item.Original.Sha256 == items[0].Original.Sha256))
+            return items.Select((item, index) => item with { IsDuplicate = index > 0 });
+        var error = $"The originals {Report.ListNames([.. items.Select(item => item.Original.Path)])} differ, but have "
+            + $"the same file, '{items[0].File}'. Remove the link, or add --exact-names if only their "
+            + "Unicode form differs.";
+        return items.Select(item => new ExportItem(item.Original, "", error));
+    }
+}

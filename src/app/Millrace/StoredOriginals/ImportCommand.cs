@@ -1,0 +1,134 @@
+using System.CommandLine;
+using Millrace.Client;
+using Millrace.Connections;
+using Millrace.Convert;
+using Millrace.Hosting;
+using Millrace.Imaging.Privacy;
+using static Millrace.StoredOriginals.OriginalsConnection;
+
+namespace Millrace.StoredOriginals;
+
+/// <summary>The <c>millrace originals import</c> command.</summary>
+internal sealed class ImportCommand(
+    OriginalsConnection call, string root, string prefix, DirectoryContent content,
+    List<(Original Original, string Name)> stored)
+{
+    private static readonly Option<bool> Delete = new("--delete")
+    {
+        Description = "Afterward, delete the folder's originals that have no file. Skipped if an upload has failed, if "
+            + "a link was skipped, or if a directory that has originals is empty.",
+    };
+
+    private static readonly Option<bool> Force = new("--force")
+    {
+        Description = "Apply --delete despite skipped links and empty subdirectories.",
+    };
+
+    private readonly ILookup<string, string> _files =
+        content.Images.ToLookup(file => call.Names.Normalize(Path.GetRelativePath(root, file)));
+
+    private readonly ILookup<string, Original> _originals =
+        stored.ToLookup(each => call.Names.Normalize(each.Name), each => each.Original);
+
+    public static Command Create() => Complete(
+        new("import", "Uploads the new and changed images of a directory tree.")
+        {
+            SyncRun.Local, SyncRun.Prefix, Delete, DeletionGuard.MaxDelete, DeletionGuard.Yes, Force, DryRun,
+            RemoveLocation, ExactNames, Concurrency,
+        },
+        StartAsync);
+
+    private static async Task<int> StartAsync(OriginalsConnection call)
+    {
+        var root = call.Parsed.GetRequiredValue(SyncRun.Local).FullName;
+        var prefix = ToFolder(call.Parsed.GetValue(SyncRun.Prefix));
+        if (!Directory.Exists(root)) throw new InvalidDataException($"The directory '{root}' does not exist.");
+        if (call.Parsed.GetValue(SyncRun.Prefix) is "")
+            Console.Error.WriteLine("millrace: warning: --prefix is empty, so the import applies to all originals.");
+        var content = await DirectoryContent.RunScanAsync(() => DirectoryContent.Scan(root), call.Cancel);
+        content.PrintSkipped();
+
+        // An unmounted disk looks like an empty directory, and --delete would then delete everything.
+        if (content.Images.Count == 0) throw new InvalidDataException($"The directory '{root}' contains no images.");
+        return await new ImportCommand(call, root, prefix, content, await call.Names.ListAsync(prefix)).RunAsync();
+    }
+
+    private async Task<int> RunAsync()
+    {
+        var extra = call.Parsed.GetValue(Delete) ? FindExtra() : [];
+        var gaps = extra.Count == 0 || call.Parsed.GetValue(Force) ? [] : FindGaps();
+
+        // The check precedes the uploads, because too many deletions suggest a wrong directory or folder.
+        if (gaps.Count == 0)
+            await DeletionGuard.CheckAsync(call, extra.Count, stored.Count, $"originals in '/{prefix}'");
+        var result = await SyncRun.TransferAsync(
+            call, content.Images, file => file, "uploaded", UploadAsync, content.Failed);
+        if (result != ExitCode.Done) return result;
+        if (gaps.Count > 0)
+        {
+            return ServerConnection.Reject(
+                $"Nothing was deleted, because a disk may be missing or a link was skipped: {Report.ListNames(gaps)}. "
+                + $"Mount or remove these, or add --force to delete the {extra.Count} originals that have no file.");
+        }
+        return Math.Max(content.Result, await SyncRun.DeleteAsync(call, extra, DeleteAsync));
+    }
+
+    // The second look also finds the files that the scan ignores, or that it reached under another name.
+    private List<string> FindExtra()
+    {
+        var files = content.Images.Concat(content.Others).Select(GetKey).ToHashSet();
+        return [.. stored
+            .Where(each => !files.Contains(call.Names.Normalize(each.Name))
+                && !call.Names.GetForms(each.Name).Any(name => IsFile(Path.Join(root, name))))
+            .Select(each => each.Original.Path)];
+
+        static bool IsFile(string path) => FileIdentity.FromPath(path) is { Kind: not FileKind.Directory };
+    }
+
+    // Returns the places where the scan may have missed files.
+    private List<string> FindGaps()
+    {
+        var folders = new HashSet<string>();
+        foreach (var name in _originals.Select(group => group.Key))
+        {
+            var folder = Path.GetDirectoryName(name);
+            while (folder is not null && folders.Add(folder)) folder = Path.GetDirectoryName(folder);
+        }
+        var empty = content.Empty.Where(path => folders.Contains(GetKey(path)));
+        return [.. content.Unreachable, .. empty, .. content.Repeated];
+    }
+
+    private string GetKey(string file) => call.Names.Normalize(Path.GetRelativePath(root, file));
+
+    private async Task<long?> UploadAsync(string file, CancellationToken cancel)
+    {
+        if (_files[GetKey(file)].Count() > 1) throw new InvalidDataException(TwinError);
+        var spelled = prefix + Path.GetRelativePath(root, file);
+        var known = call.Names.Choose(_originals[GetKey(file)], spelled);
+        var path = known?.Path ?? call.Names.Normalize(spelled);
+
+        // The server enforces its own size limit.
+        var bytes = await ImageFile.ReadAsync(file, Array.MaxLength, cancel);
+        var options = new UploadConditions { RemoveLocation = call.Parsed.GetValue(RemoveLocation) };
+        if (options.RemoveLocation) LocationEraser.Erase(bytes);
+        var hash = SyncRun.Hash(bytes);
+        if (hash == known?.Sha256) return null;
+        if (call.PrintIfDryRun("upload", path)) return bytes.Length;
+        using var image = new MemoryStream(bytes);
+        return (await call.Patient.UploadAsync(path, image, options, cancel)).Sha256 == hash
+            ? bytes.Length
+            : throw new InvalidDataException("The server stored other bytes than those sent. Import the file again.");
+    }
+
+    private async Task DeleteAsync(string path, CancellationToken cancel)
+    {
+        try
+        {
+            await call.Patient.DeleteAsync(path, cancel);
+        }
+        catch (MillraceException exception) when (exception.Code == "original-not-found")
+        {
+            // An attempt whose response was lost, or another client, has deleted the original.
+        }
+    }
+}

@@ -1,0 +1,111 @@
+namespace Millrace.Tests.StoredOriginals;
+
+[Collection(nameof(ShopServer))]
+public sealed class ImportTests(ShopServer server) : IDisposable
+{
+    private readonly Shop _shop = server.CreateShop();
+
+    private string In => _shop.Disk["in"];
+
+    public void Dispose() => _shop.Dispose();
+
+    [Theory]
+    [InlineData("mount point")]
+    [InlineData("mount point with a marker")]
+    [InlineData("dangling link")]
+    public async Task Delete_WhenADiskIsMissing_UploadsButDeletesOnlyWithForce(string kind)
+    {
+        await _shop.StoreAsync("nas/2026/a.jpg", "old.jpg");
+        _shop.Write("in/new.jpg");
+        if (kind == "dangling link") _shop.Link("in/nas", _shop.Disk["gone"]);
+        else Directory.CreateDirectory(_shop.Disk["in/nas"]);
+        if (kind == "mount point with a marker") _shop.Disk.Write("in/nas/.keep", []);
+
+        var output = await _shop.RunAsync(1, "import", In, "--delete");
+
+        await _shop.AssertStoredAsync("nas/2026/a.jpg", "new.jpg", "old.jpg");
+        Assert.Contains("--force", output);
+        await _shop.RunAsync(kind == "dangling link" ? 1 : 0, "import", In, "--delete", "--force");
+        await _shop.AssertStoredAsync("new.jpg");
+    }
+
+    [Fact]
+    public async Task Delete_WithAnEmptyDirectoryThatHasNoOriginals_AndWithoutATerminal_DeletesUpToTheLimit()
+    {
+        await _shop.StoreAsync("a.jpg", "gone/b.jpg");
+        _shop.Write("in/new.jpg");
+        Directory.CreateDirectory(_shop.Disk["in/unused"]);
+
+        await _shop.RunAsync(0, "import", In, "--delete", "--max-delete", "2");
+
+        await _shop.AssertStoredAsync("new.jpg");
+    }
+
+    [Fact]
+    public async Task Delete_WithAnEmptyPrefix_ChangesNothingAboveTheLimitOrWithoutConsent()
+    {
+        string[] all = ["a.jpg", "bags/b.jpg", "shoes/a.jpg"];
+        await _shop.StoreAsync(all);
+        _shop.Write("in/a.jpg");
+        string[] import = ["import", In, "--prefix", "", "--delete"];
+
+        await _shop.RunOnTerminalAsync(1, "n", import);
+        await _shop.RunAsync(1, [.. import, "--max-delete", "1"]);
+
+        await _shop.AssertStoredAsync(all);
+        Assert.Equal(Shop.Image("a.jpg"), await _shop.ReadAsync("a.jpg"));
+        await _shop.RunOnTerminalAsync(0, "y", import);
+        await _shop.AssertStoredAsync("a.jpg");
+    }
+
+    [Fact]
+    public async Task Delete_OnATerminal_DoesNotAskForHalfOrWithYes()
+    {
+        await _shop.StoreAsync("a.jpg", "b.jpg");
+        _shop.Write("in/a.jpg", "other/c.jpg");
+
+        await _shop.RunOnTerminalAsync(0, "n", "import", In, "--delete");
+        await _shop.RunOnTerminalAsync(0, "n", "import", _shop.Disk["other"], "--delete", "--yes");
+
+        await _shop.AssertStoredAsync("c.jpg");
+    }
+
+    [Fact]
+    public async Task Import_WithLinks_ReadsEachDirectoryOnceUnderItsOwnName()
+    {
+        await _shop.StoreAsync("old.jpg");
+        _shop.Write("in/z/photo.jpg", "elsewhere/linked.jpg", "sibling.jpg");
+        _shop.Link("in/z/up", "..");
+        _shop.Link("in/latest", "z");
+        _shop.Link("in/more", "../elsewhere");
+
+        await _shop.RunAsync(0, "import", In);
+        await _shop.RunAsync(1, "import", In, "--delete");
+
+        await _shop.AssertStoredAsync("more/linked.jpg", "old.jpg", "z/photo.jpg");
+    }
+
+    [Fact]
+    public async Task Import_IgnoresSidecars_AndCountsOtherFilesAsFailed()
+    {
+        _shop.Write("in/a.jpg", "in/.b.jpg.part");
+        _shop.Disk.Write("in/a.xmp", "<x:xmpmeta/>"u8.ToArray());
+        await _shop.RunAsync(0, "import", In);
+        _shop.Disk.Write("in/notes.txt", "text"u8.ToArray());
+
+        Assert.Contains("1 failed", await _shop.RunAsync(1, "import", In));
+        await _shop.AssertStoredAsync("a.jpg");
+    }
+
+    [Fact]
+    public async Task Data_FindsTheServer()
+    {
+        await _shop.StoreAsync("a.jpg");
+
+        var (exitCode, output, errors) = await MillraceProcess.RunAsync(
+            ["originals", "download", "a.jpg", "-", "--data", server.Service.Data.Path, "--tenant", _shop.Tenant]);
+
+        Assert.True(exitCode == 0, errors);
+        Assert.Equal(Shop.Image("a.jpg"), output);
+    }
+}
