@@ -21,8 +21,11 @@ public sealed class NarrowKeyTests(ManagedServer server) : IClassFixture<Managed
         Assert.Equal([$"shoes/{Decomposed}.jpg", $"shoes2/{Composed}.jpg"], await ListAsync());
         await server.RunAsync($"originals delete shoes2/{Decomposed}.jpg {delete}");
         Assert.Single(await ListAsync());
-        await server.RunAsync($"originals delete --prefix shoes {delete}");
+        var (code, _, errors) = await server.TryRunAsync($"originals delete --prefix shoes {delete}");
+        Assert.True(code == 0, errors);
         Assert.Empty(await ListAsync());
+        await UndoAsync(errors.Replace("delete.key", "write.key", StringComparison.Ordinal));
+        Assert.Equal([$"shoes/{Decomposed}.jpg"], await ListAsync());
 
         async Task<IEnumerable<string>> ListAsync() =>
             JsonNode.Parse(await server.RunAsync($"originals list --json {read}"))!.AsArray()

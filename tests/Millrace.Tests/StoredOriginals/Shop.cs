@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using Millrace.Client;
 using Millrace.Engines;
@@ -84,6 +85,18 @@ internal sealed class Shop : IDisposable
     /// <summary>Runs a command as a script does, checks its exit code, and returns all its output.</summary>
     public async Task<string> RunAsync(int exitCode, params string[] arguments) => Check(
         exitCode, await ChildProcess.RunAsync(new(TestFiles.Executable, ["originals", .. arguments, .. _connection])));
+
+    public MillraceProcess Start(params string[] arguments) =>
+        MillraceProcess.Start(["originals", .. arguments, .. _connection]);
+
+    /// <summary>Passes the undo command in the output of a deletion to a shell.</summary>
+    public static async Task UndoAsync(string output)
+    {
+        var line = Assert.Single(output.Split('\n'), line => line.Contains("millrace originals trash restore"));
+        var start = new ProcessStartInfo("/bin/sh", ["-c", line]);
+        start.Environment["PATH"] = $"{Path.GetDirectoryName(TestFiles.Executable)}:{start.Environment["PATH"]}";
+        Check(0, await ChildProcess.RunAsync(start));
+    }
 
     /// <summary>Runs a command on a terminal, at which the user types an answer.</summary>
     public async Task<string> RunOnTerminalAsync(int exitCode, string answer, params string[] arguments)

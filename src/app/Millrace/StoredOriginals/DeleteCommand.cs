@@ -20,7 +20,7 @@ internal static class DeleteCommand
     };
 
     public static Command Create() => Complete(
-        new("delete", "Deletes stored originals and their cached results.")
+        new("delete", "Moves stored originals to the trash, and purges their cached results.")
         {
             StoredPath, Prefix, DeletionGuard.Yes, DryRun, ExactNames,
         },
@@ -38,21 +38,10 @@ internal static class DeleteCommand
             if (await call.Names.FindAsync(given) is { } found) call.PrintIfDryRun("delete", found.Path);
             return ExitCode.Done;
         }
-        List<string> forms =
-            await call.Names.ResolveAsync(given) is { } known ? [known] : [.. call.Names.GetForms(given)];
-        for (var i = 0; ; i++)
-        {
-            try
-            {
-                await call.Originals.DeleteAsync(forms[i], call.Cancel);
-                Console.Out.WriteLine($"Deleted {forms[i]}.");
-                return ExitCode.Done;
-            }
-            catch (MillraceException exception) when (exception.Code == "original-not-found" && i + 1 < forms.Count)
-            {
-                // The API key cannot list, so the next form is tried.
-            }
-        }
+        var path = await call.Names.ResolveAsync(given) ?? given;
+        await call.Originals.DeleteAsync(path, call.Cancel);
+        Console.Out.WriteLine($"Deleted {path}.");
+        return ExitCode.Done;
     }
 
     private static async Task<int> DeletePrefixAsync(OriginalsConnection call, string given)
@@ -70,8 +59,31 @@ internal static class DeleteCommand
                 call.PrintIfDryRun("delete", each.Path);
             return ExitCode.Done;
         }
-        Console.Out.WriteLine($"Deleted {await call.Originals.DeletePrefixAsync(prefix, call.Cancel)} originals.");
-        return ExitCode.Done;
+        return await DeleteAllAsync(call, prefix);
+    }
+
+    private static async Task<int> DeleteAllAsync(OriginalsConnection call, string prefix)
+    {
+        var undo = await DeletionUndo.StartAsync(call, prefix);
+        long? deleted = null;
+        try
+        {
+            deleted = await call.Originals.DeletePrefixAsync(prefix, call.Cancel);
+            Console.Out.WriteLine($"Deleted {deleted} originals.");
+            return ExitCode.Done;
+        }
+        catch (MillraceException exception) when ((int)exception.StatusCode is 401 or 403)
+        {
+            // The key may not delete, so there is nothing to undo.
+            deleted = 0;
+            throw;
+        }
+        finally
+        {
+            await undo.PrintAsync(
+                deleted ?? 0, isComplete: deleted is not null,
+                path => path.StartsWith(prefix, StringComparison.Ordinal));
+        }
     }
 
     // Returns the prefix as the server spells it, and a warning if it matches more than the folder of that name.

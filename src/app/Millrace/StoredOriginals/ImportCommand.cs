@@ -30,6 +30,8 @@ internal sealed class ImportCommand(
     private readonly ILookup<string, Original> _originals =
         stored.ToLookup(each => call.Names.Normalize(each.Name), each => each.Original);
 
+    private int _deleted;
+
     public static Command Create() => Complete(
         new("import", "Uploads the new and changed images of a directory tree.")
         {
@@ -70,7 +72,16 @@ internal sealed class ImportCommand(
                 $"Nothing was deleted, because a disk may be missing or a link was skipped: {Report.ListNames(gaps)}. "
                 + $"Mount or remove these, or add --force to delete the {extra.Count} originals that have no file.");
         }
-        return Math.Max(content.Result, await SyncRun.DeleteAsync(call, extra, DeleteAsync));
+        return Math.Max(content.Result, await DeleteAllAsync(extra));
+    }
+
+    private async Task<int> DeleteAllAsync(List<string> paths)
+    {
+        if (call.IsDryRun || paths.Count == 0) return await SyncRun.DeleteAsync(call, paths, DeleteAsync);
+        var undo = await DeletionUndo.StartAsync(call, prefix);
+        var result = await SyncRun.DeleteAsync(call, paths, DeleteAsync);
+        await undo.PrintAsync(_deleted, isComplete: result == ExitCode.Done, paths.ToHashSet().Contains);
+        return result;
     }
 
     // The second look also finds the files that the scan ignores, or that it reached under another name.
@@ -125,6 +136,7 @@ internal sealed class ImportCommand(
         try
         {
             await call.Patient.DeleteAsync(path, cancel);
+            Interlocked.Increment(ref _deleted);
         }
         catch (MillraceException exception) when (exception.Code == "original-not-found")
         {

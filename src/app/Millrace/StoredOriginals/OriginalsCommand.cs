@@ -51,6 +51,7 @@ internal static class OriginalsCommand
         CopyCommands.CreateRename(),
         ImportCommand.Create(),
         ExportCommand.Create(),
+        TrashCommand.Create(),
         MigrateCommand.Create(),
         ListSetting.Directories.CreateCommand(
             "directories", "Manages the directories in the operator's storage from which tenants may load images."),

@@ -96,6 +96,13 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
         return IsDryRun;
     }
 
+    /// <summary>Returns the options that lead another command to the same originals. Absent ones are null.</summary>
+    public IEnumerable<(string Name, string? Value)> GetConnectionOptions() =>
+    [
+        Parsed.GetValue(Data) is { } data ? (Data.Name, data.FullName) : (Server.Name, Address.AbsoluteUri),
+        (KeyFile.Name, Parsed.GetValue(KeyFile)?.FullName), (Tenant.Name, Parsed.GetValue(Tenant)),
+    ];
+
     private static Uri GetAddress(ParseResult parsed) => parsed.GetValue(Data) switch
     {
         null => parsed.GetRequiredValue(Server),

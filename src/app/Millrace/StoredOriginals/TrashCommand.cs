@@ -1,0 +1,99 @@
+using System.CommandLine;
+using System.Net;
+using System.Text.Json;
+using Millrace.Client;
+using Millrace.Hosting;
+using static Millrace.StoredOriginals.TrashOptions;
+
+namespace Millrace.StoredOriginals;
+
+/// <summary>The <c>millrace originals trash</c> commands.</summary>
+internal static class TrashCommand
+{
+    private static readonly Argument<TimeSpan?> Period = new("period")
+    {
+        Description = "New period, such as 30m, 24h or 7d, up to 30d. It also applies to existing entries, and 0s "
+            + "turns the trash off.",
+        Arity = ArgumentArity.ZeroOrOne,
+        CustomParser = TimeText.ParsePeriod,
+    };
+
+    public static Command Create() => new("trash", "Manages the originals that were deleted or replaced.")
+    {
+        Complete(
+            new("list", "Lists the entries of the trash, newest first.")
+            {
+                Prefix, Since, Until, OriginalsConnection.Limit, OriginalsConnection.Json,
+            },
+            ListAsync),
+        TrashRestoreCommand.Create(),
+        Complete(
+            new("empty", "Permanently deletes all entries of the trash, or the selected ones.")
+            {
+                Prefix, Since, Until, DeletionGuard.Yes, OriginalsConnection.DryRun,
+            },
+            EmptyAsync),
+        Complete(
+            new("keep", "Shows or sets how long the trash keeps its entries.") { Period, DeletionGuard.Yes },
+            KeepAsync),
+    };
+
+    private static async Task<int> ListAsync(OriginalsConnection call)
+    {
+        var limit = call.Parsed.GetValue(OriginalsConnection.Limit);
+        var entries = await call.Originals.Trash.ListAsync(GetFilter(call.Parsed), call.Cancel).Take(limit + 1)
+            .ToListAsync(call.Cancel);
+        JsonOutput.WriteList(
+            [.. entries.Take(limit).Select(entry => JsonSerializer.SerializeToNode(entry, JsonSerializerOptions.Web))],
+            ["original.path", "original.bytes", "reason", "deletedAt", "expiresAt", "id"],
+            call.Parsed.GetValue(OriginalsConnection.Json), isTruncated: entries.Count > limit);
+        return ExitCode.Done;
+    }
+
+    private static async Task<int> EmptyAsync(OriginalsConnection call)
+    {
+        var filter = GetFilter(call.Parsed);
+        if (call.IsDryRun)
+        {
+            await foreach (var entry in call.Originals.Trash.ListAsync(filter, call.Cancel))
+                call.PrintIfDryRun("delete", entry.Original.Path);
+            return ExitCode.Done;
+        }
+        await ConfirmLossAsync(call, filter);
+        var deleted = await call.Patient.Trash.EmptyAsync(filter, call.Cancel);
+        Console.Out.WriteLine($"Permanently deleted {deleted} entries of the trash.");
+        return ExitCode.Done;
+    }
+
+    private static async Task<int> KeepAsync(OriginalsConnection call)
+    {
+        if (call.Parsed.GetValue(Period) is { } period)
+        {
+            await ConfirmLossAsync(call, new() { Until = TimeProvider.System.GetUtcNow() - period });
+            await call.Originals.Trash.SetKeepAsync(period, call.Cancel);
+        }
+        else
+        {
+            period = (await call.Originals.Trash.GetStatusAsync(call.Cancel)).Keep;
+        }
+        Console.Out.WriteLine(TimeText.Format(period));
+        return ExitCode.Done;
+    }
+
+    private static async Task ConfirmLossAsync(OriginalsConnection call, TrashFilter lost)
+    {
+        if (!DeletionGuard.CanAsk(call)) return;
+        string consequence;
+        try
+        {
+            var count = await call.Originals.Trash.ListAsync(lost, call.Cancel).CountAsync(call.Cancel);
+            if (count == 0) return;
+            consequence = $"{count} entries of the trash will be deleted permanently.";
+        }
+        catch (MillraceException exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
+        {
+            consequence = "The API key cannot count the entries of the trash that will be deleted permanently.";
+        }
+        await DeletionGuard.ConfirmAsync(call, consequence);
+    }
+}
