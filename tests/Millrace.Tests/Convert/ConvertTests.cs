@@ -73,7 +73,7 @@ public sealed class ConvertTests : IDisposable
             _folder.Files.Where(file => file.StartsWith("out", StringComparison.Ordinal)));
         Assert.Contains("bad.jpg: The image is damaged", errors, StringComparison.Ordinal);
         Assert.Contains("empty.png: The image is empty", errors, StringComparison.Ordinal);
-        Assert.Contains("3 converted, 2 failed", errors, StringComparison.Ordinal);
+        Assert.Contains("3 converted, 3 failed", errors, StringComparison.Ordinal);
     }
 
     // The names contain "ä" in both its precomposed and its decomposed Unicode form.
