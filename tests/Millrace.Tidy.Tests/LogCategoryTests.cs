@@ -15,10 +15,12 @@ public sealed class LogCategoryTests
            select $"{declared.Name}.{type.Identifier.Text}",
     ];
 
-    [Fact]
-    public void ReleasedCategories_EachBelongToAClass()
+    [Theory]
+    [InlineData("v0_2")]
+    [InlineData("v0_4")]
+    public void ReleasedCategories_EachBelongToAClass(string release)
     {
-        var released = File.ReadAllLines(Path.Combine(Repository.Root, "tests/Released/v0_2/log-categories.txt"));
+        var released = File.ReadAllLines(Path.Combine(Repository.Root, "tests/Released", release, "log-categories.txt"));
 
         Assert.NotEmpty(released);
         Assert.Empty(released.Except(Classes.Select(LogCategories.Resolve)));

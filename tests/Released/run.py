@@ -11,7 +11,7 @@ All suites run by default. Each failed check is printed; -v also prints the chec
 check failed. Change an expectation only if it was wrong, and record the reason next to it.
 
 Servers listen on loopback, use temporary directories and run at fixed dates, so the real date has no effect.
-Requires Python 3.8 or later, libfaketime and a font (fonts-dejavu-core).
+Requires Python 3.8 or later, libfaketime, a font (fonts-dejavu-core), the FFmpeg libraries and the face model.
 """
 from __future__ import annotations
 
@@ -28,6 +28,8 @@ import v0_2.client.suite
 import v0_2.stored.suite
 import v0_3.client.suite
 import v0_3.stored.suite
+import v0_4.client.suite
+import v0_4.stored.suite
 from harness.checks import results, run_section
 from harness.clock import find_libfaketime, restart_on_real_clock
 from harness.server import stop_all
@@ -39,6 +41,8 @@ SUITES = {
     "0.2-client": v0_2.client.suite.run,
     "0.3-stored": v0_3.stored.suite.run,
     "0.3-client": v0_3.client.suite.run,
+    "0.4-stored": v0_4.stored.suite.run,
+    "0.4-client": v0_4.client.suite.run,
 }
 
 

@@ -3,9 +3,6 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import ts from "typescript";
 
-const listing = readFileSync("../../tests/Released/v0_3/api-typescript.txt", "utf8");
-const [header = "", ...sections] = listing.split(/^# /m);
-
 /** Returns one line for each exported name, declaration and member in a declaration file. */
 function listDeclarations(text: string): string[] {
   const file = ts.createSourceFile("api.d.ts", text, ts.ScriptTarget.Latest, true);
@@ -22,26 +19,31 @@ function listDeclarations(text: string): string[] {
   });
 }
 
-test("the package has the released entry points", () => {
-  const released = JSON.parse(header.slice(header.indexOf("{"), header.lastIndexOf("}") + 1)) as object;
-  const { exports } = JSON.parse(readFileSync("package.json", "utf8")) as { exports: object };
+for (const release of ["v0_3", "v0_4"]) {
+  const listing = readFileSync(`../../tests/Released/${release}/api-typescript.txt`, "utf8");
+  const [header = "", ...sections] = listing.split(/^# /m);
 
-  assert.deepEqual(exports, { ...exports, ...released });
-});
+  test(`the package has the entry points of ${release}`, () => {
+    const released = JSON.parse(header.slice(header.indexOf("{"), header.lastIndexOf("}") + 1)) as object;
+    const { exports } = JSON.parse(readFileSync("package.json", "utf8")) as { exports: object };
 
-test("the modules keep the released declarations, and released interfaces gain no required member", () => {
-  assert.ok(sections.length > 0);
-  for (const section of sections) {
-    const title = section.slice(0, section.indexOf("\n"));
-    const name = /(?:client|\.)\/([\w-]+)/.exec(title)?.[1] ?? "index";
-    const released = listDeclarations(section.slice(title.length));
-    const current = listDeclarations(readFileSync(`out/src/${name}.d.ts`, "utf8"));
-    const required = current.filter((line) => {
-      const owner = /^(export interface [^{]+\{) (?:readonly )?\w+[:(]/.exec(line)?.[1];
-      return owner !== undefined && section.includes(owner);
-    });
+    assert.deepEqual(exports, { ...exports, ...released });
+  });
 
-    assert.deepEqual(released.filter((line) => !current.includes(line)), []);
-    assert.deepEqual(required.filter((line) => !released.includes(line)), []);
-  }
-});
+  test(`the modules keep the declarations of ${release}, and its interfaces gain no required member`, () => {
+    assert.ok(sections.length > 0);
+    for (const section of sections) {
+      const title = section.slice(0, section.indexOf("\n"));
+      const name = /(?:client|\.)\/([\w-]+)/.exec(title)?.[1] ?? "index";
+      const released = listDeclarations(section.slice(title.length));
+      const current = listDeclarations(readFileSync(`out/src/${name}.d.ts`, "utf8"));
+      const required = current.filter((line) => {
+        const owner = /^(export interface [^{]+\{) (?:readonly )?\w+[:(]/.exec(line)?.[1];
+        return owner !== undefined && section.includes(owner);
+      });
+
+      assert.deepEqual(released.filter((line) => !current.includes(line)), []);
+      assert.deepEqual(required.filter((line) => !released.includes(line)), []);
+    }
+  });
+}

@@ -8,13 +8,15 @@ namespace Millrace.Tests.Clients;
 [Trait("Suite", "quick")]
 public sealed class ClientApiTests
 {
-    [Fact]
-    public void PublicApi_KeepsReleasedDeclarationsAndAddsNoRequiredMember()
+    [Theory]
+    [InlineData("v0_3")]
+    [InlineData("v0_4")]
+    public void PublicApi_KeepsReleasedDeclarationsAndAddsNoRequiredMember(string release)
     {
         var current = new[] { typeof(MillraceClient), typeof(MillraceImageTag) }
             .SelectMany(type => type.Assembly.GetExportedTypes())
             .ToDictionary(ApiListing.Describe, type => ApiListing.DescribeMembers(type).ToList());
-        var released = File.ReadAllText(TestFiles.Released("v0_3/api-dotnet.txt")).Trim().Split("\n\n").Skip(1)
+        var released = File.ReadAllText(TestFiles.Released($"{release}/api-dotnet.txt")).Trim().Split("\n\n").Skip(1)
             .Where(block => !block.StartsWith('#')).Select(block => block.Split('\n', StringSplitOptions.TrimEntries))
             .ToList();
 

@@ -15,12 +15,14 @@ public sealed class ReleasedTests
     [InlineData("0.1-stored")]
     [InlineData("0.2-stored")]
     [InlineData("0.3-stored")]
+    [InlineData("0.4-stored")]
     public Task StoredData_FromEarlierRelease_IsReadUnchanged(string suite) => AssertPassesAsync(suite);
 
     [Theory]
     [InlineData("0.1-client")]
     [InlineData("0.2-client")]
     [InlineData("0.3-client")]
+    [InlineData("0.4-client")]
     public Task Client_ForEarlierRelease_StillWorks(string suite) => AssertPassesAsync(suite);
 
     private static async Task AssertPassesAsync(string suite)
