@@ -1,5 +1,6 @@
 using Microsoft.EntityFrameworkCore;
 using Millrace.Core.Identity;
+using Millrace.Core.Originals;
 using Millrace.Core.Purges;
 using Millrace.Management.Purges;
 using Millrace.Management.Store;
@@ -107,6 +108,25 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
+    public async Task PurgesOfOriginals_InBatchesThatCrossABlock_AreAllReadInOrder()
+    {
+        var app = await OpenWithPlanAsync(Time);
+        OriginalPurge[] purges =
+            [.. Enumerable.Range(0, 1_200).Select(n => new OriginalPurge("a", "original:///a", $"{n}"))];
+
+        foreach (var batch in purges.Chunk(400)) Assert.Equal(400, await app.Originals.PurgeAsync(Edge, batch, Token));
+
+        List<CachePurge> read = [];
+        while (await ReadPurgesAsync(app, read.LastOrDefault()?.Position ?? 0) is { Count: > 0 } page)
+            read.AddRange(page);
+        Assert.Equal(
+            purges.Select(purge => $"{PurgeScope.Create(purge.Tenant, purge.Source, purge.Tag)}"),
+            read.Select(purge => $"{purge.Scope}"));
+        Assert.Equal(2, await app.Connector.ReadAsync(
+            db => db.Audit.CountAsync(row => row.Subject.StartsWith("purge/"), Token)));
+    }
+
+    [Fact]
     public async Task PurgesOfOriginals_BeyondTheLimit_AreDroppedWithoutAWiderPurge()
     {
         var app = await OpenWithPlanAsync(Time, ("PurgesKept", "2"));
@@ -137,7 +157,7 @@ public abstract partial class ManagementContract
     private static async Task PurgeOriginalsAsync(TestApp app, string tenant, int count)
     {
         for (var version = 0; version < count; version++)
-            await app.Originals.PurgeAsync(Edge, tenant, "original:///a.jpg", $"{version}", Token);
+            await app.Originals.PurgeAsync(Edge, [new(tenant, "original:///a.jpg", $"{version}")], Token);
     }
 
     private static async Task<CachePurge> PurgeAsync(TestApp app, string tenant, string? source) => AssertSuccess(

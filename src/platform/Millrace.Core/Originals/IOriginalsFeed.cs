@@ -1,3 +1,8 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Millrace.Core.Identity;
 
 namespace Millrace.Core.Originals;
@@ -8,10 +13,11 @@ namespace Millrace.Core.Originals;
 /// </summary>
 public interface IOriginalsFeed
 {
-    /// <summary>Purges the images that were converted from a replaced or deleted original, in all regions.</summary>
-    /// <param name="tag">The <see cref="StoredOriginal.CacheTag"/> of the outdated version.</param>
-    ValueTask PurgeAsync(
-        IdentityReader reader, string tenant, string source, string tag, CancellationToken cancellationToken);
+    /// <summary>Purges the images that were converted from replaced or deleted originals, in all regions.</summary>
+    /// <param name="purges">1 to <see cref="OriginalsProtocol.PurgesMax"/> purges.</param>
+    /// <returns>The number of leading purges that were recorded, which is at least 1.</returns>
+    ValueTask<int> PurgeAsync(
+        IdentityReader reader, IReadOnlyList<OriginalPurge> purges, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns whether a tenant was deleted and its grace period has ended. Returns false for an unknown tenant, which
@@ -20,24 +26,57 @@ public interface IOriginalsFeed
     ValueTask<bool> IsErasedAsync(IdentityReader reader, string tenant, CancellationToken cancellationToken);
 }
 
+/// <summary>Selects the cached images of one version of an original.</summary>
+/// <param name="Tag">The <see cref="StoredOriginal.CacheTag"/> of the outdated version.</param>
+public sealed record OriginalPurge(string Tenant, string Source, string Tag);
+
 /// <summary>
 /// The HTTP protocol of <see cref="IOriginalsFeed"/>. The credential and the reader's parameters are those of
-/// <see cref="IdentityProtocol"/>. Each response is the JSON value <c>true</c> or <c>false</c>.
+/// <see cref="IdentityProtocol"/>.
 /// </summary>
 public static class OriginalsProtocol
 {
-    /// <summary>The path for <c>POST</c>, with a tenant, a source and a tag.</summary>
+    /// <summary>
+    /// The path for <c>POST</c>. The query has the first purge, and an optional JSON array has further ones. The
+    /// response is the number of recorded purges. Release 0.4 and earlier ignore the array and respond with
+    /// <c>true</c>.
+    /// </summary>
     public const string PurgePath = "/feed/v1/original-purges";
 
-    /// <summary>The path for <c>GET</c>, with a tenant.</summary>
+    /// <summary>The path for <c>GET</c>, with a tenant. The response is <c>true</c> or <c>false</c>.</summary>
     public const string ErasedPath = "/feed/v1/erased";
 
     public const string Tenant = "tenant";
     public const string Source = "source";
     public const string Tag = "tag";
 
-    public static string BuildPurgeUrl(IdentityReader reader, string tenant, string source, string tag) =>
-        PurgePath + IdentityProtocol.BuildQuery(reader) + Pair(Tenant, tenant) + Pair(Source, source) + Pair(Tag, tag);
+    /// <summary>The maximum number of purges in a request.</summary>
+    public const int PurgesMax = 500;
+
+    // Management accepts 256 KiB, and JSON needs up to six bytes for a character.
+    private const int BodyCharactersMax = 40_000;
+    private const int FramingCharacters = 8;
+
+    public static JsonTypeInfo<OriginalPurge[]> PurgesType => OriginalPurgeJson.Default.OriginalPurgeArray;
+
+    public static string BuildPurgeUrl(IdentityReader reader, OriginalPurge first) =>
+        PurgePath + IdentityProtocol.BuildQuery(reader) + Pair(Tenant, first.Tenant) + Pair(Source, first.Source)
+        + Pair(Tag, first.Tag);
+
+    /// <summary>Serializes as many of the purges as fit into a request body.</summary>
+    public static byte[] WritePurges(IEnumerable<OriginalPurge> further)
+    {
+        var length = 0;
+        var fitting = further.TakeWhile(purge => BodyCharactersMax
+            >= (length += purge.Tenant.Length + purge.Source.Length + purge.Tag.Length + FramingCharacters));
+        return JsonSerializer.SerializeToUtf8Bytes([.. fitting], PurgesType);
+    }
+
+    public static byte[] WriteCount(int count) => Encoding.ASCII.GetBytes(count.ToString(CultureInfo.InvariantCulture));
+
+    /// <summary>Parses the number of recorded purges. Any successful request has recorded the first one.</summary>
+    public static int ReadCount(ReadOnlySpan<byte> text, int sent) =>
+        int.TryParse(text, CultureInfo.InvariantCulture, out var count) ? Math.Clamp(count, 1, sent) : 1;
 
     public static string BuildErasedUrl(IdentityReader reader, string tenant) =>
         ErasedPath + IdentityProtocol.BuildQuery(reader) + Pair(Tenant, tenant);
@@ -49,3 +88,9 @@ public static class OriginalsProtocol
 
     private static string Pair(string name, string value) => $"&{name}={Uri.EscapeDataString(value)}";
 }
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(OriginalPurge[]))]
+internal sealed partial class OriginalPurgeJson : JsonSerializerContext;

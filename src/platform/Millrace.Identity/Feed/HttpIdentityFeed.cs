@@ -92,12 +92,11 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
                 JsonSerializer.SerializeToUtf8Bytes(report, StatusProtocol.ReportType)),
             TimeSpan.Zero, text => StatusProtocol.ReadReleases(text), cancellationToken);
 
-    public async ValueTask PurgeAsync(
-        IdentityReader reader, string tenant, string source, string tag, CancellationToken cancellationToken)
-    {
-        var call = new FeedRequest(OriginalsProtocol.BuildPurgeUrl(reader, tenant, source, tag), []);
-        (await OpenAsync(call, TimeSpan.Zero, cancellationToken)).Dispose();
-    }
+    public async ValueTask<int> PurgeAsync(
+        IdentityReader reader, IReadOnlyList<OriginalPurge> purges, CancellationToken cancellationToken) =>
+        await CallAsync<int>(
+            new(OriginalsProtocol.BuildPurgeUrl(reader, purges[0]), OriginalsProtocol.WritePurges(purges.Skip(1))),
+            TimeSpan.Zero, text => new(OriginalsProtocol.ReadCount(text, purges.Count), ""), cancellationToken);
 
     public async ValueTask<bool> IsErasedAsync(
         IdentityReader reader, string tenant, CancellationToken cancellationToken) => await GetAsync<bool>(

@@ -29,7 +29,7 @@ internal sealed class FeedEndpoints(
         Map(routes, OriginalsProtocol.ErasedPath, IsErasedAsync);
         routes.Map(
             [HttpMethods.Post], OriginalsProtocol.PurgePath, AccessPolicy.Cluster, QueryNames.Any,
-            WrapHandler(PurgeOriginalAsync));
+            WrapHandler(PurgeOriginalsAsync));
         routes.Map(
             [HttpMethods.Post], StatusProtocol.Path, AccessPolicy.Cluster, QueryNames.Any, WrapHandler(ReportAsync));
     }
@@ -99,18 +99,32 @@ internal sealed class FeedEndpoints(
         await WriteAsync(context, OriginalsProtocol.Write(isErased));
     }
 
-    // A feed credential can purge only one version of one original per request.
-    private async Task PurgeOriginalAsync(HttpContext context, IdentityReader reader)
+    // A feed credential can purge only single versions of originals.
+    private async Task PurgeOriginalsAsync(HttpContext context, IdentityReader reader)
     {
-        var (tenant, source, tag) =
-            (Text(OriginalsProtocol.Tenant), Text(OriginalsProtocol.Source), Text(OriginalsProtocol.Tag));
-        if (!IdentityNames.IsValid(tenant) || OriginalPath.FromSource(source) is null || tag.Length == 0)
+        var (further, problem) = context.Request.ContentLength > 0
+            ? await JsonBody.ReadAsync(context, OriginalsProtocol.PurgesType)
+            : ([], null);
+        if (problem is not null)
         {
-            await RejectAsync(context, "The 'tenant', 'source' or 'tag' parameter is missing or invalid.");
+            await ProblemWriter.WriteAsync(context, problem);
             return;
         }
-        await originals.PurgeAsync(reader, tenant, source, tag, context.RequestAborted);
-        await WriteAsync(context, OriginalsProtocol.Write(true));
+        OriginalPurge[] all =
+        [
+            new(Text(OriginalsProtocol.Tenant), Text(OriginalsProtocol.Source), Text(OriginalsProtocol.Tag)),
+            .. further!.Take(OriginalsProtocol.PurgesMax - 1),
+        ];
+        if (!all.All(IsValid))
+        {
+            await RejectAsync(context, "The 'tenant', 'source' or 'tag' of a purge is missing or invalid.");
+            return;
+        }
+        var count = await originals.PurgeAsync(reader, all, context.RequestAborted);
+        await WriteAsync(context, OriginalsProtocol.WriteCount(count));
+
+        static bool IsValid(OriginalPurge purge) => IdentityNames.IsValid(purge.Tenant)
+            && OriginalPath.FromSource(purge.Source) is not null && purge.Tag.Length > 0;
 
         string Text(string name) => context.Request.Query[name].ToString();
     }

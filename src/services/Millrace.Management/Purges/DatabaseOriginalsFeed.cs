@@ -7,12 +7,15 @@ using Millrace.Management.Store;
 namespace Millrace.Management.Purges;
 
 /// <summary>Handles the edges' requests about stored originals directly in the database.</summary>
-internal sealed class DatabaseOriginalsFeed(DatabaseConnector database, PurgeRepository purges) : IOriginalsFeed
+internal sealed class DatabaseOriginalsFeed(DatabaseConnector database, PurgeRepository repository) : IOriginalsFeed
 {
-    public async ValueTask PurgeAsync(
-        IdentityReader reader, string tenant, string source, string tag, CancellationToken cancellationToken) =>
-        await TranslateErrorsAsync(
-            () => purges.AddAutomaticAsync(PurgeScope.Create(tenant, source, tag), cancellationToken));
+    public async ValueTask<int> PurgeAsync(
+        IdentityReader reader, IReadOnlyList<OriginalPurge> purges, CancellationToken cancellationToken)
+    {
+        PurgeScope[] scopes = [.. purges.Select(purge => PurgeScope.Create(purge.Tenant, purge.Source, purge.Tag))];
+        await TranslateErrorsAsync(() => repository.AddAutomaticAsync(scopes, cancellationToken));
+        return scopes.Length;
+    }
 
     public async ValueTask<bool> IsErasedAsync(
         IdentityReader reader, string tenant, CancellationToken cancellationToken) =>

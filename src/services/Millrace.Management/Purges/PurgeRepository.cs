@@ -47,11 +47,12 @@ internal sealed class PurgeRepository(
     }
 
     /// <summary>
-    /// Records a purge that only frees space, because its images are not served anymore. It counts toward none of the
-    /// limits of requested purges, and is dropped instead of being replaced with a wider purge.
+    /// Records purges that only free space, because their images are not served anymore. They count toward none of the
+    /// limits of requested purges, and are dropped instead of being replaced with a wider purge.
     /// </summary>
-    public Task<Outcome<CachePurge>> AddAutomaticAsync(PurgeScope scope, CancellationToken cancellationToken) =>
-        changes.RunAsync(SystemActor, change => AddAutomaticAsync(change, scope), cancellationToken);
+    public Task<Outcome<int>> AddAutomaticAsync(
+        IReadOnlyList<PurgeScope> scopes, CancellationToken cancellationToken) =>
+        changes.RunAsync(SystemActor, change => AddAutomaticAsync(change, scopes), cancellationToken);
 
     /// <summary>
     /// Ensures that a reader at the given position misses nothing. A position that this database never issued proves
@@ -102,15 +103,22 @@ internal sealed class PurgeRepository(
             cancellationToken);
     }
 
-    private static async Task<Outcome<CachePurge>> AddAutomaticAsync(Change change, PurgeScope scope)
+    private static async Task<Outcome<int>> AddAutomaticAsync(Change change, IReadOnlyList<PurgeScope> scopes)
     {
-        var next = await ReadLatestAsync(change) + 1;
-        var continuesBlock = next > 1 && next % BlockSize != 0;
-        var added = continuesBlock ? Add(change, next) : await AppendAsync(change, above: 0);
-        (added.Tenant, added.Scope) = (PurgeRow.Automatic, scope.ToString());
-        if (continuesBlock) change.SkipAudit();
-        else change.Audit("cache.purge-originals", GetSubject(added.Position), null, "outdated originals");
-        return new CachePurge(added.Position, added.At, scope);
+        var position = await ReadLatestAsync(change);
+        var isAudited = false;
+        foreach (var scope in scopes)
+        {
+            var continuesBlock = position > 0 && (position + 1) % BlockSize != 0;
+            position = continuesBlock ? position + 1 : GetNextBlock(change, position);
+            var added = Add(change, position);
+            (added.Tenant, added.Scope) = (PurgeRow.Automatic, scope.ToString());
+            if (continuesBlock) continue;
+            change.Audit("cache.purge-originals", GetSubject(position), null, "outdated originals");
+            isAudited = true;
+        }
+        if (!isAudited) change.SkipAudit();
+        return scopes.Count;
     }
 
     private async Task DropAutomaticAsync(int kept, CancellationToken cancellationToken)
@@ -150,12 +158,12 @@ internal sealed class PurgeRepository(
         return new CachePurge(added.Position, added.At, scope);
     }
 
+    private static async Task<PurgeRow> AppendAsync(Change change, long above) =>
+        Add(change, GetNextBlock(change, Math.Max(await ReadLatestAsync(change), above)));
+
     // Positions are based on the time, so a database that was restored from a backup does not issue one again.
-    private static async Task<PurgeRow> AppendAsync(Change change, long above)
-    {
-        var next = GetBlockStart(Math.Max(await ReadLatestAsync(change), above)) + BlockSize;
-        return Add(change, Math.Max(next, change.Now.ToUnixTimeMilliseconds() * BlockSize));
-    }
+    private static long GetNextBlock(Change change, long latest) =>
+        Math.Max(GetBlockStart(latest) + BlockSize, change.Now.ToUnixTimeMilliseconds() * BlockSize);
 
     private static PurgeRow Add(Change change, long position) =>
         change.Db.Purges.Add(new PurgeRow { Position = position, At = change.Now }).Entity;

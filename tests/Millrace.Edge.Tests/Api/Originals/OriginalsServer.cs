@@ -87,15 +87,22 @@ internal sealed class OriginalsServer(KeyServer keys) : IAsyncDisposable
 /// <summary>Stands in for the management service.</summary>
 internal sealed class MemoryOriginalsFeed : IOriginalsFeed
 {
-    public ConcurrentQueue<(string Tenant, string Source, string Tag)> Purges { get; } = new();
+    public ConcurrentQueue<OriginalPurge> Purges { get; } = new();
 
     public HashSet<string> Erased { get; } = [];
 
-    public ValueTask PurgeAsync(
-        IdentityReader reader, string tenant, string source, string tag, CancellationToken cancellationToken)
+    /// <summary>Purges wait for this task.</summary>
+    public Task Available { get; init; } = Task.CompletedTask;
+
+    /// <summary>The number of purges that one request records. Release 0.4 records one.</summary>
+    public int AcceptedMax { get; init; } = int.MaxValue;
+
+    public async ValueTask<int> PurgeAsync(
+        IdentityReader reader, IReadOnlyList<OriginalPurge> purges, CancellationToken cancellationToken)
     {
-        Purges.Enqueue((tenant, source, tag));
-        return ValueTask.CompletedTask;
+        await Available.WaitAsync(cancellationToken);
+        foreach (var purge in purges.Take(AcceptedMax)) Purges.Enqueue(purge);
+        return Math.Min(purges.Count, AcceptedMax);
     }
 
     public ValueTask<bool> IsErasedAsync(IdentityReader reader, string tenant, CancellationToken cancellationToken) =>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -16,43 +17,62 @@ internal sealed partial class OriginalPurger(
     ImageCache cache, TimeProvider time, ILogger<OriginalPurger> log, IOriginalsFeed? feed = null,
     IdentityReader? reader = null) : BackgroundService
 {
-    private const int PendingMax = 10_000;
+    private const int PendingMax = 100_000;
     private const int AttemptsMax = 60;
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
 
-    private readonly Channel<(string Tenant, StoredOriginal Outdated)> _pending =
-        Channel.CreateBounded<(string, StoredOriginal)>(PendingMax);
+    private readonly Channel<OriginalPurge> _pending = Channel.CreateBounded<OriginalPurge>(PendingMax);
+
+    // The number of purges for each tenant that did not fit into the queue and have not been reported.
+    private readonly ConcurrentDictionary<string, int> _overflow = new();
 
     public void Add(string tenant, StoredOriginal outdated)
     {
-        if (!_pending.Writer.TryWrite((tenant, outdated))) LogDropped(tenant, "Too many purges are waiting.");
+        if (!_pending.Writer.TryWrite(new(tenant, outdated.Source, outdated.CacheTag)))
+            _overflow.AddOrUpdate(tenant, 1, (_, count) => count + 1);
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        await foreach (var (tenant, outdated) in _pending.Reader.ReadAllAsync(stoppingToken))
+        var warnedAt = time.GetTimestamp();
+        while (await _pending.Reader.WaitToReadAsync(stoppingToken))
         {
-            var failure = await TryPurgeAsync(tenant, outdated, stoppingToken);
-            for (var attempt = 1; failure is not null && attempt < AttemptsMax; attempt++)
+            List<OriginalPurge> batch = [];
+            while (batch.Count < OriginalsProtocol.PurgesMax && _pending.Reader.TryRead(out var next)) batch.Add(next);
+            await PurgeAsync(batch, stoppingToken);
+            if (_pending.Reader.Count > 0 && time.GetElapsedTime(warnedAt) < WarningInterval) continue;
+            warnedAt = time.GetTimestamp();
+            foreach (var tenant in _overflow.Keys)
             {
-                await Task.Delay(RetryDelay, time, stoppingToken);
-                failure = await TryPurgeAsync(tenant, outdated, stoppingToken);
+                if (_overflow.TryRemove(tenant, out var count)) LogDropped(count, tenant, "The queue was full.");
             }
-            if (failure is not null) LogDropped(tenant, failure);
         }
     }
 
-    // Returns the reason for a failure, or null on success.
-    private async Task<string?> TryPurgeAsync(string tenant, StoredOriginal outdated, CancellationToken stopping)
+    private async Task PurgeAsync(List<OriginalPurge> batch, CancellationToken stopping)
     {
-        if (feed is null || reader is null)
+        var failure = await TryPurgeAsync(batch, stopping);
+        for (var attempt = 1; failure is not null && attempt < AttemptsMax; attempt++)
         {
-            var purged = await cache.PurgeAsync(tenant, outdated.Source, outdated.CacheTag);
-            return purged is null ? "The cache cannot delete files." : null;
+            await Task.Delay(RetryDelay, time, stopping);
+            failure = await TryPurgeAsync(batch, stopping);
         }
+        foreach (var (tenant, count) in batch.CountBy(purge => purge.Tenant)) LogDropped(count, tenant, failure);
+    }
+
+    // Removes the completed purges from the batch. Returns the reason for a failure, or null on success.
+    private async Task<string?> TryPurgeAsync(List<OriginalPurge> batch, CancellationToken stopping)
+    {
         try
         {
-            await feed.PurgeAsync(reader, tenant, outdated.Source, outdated.CacheTag, stopping);
+            while (batch is [var first, ..])
+            {
+                if (feed is not null && reader is not null)
+                    batch.RemoveRange(0, await feed.PurgeAsync(reader, batch, stopping));
+                else if (await cache.PurgeAsync(first.Tenant, first.Source, first.Tag) is not null) batch.RemoveAt(0);
+                else return "The cache cannot delete files.";
+            }
             return null;
         }
         catch (IdentityFeedException exception)
@@ -62,7 +82,7 @@ internal sealed partial class OriginalPurger(
     }
 
     [LoggerMessage(3161, LogLevel.Warning,
-        "The cached images of an outdated original of tenant {Tenant} were not purged. They are not served, but "
+        "The cached images of {Count} outdated originals of tenant {Tenant} were not purged. They are not served, but "
         + "remain in the caches until they are evicted. {Reason}")]
-    private partial void LogDropped(string tenant, string reason);
+    private partial void LogDropped(int count, string tenant, string? reason);
 }
