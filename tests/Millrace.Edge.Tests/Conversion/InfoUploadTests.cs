@@ -41,6 +41,18 @@ public sealed class InfoUploadTests
     }
 
     [Fact]
+    public async Task PostInfo_RecordsTheSizeOfTheResponse()
+    {
+        await using var server = await EdgeServer.StartAsync(Converters.Echo);
+
+        using var response = await server.Client.PostAsync(
+            "/v1/images:info", FakeImages.Body(), TestContext.Current.CancellationToken);
+
+        Assert.Equal(200, (int)response.StatusCode);
+        Assert.Equal(response.Content.Headers.ContentLength, Assert.Single(server.Usage.Records).BytesOut);
+    }
+
+    [Fact]
     public void ETag_ForInfo_MatchesVersion02()
     {
         var info = InfoUrlReader.ReadQuery("").Url! with { Parts = InfoParts.Size, Blurhash = (4, 3) };

@@ -119,6 +119,22 @@ public sealed class VideoSourceTests(VideoServer server) : IClassFixture<VideoSe
     }
 
     [Fact]
+    public async Task NamedSource_OfAVideoAboveTheSizeLimit_ReturnsTheFrameAndTheInfo()
+    {
+        const string Source = "source=local:///long.mov";
+        await server.RunFfmpegAsync("-stream_loop 20 -i short.mov -c copy long.mov");
+
+        var frame =
+            await Client.GetByteArrayAsync($"/v1/sources:convert?{Source}&video-second=38.5&format=png", Cancel);
+        var info = await Client.GetFromJsonAsync<JsonElement>($"/v1/sources:info?{Source}", Cancel);
+        using var hashed = await Client.GetAsync($"/v1/sources:info?{Source}&calc_hashsums=md5", Cancel);
+
+        await AssertFrameAsync(frame, "0.5");
+        Assert.Equal(Read("long.mov").Length, info.GetProperty("size").GetInt32());
+        Assert.Equal(HttpStatusCode.RequestEntityTooLarge, hashed.StatusCode);
+    }
+
+    [Fact]
     public async Task Job_WithSeveralTimes_ReturnsEachFrame()
     {
         var job = new

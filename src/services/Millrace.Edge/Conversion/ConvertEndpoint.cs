@@ -58,7 +58,7 @@ internal sealed class ConvertEndpoint(
         using var deadline = new RequestDeadline(_options.BodyTimeout, time, context.RequestAborted, permit.Shed);
         var reading = named is null
             ? await body.ReadAsync(context, MediaKinds.From(request), permit, deadline.Token)
-            : await named.ReadAsync(permit, deadline);
+            : await named.ReadAsync(usage.Call, permit, deadline);
         if (reading.Upload is not { } upload) return reading.Problem;
         using (upload)
         {
@@ -102,4 +102,4 @@ internal sealed class ConvertEndpoint(
 /// <summary>An image that a request names instead of containing it.</summary>
 /// <param name="Query">The query string without the name.</param>
 internal sealed record NamedSource(
-    string Query, Func<AdmissionPermit, RequestDeadline, Task<UploadReadResult>> ReadAsync);
+    string Query, Func<ConversionContext, AdmissionPermit, RequestDeadline, Task<UploadReadResult>> ReadAsync);

@@ -27,13 +27,12 @@ internal sealed class ConvertResponder(RequestMetering metering, EdgeMetrics met
         ConvertResponse response, ConvertedImage image, IReadOnlyDictionary<string, string> hashes)
     {
         var (http, call, timing) = (response.Context.Response, response.Usage.Call, response.Usage.Timing);
-        if (metering.RecordConversion(response.Usage, image.Format, image.Bytes.Length) is { } unrecorded)
-            return unrecorded;
 
         // The caller uploaded the image, so the location data discloses nothing new.
         var bytes = call.Info is { } info
             ? InfoResponse.Write(info, call.Header!, call.BytesIn, hashes, image, includeLocation: true)
             : image.Bytes;
+        if (metering.RecordConversion(response.Usage, image.Format, bytes.Length) is { } unrecorded) return unrecorded;
         http.ContentType = call.Info is null ? image.Format.MediaType() : InfoResponse.MediaType;
         http.ContentLength = bytes.Length;
         if (image.IsDamaged) http.Headers[ConvertEndpoint.DamagedHeader] = "true";
@@ -41,7 +40,7 @@ internal sealed class ConvertResponder(RequestMetering metering, EdgeMetrics met
         if (call.Info is null) response = response with { Tag = ResultETag.WithContent(response.Tag, bytes.Span) };
         SetHeaders(response);
         await http.Body.WriteAsync(bytes, response.Context.RequestAborted);
-        metrics.Converted(image.Source.Format, image.Format, timing.Queued, timing.Converted, image.Bytes.Length);
+        metrics.Converted(image.Source.Format, image.Format, timing.Queued, timing.Converted, bytes.Length);
         return null;
     }
 

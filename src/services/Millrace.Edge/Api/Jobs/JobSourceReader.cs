@@ -11,6 +11,7 @@ using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Api.Jobs;
 
@@ -30,14 +31,17 @@ internal sealed class JobSourceReader(
             || source.StartsWith("https:", StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Reads the source of a request that is not a job. Its key may lack the scope for originals.</summary>
+    /// <param name="stills">The frames that are needed of a video, or none to read the whole file.</param>
     /// <inheritdoc cref="ReadAsync(Caller, JobRequest, AdmissionPermit, RequestDeadline, CancellationToken)"/>
     public async Task<UploadReadResult> ReadAsync(
-        HttpContext context, string source, AdmissionPermit admitted, RequestDeadline deadline)
+        HttpContext context, string source, AdmissionPermit admitted, RequestDeadline deadline,
+        params IReadOnlyList<VideoStill> stills)
     {
         if (OriginalPath.IsSource(source) && CallerGate.Check(context, KeyScopes.OriginalsRead) is { } denied)
             return new(null, denied);
         var caller = AuthenticatedCaller.From(context).Caller;
-        var reading = await ReadAsync(caller, new([], source, null, null), admitted, deadline, context.RequestAborted);
+        var reading = await ReadAsync(
+            caller, new([], source, null, null), stills, admitted, deadline, context.RequestAborted);
         return reading.Problem?.Kind == ProblemKinds.BadJob
             ? new(null, reading.Problem with { Kind = ProblemKinds.BadParameter })
             : reading;
@@ -47,15 +51,20 @@ internal sealed class JobSourceReader(
     /// <param name="deadline">The request's deadline, which is restarted with the timeout for the source.</param>
     /// <exception cref="IOException">An object store operation failed.</exception>
     /// <exception cref="TimeoutException">The object store did not respond in time.</exception>
-    public async Task<UploadReadResult> ReadAsync(
+    public Task<UploadReadResult> ReadAsync(
         Caller caller, JobRequest request, AdmissionPermit admitted, RequestDeadline deadline,
-        CancellationToken aborted)
+        CancellationToken aborted) => ReadAsync(
+            caller, request, [.. request.Transforms.Select(one => one.Transform.Still)], admitted, deadline, aborted);
+
+    private async Task<UploadReadResult> ReadAsync(
+        Caller caller, JobRequest request, IReadOnlyList<VideoStill> stills, AdmissionPermit admitted,
+        RequestDeadline deadline, CancellationToken aborted)
     {
         if (Resolve(caller, request.Source!, out var named) is { } invalid) return new(null, invalid);
         deadline.Restart(named.Url is null ? options.Value.AcceptTimeout : fetching.Timeout);
         try
         {
-            var read = new SourceRead(admitted) { Stills = [.. request.Transforms.Select(one => one.Transform.Still)] };
+            var read = new SourceRead(admitted) { Stills = stills };
             var reading = await ReadImageAsync(named, read, deadline.Token);
             if (reading.Upload is not { } image || request.WatermarkSource is not { } watermark) return reading;
             var problem = await AttachWatermarkAsync(caller, watermark, image, admitted, deadline.Token);

@@ -3,6 +3,7 @@ using Millrace.Edge.Admission;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Api.Jobs;
 
@@ -30,15 +31,20 @@ internal sealed class NamedSourceEndpoint(ConvertEndpoint convert, JobSourceRead
         var others = context.Request.QueryString.Value![1..].Split('&')
             .Where(pair => !pair.StartsWith(Parameter + "=", StringComparison.Ordinal));
         return convert.HandleAsync(context, isInfo, new NamedSource(
-            string.Join('&', others), (permit, deadline) => ReadAsync(context, source, permit, deadline)));
+            string.Join('&', others),
+            (call, permit, deadline) => ReadAsync(context, source, GetStills(call), permit, deadline)));
     }
 
+    // Checksums need the whole file.
+    private static VideoStill[] GetStills(ConversionContext call) =>
+        call.Info is { Hashes.Count: > 0 } ? [] : [call.Info?.Still ?? call.Transform.Still];
+
     private async Task<UploadReadResult> ReadAsync(
-        HttpContext context, string source, AdmissionPermit permit, RequestDeadline deadline)
+        HttpContext context, string source, VideoStill[] stills, AdmissionPermit permit, RequestDeadline deadline)
     {
         try
         {
-            return await sources.ReadAsync(context, source, permit, deadline);
+            return await sources.ReadAsync(context, source, permit, deadline, stills);
         }
         catch (Exception exception) when (JobErrorHandler.IsStoreFailure(exception))
         {
