@@ -124,8 +124,9 @@ public static class EdgeComposition
     {
         var (convert, handler) = JobsComposition.CreateConvertRoute(services);
         RequestDelegate info = services.GetRequiredService<ConvertEndpoint>().HandleInfoAsync;
-        routes.Map("POST", ConvertEndpoint.Path, convert, handler).Requires(KeyScopes.Convert);
-        routes.Map("POST", ConvertEndpoint.InfoPath, ConvertOperations.Info, info).Requires(KeyScopes.Convert);
+        var conversions = routes.MapGroup("").Requires(KeyScopes.Convert).IsStateless();
+        conversions.Map("POST", ConvertEndpoint.Path, convert, handler);
+        conversions.Map("POST", ConvertEndpoint.InfoPath, ConvertOperations.Info, info);
         JobsComposition.Map(routes, services);
         WebhooksComposition.Map(routes, services);
         OriginalsComposition.Map(routes, services);

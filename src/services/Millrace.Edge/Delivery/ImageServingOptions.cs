@@ -87,7 +87,8 @@ public sealed record ImageServingOptions : IValidatableObject
     /// <summary>
     /// Origins allowed to read responses through CORS, for example <c>https://example.com</c>, or <c>*</c> for any
     /// origin. Also applies to POST conversions. The CORS header is sent with every response, because caches reuse the
-    /// same response for image elements and scripts. Default: none, so pages can display images but scripts cannot read
+    /// same response for image elements and scripts. With <c>--open</c>, pages of the listed origins can also change
+    /// stored data, which <c>*</c> does not allow. Default: none, so pages can display images but scripts cannot read
     /// them.
     /// </summary>
     public IReadOnlyList<string> AllowOrigins { get; init; } = [];

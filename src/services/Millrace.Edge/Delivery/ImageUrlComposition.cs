@@ -50,7 +50,7 @@ internal static class ImageUrlComposition
         services.AddSingleton<ImageResponder>();
         services.AddSingleton<ImageUrlSecret>();
         services.AddSingleton<ImageUrlHandler>();
-        services.AddCors();
+        services.AddCors().AddSingleton(provider => new BrowserOriginCheck(GetAllowedOrigins(provider)));
         return services;
     }
 
@@ -59,7 +59,9 @@ internal static class ImageUrlComposition
     /// </summary>
     public static void Use(WebApplication app)
     {
-        var origins = app.Services.GetRequiredService<IOptions<ImageServingOptions>>().Value.AllowOrigins;
+        var origins = GetAllowedOrigins(app.Services);
+        // The CORS middleware recognizes the wildcard only if it is the only entry.
+        if (origins.Contains("*")) origins = ["*"];
         if (origins.Count > 0)
         {
             app.UseCors(policy => policy.WithOrigins([.. origins]).AllowAnyHeader().AllowAnyMethod()
@@ -70,6 +72,9 @@ internal static class ImageUrlComposition
         var handler = app.Services.GetRequiredService<ImageUrlHandler>();
         app.Use(next => context => handler.HandleAsync(context, next));
     }
+
+    private static IReadOnlyList<string> GetAllowedOrigins(IServiceProvider services) =>
+        services.GetRequiredService<IOptions<ImageServingOptions>>().Value.AllowOrigins;
 
     private static ServerDialects CreateDialects(IServiceProvider services)
     {

@@ -42,7 +42,7 @@ internal sealed class OpenAccountEndpoints(
     {
         if (services.GetService<ICallerSource>() is not OpenCallerSource) return;
         var endpoints = ActivatorUtilities.CreateInstance<OpenAccountEndpoints>(services);
-        var account = routes.MapGroup("").Requires(KeyScopes.Account);
+        var account = routes.MapGroup("").Requires(KeyScopes.Account).IsStateless();
 
         // The operation IDs are those that the management service uses for the same paths.
         var identity = new Response(200, "Success.", typeof(OpenIdentity));

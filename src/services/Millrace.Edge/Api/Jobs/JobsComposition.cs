@@ -87,12 +87,15 @@ public static class JobsComposition
         var convert = services.GetRequiredService<ConvertEndpoint>();
         if (services.GetService<SubmitEndpoint>() is not { } submit)
             return (ConvertOperations.Convert, convert.HandleAsync);
+        var origins = services.GetService<ICallerSource>() is OpenCallerSource
+            ? services.GetRequiredService<BrowserOriginCheck>()
+            : null;
         return (JobOperations.Convert, HandleAsync);
 
         Task HandleAsync(HttpContext context)
         {
             if (!PreferHeader.Read(context.Request).RespondAsync) return convert.HandleAsync(context);
-            return CallerGate.Check(context, KeyScopes.Jobs) is { } problem
+            return (origins?.Check(context.Request) ?? CallerGate.Check(context, KeyScopes.Jobs)) is { } problem
                 ? ProblemWriter.WriteAsync(context, problem)
                 : submit.HandleAsync(context);
         }

@@ -5,15 +5,16 @@ using Millrace.Core.Identity;
 namespace Millrace.Edge.Http.Callers;
 
 /// <summary>
-/// Accepts every request without authentication and trusts the tenant that the client names. Use this only on a
-/// loopback address.
+/// Accepts requests without authentication, except changes by other websites, and trusts the tenant that the client
+/// names. Use this only on a loopback address.
 /// </summary>
-internal sealed class OpenCallerSource(IOptions<OpenOptions> options) : ICallerSource
+internal sealed class OpenCallerSource(IOptions<OpenOptions> options, BrowserOriginCheck origins) : ICallerSource
 {
     public ValueTask<CallerResult> ReadAsync(HttpContext context)
     {
         var tenant = TenantHeader.Default;
         var problem = options.Value.HonoursTenantHeader ? TenantHeader.Read(context.Request, out tenant) : null;
+        if (BrowserOriginCheck.ChangesState(context)) problem ??= origins.Check(context.Request);
         return new(new CallerResult(new Caller(tenant, null, KeyScopes.All, null, null), problem));
     }
 }

@@ -51,6 +51,10 @@ public static class ProblemKinds
     public static ProblemKind ScopeMissing { get; } = new(403, "scope-missing",
         "The API key lacks the required scope", "Use an API key that has the required scope.");
 
+    public static ProblemKind OriginNotAllowed { get; } = new(403, "origin-not-allowed",
+        "Pages of this origin cannot change data on a server without API keys",
+        "Add the page's origin to Pictures:AllowOrigins (* is not enough), or use a signed upload URL.");
+
     public static ProblemKind TenantSuspended { get; } = new(403, "tenant-suspended",
         "The tenant is suspended", "Contact the service operator. The tenant's data has not been deleted.");
 
@@ -305,7 +309,7 @@ public static class ProblemKinds
     public static IReadOnlyList<ProblemKind> All { get; } =
     [
         JobInOtherRegion, BadParameter, BadRequest, AmbiguousLength, EmptyBody, BadMultipart, WatermarkMismatch, BadJob,
-        LaneNotAllowed, RegionNotAllowed, BudgetExceeded,
+        LaneNotAllowed, RegionNotAllowed, OriginNotAllowed, BudgetExceeded,
         BadIdempotencyKey, KeyMissing, KeyUnknown, ScopeMissing, TenantSuspended, SourceRefused, NotFound,
         JobNotFound, DeliveryNotFound, ResultNotFound, SourceNotFound,
         MethodNotAllowed,

@@ -1,0 +1,47 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Millrace.Core.Identity;
+using Millrace.Edge.Http.Problems;
+
+namespace Millrace.Edge.Http.Callers;
+
+/// <summary>
+/// Keeps other websites from changing the stored state of a server without API keys. CORS is not enough, because a
+/// browser sends some requests without a preflight, and DNS rebinding gives a page the origin of its target.
+/// </summary>
+/// <param name="listed">The origins whose pages are trusted. The wildcard matches none.</param>
+internal sealed class BrowserOriginCheck(IReadOnlyList<string> listed)
+{
+    private static readonly Problem Rejected =
+        Problem.Create(ProblemKinds.OriginNotAllowed) with { ClosesConnection = true };
+
+    /// <summary>Returns whether the method and the endpoint of a request can change stored state.</summary>
+    public static bool ChangesState(HttpContext context) =>
+        !HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method)
+        && context.GetEndpoint()?.Metadata.GetMetadata<StatelessEndpoint>() is null;
+
+    /// <summary>Returns an error if a browser sent the request for a page that is not trusted.</summary>
+    public Problem? Check(HttpRequest request)
+    {
+        var (origin, site) = (request.Headers.Origin.ToString(), request.Headers["Sec-Fetch-Site"].ToString());
+        var isBrowser = origin.Length > 0 || site.Length > 0;
+        var isListed = origin != "*" && listed.Contains(origin, StringComparer.OrdinalIgnoreCase);
+        return !isBrowser || isListed || IsOwnPage(request, origin, site) ? null : Rejected;
+    }
+
+    // A page's referrer policy can hide its origin.
+    private static bool IsOwnPage(HttpRequest request, string origin, string site) =>
+        LocalClient.IsLocalName(request.Host.Host) && (origin is "" or "null"
+            ? site == "same-origin"
+            : origin.Equals($"{request.Scheme}://{request.Host.ToUriComponent()}", StringComparison.OrdinalIgnoreCase));
+}
+
+/// <summary>Endpoint metadata for a POST request that changes nothing but usage records.</summary>
+internal sealed record StatelessEndpoint;
+
+/// <summary>Extension methods for exempting endpoints from <see cref="BrowserOriginCheck"/>.</summary>
+internal static class StatelessEndpoints
+{
+    public static TBuilder IsStateless<TBuilder>(this TBuilder route)
+        where TBuilder : IEndpointConventionBuilder => route.WithMetadata(new StatelessEndpoint());
+}

@@ -1,0 +1,116 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Microsoft.AspNetCore.Routing;
+using Millrace.Edge.Tests.Api.Jobs;
+
+namespace Millrace.Edge.Tests.Http.Callers;
+
+/// <summary>Tests which web pages can change the stored state of a server without API keys.</summary>
+public sealed partial class BrowserOriginTests
+{
+    private const string Photo = "/v1/originals/shoes/a.png";
+    private const string Rejected = "origin-not-allowed";
+
+    private static readonly (string, string) OtherOrigin = ("Origin", "https://other.example");
+
+    [Theory]
+    [InlineData("127.0.0.1:80", null, null, true)]
+    [InlineData("images.internal", null, null, true)]
+    [InlineData("127.0.0.1:81", "http://127.0.0.1:81", "same-origin", true)]
+    [InlineData("localhost:81", "http://localhost:81", null, true)]
+    [InlineData("[::1]:81", "http://[::1]:81", null, true)]
+    [InlineData("localhost:81", "null", "same-origin", true)]
+    [InlineData("localhost:81", "https://shop.example", "cross-site", true)]
+    [InlineData("shop.example", "https://shop.example", "same-origin", true)]
+    [InlineData("localhost:81", "https://other.example", "cross-site", false)]
+    [InlineData("localhost:81", "https://shop.example.org", null, false)]
+    [InlineData("localhost:81", "http://localhost:82", "same-site", false)]
+    [InlineData("localhost:81", "null", null, false)]
+    [InlineData("localhost:81", null, "cross-site", false)]
+    [InlineData("rebound.example:81", "http://rebound.example:81", null, false)]
+    [InlineData("rebound.example:81", "null", "same-origin", false)]
+    public async Task DeletePrefix_DependsOnThePageThatSendsIt(string host, string? origin, string? site, bool deletes)
+    {
+        await using var server = await JobServer.StartAsync(
+            null, ("Pictures:AllowOrigins:0", "*"), ("Pictures:AllowOrigins:1", "https://shop.example"));
+        (await server.SendAsync(HttpMethod.Put, Photo, FakeImages.Body())).EnsureSuccessStatusCode();
+        (string Name, string? Value)[] headers = [("Host", host), ("Origin", origin), ("Sec-Fetch-Site", site)];
+
+        using var response = await server.SendAsync(
+            HttpMethod.Post, "/v1/originals:delete-prefix", new StringContent("""{"prefix":"shoes/"}"""),
+            [.. headers.Where(header => header.Value is not null).Select(header => (header.Name, header.Value!))]);
+
+        Assert.Equal(deletes ? 404 : 200, (int)(await server.GetAsync(Photo)).StatusCode);
+        if (deletes) return;
+        await response.ProblemAsync(403, Rejected);
+        Assert.Contains("Pictures:AllowOrigins", await response.TextAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task OtherOrigin_CanOnlyReadConvertAndUseSignedUploads()
+    {
+        await using var server = await JobServer.StartAsync();
+        var routes = ((IEndpointRouteBuilder)server.App).DataSources.SelectMany(source => source.Endpoints)
+            .OfType<RouteEndpoint>();
+        List<string> accepted = [];
+
+        foreach (var route in routes)
+        {
+            var path = RouteParameter().Replace(route.RoutePattern.RawText!, "a");
+            foreach (var method in route.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? [])
+            {
+                using var response = await server.SendAsync(new(method), path, null, OtherOrigin);
+                var isRejected = (await response.TextAsync()).Contains(":" + Rejected, StringComparison.Ordinal);
+                if (method is "GET" or "HEAD") Assert.False(isRejected, path);
+                else if (!isRejected) accepted.Add(path);
+            }
+        }
+
+        Assert.Equal(
+            [
+                "/v1/account/urls:explain", "/v1/account/urls:sign", "/v1/images:convert", "/v1/images:info",
+                Edge.Api.Originals.SignedUploadEndpoint.Path,
+            ],
+            accepted.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task Conversion_ThatAsksForAJob_IsRejected()
+    {
+        await using var server = await JobServer.StartAsync();
+
+        using var response = await server.SendAsync(
+            HttpMethod.Post, "/v1/images:convert?width=9", FakeImages.Body(), OtherOrigin, ("Prefer", "respond-async"));
+
+        await response.ProblemAsync(403, Rejected);
+        Assert.Empty(server.Keys);
+    }
+
+    [Fact]
+    public async Task SignedUpload_FromAnotherOrigin_IsStored()
+    {
+        await using var server = await JobServer.StartAsync();
+        using var signed = await server.SendAsync(
+            HttpMethod.Post, "/v1/originals:sign-upload", JsonContent.Create(new { path = "a.png" }));
+        var url = JsonElement.Parse(await signed.TextAsync()).GetProperty("url").GetString()!;
+
+        using var response = await server.SendAsync(HttpMethod.Put, url, FakeImages.Body(), OtherOrigin);
+
+        Assert.Equal(201, (int)response.StatusCode);
+    }
+
+    [Fact]
+    public async Task Wildcard_BesideAListedOrigin_StillLetsEveryPageRead()
+    {
+        await using var server = await JobServer.StartAsync(
+            null, ("Pictures:AllowOrigins:0", "*"), ("Pictures:AllowOrigins:1", "https://shop.example"));
+
+        using var response = await server.GetAsync("/v1/originals", OtherOrigin);
+
+        Assert.Equal(["*"], response.Headers.GetValues("Access-Control-Allow-Origin"));
+    }
+
+    [GeneratedRegex(@"\{[^}]*\}")]
+    private static partial Regex RouteParameter();
+}
