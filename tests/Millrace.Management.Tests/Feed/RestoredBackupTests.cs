@@ -90,7 +90,7 @@ public sealed class RestoredBackupTests : IDisposable
             SaveBackup();
             time.Advance(TimeSpan.FromSeconds(1));
             var requested = await PurgeAsync(app, tenant);
-            await app.Originals.PurgeAsync(Edge, tenant, "original:///a.jpg", "1", Token);
+            await app.Originals.PurgeAsync(Edge, [new(tenant, "original:///a.jpg", "1")], Token);
             var later = await app.PurgeFeed.GetPurgesAsync(Edge, requested, TimeSpan.Zero, Token);
             lost = endsWithOriginal ? Assert.Single(later.Purges).Position : requested;
         }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
+using Millrace.Core.Originals;
 using Millrace.Core.Purges;
 using Millrace.Identity.Feed;
 using Millrace.Management.Tenants;
@@ -13,6 +14,7 @@ public sealed class PurgeEndpointsTests : IAsyncLifetime
     private const string Own = "/v1/account/purges";
 
     private static readonly IdentityReader Edge = new("edge-1", IdentityRole.Edge);
+    private static readonly OriginalPurge Outdated = new("shop", "original:///a.png", "original:1");
 
     private ManagementServer _server = null!;
 
@@ -68,15 +70,48 @@ public sealed class PurgeEndpointsTests : IAsyncLifetime
         var tenant = (await _server.CreateTenantAsync("a")).Tenant;
         using var feed = Connect();
 
-        await feed.PurgeAsync(Edge, tenant, source, "1", Cancel);
-        await feed.PurgeAsync(Edge, tenant, source, "2", Cancel);
+        await feed.PurgeAsync(Edge, [new(tenant, source, "1")], Cancel);
+        await feed.PurgeAsync(Edge, [new(tenant, source, "2")], Cancel);
         await Assert.ThrowsAsync<IdentityFeedException>(
-            async () => await feed.PurgeAsync(Edge, tenant, "https://example.com/a.jpg", "3", Cancel));
+            async () => await feed.PurgeAsync(Edge, [new(tenant, "https://example.com/a.jpg", "3")], Cancel));
 
         Assert.Equal(
             [$"{PurgeScope.Create(tenant, source, "1")}", $"{PurgeScope.Create(tenant, source, "2")}"],
             (await ReadFeedAsync()).Select(purge => $"{purge.Scope}"));
     }
+
+    [Fact]
+    public async Task PurgesOfOriginals_AreValidatedAndRecordedAsFarAsTheyFitIntoARequest()
+    {
+        using var feed = Connect();
+        var escaped = Outdated with { Source = "original:///" + new string('+', 1_000) };
+
+        await Assert.ThrowsAsync<IdentityFeedException>(
+            async () => await feed.PurgeAsync(Edge, [Outdated, Outdated with { Source = "local:///a" }], Cancel));
+        var ordinary = await feed.PurgeAsync(Edge, [.. Enumerable.Repeat(Outdated, 300)], Cancel);
+        var large = await feed.PurgeAsync(Edge, [.. Enumerable.Repeat(escaped, 300)], Cancel);
+
+        Assert.Equal(300, ordinary);
+        Assert.InRange(large, 2, 299);
+        Assert.Equal(ordinary + large, (await ReadFeedAsync()).Count);
+    }
+
+    [Fact]
+    public async Task PurgeOfAnOriginal_FromAnEdgeOfRelease04_IsRecorded()
+    {
+        using var http = new HttpClient { BaseAddress = _server.Address };
+        http.DefaultRequestHeaders.Authorization = new("Bearer", ManagementServer.Secret);
+        using var empty = new ByteArrayContent([]) { Headers = { ContentType = new("application/json") } };
+
+        using var response = await http.PostAsync(OriginalsProtocol.BuildPurgeUrl(Edge, Outdated), empty, Cancel);
+
+        Assert.Equal(200, (int)response.StatusCode);
+        Assert.Single(await ReadFeedAsync());
+    }
+
+    [Fact]
+    public void PurgeResponse_OfRelease04_CountsOnlyTheFirstPurge() =>
+        Assert.Equal(1, OriginalsProtocol.ReadCount("true"u8, sent: 300));
 
     [Fact]
     public async Task IsErased_IsTrueOnlyAfterADeletedTenantHasBeenPurged()

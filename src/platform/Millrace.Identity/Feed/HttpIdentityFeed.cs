@@ -21,6 +21,9 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
     private const int HeaderKilobytesMax = 16;
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1);
 
+    // A batch of purges waits for management's write lock, and a timeout would make the edge send it again.
+    private static readonly TimeSpan PurgeWait = TimeSpan.FromSeconds(30);
+
     // Limits the connection lifetime so that DNS changes are picked up.
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(5);
 
@@ -96,7 +99,7 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
         IdentityReader reader, IReadOnlyList<OriginalPurge> purges, CancellationToken cancellationToken) =>
         await CallAsync<int>(
             new(OriginalsProtocol.BuildPurgeUrl(reader, purges[0]), OriginalsProtocol.WritePurges(purges.Skip(1))),
-            TimeSpan.Zero, text => new(OriginalsProtocol.ReadCount(text, purges.Count), ""), cancellationToken);
+            PurgeWait, text => new(OriginalsProtocol.ReadCount(text, purges.Count), ""), cancellationToken);
 
     public async ValueTask<bool> IsErasedAsync(
         IdentityReader reader, string tenant, CancellationToken cancellationToken) => await GetAsync<bool>(
