@@ -9,3 +9,5 @@ export { uploadToUrl } from "./originals.js";
 export type { RetryOptions } from "./retries.js";
 export type { Transform } from "./transform.js";
 export type { ApiRequest, ClientOptions, ImageBody, RequestOptions } from "./transport.js";
+export type { RestoreOptions, RestoreResult, SkippedEntry } from "./trash.js";
+export type { Trash, TrashEntry, TrashFilter, TrashStatus } from "./trash.js";

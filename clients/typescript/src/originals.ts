@@ -1,8 +1,9 @@
 import { MillraceError } from "./errors.js";
-import { readBytes, readJson } from "./responses.js";
+import { follow, readBytes, readJson } from "./responses.js";
 import { createIdempotencyKey, type RetryOptions } from "./retries.js";
 import { escape, formatQuery } from "./text.js";
 import { type ImageBody, type RequestOptions, Transport } from "./transport.js";
+import { Trash } from "./trash.js";
 
 const pageSize = 1000;
 const sourcePrefix = "original:///";
@@ -86,10 +87,13 @@ interface Page {
 
 /** Stores, lists, moves and deletes originals. Paths are not percent-encoded. */
 export class Originals {
+  /** The originals that were deleted or replaced, and can be restored. */
+  readonly trash: Trash;
   readonly #transport: Transport;
 
   constructor(transport: Transport) {
     this.#transport = transport;
+    this.trash = new Trash(transport);
   }
 
   /** Stores an image under a path, and replaces any original that has the path. */
@@ -149,7 +153,7 @@ export class Originals {
     return readBytes(await this.#transport.send(getUrl(path), { signal }));
   }
 
-  /** Deletes an original. Fails with the code `original-not-found` if there is none. */
+  /** Moves an original to the trash. Fails with the code `original-not-found` if there is none. */
   async delete(path: string, { signal }: RequestOptions = {}): Promise<void> {
     const url = getUrl(path);
     // The condition prevents a retry from deleting a newer upload.
@@ -163,8 +167,8 @@ export class Originals {
   }
 
   /**
-   * Deletes all originals whose paths start with a prefix, such as `shoes/`, and returns their number. The deletion is
-   * not atomic, and the number is too low if a response was lost.
+   * Moves all originals whose paths start with a prefix, such as `shoes/`, to the trash, and returns their number. The
+   * deletion is not atomic, and the number is too low if a response was lost.
    */
   async deletePrefix(prefix: string, { signal }: RequestOptions = {}): Promise<number> {
     const request = { method: "POST", body: JSON.stringify({ prefix }), signal };
@@ -182,13 +186,8 @@ export class Originals {
     return readJson<Original>(await this.#transport.send(`v1/originals:${action}`, request, true), "source");
   }
 
-  async *#getPages(query: Record<string, string>, signal?: AbortSignal): AsyncGenerator<Page, void> {
-    let cursor: string | undefined;
-    do {
-      const page = await this.#getPage({ ...query, limit: pageSize, cursor }, signal);
-      yield page;
-      cursor = page.next ?? undefined;
-    } while (cursor !== undefined);
+  #getPages(query: Record<string, string>, signal?: AbortSignal): AsyncGenerator<Page, void> {
+    return follow((cursor) => this.#getPage({ ...query, limit: pageSize, cursor }, signal));
   }
 
   async #getETag(url: string, signal?: AbortSignal): Promise<string> {

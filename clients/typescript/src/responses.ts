@@ -46,3 +46,18 @@ async function parseObject(response: Response): Promise<object | null> {
     return null;
   }
 }
+
+/** A response that can be followed by another. */
+export interface Step {
+  next?: string | null;
+}
+
+/** Repeats a request with the cursor of its previous response, until there is none. */
+export async function* follow<T extends Step>(send: (cursor?: string) => Promise<T>): AsyncGenerator<T, void> {
+  let cursor: string | undefined;
+  do {
+    const step = await send(cursor);
+    yield step;
+    cursor = step.next ?? undefined;
+  } while (cursor !== undefined);
+}

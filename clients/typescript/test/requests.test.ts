@@ -156,3 +156,30 @@ test("a timeout is retried, and a cancellation is not", async () => {
   await assert.rejects(canceled, { name: "AbortError" });
   assert.equal(attempts, 3);
 });
+
+test("restoreAll follows the cursor past an empty step, and reports each skipped path once", async (context) => {
+  const skip = (id: string) => [{ id, path: "a/1", code: "precondition-failed" }];
+  const { client, requests } = script(context, [
+    ok({ restored: 2, skipped: skip("1"), next: "x" }),
+    status(503),
+    ok({ restored: 0, skipped: [], next: "y" }),
+    ok({ restored: 1, skipped: skip("2"), next: null }),
+  ]);
+
+  const result = await client.originals.trash.restoreAll({ prefix: "a/", since: new Date(0) });
+
+  assert.deepEqual(result, { restored: 3, skipped: skip("1") });
+  assert.deepEqual(await requests[3]?.json(), { prefix: "a/", since: "1970-01-01T00:00:00.000Z", cursor: "y" });
+});
+
+test("a mistaken argument never empties the whole trash", async (context) => {
+  const { client, requests } = script(context, [ok({ deleted: 1 })]);
+  const { trash } = client.originals;
+
+  await assert.rejects(trash.delete(undefined as never));
+  for (const filter of ["shoes/", { folder: "shoes/" }, { until: new Date("never") }, ["id"]]) {
+    await assert.rejects(trash.empty(filter as never));
+  }
+
+  assert.equal(requests.length, 0);
+});

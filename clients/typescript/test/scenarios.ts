@@ -57,6 +57,24 @@ async function storeOriginals(): Promise<string> {
   return original.source;
 }
 
+async function useTrash(): Promise<void> {
+  const { trash } = client.originals;
+  const filter = { prefix: "c/", since: new Date(0) };
+  const entries = [];
+  for await (const entry of trash.list(filter)) entries.push(entry);
+  report("trash", ...entries.map(({ original, reason }) => `${original.path} ${reason}`).sort());
+  await client.originals.upload("c/g%.jpg", Buffer.concat([photo, Buffer.of(0)]));
+  const { restored, skipped } = await trash.restoreAll(filter);
+  report("restore all", restored, ...skipped.map((entry) => `${String(entry.path)} ${entry.code}`));
+  const id = skipped[0]?.id ?? "";
+  report("restore", await failure(trash.restore(id, "c/g%.jpg")));
+  report("restore over", (await trash.restore(id, "c/g%.jpg", { overwrite: true })).bytes === photo.length);
+  await client.originals.deletePrefix("c/");
+  for await (const entry of trash.list({ prefix: "c/d/" })) await trash.delete(entry.id);
+  await trash.setKeep(7200);
+  report("empty trash", await trash.empty(filter), (await trash.getStatus()).keepSeconds);
+}
+
 async function requestUrls(source: string): Promise<void> {
   const options = { width: 200, height: 100, fit: "cover", format: "png", version: '"v/1"', extra: "fn:a b" } as const;
   for (const candidate of (await signer.srcset(source, [100, 300], options)).split(", ")) {
@@ -103,6 +121,7 @@ async function exceedRateLimit(): Promise<void> {
 
 await convert();
 const source = await storeOriginals();
+await useTrash();
 await requestUrls(source);
 await runJobs(source);
 await exceedRateLimit();

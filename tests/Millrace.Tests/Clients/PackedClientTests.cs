@@ -50,6 +50,11 @@ public sealed partial class PackedClientTests(ClientPackages packages) : IClassF
         folder: c/d/ true
         folder: c/g%.jpg false
         delete prefix: 2
+        trash: c/d/e.jpg deleted c/g%.jpg deleted
+        restore all: 1 c/g%.jpg precondition-failed
+        restore: 412 precondition-failed
+        restore over: true
+        empty trash: 2 7200
         changed URL: 403
         expired URL: 404
         unexpired URL: 200

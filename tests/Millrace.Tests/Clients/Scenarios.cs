@@ -32,6 +32,7 @@ internal sealed class Scenarios(MillraceClient client, ImageUrlBuilder urls, Htt
     {
         await ConvertAsync();
         var source = await StoreOriginalsAsync();
+        await UseTrashAsync();
         await RequestUrlsAsync(source);
         await RunJobsAsync();
         await VerifyWebhookAsync(source);
@@ -81,6 +82,23 @@ internal sealed class Scenarios(MillraceClient client, ImageUrlBuilder urls, Htt
         await foreach (var item in originals.ListFolderAsync("c")) Report("folder", item.Path, item.Original is null);
         Report("delete prefix", await originals.DeletePrefixAsync("c/"));
         return original.Source;
+    }
+
+    private async Task UseTrashAsync()
+    {
+        var (trash, filter) = (client.Originals.Trash, new TrashFilter { Prefix = "c/", Since = DateTime.UnixEpoch });
+        var entries = await trash.ListAsync(filter).Select(each => $"{each.Original.Path} {each.Reason}").ToListAsync();
+        Report("trash", string.Join(' ', entries.Order(StringComparer.Ordinal)));
+        await client.Originals.UploadAsync("c/g%.jpg", new MemoryStream([.. _photo, 0]));
+        var (restored, skipped) = await trash.RestoreAllAsync(filter);
+        Report("restore all", restored, string.Join(' ', skipped.Select(entry => $"{entry.Path} {entry.Code}")));
+        Report("restore", await GetFailureAsync(trash.RestoreAsync(skipped[0].Id, "c/g%.jpg")));
+        var replaced = await trash.RestoreAsync(skipped[0].Id, "c/g%.jpg", overwrite: true);
+        Report("restore over", replaced.Bytes == _photo.Length);
+        await client.Originals.DeletePrefixAsync("c/");
+        await foreach (var entry in trash.ListAsync(new() { Prefix = "c/d/" })) await trash.DeleteAsync(entry.Id);
+        await trash.SetKeepAsync(TimeSpan.FromHours(2));
+        Report("empty trash", await trash.EmptyAsync(filter), (int)(await trash.GetStatusAsync()).Keep.TotalSeconds);
     }
 
     private async Task RequestUrlsAsync(string source)
