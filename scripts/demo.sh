@@ -12,7 +12,7 @@ demo() {
   artifacts/bin/Millrace/debug/millrace serve --urls http://127.0.0.1:0 --data "$out/data" --open --images tests/corpus >"$out/ready" 2>"$out/log" &
   pid=$!
   trap 'kill "$pid" 2>/dev/null || true; wait "$pid" 2>/dev/null || true' EXIT
-  for _ in $(seq 300); do
+  for _ in $(seq 1200); do
     [ -s "$out/ready" ] && break
     kill -0 "$pid" 2>/dev/null || { cat "$out/log" >&2; die "the service did not start"; }
     sleep 0.1

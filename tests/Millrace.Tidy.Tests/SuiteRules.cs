@@ -1,3 +1,4 @@
+using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Millrace.Tidy.Tests;
@@ -44,9 +45,15 @@ internal static class SuiteRules
     private static bool IsInContract(AttributeSyntax attribute) =>
         attribute.FirstAncestorOrSelf<ClassDeclarationSyntax>()!.Modifiers.Any(modifier => modifier.Text == "abstract");
 
-    private static string? ReadTrait(AttributeSyntax attribute) => $"{attribute.Name}" == "Trait"
-        ? string.Join('=', attribute.ArgumentList!.Arguments.Select(argument => $"{argument}".Trim('"')))
-        : null;
+    // One row of a theory has its trait in the form Traits = ["Name", "value"].
+    private static string? ReadTrait(AttributeSyntax attribute)
+    {
+        SyntaxNode? trait = $"{attribute.Name}" == "Trait"
+            ? attribute.ArgumentList
+            : attribute.ArgumentList?.Arguments.FirstOrDefault(argument => $"{argument.NameEquals?.Name}" == "Traits");
+        var words = trait?.DescendantNodes().OfType<LiteralExpressionSyntax>().Select(word => word.Token.ValueText);
+        return words is null ? null : string.Join('=', words);
+    }
 
     private static IEnumerable<(int Line, string Project, string[] Suites)> ReadRows(TextFile table) =>
         from line in table.Lines.Index()

@@ -20,6 +20,7 @@ public sealed class SuiteRulesTests
     [InlineData("A.Tests", """class T { [Fact, Trait("Length", "long")] void M() {} }""", 0)]
     [InlineData("A.Tests", """class T { [Fact, Trait("Suite", "e2e")] void M() {} }""", 1)]
     [InlineData("A.Tests", """[Trait("Length", "slow")] class T { [Fact] void M() {} }""", 1)]
+    [InlineData("A.Tests", """class T { [InlineData(1, Traits = ["Suite", "e2e"])] void M() {} }""", 1)]
     [InlineData("Library", "class T { [Theory] void M() {} }", 1)]
     [InlineData("Library", "abstract class T { [Fact] void M() {} }", 0)]
     public void Test_IsReportedIfNoSuiteSelectsIt(string project, string code, int expected)

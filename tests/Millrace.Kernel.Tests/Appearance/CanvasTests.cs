@@ -113,6 +113,7 @@ public sealed class CanvasTests(Kernels kernels)
     }
 
     [Fact]
+    [Trait("Suite", "engines")]
     public async Task Watermarks_AreDrawnInOrderWithTheirOwnImages()
     {
         var marks = WatermarkImages.Pack([

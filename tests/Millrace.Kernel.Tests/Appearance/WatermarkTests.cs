@@ -176,6 +176,7 @@ public sealed class WatermarkTests(Kernels kernels)
     }
 
     [Fact]
+    [Trait("Suite", "engines")]
     public async Task Text_UsesGivenColorAndSize()
     {
         var plain = await kernels.RasterAsync(Canvas, "watermark=text:WWW");
@@ -191,6 +192,7 @@ public sealed class WatermarkTests(Kernels kernels)
     [InlineData("text:<b>open")]
     [InlineData("text:Anna & Bob")]
     [InlineData("text:<span size='999999'>WWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWW</span>")]
+    [Trait("Suite", "engines")]
     public async Task Text_WhenRenderingFails_ReportsWatermarkFailure(string text)
     {
         var outcome = await kernels.TryAsync(Canvas, "watermark=" + Uri.EscapeDataString(text));

@@ -74,6 +74,7 @@ public sealed class ColorTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(SourcesAndOptions))]
+    [Trait("Suite", "engines")]
     public async Task Keep_WithOtherOptions_ProducesImageThatMatchesProfile(string kind, string transform)
     {
         var result = await kernels.ConvertAsync(Encoded(kind), "color=keep&" + transform);

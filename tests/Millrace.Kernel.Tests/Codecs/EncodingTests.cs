@@ -37,8 +37,8 @@ public sealed class EncodingTests(Kernels kernels)
     [InlineData("jpeg")]
     [InlineData("webp")]
     [InlineData("avif")]
-    [InlineData("heic")]
-    [InlineData("jxl")]
+    [InlineData("heic", Traits = ["Suite", "engines"])]
+    [InlineData("jxl", Traits = ["Suite", "engines"])]
     public async Task Quality_WhenHigher_ProducesLargerAndMoreAccurateFile(string format)
     {
         var exact = await kernels.RasterAsync(Photo, "width=200&format=png");
@@ -55,7 +55,7 @@ public sealed class EncodingTests(Kernels kernels)
     [InlineData("png", "")]
     [InlineData("webp", "&quality=75")]
     [InlineData("avif", "&quality=50")]
-    [InlineData("jxl", "&quality=80")]
+    [InlineData("jxl", "&quality=80", Traits = ["Suite", "engines"])]
     public async Task Effort_WhenHigher_ProducesSmallerFile(string format, string quality)
     {
         var fast = await kernels.ConvertAsync(Photo, $"width=200&effort=0&format={format}{quality}");
@@ -104,8 +104,8 @@ public sealed class EncodingTests(Kernels kernels)
     [InlineData("tiff")]
     [InlineData("webp&lossless=true")]
     [InlineData("avif&lossless=true")]
-    [InlineData("heic&lossless=true")]
-    [InlineData("jxl&lossless=true")]
+    [InlineData("heic&lossless=true", Traits = ["Suite", "engines"])]
+    [InlineData("jxl&lossless=true", Traits = ["Suite", "engines"])]
     public async Task Lossless_KeepsEveryPixel(string format)
     {
         var noise = Raster.Noise(50, 40);
@@ -119,8 +119,8 @@ public sealed class EncodingTests(Kernels kernels)
     [InlineData("png")]
     [InlineData("tiff")]
     [InlineData("webp&lossless=true")]
-    [InlineData("heic&lossless=true")]
-    [InlineData("jxl&lossless=true")]
+    [InlineData("heic&lossless=true", Traits = ["Suite", "engines"])]
+    [InlineData("jxl&lossless=true", Traits = ["Suite", "engines"])]
     public async Task Lossless_WithGrayscale_KeepsEveryPixel(string format)
     {
         var noise = Raster.Noise(50, 40);

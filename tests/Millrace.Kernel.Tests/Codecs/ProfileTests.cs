@@ -71,7 +71,7 @@ public sealed class ProfileTests(Kernels kernels)
 
     [Theory]
     [InlineData("avif")]
-    [InlineData("heic")]
+    [InlineData("heic", Traits = ["Suite", "engines"])]
     public async Task CodePoints_InAvifOrHeic_AreApplied(string format)
     {
         var p3 = await EncodeWithCodePointsAsync(Leaf, format, 12, 13);

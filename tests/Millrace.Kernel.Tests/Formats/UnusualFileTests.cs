@@ -13,6 +13,7 @@ public sealed class UnusualFileTests(Kernels kernels)
     [InlineData("Arial-BoldMT")]
     [InlineData("TimesNewRoman,Italic")]
     [InlineData("Courier")]
+    [Trait("Suite", "engines")]
     public async Task Pdf_WithCyrillicInAStandardFont_DrawsTheLetters(string font)
     {
         using var image = (await kernels.TryAsync(PdfFile.WithGlyphs(font, "/afii10024/afii10049"), "")).Image;
@@ -22,6 +23,7 @@ public sealed class UnusualFileTests(Kernels kernels)
     }
 
     [Fact]
+    [Trait("Suite", "engines")]
     public async Task Pdf_WithCyrillicInAMissingFont_GivesAWarning()
     {
         using var image = (await kernels.TryAsync(PdfFile.WithGlyphs("Absent", "/afii10024/afii10049"), "")).Image;

@@ -40,6 +40,7 @@ public sealed class VectorFormatTests(Kernels kernels)
     [InlineData("serif")]
     [InlineData("Arial")]
     [InlineData("Helvetica Neue, 'Segoe UI', monospace")]
+    [Trait("Suite", "engines")]
     public async Task Svg_WithText_RendersText(string family)
     {
         var letters = $"<text x='1' y='9' font-size='9' font-family=\"{family}\" font-weight='bold'>WW</text>";

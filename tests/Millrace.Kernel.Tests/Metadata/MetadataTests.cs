@@ -16,6 +16,7 @@ public sealed class MetadataTests(Kernels kernels)
 
     [Theory]
     [MemberData(nameof(All))]
+    [Trait("Suite", "engines")]
     public async Task Strip_RemovesAllMetadata(string format)
     {
         var result = await kernels.ConvertAsync(Source, "width=40&format=" + format);
@@ -32,8 +33,8 @@ public sealed class MetadataTests(Kernels kernels)
     [InlineData("png")]
     [InlineData("webp")]
     [InlineData("avif")]
-    [InlineData("heic")]
-    [InlineData("jxl")]
+    [InlineData("heic", Traits = ["Suite", "engines"])]
+    [InlineData("jxl", Traits = ["Suite", "engines"])]
     public async Task Copyright_KeepsOnlyCopyrightAndArtist(string format)
     {
         var result = await kernels.ConvertAsync(Source, "width=40&metadata=copyright&format=" + format);
@@ -107,8 +108,8 @@ public sealed class MetadataTests(Kernels kernels)
     [InlineData("png", false)]
     [InlineData("webp", false)]
     [InlineData("tiff", true)]
-    [InlineData("heic", false)]
-    [InlineData("jxl", false)]
+    [InlineData("heic", false, Traits = ["Suite", "engines"])]
+    [InlineData("jxl", false, Traits = ["Suite", "engines"])]
     public async Task Keep_PreservesAllMetadataAndResetsOrientation(string format, bool holdsIptc)
     {
         var result = await kernels.ConvertAsync(Source, "width=40&metadata=keep&format=" + format);
@@ -156,8 +157,8 @@ public sealed class MetadataTests(Kernels kernels)
 
     // A round trip through the format must not lose metadata or apply the orientation twice.
     [Theory]
-    [InlineData("heic")]
-    [InlineData("jxl")]
+    [InlineData("heic", Traits = ["Suite", "engines"])]
+    [InlineData("jxl", Traits = ["Suite", "engines"])]
     public async Task Keep_WithHeicOrJpegXlSource_PreservesMetadata(string format)
     {
         var there = await kernels.ConvertAsync(Source, "metadata=keep&format=" + format);

@@ -6,6 +6,7 @@ using Millrace.Testing;
 namespace Millrace.Kernel.Tests.Planes;
 
 /// <summary>Tests the AVIF files that Millrace assembles from libaom's output, with libavif's strict decoder.</summary>
+[Trait("Suite", "engines")]
 public sealed class AvifOutputTests(Kernels kernels)
 {
     // Only libvips keeps all metadata.
@@ -18,7 +19,6 @@ public sealed class AvifOutputTests(Kernels kernels)
     [InlineData(64, 64, "on")]
     [InlineData(133, 71, "on")]
     [InlineData(133, 71, "off")]
-    [Trait("Suite", "engines")]
     public async Task AnySizeAndSampling_KeepsTheFullRangeOfColors(int width, int height, string subsampling)
     {
         var source = Raster.Paint(width, height, (x, y) => x < 32 ? new Color(255, 255, 255)
@@ -32,7 +32,6 @@ public sealed class AvifOutputTests(Kernels kernels)
     }
 
     [Fact]
-    [Trait("Suite", "engines")]
     public async Task Grayscale_IsMonochrome()
     {
         var source = Raster.Paint(133, 71, (x, y) => new Color((byte)(x + y), (byte)(x + y), (byte)(x + y)));

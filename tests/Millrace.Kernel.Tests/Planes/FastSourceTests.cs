@@ -78,6 +78,7 @@ public sealed class FastSourceTests(Kernels kernels)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Suite", "engines")]
     public async Task Webp_WithOddSize_MatchesLibvips(bool isTurned)
     {
         var odd = Picture.Crop(0, 0, 255, 129);

@@ -18,10 +18,10 @@ public sealed class NoticeTests(Kernels kernels)
     [InlineData("jpeg", "jpeg", true)]
     [InlineData("jpeg", "jpeg&progressive=true", true)]
     [InlineData("jpeg", "webp", true)]
-    [InlineData("jpeg", "avif", true)]
-    [InlineData("webp", "jpeg", true)]
-    [InlineData("avif", "jpeg", true)]
-    [InlineData("heic", "jpeg", true)]
+    [InlineData("jpeg", "avif", true, Traits = ["Suite", "engines"])]
+    [InlineData("webp", "jpeg", true, Traits = ["Suite", "engines"])]
+    [InlineData("avif", "jpeg", true, Traits = ["Suite", "engines"])]
+    [InlineData("heic", "jpeg", true, Traits = ["Suite", "engines"])]
     [InlineData("png", "webp", true)]
     public async Task Notices_AreAddedToTheSamePixels(string from, string to, bool scalesPlanes)
     {

@@ -116,6 +116,7 @@ public sealed class VectorResolutionTests(Kernels kernels)
         Assert.InRange(GetSoftPercent(await kernels.RasterAsync(White, transform, Svg(24, 24, Ring))), 0, 2 * SoftMax);
 
     [Fact]
+    [Trait("Suite", "engines")]
     public async Task TextWatermark_Enlarged_IsAsSharpAsTextOfThatSize()
     {
         var canvas = Raster.Paint(800, 400, (_, _) => ColorAssert.White).Png();
@@ -126,6 +127,7 @@ public sealed class VectorResolutionTests(Kernels kernels)
     }
 
     [Fact]
+    [Trait("Suite", "engines")]
     public async Task TextWatermark_Enlarged_KeepsItsLetterSpacing()
     {
         var text = "watermark=" + Uri.EscapeDataString("text:<span letter_spacing='40000'>HH</span>");

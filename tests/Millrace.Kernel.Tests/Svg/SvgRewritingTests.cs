@@ -10,6 +10,7 @@ public sealed class SvgRewritingTests(Kernels kernels)
     [Theory]
     [InlineData("", "alignment-baseline='central'")]
     [InlineData("text{alignment-baseline:central}", "")]
+    [Trait("Suite", "engines")]
     public async Task AlignmentBaseline_CentersTheText(string css, string attribute)
     {
         var svg = Styled(css, $"<text y='24' font-size='30' font-family='sans-serif' {attribute}>HE</text>");

@@ -40,7 +40,6 @@ public sealed class JobTests
     }
 
     [Fact]
-    [Trait("Suite", "quick")]
     public async Task Job_WithAPoisonImage_FailsWithItsErrorCodeAndIsQuarantined()
     {
         var settings = JsonSerializer.Serialize(

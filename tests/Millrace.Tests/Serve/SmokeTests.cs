@@ -1,4 +1,7 @@
+using System.Formats.Tar;
+using System.IO.Compression;
 using System.Net.Http.Json;
+using System.Security.Cryptography;
 using System.Text.Json;
 using ImageMagick;
 using Millrace.Testing;
@@ -14,16 +17,20 @@ public sealed class SmokeTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Server_ConvertsByUrlByUploadAndAsAJob()
+    public async Task Server_AfterQuarantiningAPoisonImage_ConvertsByUrlByUploadAndAsAJob()
     {
         var photo = TestFiles.Photo(PhotoName);
-        await using var service = await Service.StartAsync(["--images", TestFiles.PhotoPath("")]);
+        await using var service = await Service.StartAsync(
+            ["--images", TestFiles.PhotoPath(""), "--kernels", "1"], "{}",
+            ("Worker__Pool__KernelPath", TestFiles.FaultyKernel), ("MILLRACE_KERNEL_FAULTS", "1"));
         using var request = new HttpRequestMessage(HttpMethod.Post, "/v1/jobs?width=40&height=30&fit=cover&format=png")
         {
             Content = new ByteArrayContent(photo) { Headers = { ContentType = new("image/jpeg") } },
             Headers = { { "Prefer", "wait=60" } },
         };
 
+        var crash = await service.GetProblemAsync(BadImage.Faulty("crash"));
+        var repeated = await service.GetProblemAsync(BadImage.Faulty("crash"));
         var byUrl = await service.Client.GetByteArrayAsync(
             $"/unsafe/rs:fill:120:80/plain/local:///{PhotoName}", Cancel);
         var byUpload = await service.ConvertToBytesAsync(photo, "width=90&height=60&fit=cover&format=webp");
@@ -31,9 +38,40 @@ public sealed class SmokeTests
         var job = await accepted.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>(Cancel);
         var byJob = await service.Client.GetByteArrayAsync($"{job.GetProperty("href")}/result", Cancel);
 
+        Assert.Equal((422, "kernel-crashed"), crash);
+        Assert.Equal((422, "quarantined"), repeated);
         Assert.Equal((MagickFormat.Jpeg, 120u, 80u), Describe(byUrl));
         Assert.Equal((MagickFormat.WebP, 90u, 60u), Describe(byUpload));
         Assert.Equal((MagickFormat.Png, 40u, 30u), Describe(byJob));
+    }
+
+    // ReleasedTests covers the records that expire, because it can set the clock.
+    [Fact]
+    public async Task Server_OnTheDataOfRelease04_AcceptsItsKeysAndServesItsOriginals()
+    {
+        using var data = new TemporaryDirectory();
+        await using (var archive = new GZipStream(
+            File.OpenRead(TestFiles.Released("v0_4/data.tar.gz")), CompressionMode.Decompress))
+        {
+            await TarFile.ExtractToDirectoryAsync(archive, data.Path, overwriteFiles: true, Cancel);
+        }
+        var expected = JsonElement.Parse(File.ReadAllText(TestFiles.Released("v0_4/expect.json")));
+        var originals = expected.GetProperty("originals").GetProperty("acme").EnumerateArray().ToList();
+
+        await using var server = MillraceProcess.Start(
+            ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--kernels", "1"]);
+        using var client = await Service.ConnectAsync(server);
+        client.DefaultRequestHeaders.Authorization =
+            new("Bearer", expected.GetProperty("keys").GetProperty("acme").GetString());
+
+        Assert.NotEmpty(originals);
+        foreach (var original in originals)
+        {
+            var path = string.Join('/', $"{original.GetProperty("path")}".Split('/').Select(Uri.EscapeDataString));
+            var bytes = await client.GetByteArrayAsync($"/v1/originals/{path}", Cancel);
+            var hash = System.Convert.ToHexStringLower(SHA256.HashData(bytes));
+            Assert.Equal(original.GetProperty("sha256").GetString(), hash);
+        }
     }
 
     private static (MagickFormat, uint, uint) Describe(byte[] bytes)

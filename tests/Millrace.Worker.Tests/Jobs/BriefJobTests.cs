@@ -5,6 +5,7 @@ using Millrace.Worker.Tests.Leases;
 namespace Millrace.Worker.Tests.Jobs;
 
 /// <summary>Tests jobs whose conversions are so short that interactive work can wait for them.</summary>
+[Trait("Suite", "engines")]
 public sealed class BriefJobTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -5,6 +5,7 @@ using Millrace.Testing;
 
 namespace Millrace.Worker.Tests.Jobs;
 
+[Trait("Suite", "engines")]
 public sealed class HeldJobTests
 {
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");

@@ -7,6 +7,7 @@ using Millrace.Worker.Tests.Leases;
 namespace Millrace.Worker.Tests.Jobs;
 
 /// <summary>Tests which failures count toward a job's attempt limit. Failures caused by the service do not.</summary>
+[Trait("Suite", "engines")]
 public sealed class JobAttemptLimitTests
 {
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");

@@ -7,6 +7,7 @@ using Millrace.Worker.Tests.Leases;
 namespace Millrace.Worker.Tests.Jobs;
 
 /// <summary>Tests jobs that expire before they have a result.</summary>
+[Trait("Suite", "engines")]
 public sealed class JobExpiryTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using Millrace.Worker.Tests.Leases;
 
 namespace Millrace.Worker.Tests.Jobs;
 
+[Trait("Suite", "engines")]
 public sealed class JobHandlerTests
 {
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");

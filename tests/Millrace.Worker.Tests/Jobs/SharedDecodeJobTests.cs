@@ -6,6 +6,7 @@ using Millrace.Worker.Tests.Leases;
 namespace Millrace.Worker.Tests.Jobs;
 
 /// <summary>Tests jobs in which one kernel produces several results from a single decode.</summary>
+[Trait("Suite", "engines")]
 public sealed class SharedDecodeJobTests
 {
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");

@@ -4,6 +4,7 @@ using Millrace.Worker.Pool;
 namespace Millrace.Worker.Tests.Leases;
 
 /// <summary>Tests a worker that leases two copies of one ticket. An edge grants both fetches.</summary>
+[Trait("Suite", "engines")]
 public sealed class DuplicateTicketTests
 {
     private static readonly byte[] Good = TestFiles.Photo("p16-fossa.jpg");

@@ -11,6 +11,7 @@ using Millrace.Worker.Scheduling;
 namespace Millrace.Worker.Tests.Leases;
 
 /// <summary>Tests how a worker with real kernels completes and releases leases.</summary>
+[Trait("Suite", "engines")]
 public sealed class LeaseLoopTests
 {
     private const string Slow = "width=800&format=avif&effort=4";

@@ -9,6 +9,7 @@ using Millrace.Worker.Tests.Leases;
 namespace Millrace.Worker.Tests.Poison;
 
 /// <summary>Tests, on real kernels, when the strike against an image for a lost worker is lifted.</summary>
+[Trait("Suite", "engines")]
 public sealed class AcquittalTests
 {
     private static readonly byte[] Good = TestFiles.Photo("p16-fossa.jpg");

@@ -10,6 +10,7 @@ using Millrace.Worker.Tests.Leases;
 namespace Millrace.Worker.Tests.Poison;
 
 /// <summary>Tests, on real kernels, what happens when a conversion in isolation ends early.</summary>
+[Trait("Suite", "engines")]
 public sealed class IsolationTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -9,6 +9,7 @@ using Millrace.Worker.Tests.Leases;
 namespace Millrace.Worker.Tests.Poison;
 
 /// <summary>Tests, on real kernels, how a worker contains poison images and which failures it reports.</summary>
+[Trait("Suite", "engines")]
 public sealed partial class PoisonTests
 {
     private const int SignalKill = 9;

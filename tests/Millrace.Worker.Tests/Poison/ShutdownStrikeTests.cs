@@ -10,6 +10,7 @@ using Millrace.Worker.Tests.Leases;
 namespace Millrace.Worker.Tests.Poison;
 
 /// <summary>Tests how a draining worker records lost kernels, and who confirms its strikes.</summary>
+[Trait("Suite", "engines")]
 public sealed class ShutdownStrikeTests
 {
     private static readonly byte[] HangingImage = BadImage.Faulty("hang");

@@ -8,6 +8,7 @@ namespace Millrace.Worker.Tests.Poison;
 /// When a client receives the response for a crash, every edge knows the image's strikes, however far the edge lags
 /// behind the poison ledger. Otherwise the client's next request could crash a third kernel.
 /// </summary>
+[Trait("Suite", "engines")]
 public sealed class StrikeReportingTests
 {
     private static readonly byte[] PoisonImage = BadImage.Faulty("crash");

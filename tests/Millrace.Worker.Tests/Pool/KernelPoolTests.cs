@@ -7,6 +7,7 @@ using Millrace.Worker.Pool;
 namespace Millrace.Worker.Tests.Pool;
 
 /// <summary>Tests the pool with real kernels, including the outcomes that callers get when kernels crash.</summary>
+[Trait("Suite", "engines")]
 public sealed partial class KernelPoolTests
 {
     private const int SignalKill = 9;

@@ -5,6 +5,7 @@ using Millrace.Worker.Kernels;
 namespace Millrace.Worker.Tests.Pool;
 
 [SupportedOSPlatform("linux")]
+[Trait("Suite", "engines")]
 public sealed class KernelStartupTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("millrace-startup-");

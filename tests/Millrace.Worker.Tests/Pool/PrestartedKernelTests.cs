@@ -6,6 +6,7 @@ using Millrace.Worker.Pool;
 namespace Millrace.Worker.Tests.Pool;
 
 /// <summary>Tests the quarantine kernel that is started before a suspect image arrives.</summary>
+[Trait("Suite", "engines")]
 public sealed class PrestartedKernelTests
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(2);

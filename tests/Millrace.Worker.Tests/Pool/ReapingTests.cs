@@ -3,6 +3,7 @@ using Millrace.Testing;
 
 namespace Millrace.Worker.Tests.Pool;
 
+[Trait("Suite", "engines")]
 public sealed class ReapingTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory();
