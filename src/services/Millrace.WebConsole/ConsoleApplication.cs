@@ -54,7 +54,8 @@ internal sealed class ConsoleApplication : IAsyncDisposable
         AddComponents(builder.Services);
         builder.Services.AddSessions(environment, options);
         builder.Services.AddSingleton<ApiTransport>().AddSingleton<ApiGateway>().AddSingleton<ApiForwarder>()
-            .AddSingleton<AssetCatalog>().AddSingleton<Thumbnails>().AddScoped<ConsoleSession>();
+            .AddSingleton<AssetCatalog>().AddSingleton<Thumbnails>().AddScoped<ConsoleSession>()
+            .AddScoped<UndoState>();
         var application = new ConsoleApplication(builder.Build(), stopping);
         application.Map(options);
         await application._app.StartAsync(stopping);

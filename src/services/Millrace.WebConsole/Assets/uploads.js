@@ -71,7 +71,28 @@ function put(upload, signal) {
 }
 
 /**
- * Looks the path up first, so that a file is not sent in vain.
+ * Finds the original at a path in any Unicode form. Each segment can have another form, because a folder may have been
+ * typed on a keyboard (NFC) while the file name comes from macOS (NFD).
+ * @param {string[]} segments The rest of the path.
+ * @param {string} folder
+ * @param {{ signal: AbortSignal }} options
+ * @returns {Promise<{ path: string, bytes: number, sha256: string } | undefined>}
+ */
+async function find([segment, ...rest], folder, options) {
+  const spellings = new Set([segment, segment.normalize("NFC"), segment.normalize("NFD")]);
+  for (const spelling of spellings) {
+    const path = folder + spelling + (rest.length > 0 ? "/" : "");
+    if (rest.length > 0 && spellings.size === 1) return find(rest, path, options);
+    const [first] = (await getJson(`v1/originals?limit=1&prefix=${encodeURIComponent(path)}`, options)).originals;
+    const found = first && rest.length > 0 ? await find(rest, path, options) : first?.path === path && first;
+    if (found) return found;
+  }
+  return undefined;
+}
+
+/**
+ * Looks the path up first, so that a file is not sent in vain. An existing original keeps its path, and a new one gets
+ * the NFC form.
  * @param {Upload} upload
  * @param {AbortSignal} signal
  * @returns {Promise<Upload["state"]>}
@@ -81,8 +102,9 @@ async function attempt(upload, signal) {
   await upload.file?.slice(0, 1).arrayBuffer();
   if (!upload.isChecked) {
     const options = { signal: AbortSignal.any([signal, AbortSignal.timeout(stallMs)]) };
-    const { originals } = await getJson(`v1/originals?limit=1&prefix=${encodeURIComponent(upload.path)}`, options);
-    if (originals[0]?.path === upload.path) return (await isSame(upload, originals[0])) ? "stored" : "conflict";
+    const existing = await find(upload.path.split("/"), "", options);
+    upload.path = existing?.path ?? upload.path.normalize("NFC");
+    if (existing) return (await isSame(upload, existing)) ? "stored" : "conflict";
     upload.isChecked = true;
   }
   signal.throwIfAborted();
@@ -152,8 +174,8 @@ function start() {
 /** @param {{ path: string, file: File }[]} files */
 export function enqueue(files) {
   if (running === 0) uploads = select("conflict", "failed");
-  const paths = new Set(files.map(({ path }) => path));
-  uploads = uploads.filter(({ path, state }) => state === "sending" || !paths.has(path));
+  const paths = new Set(files.map(({ path }) => path.normalize("NFC")));
+  uploads = uploads.filter(({ path, state }) => state === "sending" || !paths.has(path.normalize("NFC")));
   for (const { path, file } of files) {
     uploads.push({ path, file, state: "waiting", key: toHex(crypto.getRandomValues(new Uint8Array(16))), sent: 0 });
   }

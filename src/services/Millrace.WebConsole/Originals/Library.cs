@@ -1,21 +1,30 @@
+using System.Text;
+using Millrace.Core.Originals;
 using Millrace.WebConsole.Api;
 
 namespace Millrace.WebConsole.Originals;
 
 /// <summary>
-/// Finds, moves and deletes originals and whole folders. Every method throws <see cref="ApiException"/> at the first
-/// failure, and the changes before it remain.
+/// Finds, moves and deletes originals and whole folders. New paths are stored as NFC, and never beside an original
+/// whose path differs only in its Unicode form. Every method throws <see cref="ApiException"/> at the first failure,
+/// and the changes before it remain.
 /// </summary>
 internal sealed class Library(ApiConnection edge, TimeProvider time, CancellationToken cancellationToken)
 {
     private const int PageSize = 1_000;
-    private const int AttemptsMax = 60;
-    private const int Concurrency = 4;
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    // A path sorts before all longer paths that start with it, so one entry is enough.
-    public async Task<OriginalDto?> FindAsync(string path) =>
-        (await ListAsync(OriginalPaths.GetListPath(path, 1))).Originals.FirstOrDefault(each => each.Path == path);
+    private readonly LibraryRequests _requests = new(edge, time, cancellationToken);
+
+    public Trash Trash => new(_requests);
+
+    /// <summary>Returns the original at a path or, if there is none, at another Unicode form of the path.</summary>
+    public async Task<OriginalDto?> FindAsync(string path)
+    {
+        // A path sorts before all longer paths that start with it, so one entry is enough.
+        var page = await ListAsync(OriginalPaths.GetListPath(path, 1));
+        return page.Originals.FirstOrDefault(each => each.Path == path)
+            ?? (await FindSpellingsAsync([OriginalPath.Normalize(path)])).FirstOrDefault();
+    }
 
     /// <summary>Returns one page of a folder, or of the files in and below it whose names contain a text.</summary>
     public async Task<OriginalPageDto> BrowseAsync(string folder, string search, int limit, string cursor)
@@ -33,9 +42,10 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
         }
     }
 
+    /// <summary>Stores a copy. No original is replaced.</summary>
     /// <param name="source">An original, a temporary upload or a URL.</param>
-    public Task<OriginalDto> CopyAsync(string source, string path) =>
-        PostAsync<OriginalDto>("copy", new { source, path });
+    public async Task<OriginalDto> CopyAsync(string source, string path) => await _requests.PostAsync<OriginalDto>(
+        "copy", new { source, path = (await FindAsync(path))?.Path ?? OriginalPath.Normalize(path) });
 
     /// <summary>Gives originals and folders new paths. No original is replaced.</summary>
     public async Task MoveAsync(IEnumerable<(string From, string To)> moves)
@@ -43,60 +53,56 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
         List<(string From, string To)> files = [];
         foreach (var (from, to) in moves.Where(move => move.From != move.To))
         {
-            var paths = OriginalPaths.IsFolder(from) ? await ListFolderAsync(from) : [from];
-            files.AddRange(paths.Select(path => (path, to + path[from.Length..])));
+            var paths = OriginalPaths.IsFolder(from)
+                ? await ListAllAsync(from).Select(original => original.Path).ToListAsync(cancellationToken)
+                : [from];
+            files.AddRange(paths.Select(path => (path, OriginalPath.Normalize(to + path[from.Length..]))));
         }
-        await ForEachAsync(files, file => PostAsync<OriginalDto>(
-            "move", new { source = OriginalPaths.GetSource(file.From), path = file.To }));
+
+        // The API rejects a move to the path of an existing original.
+        var existing = (await FindSpellingsAsync(files.Select(file => file.To)))
+            .Select(original => original.Path).ToLookup(OriginalPath.Normalize);
+        await _requests.ForEachAsync(
+            files.Where(file => file.From != file.To),
+            file => _requests.PostAsync<OriginalDto>("move", new
+            {
+                source = OriginalPaths.GetSource(file.From),
+                path = existing[file.To].FirstOrDefault(path => path != file.From) ?? file.To,
+            }));
     }
 
-    public Task DeleteAsync(IEnumerable<string> paths) => ForEachAsync([.. paths], async path =>
+    public Task DeleteAsync(IEnumerable<string> paths) => _requests.ForEachAsync([.. paths], async path =>
     {
         if (!OriginalPaths.IsFolder(path))
         {
-            await PaceAsync(
-                () => edge.SendAsync(HttpMethod.Delete, OriginalPaths.GetApiPath(path), null, cancellationToken));
+            await _requests.DeleteAsync(OriginalPaths.GetApiPath(path));
             return;
         }
         for (var hasMore = true; hasMore;)
-            hasMore = (await PostAsync<OriginalDeletionDto>("delete-prefix", new { prefix = path })).More;
+            hasMore = (await _requests.PostAsync<OriginalDeletionDto>("delete-prefix", new { prefix = path })).More;
     });
 
-    private async Task<List<string>> ListFolderAsync(string folder)
+    // Returns the originals whose NFC form is one of the paths. The forms of a path have its leading ASCII in common.
+    private async Task<List<OriginalDto>> FindSpellingsAsync(IEnumerable<string> composed)
     {
-        List<string> paths = [];
+        var paths = composed.Where(path => !Ascii.IsValid(path)).ToHashSet();
+        if (paths.Count == 0) return [];
+        var common = paths.Aggregate((left, right) => left[..left.AsSpan().CommonPrefixLength(right)]);
+        var search = paths.Count == 1 ? OriginalPaths.GetName(common) : "";
+        return await ListAllAsync(string.Concat(common.TakeWhile(char.IsAscii)), search)
+            .Where(original => paths.Contains(OriginalPath.Normalize(original.Path))).ToListAsync(cancellationToken);
+    }
+
+    private async IAsyncEnumerable<OriginalDto> ListAllAsync(string prefix, string search = "")
+    {
         for (var cursor = ""; cursor is not null;)
         {
-            var page = await ListAsync(OriginalPaths.GetListPath(folder, PageSize, cursor));
-            paths.AddRange(page.Originals.Select(original => original.Path));
+            var path = OriginalPaths.GetListPath(prefix, PageSize, cursor);
+            var page = await ListAsync($"{path}&search={Uri.EscapeDataString(search)}");
+            foreach (var original in page.Originals) yield return original;
             cursor = page.Next;
         }
-        return paths;
     }
 
-    private Task ForEachAsync<T>(List<T> items, Func<T, Task> action) => Parallel.ForEachAsync(
-        items, new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = cancellationToken },
-        async (item, _) => await action(item));
-
-    private Task<OriginalPageDto> ListAsync(string path) =>
-        PaceAsync(() => edge.GetAsync<OriginalPageDto>(path, cancellationToken));
-
-    private Task<T> PostAsync<T>(string action, object body) =>
-        PaceAsync(() => edge.PostAsync<T>("v1/originals:" + action, body, cancellationToken));
-
-    // Work on many files reaches the plan's rate limit.
-    private async Task<T> PaceAsync<T>(Func<Task<T>> send)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                return await send();
-            }
-            catch (ApiException error) when (error.Status == 429 && attempt < AttemptsMax)
-            {
-                await Task.Delay(RetryDelay, time, cancellationToken);
-            }
-        }
-    }
+    private Task<OriginalPageDto> ListAsync(string path) => _requests.GetAsync<OriginalPageDto>(path);
 }

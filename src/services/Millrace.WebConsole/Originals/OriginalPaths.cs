@@ -18,6 +18,9 @@ internal static class OriginalPaths
     public static string GetPage(string path) => path.Length == 0 ? "originals"
         : (IsFolder(path) ? "originals?folder=" : "originals/file?path=") + Uri.EscapeDataString(path);
 
+    public static string GetTrashPage(string folder) =>
+        "originals/trash" + (folder.Length == 0 ? "" : "?folder=" + Uri.EscapeDataString(folder));
+
     public static bool IsFolder(string path) => path.Length == 0 || path.EndsWith('/');
 
     /// <summary>Returns the folder that contains an original or a folder.</summary>

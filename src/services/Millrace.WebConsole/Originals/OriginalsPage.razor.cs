@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Components;
+using Millrace.Core.Originals;
 using Millrace.WebConsole.Widgets;
 using static Millrace.WebConsole.Originals.OriginalPaths;
 
@@ -16,14 +17,14 @@ public sealed partial class OriginalsPage
 
     private string Folder => ToFolder(RequestedFolder);
 
-    private Library Library => new(Session.Edge, Time, Closing);
+    private string ComposedFolder => OriginalPath.Normalize(Folder);
 
     private void Open(string path) => Navigation.NavigateTo(GetPage(path));
 
     private async Task CreateFolderAsync()
     {
         var name = await PromptAsync("Create folder", "A folder exists as long as it contains an image.", "Name");
-        if (name is not null) Open(ToFolder(Folder + name));
+        if (name is not null) Open(OriginalPath.Normalize(ToFolder(Folder + name)));
     }
 
     private async Task FetchAsync()
@@ -53,10 +54,14 @@ public sealed partial class OriginalsPage
 
     private async Task DeleteAsync(IReadOnlyList<string> paths)
     {
-        var text = $"This deletes {Describe(paths)}. Their URLs will stop working. This cannot be undone.";
-        if (await ConfirmAsync("Delete the selection?", text, "Delete"))
-            await ChangeAsync(() => Library.DeleteAsync(paths), $"Deleted {Describe(paths)}.");
+        if (await ConfirmAndDeleteAsync("Delete the selection?", Describe(paths), paths)) await RefreshAsync();
     }
+
+    private Task UndoAsync(Deletion deletion) => ChangeAsync(async () =>
+    {
+        Report(await Library.Trash.RestoreAllAsync(deletion.Filters));
+        Undo.Last = null;
+    });
 
     private static string Describe(IReadOnlyList<string> paths) => string.Join(" and ", paths.CountBy(IsFolder).Select(
         kind => kind.Key
@@ -64,10 +69,15 @@ public sealed partial class OriginalsPage
             : Format.Count(kind.Value, "original")));
 
     // A change that fails can still have affected some of the originals.
-    private async Task ChangeAsync(Func<Task> change, string success)
+    private async Task ChangeAsync(Func<Task> change, string? success = null)
     {
         await RunAsync(change, success);
+        await RefreshAsync();
+    }
+
+    private Task RefreshAsync()
+    {
         _grid.ClearSelection();
-        await _grid.ReloadAsync();
+        return _grid.ReloadAsync();
     }
 }

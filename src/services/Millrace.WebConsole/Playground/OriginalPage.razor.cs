@@ -19,8 +19,6 @@ public sealed partial class OriginalPage
 
     private string Name => OriginalPaths.GetName(Path ?? "");
 
-    private Library Library => new(Session.Edge, Time, Closing);
-
     private TransformQuery Query => new TransformQuery("")
         .With("width", _width == Widths[^1] ? null : _width.Split(' ')[0]).With("format", _format.ToLowerInvariant());
 
@@ -44,9 +42,8 @@ public sealed partial class OriginalPage
 
     private async Task DeleteAsync(OriginalDto original)
     {
-        var text = $"Every URL of {original.Path} will stop working. This cannot be undone.";
-        if (await ConfirmAsync("Delete this original?", text, "Delete"))
-            await ChangeAsync(() => Library.DeleteAsync([original.Path]), "The original was deleted.", Folder);
+        if (await ConfirmAndDeleteAsync("Delete this original?", original.Path, [original.Path]))
+            Navigation.NavigateTo(OriginalPaths.GetPage(OriginalPaths.GetParent(original.Path)));
     }
 
     private async Task ChangeAsync(Func<Task> change, string success, string next)

@@ -1,0 +1,73 @@
+using Microsoft.AspNetCore.Components;
+using Millrace.Client;
+using Millrace.WebConsole.Widgets;
+using MudBlazor;
+
+namespace Millrace.WebConsole.Originals;
+
+/// <summary>The base class of the pages that delete or restore originals.</summary>
+public abstract class LibraryComponent : ConsoleComponent
+{
+    private const int NamedPathsMax = 3;
+
+    [Inject] private protected UndoState Undo { get; set; } = null!;
+
+    private protected Library Library => new(Session.Edge, Time, Closing);
+
+    /// <summary>Deletes originals and folders if the user confirms. Returns whether the user did.</summary>
+    /// <param name="subject">Describes the paths, for example <c>2 originals</c>.</param>
+    protected async Task<bool> ConfirmAndDeleteAsync(string title, string subject, IReadOnlyList<string> paths)
+    {
+        TrashPageDto? trash = null;
+        if (!await RunAsync(async () => trash = await Library.Trash.FindLatestAsync())) return false;
+        var keep = trash?.KeepSeconds ?? 0;
+        var text = $"This deletes {subject}. The URLs will stop working. " + (keep > 0
+            ? $"The trash keeps deleted originals for {Trash.DescribePeriod(keep)}."
+            : "The trash is off, so this cannot be undone.");
+        if (!await ConfirmAsync(title, text, "Delete")) return false;
+        Undo.Last = null;
+        if (keep > 0) await RunAsync(() => DeleteWithUndoAsync(subject, paths));
+        else await RunAsync(() => Library.DeleteAsync(paths), $"Deleted {subject}.");
+        return true;
+    }
+
+    /// <summary>Tells the user how many originals were restored, and which were not.</summary>
+    protected void Report(RestoreResult result)
+    {
+        if (result.Restored > 0)
+            Snackbar.Add($"Restored {Format.Count(result.Restored, "original")}.", Severity.Success);
+        else if (result.Skipped.Count == 0)
+            Snackbar.Add("The trash has nothing left to restore.", Severity.Info);
+        foreach (var group in result.Skipped.GroupBy(entry => entry.Code))
+        {
+            var advice = group.Key switch
+            {
+                Trash.PathInUse => "Other images have these paths. To replace one, restore its entry in the trash.",
+                "storage-limit-exceeded" => "The plan's storage limit is reached. Delete other originals first.",
+                _ => $"The error is {group.Key}.",
+            };
+            Snackbar.Add($"Did not restore {DescribeSkipped([.. group])}. {advice}", Severity.Error);
+        }
+    }
+
+    protected static string DescribeSkipped(IReadOnlyList<SkippedEntry> entries) =>
+        string.Join(", ", entries.Take(NamedPathsMax).Select(entry => entry.Path))
+        + (entries.Count > NamedPathsMax ? $" and {Format.Count(entries.Count - NamedPathsMax)} more" : "");
+
+    // The period of the deletion is read from the trash, because the console's clock can differ from the edge's.
+    private async Task DeleteWithUndoAsync(string subject, IReadOnlyList<string> paths)
+    {
+        var (trash, started) = (Library.Trash, Time.GetTimestamp());
+        var since = (await trash.ListAsync(new(), 1)).Entries is [var previous]
+            ? previous.DeletedAt.AddMilliseconds(1)
+            : DateTimeOffset.UnixEpoch;
+
+        // A deletion that fails can still have affected some of the originals.
+        var isComplete = await RunAsync(() => Library.DeleteAsync(paths));
+        if ((await trash.ListAsync(new() { Since = since }, 1)).Entries is not [var newest]) return;
+        Undo.Last = new(
+            isComplete ? $"Deleted {subject}." : "Some of the originals were deleted.",
+            [.. paths.Select(path => new TrashFilter { Prefix = path, Since = since, Until = newest.DeletedAt })],
+            newest.ExpiresAt - Time.GetElapsedTime(started));
+    }
+}

@@ -1,0 +1,108 @@
+using System.Globalization;
+using Microsoft.AspNetCore.WebUtilities;
+using Millrace.Client;
+using Millrace.WebConsole.Api;
+using Millrace.WebConsole.Widgets;
+
+namespace Millrace.WebConsole.Originals;
+
+/// <summary>
+/// Lists, restores and empties a tenant's trash. Every method throws <see cref="ApiException"/> at the first failure,
+/// and the changes before it remain.
+/// </summary>
+internal sealed class Trash(LibraryRequests requests)
+{
+    /// <summary>The error code of a restoration whose path has another original.</summary>
+    public const string PathInUse = "precondition-failed";
+
+    public static string DescribePeriod(long seconds) => seconds switch
+    {
+        0 => "Off",
+        _ when seconds % 86_400 == 0 => Format.Count(seconds / 86_400, "day"),
+        _ when seconds % 3_600 == 0 => Format.Count(seconds / 3_600, "hour"),
+        _ => Format.Duration(TimeSpan.FromSeconds(seconds)),
+    };
+
+    /// <summary>Returns one page, newest first. It is shorter than the limit only if it is the last page.</summary>
+    public async Task<TrashPageDto> ListAsync(TrashFilter filter, int limit, string? cursor = null)
+    {
+        List<TrashEntryDto> found = [];
+        while (true)
+        {
+            var page = await requests.GetAsync<TrashPageDto>(QueryHelpers.AddQueryString(
+                FormattableString.Invariant($"v1/originals:trash?limit={limit - found.Count}"),
+                new Dictionary<string, string?>
+                {
+                    ["prefix"] = filter.Prefix,
+                    ["since"] = filter.Since?.ToString("O", CultureInfo.InvariantCulture),
+                    ["until"] = filter.Until?.ToString("O", CultureInfo.InvariantCulture),
+                    ["cursor"] = cursor,
+                }));
+            found.AddRange(page.Entries);
+            if (page.Next is null || found.Count == limit) return page with { Entries = found };
+            cursor = page.Next;
+        }
+    }
+
+    /// <summary>Returns the period and the newest entry, or null if the edge's release has no trash.</summary>
+    public async Task<TrashPageDto?> FindLatestAsync()
+    {
+        try
+        {
+            return await ListAsync(new(), 1);
+        }
+        catch (ApiException error) when (error.Status == 404)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Restores an entry. Returns false if its path has another original that may not be replaced.</summary>
+    public async Task<bool> TryRestoreAsync(TrashEntryDto entry, bool overwrite)
+    {
+        try
+        {
+            await requests.PostAsync<OriginalDto>("restore", new { entry.Id, entry.Original.Path, overwrite });
+            return true;
+        }
+        catch (ApiException error) when (error.Code == PathInUse && !overwrite)
+        {
+            return false;
+        }
+    }
+
+    public async Task<RestoreResult> RestoreAllAsync(IEnumerable<TrashFilter> filters, bool overwrite = false)
+    {
+        var (restored, skipped) = (0L, new List<SkippedEntry>());
+        foreach (var filter in filters)
+        {
+            string? cursor = null;
+            do
+            {
+                var step = await requests.PostAsync<TrashRestorationDto>(
+                    "restore-prefix", new { filter.Prefix, filter.Since, filter.Until, overwrite, cursor });
+                skipped.AddRange(step.Skipped.Select(entry => new SkippedEntry(entry.Id, entry.Path, entry.Code)));
+                (restored, cursor) = (restored + step.Restored, step.Next);
+            }
+            while (cursor is not null);
+        }
+        return new(restored, [.. skipped.DistinctBy(entry => entry.Path)]);
+    }
+
+    public Task DeleteAsync(TrashEntryDto entry) =>
+        requests.PostAsync<TrashDeletionDto>("empty-trash", new { entry.Id });
+
+    public async Task EmptyAsync(TrashFilter filter)
+    {
+        string? cursor = null;
+        do
+        {
+            var body = new { filter.Prefix, filter.Since, filter.Until, cursor };
+            cursor = (await requests.PostAsync<TrashDeletionDto>("empty-trash", body)).Next;
+        }
+        while (cursor is not null);
+    }
+
+    public Task SetKeepAsync(long keepSeconds) =>
+        requests.PostAsync<TrashSettingsDto>("configure-trash", new { keepSeconds });
+}

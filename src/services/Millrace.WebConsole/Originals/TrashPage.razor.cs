@@ -1,0 +1,124 @@
+using System.Globalization;
+using Microsoft.AspNetCore.Components;
+using Millrace.Client;
+using Millrace.WebConsole.Api;
+using Millrace.WebConsole.Widgets;
+
+namespace Millrace.WebConsole.Originals;
+
+/// <summary>Lists, restores and permanently deletes the originals in a tenant's trash, and sets its period.</summary>
+public sealed partial class TrashPage
+{
+    private const int PageSize = 25;
+    private const long Day = 86_400;
+    private const string ReplaceWarning = "Replacing moves the current image to the trash.";
+
+    private static readonly long[] Periods = [0, 3_600, Day, 7 * Day, 14 * Day, 30 * Day];
+
+    // Blazor appends the seconds to the value of a time field.
+    private static readonly string[] TimeFormats = ["yyyy-MM-dd'T'HH:mm:ss", "yyyy-MM-dd'T'HH:mm"];
+
+    private readonly CursorPages _pages = new();
+    private Remote<TrashPageDto> _list = null!;
+    private string? _folder;
+    private string? _since;
+    private string? _until;
+    private long? _keepSeconds;
+
+    [SupplyParameterFromQuery(Name = "folder")] public string? RequestedFolder { get; set; }
+
+    // The fields have whole minutes, and the last minute is included.
+    private TrashFilter Filter => new()
+    {
+        Prefix = OriginalPaths.ToFolder(_folder),
+        Since = ParseTime(_since),
+        Until = ParseTime(_until)?.AddMilliseconds(59_999),
+    };
+
+    private bool IsFiltered => Filter != new TrashFilter();
+
+    private string Selection => IsFiltered ? "every file that matches the filters" : "every file in the trash";
+
+    protected override void OnInitialized() => _folder = RequestedFolder;
+
+    private static DateTimeOffset? ParseTime(string? text) => DateTimeOffset.TryParseExact(
+        text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+        ? time
+        : null;
+
+    // An ignored filter would select too much.
+    private Task<TrashPageDto> LoadAsync(CancellationToken token) =>
+        new[] { _since, _until }.Any(text => !string.IsNullOrEmpty(text) && ParseTime(text) is null)
+            ? throw new ApiException(400, null, "Enter a time such as 2026-03-01 14:00, or clear the field.")
+            : new Library(Session.Edge, Time, token).Trash.ListAsync(Filter, PageSize, _pages.Cursor);
+
+    private Task RestoreAsync(TrashEntryDto entry) => ChangeAsync(async () =>
+    {
+        if (!await Library.Trash.TryRestoreAsync(entry, overwrite: false))
+        {
+            var text = $"Another image is stored at {entry.Original.Path}. {ReplaceWarning}";
+            if (!await ConfirmAsync("Replace the current image?", text, "Replace")) return;
+            await Library.Trash.TryRestoreAsync(entry, overwrite: true);
+        }
+        Report(new(1, []));
+    });
+
+    private async Task RestoreAllAsync()
+    {
+        var filter = Filter;
+        var text = $"This restores {Selection}, and its URLs will work again. Each path gets its "
+            + (filter.Since is null ? "last version." : $"version of {Format.Time(filter.Since)}.");
+        if (await ConfirmAsync("Restore these files?", text, "Restore"))
+            await ChangeAsync(async () => Report(await RestoreAllAsync(filter)));
+    }
+
+    // The API replaces several originals only with the versions of a given time.
+    private async Task<RestoreResult> RestoreAllAsync(TrashFilter filter)
+    {
+        var first = await Library.Trash.RestoreAllAsync([filter]);
+        var conflicts = first.Skipped.Where(entry => entry.Code == Trash.PathInUse).ToList();
+        if (conflicts.Count == 0 || filter.Since is null) return first;
+        var text = $"Other images are stored at {DescribeSkipped(conflicts)}. {ReplaceWarning}";
+        if (!await ConfirmAsync("Replace the current images?", text, "Replace")) return first;
+        var second = await Library.Trash.RestoreAllAsync([filter], overwrite: true);
+        return second with { Restored = first.Restored + second.Restored };
+    }
+
+    private async Task DeleteAsync(TrashEntryDto entry)
+    {
+        var text = $"This deletes {entry.Original.Path} from the trash. This cannot be undone.";
+        if (await ConfirmAsync("Delete permanently?", text, "Delete"))
+            await ChangeAsync(() => Library.Trash.DeleteAsync(entry), "The file was deleted permanently.");
+    }
+
+    // Files that arrive while the dialog is open are kept.
+    private async Task EmptyAsync()
+    {
+        var (filter, text) = (Filter, $"This deletes {Selection}. This cannot be undone.");
+        TrashPageDto? page = null;
+        await RunAsync(async () => page = await Library.Trash.ListAsync(filter, 1));
+        if (page?.Entries is not [var newest] || !await ConfirmAsync("Delete permanently?", text, "Delete")) return;
+        await ChangeAsync(
+            () => Library.Trash.EmptyAsync(filter with { Until = newest.DeletedAt }),
+            "The files were deleted permanently.");
+    }
+
+    private async Task SetKeepAsync(long current)
+    {
+        if (_keepSeconds is not { } seconds) return;
+        var text = seconds == 0
+            ? "This deletes every file in the trash, and later deletions cannot be undone."
+            : $"This permanently deletes files after {Trash.DescribePeriod(seconds)}, including those in the trash.";
+        if (seconds >= current || await ConfirmAsync("Shorten the period?", text, "Shorten"))
+            await ChangeAsync(() => Library.Trash.SetKeepAsync(seconds), "The period was changed.");
+        _keepSeconds = null;
+    }
+
+    // The change can make the last deletion's offer to undo it outdated.
+    private async Task ChangeAsync(Func<Task> change, string? success = null)
+    {
+        Undo.Last = null;
+        await RunAsync(change, success);
+        await _list.ReloadAsync();
+    }
+}
