@@ -51,25 +51,33 @@ internal static class MigrateCommand
         }
         var owners = await hidden.ListAsync(cancel).Where(each => named.Length == 0 || named.Contains(each.Tenant))
             .ToListAsync(cancel);
-        var total = await PrintCountsAsync(owners, cancel);
+        var counts = await PrintCountsAsync(owners, cancel);
         if (parsed.GetValue(DryRun)) return ExitCode.Done;
-        var result = await MoveAsync(owners, hidden.Target, (int)total, parsed.GetValue(Concurrency), cancel);
+
+        // Once a tenant has been moved, its old period must not replace one that it has chosen since.
+        foreach (var ((library, tenant), _) in owners.Zip(counts).Where(each => each.Second > 0))
+            await new OriginalTransfer(library, hidden.Target).CopyKeepAsync(tenant, cancel);
+        var result = await MoveAsync(owners, hidden.Target, (int)counts.Sum(), parsed.GetValue(Concurrency), cancel);
         foreach (var (library, tenant) in owners.TakeWhile(_ => !cancel.IsCancellationRequested))
             await library.ReleaseGarbageAsync(tenant);
         return result;
     }
 
-    private static async Task<long> PrintCountsAsync(
+    // Returns the number of files of each owner.
+    private static async Task<List<long>> PrintCountsAsync(
         List<(OriginalLibrary Library, string Tenant)> owners, CancellationToken cancel)
     {
-        var total = 0L;
+        List<long> counts = [];
         foreach (var (library, tenant) in owners)
         {
             var stored = await new StoredBytesReader(library.Store).ReadAsync(tenant, cancel);
-            if (stored.Count > 0) Console.Out.WriteLine($"{tenant}: {stored.Count} originals, {stored.Bytes} bytes");
-            total += stored.Count;
+            var trashed = (await library.Trash.ListAsync(tenant, new(Limit: 0), cancel)).Count;
+            counts.Add(stored.Count + trashed);
+            if (counts[^1] == 0) continue;
+            Console.Out.WriteLine($"{tenant}: {stored.Count} originals, {stored.Bytes} bytes"
+                + (trashed > 0 ? $", and {trashed} in the trash" : ""));
         }
-        return total;
+        return counts;
     }
 
     private static Task<int> MoveAsync(
@@ -77,16 +85,21 @@ internal static class MigrateCommand
         CancellationToken cancel)
     {
         var report = new Report(TimeProvider.System, total, "moved") { IsTransfer = true };
-        var items = owners.ToAsyncEnumerable().SelectMany(owner => owner.Library.ListAllAsync(owner.Tenant, cancel)
-            .Select(original => (owner.Library, owner.Tenant, Original: original)));
+        var items = owners.ToAsyncEnumerable().SelectMany(owner =>
+        {
+            var (tenant, transfer) = (owner.Tenant, new OriginalTransfer(owner.Library, target));
+            var live = owner.Library.ListAllAsync(tenant, cancel).Select(original => new Item(
+                $"{tenant}: {original.Path}", original.Bytes, token => transfer.MoveAsync(tenant, original, token)));
+            return live.Concat(owner.Library.Trash.ListAllAsync(tenant, cancel).Select(entry => new Item(
+                $"{tenant}: {entry.Original.Path} (in the trash)", entry.Original.Bytes,
+                token => transfer.MoveAsync(tenant, entry, token))));
+        });
         return new BulkRun(report, concurrency, "the stores", TimeSpan.Zero).RunAsync(
-            items, item => $"{item.Tenant}: {item.Original.Path}",
+            items, item => item.Name,
             async (item, stopped) =>
             {
-                var transfer = new OriginalTransfer(item.Library, target);
-                if (await transfer.MoveAsync(item.Tenant, item.Original, stopped) is { } reason)
-                    throw new InvalidDataException(reason);
-                report.AddSuccess(item.Original.Bytes, 0);
+                if (await item.Move(stopped) is { } reason) throw new InvalidDataException(reason);
+                report.AddSuccess(item.Bytes, 0);
             },
             cancel);
     }
@@ -110,4 +123,6 @@ internal static class MigrateCommand
             ? throw new SettingsException(failures)
             : builder;
     }
+
+    private sealed record Item(string Name, long Bytes, Func<CancellationToken, Task<string?>> Move);
 }

@@ -3,39 +3,68 @@ using Millrace.Core.Objects;
 namespace Millrace.Core.Originals;
 
 /// <summary>
-/// Moves originals from a store that no server reads to the store that is in use. An original is deleted only after its
-/// copy has been read back, so a transfer can be interrupted and repeated. Thread-safe.
+/// Moves originals and their trash from a store that no server reads to the store that is in use. A file is deleted
+/// only after its copy has been read back, so a transfer can be interrupted and repeated. Methods throw
+/// <see cref="ObjectStoreException"/> if a store is unavailable or full. Thread-safe.
 /// </summary>
 public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary target)
 {
     private static readonly WriteConditions IfAbsent = new() { IfNoneMatch = [WriteConditions.Any] };
 
     /// <summary>Moves one original. Returns the reason why it remains in the source, or null.</summary>
-    /// <exception cref="ObjectStoreException">A store is unavailable or full.</exception>
-    public async Task<string?> MoveAsync(string tenant, StoredOriginal original, CancellationToken cancellationToken)
+    public Task<string?> MoveAsync(string tenant, StoredOriginal original, CancellationToken cancellationToken) =>
+        MoveAsync(
+            tenant, original,
+            async content => (await target.PutAsync(
+                tenant, OriginalUpload.From(original, original.Path, content), IfAbsent, cancellationToken)).After,
+            () => source.DeleteAsync(tenant, original.Path, new() { IfMatch = [original.ETag] }, cancellationToken),
+            cancellationToken);
+
+    /// <summary>Moves one entry of the trash. Returns the reason why it remains in the source, or null.</summary>
+    public Task<string?> MoveAsync(string tenant, TrashedOriginal entry, CancellationToken cancellationToken) =>
+        MoveAsync(
+            tenant, entry.Original,
+            async content =>
+            {
+                await target.Trash.ImportAsync(tenant, entry, content);
+                var page = await target.Trash.ListAsync(tenant, new() { Id = entry.Id }, cancellationToken);
+                return page.Entries is [var copy] ? copy.Original : null;
+            },
+            () => source.Trash.RemoveAsync(tenant, [entry.Id], null), cancellationToken);
+
+    /// <summary>Copies the period of the trash, unless the tenant has changed it in the target.</summary>
+    public async Task CopyKeepAsync(string tenant, CancellationToken cancellationToken)
     {
-        byte[] content;
+        var from = await source.Trash.ListAsync(tenant, new(Limit: 0), cancellationToken);
+        var to = await target.Trash.ListAsync(tenant, new(Limit: 0), cancellationToken);
+        if (to.Keep == OriginalTrash.KeepDefault && from.Keep != to.Keep)
+            await target.Trash.SetKeepAsync(tenant, from.Keep);
+    }
+
+    private async Task<string?> MoveAsync(
+        string tenant, StoredOriginal original, Func<byte[], Task<StoredOriginal?>> store, Func<Task> delete,
+        CancellationToken cancellationToken)
+    {
         try
         {
-            content = await source.ReadAsync(tenant, original, cancellationToken);
+            var copy = await store(await source.ReadAsync(tenant, original, cancellationToken));
+            if (copy is null) return "The copy has already left the bucket's trash. Run the command again.";
+            if (copy.Sha256 != original.Sha256)
+                return "The bucket has another file at this path. Rename or delete it, and run the command again.";
+
+            // A copy has its own version, unless another tool has copied the whole index.
+            if (copy.Version == original.Version
+                && await StoreIdentity.AreSameAsync(target.Store, source.Store, cancellationToken))
+            {
+                return "The source and the target are the same store, so there is nothing to move.";
+            }
+            await target.ReadAsync(tenant, copy, cancellationToken);
         }
         catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Broken)
         {
             return exception.Message;
         }
-        var upload = OriginalUpload.From(original, original.Path, content);
-        var copy = (await target.PutAsync(tenant, upload, IfAbsent, cancellationToken)).After!;
-        if (copy.Sha256 != original.Sha256)
-            return "The bucket has another file at this path. Rename or delete that one, and run the command again.";
-
-        // A copy has its own version, unless another tool has copied the whole index.
-        if (copy.Version == original.Version
-            && await StoreIdentity.AreSameAsync(target.Store, source.Store, cancellationToken))
-        {
-            return "The source and the target are the same store, so there is nothing to move.";
-        }
-        if (await target.FindDamageAsync(tenant, copy, cancellationToken) is { } damage) return damage;
-        await source.DeleteAsync(tenant, original.Path, new() { IfMatch = [original.ETag] }, cancellationToken);
+        await delete();
         return null;
     }
 }

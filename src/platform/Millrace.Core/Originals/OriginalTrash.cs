@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Millrace.Core.Objects;
 
 namespace Millrace.Core.Originals;
@@ -25,6 +26,20 @@ public sealed class OriginalTrash
     /// <summary>Returns a page of a tenant's entries.</summary>
     public async Task<TrashPage> ListAsync(string tenant, TrashQuery query, CancellationToken cancellationToken) =>
         await _index.ListAsync(tenant, await ReadAsync(tenant, cancellationToken), query, cancellationToken);
+
+    /// <summary>Lists all of a tenant's entries, newest first. Each page comes from the latest commit.</summary>
+    public async IAsyncEnumerable<TrashedOriginal> ListAllAsync(
+        string tenant, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        string? after = null;
+        do
+        {
+            var page = await ListAsync(tenant, new(After: after), cancellationToken);
+            foreach (var entry in page.Entries) yield return entry;
+            after = page.Next;
+        }
+        while (after is not null);
+    }
 
     /// <summary>Changes the period for which a tenant's entries are kept, including the existing ones.</summary>
     public Task SetKeepAsync(string tenant, TimeSpan keep) => EditAsync(tenant, (_, trash, _) =>
