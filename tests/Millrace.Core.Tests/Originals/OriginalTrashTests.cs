@@ -115,7 +115,8 @@ public sealed class OriginalTrashTests
     {
         var (library, limited) = (_harness.Open(), Trashing with { Garbage = new(10_000, TimeSpan.Zero) });
         await Task.WhenAll(Enumerable.Range(0, 2_500).Select(i => PutAsync(library, $"{i}", "x")));
-        await Task.WhenAll(Enumerable.Range(0, 2_500).Select(i => library.DeleteAsync(Tenant, $"{i}", Trashing, Cancel)));
+        await Task.WhenAll(
+            Enumerable.Range(0, 2_500).Select(i => library.DeleteAsync(Tenant, $"{i}", Trashing, Cancel)));
         await PutAsync(library, "large", Fill(7, 10_000));
 
         await library.DeleteAsync(Tenant, "large", limited, Cancel);
@@ -208,7 +209,8 @@ public sealed class OriginalTrashTests
             await SweepAsync(TimeSpan.FromDays(8));
             await _harness.CollectAllAsync();
             Assert.Equal(
-                (0, 2, 1), (_harness.Count("/contents/"), _harness.Count("/nodes/"), _harness.Count("original-trash/")));
+                (0, 2, 1),
+                (_harness.Count("/contents/"), _harness.Count("/nodes/"), _harness.Count("original-trash/")));
         }
     }
 

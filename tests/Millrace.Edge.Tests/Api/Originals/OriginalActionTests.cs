@@ -87,7 +87,8 @@ public sealed class OriginalActionTests : IDisposable
         Assert.Equal(200, (await server.PutAsync(decomposed, 2, ("If-Match", etag))).Status);
 
         Assert.Equal(201, (await server.PutAsync(decomposed, 3)).Status);
-        Assert.Equal((2, 3), ((await server.ViewAsync(composed)).Version, (await server.ViewAsync(decomposed)).Version));
+        Assert.Equal(
+            (2, 3), ((await server.ViewAsync(composed)).Version, (await server.ViewAsync(decomposed)).Version));
         foreach (var text in (string[])[composed, decomposed])
             Assert.Equal(["cafe\u0301", "caf\u00e9"], await ListAsync(server, "search=" + text, "originals"));
     }
