@@ -88,10 +88,11 @@ internal sealed partial class Service : IAsyncDisposable
     /// Waits until all kernels are warm and returns their process IDs. From then on, kernels use CPU time only for
     /// conversions, and their number changes only if one crashes.
     /// </summary>
-    public async Task<IReadOnlyList<int>> WarmKernelsAsync()
+    public async Task<IReadOnlyList<int>> WarmKernelsAsync(int? kernels = null)
     {
-        // The pool has one kernel per CPU plus one, a spare kernel and a quarantine kernel.
-        var all = $"millrace_worker_kernels{{otel_scope_name=\"Millrace.Worker\"}} {Environment.ProcessorCount + 3}";
+        // By default, the pool has one kernel per CPU plus one. It also has a spare kernel and a quarantine kernel.
+        var count = (kernels ?? (Environment.ProcessorCount + 1)) + 2;
+        var all = $"millrace_worker_kernels{{otel_scope_name=\"Millrace.Worker\"}} {count}";
         await Wait.UntilAsync(
             async () => (await Client.GetStringAsync("/metrics", Cancel)).Split('\n').Contains(all),
             "all kernels are warm");
