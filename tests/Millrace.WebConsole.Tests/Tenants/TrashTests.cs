@@ -4,7 +4,6 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Millrace.WebConsole.Tests.Tenants;
 
-[Trait("Length", "slow")]
 public sealed class TrashTests(ConsoleFixture console)
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -3,7 +3,6 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Millrace.WebConsole.Tests.Tenants;
 
-[Trait("Length", "slow")]
 public sealed class UnicodeNameTests(ConsoleFixture console)
 {
     private const string Composed = "caf\u00e9";
