@@ -49,7 +49,7 @@ public sealed partial class DirectoryScanTests : IDisposable
     [Theory]
     [InlineData("out/a", "out")]
     [InlineData("in/linked", null)]
-    public async Task Convert_WritesOutsideItsDirectoryOnlyWithFollowLinks(string link, string? output)
+    public async Task Convert_ReplacesAFileOutsideItsDirectoryOnlyWithFollowLinks(string link, string? output)
     {
         var outside = _folder.Write("private/photo.jpg", Photo);
         Directory.CreateDirectory(_folder["out"]);
@@ -63,10 +63,11 @@ public sealed partial class DirectoryScanTests : IDisposable
     }
 
     [Fact]
-    public async Task JobsSubmit_WithALinkOutOfTheOutput_IsRejected()
+    public async Task LinkOutOfTheOutput_ReceivesNewFiles_ButJobsDoNotReplaceThem()
     {
         Directory.CreateDirectory(_folder["out"]);
         File.CreateSymbolicLink(_folder["out/a"], Directory.CreateDirectory(_folder["private"]).FullName);
+        Assert.Equal(0, await ConvertAsync(_folder["in"], _folder["out"]));
 
         var (exitCode, _, errors) = await MillraceProcess.RunAsync([.. GetArguments("jobs"), "--patience", "1"]);
 

@@ -12,7 +12,7 @@ internal sealed partial class TargetDirectory(string root)
 
     public static Option<bool> FollowLinks { get; } = new("--follow-links")
     {
-        Description = "Also write through symbolic links that lead out of the output directory.",
+        Description = "Allow changing files outside the output directory through symbolic links.",
     };
 
     /// <summary>
@@ -30,6 +30,10 @@ internal sealed partial class TargetDirectory(string root)
             ? null
             : $"A link leads to '{real}', which is outside '{root}'. To write there, add {FollowLinks.Name}.";
     }
+
+    /// <summary>Returns an error message if any path leads to an existing file outside the directory.</summary>
+    public string? FindReplacementError(IEnumerable<string> files) =>
+        files.Where(File.Exists).Select(FindEscapeError).FirstOrDefault(error => error is not null);
 
     // A directory that does not exist yet is created in its resolved parent.
     private string ResolveDirectory(string directory)

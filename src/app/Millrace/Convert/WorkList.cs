@@ -43,9 +43,9 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
         if (sizes.Count > 1 && (arguments.InPlace || arguments.Output == ConvertArguments.StandardStream))
             return FromError("Several sizes need an output file or directory, not --in-place or stdout.");
         var list = Build(arguments, sizes[0].Transform).Expand(sizes);
-        if ((FindOverwriteError(list.Items, arguments) ?? list.FindEscapeError(arguments)) is { } harm)
-            return FromError(harm);
-        return arguments.Continue ? list with { Items = [.. list.Items.Where(item => !IsUpToDate(item))] } : list;
+        if (FindOverwriteError(list.Items, arguments) is { } harm) return FromError(harm);
+        if (arguments.Continue) list = list with { Items = [.. list.Items.Where(item => !IsUpToDate(item))] };
+        return list.FindEscapeError(arguments) is { } escape ? FromError(escape) : list;
     }
 
     private WorkList Expand(IReadOnlyList<OutputSize> sizes) => this with
@@ -54,12 +54,10 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
         Collisions = [.. Collisions.SelectMany(item => sizes.Select(size => Resize(item, size)))],
     };
 
-    private string? FindEscapeError(ConvertArguments arguments)
-    {
-        if (Content is null || arguments.FollowLinks) return null;
-        var target = new TargetDirectory(arguments.Output ?? arguments.Input);
-        return Items.Select(item => target.FindEscapeError(item.Output)).FirstOrDefault(error => error is not null);
-    }
+    private string? FindEscapeError(ConvertArguments arguments) => Content is null || arguments.FollowLinks
+        ? null
+        : new TargetDirectory(arguments.Output ?? arguments.Input)
+            .FindReplacementError(Items.Select(item => item.Output));
 
     private static WorkItem Resize(WorkItem item, OutputSize size) =>
         new(item.Input, size.GetPath(item.Output), size.Transform);

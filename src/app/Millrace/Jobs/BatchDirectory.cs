@@ -29,23 +29,18 @@ internal static class BatchDirectory
     }
 
     /// <summary>
-    /// Returns an error message if a result would overwrite an input file, or if a link would lead it out of the output
-    /// directory; otherwise, null.
+    /// Returns an error message if a result would overwrite an input file, or a file outside the output directory
+    /// through a link; otherwise, null.
     /// </summary>
     public static string? FindOverwriteError(
         BatchArguments arguments, IReadOnlyList<BatchImage> images, IReadOnlyList<BatchTransform> transforms)
     {
         var originals = new InputFileSet(images.Select(image => Path.Combine(arguments.Folder, image.Path)));
-        var lost = images
-            .SelectMany(image => transforms.SelectMany(transform => GetResultPaths(image, transform)))
-            .Select(result => originals.Find(Path.Combine(arguments.Output, result)))
-            .FirstOrDefault(original => original is not null);
-        if (lost is not null) return $"A result would overwrite '{lost}'. Specify a different --output directory.";
-        var target = new TargetDirectory(arguments.Output);
-        return arguments.FollowLinks
-            ? null
-            : images.Select(image => target.FindEscapeError(Path.Combine(arguments.Output, image.Path)))
-                .FirstOrDefault(error => error is not null);
+        var results = images.SelectMany(image => transforms.SelectMany(transform => GetResultPaths(image, transform)))
+            .Select(result => Path.Combine(arguments.Output, result));
+        if (results.Select(originals.Find).FirstOrDefault(original => original is not null) is { } lost)
+            return $"A result would overwrite '{lost}'. Specify a different --output directory.";
+        return arguments.FollowLinks ? null : new TargetDirectory(arguments.Output).FindReplacementError(results);
     }
 
     // If the transform specifies no format, the server chooses one, so consider every possible extension.
