@@ -20,7 +20,8 @@ public sealed class LogCategoryTests
     [InlineData("v0_4")]
     public void ReleasedCategories_EachBelongToAClass(string release)
     {
-        var released = File.ReadAllLines(Path.Combine(Repository.Root, "tests/Released", release, "log-categories.txt"));
+        var released =
+            File.ReadAllLines(Path.Combine(Repository.Root, "tests/Released", release, "log-categories.txt"));
 
         Assert.NotEmpty(released);
         Assert.Empty(released.Except(Classes.Select(LogCategories.Resolve)));

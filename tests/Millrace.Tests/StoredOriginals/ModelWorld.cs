@@ -4,7 +4,6 @@ using Amazon.Runtime;
 using Amazon.S3;
 using Millrace.Client;
 using Millrace.Engines.Swift;
-using Millrace.Testing;
 using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.StoredOriginals;

@@ -28,8 +28,7 @@ internal sealed class OriginalVerifier(string data, BackupContents contents, Obj
 
     private void Verify(SavedOriginal original)
     {
-        var name = original.Row?.Name;
-        var isSaved = name is not null && contents.FindHash(name) == original.Sha256;
+        var (name, isSaved) = (original.Row?.Name, IsSaved(original));
         if (isSaved && isQuick) return;
         if (original.Row?.GetHash(contents.HashLive) == original.Sha256)
         {
@@ -37,11 +36,16 @@ internal sealed class OriginalVerifier(string data, BackupContents contents, Obj
             if (name is not null && !isSaved) contents.Copy(name);
             return;
         }
-        if (isSaved && WasDeleted(original.Key)) return;
+        if (!isSaved || !WasDeleted(original.Key)) ReportDamage(original);
+    }
+
+    private bool IsSaved(SavedOriginal original) =>
+        original.Row?.Name is { } name && contents.FindHash(name) == original.Sha256;
+
+    private void ReportDamage(SavedOriginal original) =>
         _damage.Enqueue($"The {original.Label} is damaged or missing on the server. " + (KeepIntactCopy(original)
             ? "The backup has an intact copy. Restore it to another directory, and upload the file again."
             : "The backup has no intact copy. Upload the file again."));
-    }
 
     private bool KeepIntactCopy(SavedOriginal original)
     {

@@ -86,10 +86,14 @@ internal static class CopyCommands
         var stored = await call.Names.ListAsync(from);
         if (stored.Count == 0) throw new RequestRejectedException($"The folder '/{from}' has no originals.");
         if (IsIn(target, source))
+        {
             stored.RemoveAll(each => IsIn(call.Names.Normalize(each.Original.Path), target));
+        }
         else if (stored.Find(each => IsIn(target + call.Names.Normalize(each.Name), source)).Original is { } nested)
+        {
             throw new InvalidDataException($"'{nested.Path}' would end up in '{from}' again, so an interrupted run "
                 + "could not be resumed. Use two steps, through a new folder.");
+        }
         var existing = (Ascii.IsValid(to) && stored.TrueForAll(each => Ascii.IsValid(each.Name))
             ? []
             : await call.Names.ListAsync(to)).ToLookup(each => call.Names.Normalize(each.Name), each => each.Original);

@@ -52,12 +52,19 @@ internal static class MigrateCommand
         var owners = await hidden.ListAsync(cancel).Where(each => named.Length == 0 || named.Contains(each.Tenant))
             .ToListAsync(cancel);
         var counts = await PrintCountsAsync(owners, cancel);
-        if (parsed.GetValue(DryRun)) return ExitCode.Done;
+        return parsed.GetValue(DryRun)
+            ? ExitCode.Done
+            : await MigrateAsync(owners, counts, hidden.Target, parsed.GetValue(Concurrency), cancel);
+    }
 
+    private static async Task<int> MigrateAsync(
+        List<(OriginalLibrary Library, string Tenant)> owners, List<long> counts, OriginalLibrary target,
+        int concurrency, CancellationToken cancel)
+    {
         // Once a tenant has been moved, its old period must not replace one that it has chosen since.
         foreach (var ((library, tenant), _) in owners.Zip(counts).Where(each => each.Second > 0))
-            await new OriginalTransfer(library, hidden.Target).CopyKeepAsync(tenant, cancel);
-        var result = await MoveAsync(owners, hidden.Target, (int)counts.Sum(), parsed.GetValue(Concurrency), cancel);
+            await new OriginalTransfer(library, target).CopyKeepAsync(tenant, cancel);
+        var result = await MoveAsync(owners, target, (int)counts.Sum(), concurrency, cancel);
         foreach (var (library, tenant) in owners.TakeWhile(_ => !cancel.IsCancellationRequested))
             await library.ReleaseGarbageAsync(tenant);
         return result;

@@ -48,14 +48,7 @@ internal sealed class RestoreEndpoint(
         var (caller, aborted) = (AuthenticatedCaller.From(context).Caller, context.RequestAborted);
         var library = libraries.Select(caller);
         var page = await library.Trash.ListAsync(caller.Tenant, request.Query, aborted);
-        if (page.Entries is not [var entry])
-        {
-            // A retry finds its own result.
-            var current = request.Path is null ? null : await library.FindAsync(caller.Tenant, request.Path, aborted);
-            if (current?.RestoredFrom != request.Query.Id) return Problem.Create(OriginalProblems.NotInTrash);
-            await OriginalResponse.SendAsync(context, current!, isNew: false);
-            return null;
-        }
+        if (page.Entries is not [var entry]) return await RepeatAsync(context, library, caller.Tenant, request);
 
         // Without the read scope, a key could restore a private image to a path that is served without signatures.
         var path = request.Path ?? entry.Original.Path;
@@ -67,6 +60,16 @@ internal sealed class RestoreEndpoint(
         var (result, problem) = await RestoreAsync(caller, entry, path, request.Overwrite, aborted);
         if (problem is null) await OriginalResponse.SendAsync(context, result!.After!, isNew: result.Before is null);
         return problem;
+    }
+
+    // A retry finds its own result.
+    private static async Task<Problem?> RepeatAsync(
+        HttpContext context, OriginalLibrary library, string tenant, TrashRequest request)
+    {
+        var current = request.Path is { } path ? await library.FindAsync(tenant, path, context.RequestAborted) : null;
+        if (current?.RestoredFrom != request.Query.Id) return Problem.Create(OriginalProblems.NotInTrash);
+        await OriginalResponse.SendAsync(context, current!, isNew: false);
+        return null;
     }
 
     // With a start, each path gets the version that it had at that time. Otherwise, it gets its last version.
