@@ -68,5 +68,6 @@ function hadNoEffect(error: unknown): boolean {
 }
 
 function isTransient(error: unknown): boolean {
-  return !(error instanceof MillraceError) || transientStatuses.includes(error.status);
+  if (!(error instanceof MillraceError)) return true;
+  return transientStatuses.includes(error.status) && error.code !== "original-corrupt";
 }

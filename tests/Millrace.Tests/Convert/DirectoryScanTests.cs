@@ -62,6 +62,19 @@ public sealed partial class DirectoryScanTests : IDisposable
         Assert.NotEqual(Photo, File.ReadAllBytes(outside));
     }
 
+    [Theory]
+    [InlineData("objects.db")]
+    [InlineData("backup.lock")]
+    public async Task ConvertInPlace_LeavesAStoreOrBackupAlone(string marker)
+    {
+        _folder.Write("in/own/" + marker, []);
+        var stored = _folder.Write("in/own/contents/ab/abcd", Photo);
+
+        Assert.Equal(0, await ConvertAsync(_folder["in"], "--in-place"));
+
+        Assert.Equal(Photo, File.ReadAllBytes(stored));
+    }
+
     [Fact]
     public async Task LinkOutOfTheOutput_ReceivesNewFiles_ButJobsDoNotReplaceThem()
     {

@@ -39,6 +39,23 @@ public sealed class BackupSafetyTests : IDisposable
     }
 
     [Fact]
+    public async Task DamagedFiles_AreRepairedByABackupAndByAnImport()
+    {
+        await _all.ServeAsync("data", async client =>
+        {
+            await PutAsync(client, "a");
+            await _all.RunAsync(0, "backup", "data");
+            await File.WriteAllBytesAsync(_all.Find("backup", "a").Single(), [], TestContext.Current.CancellationToken);
+            await _all.RunAsync(0, "backup", "data");
+            var saved = Assert.Single(_all.Find("backup", "a"));
+
+            await _all.ShellAsync($"mkdir in && cp '{saved}' in/a && : >'{_all.Find("data/objects", "a").Single()}'");
+            await RunAsync(0, ["originals", "import", _all["in"], "--repair", "--data", _all["data"]]);
+            await AssertOriginalsAsync(client, "a");
+        });
+    }
+
+    [Fact]
     public async Task Backup_AfterTheCommitsWereCleanedUp_StillTellsAnOlderCopyFromTheServer()
     {
         await _all.UploadAsync("data", "a");

@@ -27,6 +27,18 @@ public sealed class ExportFilesTests(ShopServer server) : IDisposable
     }
 
     [Fact]
+    public async Task Delete_KeepsStoresBackupsAndTheFilesOfOtherPrograms()
+    {
+        await _shop.StoreAsync("a.jpg");
+        string[] kept = ["out/.Trash-0/t.jpg", "out/a.jpg", "out/a.jpg.bak", "out/data/objects/contents/ab/abcd"];
+        _shop.Write([.. kept, "out/stale.jpg"]);
+
+        await _shop.RunAsync(0, "export", Out, "--delete");
+
+        Assert.Equal(kept, _shop.Disk.Files);
+    }
+
+    [Fact]
     public async Task Export_WritesOutsideTheDirectoryOnlyWithFollowLinks()
     {
         await _shop.StoreAsync("sub/a.jpg", "b.jpg", "c.jpg");

@@ -38,11 +38,12 @@ public sealed class TrashCommandTests(ShopServer server) : IDisposable
 
         var output = await _shop.RunAsync(0, "import", _shop.Disk["in"], "--delete");
 
-        var deadline = await _shop.Originals.Trash.ListAsync(null, Cancel).Where(entry => entry.Reason == "deleted")
-            .Select(entry => entry.ExpiresAt).MinAsync(cancellationToken: Cancel);
+        var deadline = await _shop.Originals.Trash.ListAsync(null, Cancel).Select(entry => entry.ExpiresAt)
+            .MinAsync(cancellationToken: Cancel);
         Assert.Contains($"{deadline.UtcDateTime:s}", output);
         await Shop.UndoAsync(output);
         await _shop.AssertStoredAsync("a.jpg", "b.jpg", "sub/c.jpg");
+        Assert.Equal(Shop.Image("a.jpg"), await _shop.ReadAsync("a.jpg"));
     }
 
     [Fact]
@@ -112,6 +113,7 @@ public sealed class TrashCommandTests(ShopServer server) : IDisposable
         await _shop.RunOnTerminalAsync(1, "n", "trash", "empty");
         await _shop.RunOnTerminalAsync(1, "n", "trash", "keep", "0s");
         await _shop.RunAsync(2, "trash", "empty", "--prefix", "");
+        await _shop.RunAsync(2, "trash", "empty", "--prefix", "/");
         await _shop.RunAsync(0, "trash", "empty", "--until", "1h");
         var entries = await ListAsync("--since", "2000-01-01");
         Assert.Equal(2, entries.Count);

@@ -55,6 +55,8 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
         }
         if (!File.Exists(lockPath) && !IsUnused(backup))
             throw new IOException($"'{backup}' contains other files. Use an empty directory or an earlier backup.");
+        if (Path.GetRelativePath(data, backup).Split('/')[0] != "..")
+            Console.Error.WriteLine("millrace: warning: the backup is inside the data directory. Use another disk.");
         Directory.CreateDirectory(backup);
         return new FileStream(lockPath, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
     }

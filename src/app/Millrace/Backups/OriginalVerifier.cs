@@ -32,15 +32,17 @@ internal sealed class OriginalVerifier(string data, BackupContents contents, Obj
         if (isSaved && isQuick) return;
         if (original.Row?.GetHash(contents.HashLive) == original.Sha256)
         {
-            // The server's file has been repaired since it was copied.
+            // The copy is damaged, or the server's file has been repaired since it was copied.
             if (name is not null && !isSaved) contents.Copy(name);
             return;
         }
         if (!isSaved || !WasDeleted(original.Key)) ReportDamage(original);
     }
 
+    // The backup's disk can damage a file too, so only a quick run trusts the recorded hash.
     private bool IsSaved(SavedOriginal original) =>
-        original.Row?.Name is { } name && contents.FindHash(name) == original.Sha256;
+        original.Row?.Name is { } name
+        && (isQuick ? contents.FindHash(name) : contents.HashSaved(name)) == original.Sha256;
 
     private void ReportDamage(SavedOriginal original) =>
         _damage.Enqueue($"The {original.Label} is damaged or missing on the server. " + (KeepIntactCopy(original)

@@ -23,6 +23,9 @@ internal sealed record DirectoryContent(
     // Photo editors store their settings for an image in these files.
     private static readonly string[] Sidecars = [".xmp", ".aae", ".pp3", ".dop"];
 
+    /// <inheritdoc cref="DirectoryWalk.Own"/>
+    public IReadOnlyList<string> Own { get; private init; } = [];
+
     /// <summary>The number of skipped files that count as failed.</summary>
     public int Failed => Others.Count + Unreachable.Count(path => !IsIgnored(path));
 
@@ -51,7 +54,10 @@ internal sealed record DirectoryContent(
             var folder = Path.GetDirectoryName(file);
             while (folder is not null && used.Add(folder)) folder = Path.GetDirectoryName(folder);
         }
-        return new([.. files[true]], others, walk.Repeated, walk.Unreachable, [.. walk.Directories.Except(used)]);
+        return new([.. files[true]], others, walk.Repeated, walk.Unreachable, [.. walk.Directories.Except(used)])
+        {
+            Own = walk.Own,
+        };
     }
 
     /// <summary>Runs a scan so that a signal ends the command, even while the scan waits for a disk.</summary>
@@ -64,6 +70,7 @@ internal sealed record DirectoryContent(
         Print("files that are not images", Others);
         Print("dangling links and unreadable entries", Unreachable);
         Print("links to a parent directory, or to a directory that was already read", Repeated);
+        Print("Millrace's own stores and backups", Own);
 
         static void Print(string kind, IReadOnlyList<string> paths)
         {

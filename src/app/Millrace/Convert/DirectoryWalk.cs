@@ -12,6 +12,9 @@ internal sealed class DirectoryWalk
     private static readonly EnumerationOptions Everything =
         new() { AttributesToSkip = FileAttributes.None, IgnoreInaccessible = false };
 
+    // An object store and a backup contain images, which only their own commands may read or change.
+    private static readonly string[] OwnMarkers = ["objects.db", "backup.lock"];
+
     private readonly HashSet<FileIdentity> _visited = [];
 
     // Links wait until the end, so that a directory in the tree is listed under its own name.
@@ -49,8 +52,16 @@ internal sealed class DirectoryWalk
     /// <summary>Dangling links and other entries that cannot be examined.</summary>
     public List<string> Unreachable { get; } = [];
 
+    /// <summary>The object stores and backups of Millrace, which are not read.</summary>
+    public List<string> Own { get; } = [];
+
     private void Read(string directory)
     {
+        if (OwnMarkers.Any(marker => File.Exists(Path.Join(directory, marker))))
+        {
+            Own.Add(directory);
+            return;
+        }
         Directories.Add(directory);
         var entries = new FileSystemEnumerable<(string Path, bool IsLink)>(
             directory,

@@ -128,9 +128,10 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
     private string Summarize(double seconds)
     {
         var failed = Failed + Skipped;
+        var size = _bytesIn == 0 ? "" : FormattableString.Invariant($" ({_bytesIn / 1e6:0.0} MB)");
         return IsTransfer
             ? FormattableString.Invariant(
-                $"{_done} {done} ({_bytesIn / 1e6:0.0} MB), {_unchanged} unchanged, {failed} failed, {seconds:0.0} s")
+                $"{_done} {done}{size}, {_unchanged} unchanged, {failed} failed, {seconds:0.0} s")
             : FormattableString.Invariant(
                 $"{_done} {done}, {failed} failed, {_bytesIn / Kilo:0} KB in, {_bytesOut / Kilo:0} KB out, ")
                 + FormattableString.Invariant($"{seconds:0.0} s, {_done / seconds:0.0} images/s");

@@ -5,8 +5,8 @@ using Millrace.Core.Originals;
 namespace Millrace.StoredOriginals;
 
 /// <summary>
-/// Prints the command that undoes a bulk deletion. The times and numbers come from the trash, because this machine's
-/// clock can differ from the server's, and because a full trash drops entries.
+/// Prints the command that undoes a bulk deletion or replacement. The times and numbers come from the trash, because
+/// this machine's clock can differ from the server's, and because a full trash drops entries.
 /// </summary>
 internal sealed class DeletionUndo(OriginalsConnection call, string prefix)
 {
@@ -32,7 +32,7 @@ internal sealed class DeletionUndo(OriginalsConnection call, string prefix)
         return undo;
     }
 
-    /// <param name="deleted">The number of originals that are known to be deleted.</param>
+    /// <param name="deleted">The number of originals that are known to be deleted or replaced.</param>
     /// <param name="isComplete">False if a request that failed or was interrupted may still take effect.</param>
     /// <param name="isSelected">Returns whether the deletion covers a path.</param>
     public async Task PrintAsync(long deleted, bool isComplete, Func<string, bool> isSelected)
@@ -43,8 +43,8 @@ internal sealed class DeletionUndo(OriginalsConnection call, string prefix)
         {
             null when entries.Count > 0 => Describe(entries, deleted, isComplete),
             null when deleted == 0 => "The trash has no originals from this command.",
-            null => "The deletion cannot be undone, because the trash is turned off or full.",
-            TrashOptions.NoTrash => $"{_obstacle} Deleted originals cannot be restored.",
+            null => "This cannot be undone, because the trash is turned off or full.",
+            TrashOptions.NoTrash => $"{_obstacle} Deleted and replaced originals cannot be restored.",
             _ => $"{_obstacle} It is unknown how many originals can be restored, and until when. This command restores "
                 + "them, if the key has the write scope and this machine's clock is not ahead of the server's:\n"
                 + FormatCommand(prefix, _started, until: null),
@@ -58,11 +58,14 @@ internal sealed class DeletionUndo(OriginalsConnection call, string prefix)
         var isCommon = entries.TrueForAll(
             entry => OriginalPath.Normalize(entry.Original.Path).StartsWith(composed, StringComparison.Ordinal));
         var loss = entries.Count < deleted
-            ? $"Only {entries.Count} of the {deleted} deleted originals fit in the trash. "
+            ? $"Only {entries.Count} of the {deleted} previous originals fit in the trash. "
             : "";
         var deadline = TimeText.Format(entries[^1].ExpiresAt);
-        return $"{loss}To restore {entries.Count} originals, run this before {deadline}:\n"
-            + FormatCommand(isCommon ? prefix : "", entries[^1].DeletedAt, isComplete ? entries[0].DeletedAt : null);
+        var replaced = entries.Count(entry => entry.Reason == "replaced");
+        var command =
+            FormatCommand(isCommon ? prefix : "", entries[^1].DeletedAt, isComplete ? entries[0].DeletedAt : null);
+        var (note, option) = replaced > 0 ? ($", of which {replaced} were replaced", " --overwrite") : ("", "");
+        return $"{loss}To restore {entries.Count} originals{note}, run this before {deadline}:\n{command}{option}";
     }
 
     private string FormatCommand(string selected, DateTimeOffset since, DateTimeOffset? until)
@@ -93,7 +96,7 @@ internal sealed class DeletionUndo(OriginalsConnection call, string prefix)
         {
             return await call.Originals.Trash.ListAsync(new() { Since = _previous?.DeletedAt }, timeout.Token)
                 .TakeWhile(entry => entry.Id != _previous?.Id)
-                .Where(entry => entry.Reason == "deleted" && isSelected(entry.Original.Path))
+                .Where(entry => isSelected(entry.Original.Path))
                 .ToListAsync(timeout.Token);
         }
         catch (Exception exception)

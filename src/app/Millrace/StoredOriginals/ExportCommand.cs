@@ -11,8 +11,8 @@ internal static class ExportCommand
 {
     private static readonly Option<bool> Delete = new("--delete")
     {
-        Description = "Afterward, delete the directory's images that have no original. Skipped if a file has failed. "
-            + "Links, and the files behind them, are never deleted.",
+        Description = "Afterward, permanently delete the directory's images, including PDF and SVG files, that have no "
+            + "original. Skipped if a file has failed. Links, hidden files and other extensions are never deleted.",
     };
 
     public static Command Create() => Complete(

@@ -47,13 +47,17 @@ internal sealed class ExportPlan
         // Files are compared by identity, because a link or a case-insensitive disk gives a file several paths.
         var exported = new InputFileSet(Items.Select(item => item.File));
 
-        // A RAW file cannot be stored, so the lack of an original says nothing about it.
-        List<string> images = [.. DirectoryContent.Scan(_root, followsLinks: false).Images
-            .Where(file => !ImageFileExtensions.IsUnsupported(Path.GetExtension(file)))];
+        List<string> images = [.. DirectoryContent.Scan(_root, followsLinks: false).Images.Where(LooksExported)];
         return (images.FindAll(file =>
             exported.Find(file) is null && !_keys.Contains(_names.Normalize(Path.GetRelativePath(_root, file)))),
             images.Count);
     }
+
+    // A RAW file cannot be stored. Hidden files, and images with names such as a.jpg.bak, belong to other programs.
+    private bool LooksExported(string file) =>
+        Path.GetExtension(file) is var extension
+        && ImageFileExtensions.IsImage(extension) && !ImageFileExtensions.IsUnsupported(extension)
+        && !Path.GetRelativePath(_root, file).Split('/').Any(name => name.StartsWith('.'));
 
     // Links and Unicode forms can lead several originals to one file.
     private static IEnumerable<ExportItem> Share(List<ExportItem> items)

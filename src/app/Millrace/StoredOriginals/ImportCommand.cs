@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.CommandLine;
 using Millrace.Client;
 using Millrace.Connections;
@@ -24,19 +25,25 @@ internal sealed class ImportCommand(
         Description = "Apply --delete despite skipped links and empty subdirectories.",
     };
 
+    private static readonly Option<bool> Repair = new("--repair")
+    {
+        Description = "Upload unchanged files too, so that the server replaces its damaged copies.",
+    };
+
     private readonly ILookup<string, string> _files =
         content.Images.ToLookup(file => call.Names.Normalize(Path.GetRelativePath(root, file)));
 
     private readonly ILookup<string, Original> _originals =
         stored.ToLookup(each => call.Names.Normalize(each.Name), each => each.Original);
 
-    private int _deleted;
+    // The paths that the import tries to replace or delete, and whether it has succeeded.
+    private readonly ConcurrentDictionary<string, bool> _retired = new(StringComparer.Ordinal);
 
     public static Command Create() => Complete(
         new("import", "Uploads the new and changed images of a directory tree.")
         {
             SyncRun.Local, SyncRun.Prefix, Delete, DeletionGuard.MaxDelete, DeletionGuard.Yes, Force, DryRun,
-            RemoveLocation, ExactNames, Concurrency,
+            Repair, RemoveLocation, ExactNames, Concurrency,
         },
         StartAsync);
 
@@ -63,6 +70,18 @@ internal sealed class ImportCommand(
         // The check precedes the uploads, because too many deletions suggest a wrong directory or folder.
         if (gaps.Count == 0)
             await DeletionGuard.CheckAsync(call, extra.Count, stored.Count, $"originals in '/{prefix}'");
+        var undo = await DeletionUndo.StartAsync(call, prefix);
+        var result = await SyncAsync(extra, gaps);
+        if (!_retired.IsEmpty)
+        {
+            await undo.PrintAsync(
+                _retired.Count(each => each.Value), isComplete: _retired.All(each => each.Value), _retired.ContainsKey);
+        }
+        return result;
+    }
+
+    private async Task<int> SyncAsync(List<string> extra, List<string> gaps)
+    {
         var result = await SyncRun.TransferAsync(
             call, content.Images, file => file, "uploaded", UploadAsync, content.Failed);
         if (result != ExitCode.Done) return result;
@@ -72,16 +91,7 @@ internal sealed class ImportCommand(
                 $"Nothing was deleted, because a disk may be missing or a link was skipped: {Report.ListNames(gaps)}. "
                 + $"Mount or remove these, or add --force to delete the {extra.Count} originals that have no file.");
         }
-        return Math.Max(content.Result, await DeleteAllAsync(extra));
-    }
-
-    private async Task<int> DeleteAllAsync(List<string> paths)
-    {
-        if (call.IsDryRun || paths.Count == 0) return await SyncRun.DeleteAsync(call, paths, DeleteAsync);
-        var undo = await DeletionUndo.StartAsync(call, prefix);
-        var result = await SyncRun.DeleteAsync(call, paths, DeleteAsync);
-        await undo.PrintAsync(_deleted, isComplete: result == ExitCode.Done, paths.ToHashSet().Contains);
-        return result;
+        return Math.Max(content.Result, await SyncRun.DeleteAsync(call, extra, DeleteAsync));
     }
 
     // The second look also finds the files that the scan ignores, or that it reached under another name.
@@ -105,7 +115,7 @@ internal sealed class ImportCommand(
             var folder = Path.GetDirectoryName(name);
             while (folder is not null && folders.Add(folder)) folder = Path.GetDirectoryName(folder);
         }
-        var empty = content.Empty.Where(path => folders.Contains(GetKey(path)));
+        var empty = content.Empty.Concat(content.Own).Where(path => folders.Contains(GetKey(path)));
         return [.. content.Unreachable, .. empty, .. content.Repeated];
     }
 
@@ -123,20 +133,32 @@ internal sealed class ImportCommand(
         var options = new UploadConditions { RemoveLocation = call.Parsed.GetValue(RemoveLocation) };
         if (options.RemoveLocation) LocationEraser.Erase(bytes);
         var hash = SyncRun.Hash(bytes);
-        if (hash == known?.Sha256) return null;
+        if (hash == known?.Sha256 && !call.Parsed.GetValue(Repair)) return null;
         if (call.PrintIfDryRun("upload", path)) return bytes.Length;
-        using var image = new MemoryStream(bytes);
-        return (await call.Patient.UploadAsync(path, image, options, cancel)).Sha256 == hash
-            ? bytes.Length
-            : throw new InvalidDataException("The server stored other bytes than those sent. Import the file again.");
+        if (known is null || hash == known.Sha256) await SendAsync();
+        else await RetireAsync(path, SendAsync);
+        return bytes.Length;
+
+        async Task SendAsync()
+        {
+            using var image = new MemoryStream(bytes);
+            if ((await call.Patient.UploadAsync(path, image, options, cancel)).Sha256 != hash)
+                throw new InvalidDataException("The server stored other bytes than those sent. Import the file again.");
+        }
+    }
+
+    private async Task RetireAsync(string path, Func<Task> request)
+    {
+        _retired[path] = false;
+        await request();
+        _retired[path] = true;
     }
 
     private async Task DeleteAsync(string path, CancellationToken cancel)
     {
         try
         {
-            await call.Patient.DeleteAsync(path, cancel);
-            Interlocked.Increment(ref _deleted);
+            await RetireAsync(path, () => call.Patient.DeleteAsync(path, cancel));
         }
         catch (MillraceException exception) when (exception.Code == "original-not-found")
         {

@@ -116,6 +116,8 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
     {
         var key = parsed.GetValue(KeyFile) is { } file ? SecretFile.Read(file.FullName, "an API key") : null;
         var (url, tenant) = (GetAddress(parsed), parsed.GetValue(Tenant));
+        if (key is not null && tenant is not null)
+            Console.Error.WriteLine($"millrace: warning: a server with API keys ignores {Tenant.Name}.");
         using var server = new ServerConnection(new() { BaseUrl = url, ApiKey = key }, ResponseTimeout, tenant);
         using var patient = new ServerConnection(
             new() { BaseUrl = url, ApiKey = key, MaxRetries = int.MaxValue, RetryTimeout = RetryTimeout },

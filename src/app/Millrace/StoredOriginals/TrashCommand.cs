@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.Net;
 using System.Text.Json;
 using Millrace.Client;
+using Millrace.Connections;
+using Millrace.Core.Originals;
 using Millrace.Hosting;
 using static Millrace.StoredOriginals.TrashOptions;
 
@@ -52,6 +54,9 @@ internal static class TrashCommand
 
     private static async Task<int> EmptyAsync(OriginalsConnection call)
     {
+        // An unset variable in "$FOLDER/" must not select the whole trash.
+        if (call.Parsed.GetValue(Prefix)?.Trim('/') is "")
+            throw new InvalidDataException("--prefix names no folder. To empty the whole trash, omit it.");
         var filter = GetFilter(call.Parsed);
         if (call.IsDryRun)
         {
@@ -69,8 +74,12 @@ internal static class TrashCommand
     {
         if (call.Parsed.GetValue(Period) is { } period)
         {
+            if (period > OriginalTrash.KeepMax)
+                return ServerConnection.Reject($"The period can be at most {TimeText.Format(OriginalTrash.KeepMax)}.");
             await ConfirmLossAsync(call, new() { Until = TimeProvider.System.GetUtcNow() - period });
             await call.Originals.Trash.SetKeepAsync(period, call.Cancel);
+            if (period > TimeSpan.Zero && period < TimeSpan.FromHours(1))
+                Console.Error.WriteLine("millrace: warning: entries now expire within an hour. Write days as in 30d.");
         }
         else
         {

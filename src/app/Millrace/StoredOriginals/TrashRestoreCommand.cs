@@ -99,6 +99,8 @@ internal static class TrashRestoreCommand
         foreach (var entry in result.Skipped)
             Console.Error.WriteLine($"{entry.Path ?? $"Entry {entry.Id}"}: {Describe(entry.Code, filter)}");
         Console.Out.WriteLine($"Restored {result.Restored} originals, and skipped {result.Skipped.Count}.");
+        if (result is { Restored: 0, Skipped: [] })
+            Console.Error.WriteLine("Nothing is left to restore. 'millrace originals trash list' shows the entries.");
         return result.Skipped.Count == 0 ? ExitCode.Done : ExitCode.Failed;
     }
 
