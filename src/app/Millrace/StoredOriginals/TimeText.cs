@@ -29,7 +29,7 @@ internal static class TimeText
     public static TimeSpan? ParsePeriod(ArgumentResult result)
     {
         var text = result.Tokens.Single().Value;
-        if (ToPeriod(text) is { } period) return period;
+        if (ToPeriod(text == "0" ? "0s" : text) is { } period) return period;
         result.AddError($"'{text}' is not a period such as 30m, 24h or 7d.");
         return null;
     }
