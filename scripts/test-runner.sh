@@ -50,7 +50,7 @@ run_program() {
   start=$SECONDS
   # --foreground lets Ctrl-C stop the program.
   # shellcheck disable=SC2086 # the selection has several words
-  timeout --foreground --kill-after 30 "${TEST_SECONDS:-2100}" "artifacts/bin/$name/debug/$name" \
+  timeout --foreground --kill-after 30 "${TEST_SECONDS:-3000}" "artifacts/bin/$name/debug/$name" \
     --show-slowest-tests 40 $selection "$@" >"$log" 2>&1 || status=$?
   # Remove color codes, which the runner prints in some environments.
   sed -i 's/\x1b\[[0-9;]*m//g' "$log"

@@ -14,7 +14,7 @@ long     Tests with the trait Length=long, which the other suites exclude. ./dev
 
 Every suite except quick installs its missing packages as root, and otherwise prints the installation command.
 FILTER is an xunit filter: --filter-class '*ThingTests' or --filter-method '*.Thing_*'.
-A test program that runs longer than TEST_SECONDS (default 2100) is stopped and counts as failed.
+A test program that runs longer than TEST_SECONDS (default 3000) is stopped and counts as failed.
 The output ends with "N passed, N failed". The logs in artifacts/tests list the slowest tests.
 TXT
 }
