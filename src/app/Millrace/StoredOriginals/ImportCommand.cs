@@ -135,11 +135,16 @@ internal sealed class ImportCommand(
         var hash = SyncRun.Hash(bytes);
         if (hash == known?.Sha256 && !call.Parsed.GetValue(Repair)) return null;
         if (call.PrintIfDryRun("upload", path)) return bytes.Length;
-        if (known is null || hash == known.Sha256) await SendAsync();
-        else await RetireAsync(path, SendAsync);
+        await SendAsync(path, bytes, hash, known, options, cancel);
         return bytes.Length;
+    }
 
-        async Task SendAsync()
+    private Task SendAsync(
+        string path, byte[] bytes, string hash, Original? known, UploadConditions options, CancellationToken cancel)
+    {
+        return known is null || hash == known.Sha256 ? PutAsync() : RetireAsync(path, PutAsync);
+
+        async Task PutAsync()
         {
             using var image = new MemoryStream(bytes);
             if ((await call.Patient.UploadAsync(path, image, options, cancel)).Sha256 != hash)
