@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
@@ -21,6 +22,11 @@ public sealed class TenantIsolationTests
     private const string Copy = "/v1/originals:copy";
     private const string Move = "/v1/originals:move";
     private const string DeletePrefix = "/v1/originals:delete-prefix";
+    private const string Trash = "/v1/originals:trash";
+    private const string Restore = "/v1/originals:restore";
+    private const string RestorePrefix = "/v1/originals:restore-prefix";
+    private const string EmptyTrash = "/v1/originals:empty-trash";
+    private const string ConfigureTrash = "/v1/originals:configure-trash";
 
     // To the edge's public API, an operator is a caller whose bearer token is not an API key.
     private const string Operator = "Bearer a-secret-of-the-whole-cluster";
@@ -59,6 +65,12 @@ public sealed class TenantIsolationTests
         new("POST", DeletePrefix, KeyScopes.OriginalsDelete, _ => DeletePrefix),
         new("DELETE", AnyOriginal, KeyScopes.OriginalsDelete, _ => "/v1/originals/" + KeyServer.Original,
             IsOwned: true),
+        new("GET", Trash, KeyScopes.OriginalsRead, _ => Trash),
+        new("HEAD", Trash, KeyScopes.OriginalsRead, _ => Trash),
+        new("POST", Restore, KeyScopes.OriginalsWrite, _ => Restore, IsOwned: true),
+        new("POST", RestorePrefix, KeyScopes.OriginalsWrite, _ => RestorePrefix),
+        new("POST", EmptyTrash, KeyScopes.OriginalsDelete, _ => EmptyTrash),
+        new("POST", ConfigureTrash, KeyScopes.OriginalsDelete, _ => ConfigureTrash),
         new("PUT", AnyOriginal, KeyScopes.OriginalsWrite, _ => "/v1/originals/new.png"),
         new("POST", SignUpload, KeyScopes.OriginalsWrite, _ => SignUpload),
         new("GET", "/v1/account/usage", KeyScopes.Usage, _ => "/v1/account/usage"),
@@ -96,7 +108,7 @@ public sealed class TenantIsolationTests
     public async Task Call_ByUnauthorizedCaller_IsRejectedEverywhere(object? caller, HttpStatusCode expected)
     {
         await using var server = await KeyServer.StartAsync(("Edge:Keys:WrongAtOnce", "1000"));
-        await server.FillAsync();
+        await FillAsync(server);
         var stored = server.Server.Store.Steps;
 
         foreach (var call in Calls)
@@ -114,7 +126,7 @@ public sealed class TenantIsolationTests
     public async Task Call_ByAnotherTenant_RevealsNothingAboutOwner()
     {
         await using var server = await KeyServer.StartAsync();
-        await server.FillAsync();
+        await FillAsync(server);
 
         foreach (var call in Calls)
         {
@@ -126,13 +138,14 @@ public sealed class TenantIsolationTests
         }
         using var own = await server.SendAsync(HttpMethod.Get, "/v1/jobs/" + server.Job, KeyServer.Own);
         Assert.NotEqual(HttpStatusCode.NotFound, own.StatusCode);
+        Assert.NotEmpty(await GetTrashedIdAsync(server));
     }
 
     [Fact]
     public async Task Call_ByOwner_IsAuthorized()
     {
         await using var server = await KeyServer.StartAsync();
-        await server.FillAsync();
+        await FillAsync(server);
 
         foreach (var call in Calls)
         {
@@ -149,7 +162,7 @@ public sealed class TenantIsolationTests
     public async Task Call_WithoutScope_ReportsInsufficientScope(int key, KeyScopes scope)
     {
         await using var server = await KeyServer.StartAsync();
-        await server.FillAsync();
+        await FillAsync(server);
 
         foreach (var call in Calls)
         {
@@ -178,7 +191,7 @@ public sealed class TenantIsolationTests
     public async Task Submit_WithAnotherTenantsUpload_Returns404()
     {
         await using var server = await KeyServer.StartAsync();
-        await server.FillAsync();
+        await FillAsync(server);
         var json = $$"""{"source": "upload:{{server.Upload}}", "transform": "width=20"}""";
 
         using var stolen = await server.SendAsync(HttpMethod.Post, "/v1/jobs", KeyServer.Other, Json(json));
@@ -192,7 +205,7 @@ public sealed class TenantIsolationTests
     public async Task Put_AtThePathOfAnotherTenantsOriginal_DoesNotReplaceIt()
     {
         await using var server = await KeyServer.StartAsync();
-        await server.FillAsync();
+        await FillAsync(server);
         const string url = "/v1/originals/" + KeyServer.Original;
 
         using var other = await server.SendAsync(
@@ -206,7 +219,7 @@ public sealed class TenantIsolationTests
     public async Task Call_WithTenantHeader_StillUsesKeysTenant()
     {
         await using var server = await KeyServer.StartAsync();
-        await server.FillAsync();
+        await FillAsync(server);
 
         using var answer = await server.Server.SendAsync(
             HttpMethod.Get, "/v1/jobs/" + server.Job, null, ("Millrace-Tenant", KeyServer.Tenant),
@@ -215,7 +228,21 @@ public sealed class TenantIsolationTests
         await answer.ProblemAsync(404, "job-not-found");
     }
 
-    private static Task<HttpResponseMessage> SendAsync(KeyServer server, Call call, object? caller)
+    private static async Task FillAsync(KeyServer server)
+    {
+        await server.FillAsync();
+        const string url = "/v1/originals/deleted/" + KeyServer.Original;
+        (await server.SendAsync(HttpMethod.Put, url, KeyServer.Own, FakeImages.Body())).Dispose();
+        (await server.SendAsync(HttpMethod.Delete, url, KeyServer.Own)).EnsureSuccessStatusCode().Dispose();
+    }
+
+    private static async Task<string> GetTrashedIdAsync(KeyServer server)
+    {
+        using var trash = await server.SendAsync(HttpMethod.Get, Trash, KeyServer.Own);
+        return $"{JsonNode.Parse(await trash.TextAsync())!["entries"]![0]!["id"]}";
+    }
+
+    private static async Task<HttpResponseMessage> SendAsync(KeyServer server, Call call, object? caller)
     {
         var authorization = caller is int key ? "Bearer " + Accounts.KeyText(key) : (string?)caller;
         HttpContent? body = call switch
@@ -224,10 +251,14 @@ public sealed class TenantIsolationTests
             // The owner's move fails because the copy exists, so the original remains for the following calls.
             { Route: Copy or Move } => Json($$"""{"source": "original:///{{KeyServer.Original}}", "path": "copy"}"""),
             { Route: DeletePrefix } => Json("""{"prefix": "copy"}"""),
+            { Route: Restore } => Json($$"""{"id": "{{await GetTrashedIdAsync(server)}}"}"""),
+            { Route: RestorePrefix } => Json("{}"),
+            { Route: EmptyTrash } => Json("""{"all": true}"""),
+            { Route: ConfigureTrash } => Json("""{"keepSeconds": 60}"""),
             { Verb: "POST" or "PUT", IsOwned: false } => FakeImages.Body(),
             _ => null,
         };
-        return server.SendAsync(new HttpMethod(call.Verb), call.Address(server), authorization, body);
+        return await server.SendAsync(new HttpMethod(call.Verb), call.Address(server), authorization, body);
     }
 
     private static async Task AssertNoLeakAsync(KeyServer server, HttpResponseMessage answer)
