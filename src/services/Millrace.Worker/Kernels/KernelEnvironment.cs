@@ -30,6 +30,8 @@ internal static class KernelEnvironment
     /// <summary>
     /// glibc malloc tuning that reduces page faults: use transparent huge pages where available, and retain up to 64
     /// MiB of freed memory for the next image. Other C libraries and older glibc versions ignore these variables.
+    /// One arena keeps that memory from being retained per thread. The thresholds are separate variables, because
+    /// glibc modifies a list in GLIBC_TUNABLES while parsing it, after which /proc no longer shows the list.
     /// </summary>
     private static readonly string[] MallocTuning =
     [
