@@ -1,6 +1,10 @@
 using System.Text;
 using Millrace.Billing.Plans;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Heif;
+using Millrace.Imaging.Formats.Probing;
+using Millrace.Imaging.Formats.Tiff;
+using Millrace.Imaging.Formats.Webp;
 using Millrace.Imaging.Privacy;
 using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
@@ -144,8 +148,8 @@ internal static class Targets
         {
             Require(outcome is { Failure: null, Reason: "" }, "the probe returned both a header and a failure");
             Require(header.Width > 0 && header.Height > 0, "the width or height is less than 1");
-            Require(header.Frames is > 0 and <= HeaderProbe.FramesCap, "the frame count is out of range");
-            Require(header.Scans is > 0 and <= HeaderProbe.ScansCap, "the scan count is out of range");
+            Require(header.Frames is > 0 and <= ImageHeader.FramesCap, "the frame count is out of range");
+            Require(header.Scans is > 0 and <= ImageHeader.ScansCap, "the scan count is out of range");
             var shape = ShapeProbe.AddShape(header, bytes).Shape;
             Require(
                 shape is null or { Width: > 0, Height: > 0, Orientation: > 0 and < 9 },

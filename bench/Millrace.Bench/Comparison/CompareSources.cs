@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Tiff;
 using Millrace.Imaging.Privacy;
 using NetVips;
 

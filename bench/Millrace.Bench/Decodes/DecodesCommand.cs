@@ -2,6 +2,7 @@ using System.CommandLine;
 using Millrace.Bench.Kernels;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Transforms;
 using Millrace.Worker.Kernels;

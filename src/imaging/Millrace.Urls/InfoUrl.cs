@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Video;
 using Millrace.Imaging.Info;
 using Millrace.Urls.Signing;
 

@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 
 namespace Millrace.Imaging.Tests.Formats;
 
@@ -24,7 +25,7 @@ public sealed class GifHeaderTests
 
     [Theory]
     [InlineData(4000, 4000)]
-    [InlineData(HeaderProbe.FramesCap + 3, HeaderProbe.FramesCap)]
+    [InlineData(ImageHeader.FramesCap + 3, ImageHeader.FramesCap)]
     public void Read_WithManyFrames_CountsUpToCap(int frames, int told)
     {
         var file = TestHeaders.GifScreen(1, 1).Repeat(frames, TestHeaders.GifFrame(0, 0, 1, 1)).Raw(0x3B);

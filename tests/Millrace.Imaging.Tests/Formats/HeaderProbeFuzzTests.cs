@@ -1,5 +1,9 @@
 using CsCheck;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Gif;
+using Millrace.Imaging.Formats.Jpeg;
+using Millrace.Imaging.Formats.Probing;
+using Millrace.Imaging.Formats.Webp;
 
 namespace Millrace.Imaging.Tests.Formats;
 

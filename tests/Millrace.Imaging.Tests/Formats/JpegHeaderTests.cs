@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 
 namespace Millrace.Imaging.Tests.Formats;
 
@@ -33,9 +34,9 @@ public sealed class JpegHeaderTests
     [Fact]
     public void Read_WithManyScans_CountsUpToCap()
     {
-        var outcome = HeaderProbe.Read(TestHeaders.Jpeg(10, 10, 0xC2, HeaderProbe.ScansCap + 5));
+        var outcome = HeaderProbe.Read(TestHeaders.Jpeg(10, 10, 0xC2, ImageHeader.ScansCap + 5));
 
-        Assert.Equal(HeaderProbe.ScansCap, outcome.Header?.Scans);
+        Assert.Equal(ImageHeader.ScansCap, outcome.Header?.Scans);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Text;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 
 namespace Millrace.Imaging.Tests.Formats;
 

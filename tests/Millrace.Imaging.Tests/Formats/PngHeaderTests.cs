@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 
 namespace Millrace.Imaging.Tests.Formats;
 

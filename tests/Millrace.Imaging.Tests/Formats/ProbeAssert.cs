@@ -17,7 +17,7 @@ internal static class ProbeAssert
         Assert.Null(outcome.Failure);
         Assert.Equal("", outcome.Reason);
         Assert.True(header.Width > 0 && header.Height > 0);
-        Assert.InRange(header.Frames, 1, HeaderProbe.FramesCap);
-        Assert.InRange(header.Scans, 1, HeaderProbe.ScansCap);
+        Assert.InRange(header.Frames, 1, ImageHeader.FramesCap);
+        Assert.InRange(header.Scans, 1, ImageHeader.ScansCap);
     }
 }

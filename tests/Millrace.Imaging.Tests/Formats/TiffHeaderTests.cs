@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 
 namespace Millrace.Imaging.Tests.Formats;
 
@@ -33,9 +34,9 @@ public sealed class TiffHeaderTests
     [Fact]
     public void Read_WithManyPages_CountsUpToCap()
     {
-        var outcome = HeaderProbe.Read(TestHeaders.Tiff(true, HeaderProbe.FramesCap + 7, 9, 9, false));
+        var outcome = HeaderProbe.Read(TestHeaders.Tiff(true, ImageHeader.FramesCap + 7, 9, 9, false));
 
-        Assert.Equal(HeaderProbe.FramesCap, outcome.Header?.Frames);
+        Assert.Equal(ImageHeader.FramesCap, outcome.Header?.Frames);
     }
 
     [Fact]

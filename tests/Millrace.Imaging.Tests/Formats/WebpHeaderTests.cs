@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 
 namespace Millrace.Imaging.Tests.Formats;
 
@@ -35,7 +36,7 @@ public sealed class WebpHeaderTests
 
     [Theory]
     [InlineData(3, 3)]
-    [InlineData(HeaderProbe.FramesCap + 9, HeaderProbe.FramesCap)]
+    [InlineData(ImageHeader.FramesCap + 9, ImageHeader.FramesCap)]
     public void Read_WhenAnimated_CountsFramesUpToTheCap(int frames, int told)
     {
         var file = TestHeaders.Webp(TestHeaders.WebpCanvas(20, 10, 0x02), TestHeaders.Chunk("ANIM", new byte[6]));

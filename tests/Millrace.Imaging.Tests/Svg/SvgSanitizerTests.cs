@@ -3,6 +3,7 @@ using System.Text;
 using Millrace.Fuzz;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.Svg;
 
 namespace Millrace.Imaging.Tests.Svg;

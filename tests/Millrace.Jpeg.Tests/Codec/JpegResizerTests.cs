@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using CsCheck;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.Tests;
 using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;

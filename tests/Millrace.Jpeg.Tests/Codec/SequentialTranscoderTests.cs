@@ -1,5 +1,5 @@
 using CsCheck;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.Tests;
 using Millrace.Jpeg.Codec;
 

@@ -1,5 +1,5 @@
 using ImageMagick;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Kernel.Tests.Samples;
 using Millrace.Testing;
 

@@ -4,6 +4,7 @@ using System.Numerics;
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Kernel.Tests.Samples;
 using Millrace.Testing;
 using Millrace.Worker.Kernels;

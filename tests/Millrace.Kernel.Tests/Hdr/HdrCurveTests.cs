@@ -1,6 +1,7 @@
 using ImageMagick;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Kernel.Tests.Samples;
 
 namespace Millrace.Kernel.Tests.Hdr;

@@ -1,7 +1,8 @@
 using System.Buffers.Binary;
 using System.Text;
 using ImageMagick;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Jpeg;
+using Millrace.Imaging.Formats.Probing;
 
 namespace Millrace.Kernel.Tests.Samples;
 

@@ -3,6 +3,7 @@ using System.Text;
 using ImageMagick;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Kernel.Tests.Samples;
 using Millrace.Testing;
 using static Millrace.Kernel.Tests.Svg.SvgDrawings;

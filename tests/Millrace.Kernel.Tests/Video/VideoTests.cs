@@ -1,6 +1,8 @@
 using System.Globalization;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
+using Millrace.Imaging.Formats.Video;
 using Millrace.Imaging.Info;
 using Millrace.Kernel.Tests.Samples;
 

@@ -1,5 +1,7 @@
 using ImageMagick;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Jpeg;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Dialects;

@@ -1,5 +1,6 @@
 using Microsoft.Playwright;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 
 namespace Millrace.WebConsole.Tests.Tenants;
 

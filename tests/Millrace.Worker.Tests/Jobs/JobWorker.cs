@@ -14,6 +14,7 @@ using Millrace.Core.Usage;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Testing;
 using Millrace.Worker.Jobs;
 using Millrace.Worker.Leases;

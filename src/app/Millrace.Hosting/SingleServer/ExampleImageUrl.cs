@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Options;
 using Millrace.Edge.Delivery;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.Signing;
 using Millrace.Urls;
 using Millrace.Urls.Signing;

@@ -1,5 +1,5 @@
 using Millrace.Imaging.Conversions;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Transforms;
 using Millrace.Worker.Pool;

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 
 namespace Millrace.Convert;
 

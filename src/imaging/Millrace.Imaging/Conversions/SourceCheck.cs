@@ -1,4 +1,6 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
+using Millrace.Imaging.Formats.Video;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Imaging.Conversions;

@@ -14,12 +14,18 @@ namespace Millrace.Imaging.Formats;
 /// The number of JPEG scans, each of which costs a pass over all pixels. 1 for other formats.
 /// </param>
 /// <remarks>
-/// The counts are capped at <see cref="HeaderProbe.FramesCap"/> and <see cref="HeaderProbe.ScansCap"/>. The dimensions
+/// The counts are capped at <see cref="FramesCap"/> and <see cref="ScansCap"/>. The dimensions
 /// of a GIF are its logical screen size, enlarged to include every frame.
 /// </remarks>
 public sealed record ImageHeader(
     ImageFormat Format, int Width, int Height, int Frames = 1, bool Progressive = false, int Scans = 1)
 {
+    /// <summary>The maximum number of frames that are counted. Larger counts are reported as this value.</summary>
+    public const int FramesCap = 100_000;
+
+    /// <summary>The maximum number of JPEG scans that are counted. Larger counts are reported as this value.</summary>
+    public const int ScansCap = 10_000;
+
     // The size of an SVG is not limited and says little about its cost, so usage counts at most this many pixels.
     private const long SvgPixelsMax = 200_000_000;
 
@@ -28,20 +34,20 @@ public sealed record ImageHeader(
 
     /// <summary>
     /// Whether the image is known to have no transparency. The probe does not set this property; see
-    /// <see cref="ContentHeuristics.Complete"/>.
+    /// <c>ContentHeuristics.Complete</c>.
     /// </summary>
     public bool IsOpaque { get; init; }
 
-    /// <summary>Whether <see cref="ContentHeuristics.Complete"/> has found an opaque photograph.</summary>
+    /// <summary>Whether <c>ContentHeuristics.Complete</c> has found an opaque photograph.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPhotograph { get; init; }
 
-    /// <summary>The result of <see cref="HdrProbe"/>, which <see cref="ContentHeuristics.Complete"/> sets.</summary>
+    /// <summary>The result of <c>HdrProbe</c>, which <c>ContentHeuristics.Complete</c> sets.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public HdrKind Hdr { get; init; }
 
     /// <summary>
-    /// The result of <see cref="ShapeProbe"/>, or null if that probe has not run or the image is displayed as stored.
+    /// The result of <c>ShapeProbe</c>, or null if that probe has not run or the image is displayed as stored.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImageShape? Shape { get; init; }

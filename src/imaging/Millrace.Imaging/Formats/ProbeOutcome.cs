@@ -1,6 +1,6 @@
 namespace Millrace.Imaging.Formats;
 
-/// <summary>The result of <see cref="HeaderProbe"/>: either a header or a failure with a reason.</summary>
+/// <summary>The result of <c>HeaderProbe</c>: either a header or a failure with a reason.</summary>
 /// <param name="Header">The header, or null on failure.</param>
 /// <param name="Failure">The failure, or null on success.</param>
 /// <param name="Reason">An error message for the client, without internal details. Empty on success.</param>

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Video;
 
 namespace Millrace.Imaging.Info;
 

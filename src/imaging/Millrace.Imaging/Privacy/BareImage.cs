@@ -1,6 +1,10 @@
 using System.Buffers.Binary;
 using System.Text;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Gif;
+using Millrace.Imaging.Formats.Heif;
+using Millrace.Imaging.Formats.Jpeg;
+using Millrace.Imaging.Formats.Probing;
 
 namespace Millrace.Imaging.Privacy;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using Millrace.Imaging.Conversions;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Svg;
 
 namespace Millrace.Imaging.Svg;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Millrace.Imaging.Conversions;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Svg;
 using Millrace.Imaging.Svg.Css;
 
 namespace Millrace.Imaging.Svg;

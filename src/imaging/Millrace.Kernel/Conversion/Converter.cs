@@ -2,6 +2,8 @@ using System.Runtime.InteropServices;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Faces;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Jpeg;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;

@@ -1,6 +1,7 @@
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Faces;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;

@@ -1,5 +1,7 @@
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Heif;
+using Millrace.Imaging.Formats.Tiff;
 using Millrace.Kernel.Decode;
 using Millrace.Kernel.Pixels;
 using NetVips;

@@ -1,5 +1,7 @@
 using System.Runtime.InteropServices;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Heif;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.KernelProtocol;
 
 namespace Millrace.Kernel.Decode;

@@ -1,4 +1,4 @@
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Sdcb.SimdCodecs.Bmp;
 
 namespace Millrace.Kernel.Decode;

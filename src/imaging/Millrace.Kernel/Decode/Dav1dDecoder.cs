@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Heif;
 
 namespace Millrace.Kernel.Decode;
 

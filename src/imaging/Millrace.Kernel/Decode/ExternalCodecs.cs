@@ -1,5 +1,7 @@
 using System.Reflection;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Heif;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Typefaces;

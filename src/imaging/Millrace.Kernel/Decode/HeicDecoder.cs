@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Heif;
 using static Millrace.Kernel.Decode.HeifLibrary;
 
 namespace Millrace.Kernel.Decode;

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Jxl;
 using static Millrace.Kernel.Decode.JxlLibrary;
 
 namespace Millrace.Kernel.Decode;

@@ -1,4 +1,4 @@
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Heif;
 
 namespace Millrace.Kernel.Decode;
 

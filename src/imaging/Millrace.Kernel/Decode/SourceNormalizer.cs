@@ -1,4 +1,9 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Gif;
+using Millrace.Imaging.Formats.Jpeg;
+using Millrace.Imaging.Formats.Probing;
+using Millrace.Imaging.Formats.Tiff;
+using Millrace.Imaging.Formats.Webp;
 using Millrace.Jpeg.Codec;
 using Millrace.Kernel.Pixels;
 using NetVips;

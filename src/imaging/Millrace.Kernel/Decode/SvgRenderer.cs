@@ -1,4 +1,4 @@
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Svg;
 using Millrace.Imaging.Transforms;
 using NetVips;
 

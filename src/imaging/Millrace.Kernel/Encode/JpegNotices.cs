@@ -1,4 +1,4 @@
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Jpeg;
 using Millrace.Kernel.Pixels;
 
 namespace Millrace.Kernel.Encode;

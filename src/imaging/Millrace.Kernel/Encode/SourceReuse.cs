@@ -1,5 +1,6 @@
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.Privacy;
 using Millrace.Kernel.Pixels;
 

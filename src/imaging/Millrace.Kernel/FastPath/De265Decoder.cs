@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Heif;
 using Millrace.Kernel.Decode;
 
 namespace Millrace.Kernel.FastPath;

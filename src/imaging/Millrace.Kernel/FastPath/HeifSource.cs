@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Heif;
 using Millrace.Jpeg.Planes;
 using Millrace.Kernel.Decode;
 using Millrace.Kernel.Pixels;

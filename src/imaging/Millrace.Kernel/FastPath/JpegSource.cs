@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Jpeg;
 using Millrace.Jpeg.Codec;
 using Millrace.Jpeg.Planes;
 using Millrace.Kernel.Pixels;

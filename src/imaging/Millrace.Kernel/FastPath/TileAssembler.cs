@@ -1,4 +1,4 @@
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Heif;
 using Millrace.Jpeg.Planes;
 using Millrace.Kernel.Decode;
 

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Webp;
 using Millrace.Jpeg.Planes;
 using Millrace.Kernel.Decode;
 using Millrace.Kernel.Pixels;

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
-using static Millrace.Imaging.Formats.JpegSegments;
+using static Millrace.Imaging.Formats.Jpeg.JpegSegments;
 
 namespace Millrace.Kernel.Hdr;
 

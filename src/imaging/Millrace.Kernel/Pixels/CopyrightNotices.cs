@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using System.Xml;
 using System.Xml.Linq;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Tiff;
 
 namespace Millrace.Kernel.Pixels;
 

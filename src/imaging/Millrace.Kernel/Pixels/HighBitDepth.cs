@@ -1,5 +1,6 @@
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Video;
 using Millrace.Imaging.Transforms;
 using NetVips;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Video;
 using Millrace.Kernel.Decode;
 using static Millrace.Kernel.Video.FFmpegLibrary;
 

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Video;
 using Millrace.Kernel.Decode;
 using static Millrace.Kernel.Video.FFmpegLibrary;
 

@@ -1,5 +1,7 @@
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
+using Millrace.Imaging.Formats.Video;
 using Millrace.Imaging.Info;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Kernel.Decode;

@@ -1,5 +1,5 @@
 using System.Text;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Video;
 using Millrace.Imaging.Transforms;
 using Millrace.Urls.Signing;
 

@@ -1,4 +1,4 @@
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Video;
 using Millrace.Imaging.Transforms;
 using static Millrace.Urls.Imgproxy.TransformSetters;
 using static Millrace.Urls.Imgproxy.UrlOption;

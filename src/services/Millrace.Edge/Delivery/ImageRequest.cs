@@ -3,6 +3,7 @@ using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Purges.State;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Video;
 using Millrace.Imaging.Transforms;
 using Millrace.Urls;
 

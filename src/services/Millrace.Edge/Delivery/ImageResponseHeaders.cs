@@ -4,6 +4,7 @@ using Millrace.Core.Objects;
 using Millrace.Edge.Conversion;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Urls;
 
 namespace Millrace.Edge.Delivery;

@@ -5,6 +5,7 @@ using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Svg;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Edge.Delivery;

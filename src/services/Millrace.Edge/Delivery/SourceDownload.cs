@@ -1,5 +1,6 @@
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Video;
 
 namespace Millrace.Edge.Delivery;
 

@@ -1,6 +1,7 @@
 using Millrace.Core.Tickets;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Worker.Kernels;

@@ -6,6 +6,7 @@ using Millrace.Core.Tickets;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Worker.Edges;
 using Millrace.Worker.Poison;
 using Millrace.Worker.Scheduling;

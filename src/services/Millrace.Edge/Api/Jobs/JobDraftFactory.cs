@@ -8,7 +8,7 @@ using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Telemetry;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Conversions;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Edge.Api.Jobs;

@@ -11,7 +11,7 @@ using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Video;
 
 namespace Millrace.Edge.Api.Jobs;
 

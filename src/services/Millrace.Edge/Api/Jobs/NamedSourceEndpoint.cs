@@ -3,7 +3,7 @@ using Millrace.Edge.Admission;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Video;
 
 namespace Millrace.Edge.Api.Jobs;
 

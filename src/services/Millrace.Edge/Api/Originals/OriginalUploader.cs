@@ -11,6 +11,8 @@ using Millrace.Edge.Http.Telemetry;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
+using Millrace.Imaging.Formats.Svg;
 
 namespace Millrace.Edge.Api.Originals;
 

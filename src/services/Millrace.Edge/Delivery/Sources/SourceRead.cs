@@ -2,6 +2,8 @@ using Millrace.Core.Objects;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
+using Millrace.Imaging.Formats.Video;
 
 namespace Millrace.Edge.Delivery.Sources;
 

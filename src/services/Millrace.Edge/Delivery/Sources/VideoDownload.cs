@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
-using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Video;
 
 namespace Millrace.Edge.Delivery.Sources;
 

@@ -1,0 +1,75 @@
+using Millrace.Imaging.Formats.Heif;
+using Millrace.Imaging.Formats.Jpeg;
+using Millrace.Imaging.Formats.Png;
+
+namespace Millrace.Imaging.Formats.Probing;
+
+/// <summary>Detects high dynamic range in the metadata of an image.</summary>
+public static class HdrProbe
+{
+    /// <summary>The type of the auxiliary image in which an iPhone stores its gain map.</summary>
+    public const string AppleType = "urn:com:apple:photo:2020:aux:hdrgainmap";
+
+    private const ushort HeadroomTag = 33;
+    private const ushort GainTag = 48;
+    private const int EntryBytes = 12;
+
+    private static ReadOnlySpan<byte> AppleVersion => "HDRGainMap:HDRGainMapVersion"u8;
+
+    public static HdrKind Detect(ReadOnlySpan<byte> bytes, ImageFormat format) => format switch
+    {
+        ImageFormat.Jpeg when HasGainMap(bytes) => HdrKind.GainMap,
+        ImageFormat.Avif or ImageFormat.Heic when AvifHeader.ReadColor(bytes) is { IsHdr: true } => HdrKind.Curve,
+        ImageFormat.Avif or ImageFormat.Heic when HeifItems.FindIds(bytes, "tmap"u8).Count > 0
+            || HeifItems.FindBox(bytes, "iprp"u8).IndexOf("aux:hdrgainmap"u8) >= 0 => HdrKind.GainMap,
+        ImageFormat.Png when PngHeader.ReadColor(bytes) is { IsHdr: true } => HdrKind.Curve,
+        _ => HdrKind.None,
+    };
+
+    /// <summary>Returns the end of an iPhone's JPEG file, from its gain map, or an empty span.</summary>
+    public static ReadOnlySpan<byte> FindAppleGainMap(ReadOnlySpan<byte> jpeg) =>
+        jpeg.LastIndexOf(AppleVersion) is > 0 and var at
+        && jpeg[..at].LastIndexOf<byte>([0xFF, 0xD8, 0xFF]) is > 0 and var start
+            ? jpeg[start..]
+            : [];
+
+    /// <summary>
+    /// Returns the binary logarithm of the largest gain in an iPhone's gain map, or null if the file does not say.
+    /// Apple publishes the formula, whose inputs are two tags of the maker note.
+    /// </summary>
+    public static double? ReadAppleStops(ReadOnlySpan<byte> file)
+    {
+        if (file.IndexOf("Apple iOS\0\0\x01MM"u8) is not (>= 0 and var start)) return null;
+        var note = new ByteReader(file[start..]);
+        var gain = Math.Max(0, ReadFraction(note, GainTag) ?? 0);
+        return (ReadFraction(note, HeadroomTag), gain) switch
+        {
+            (null, _) => null,
+            ( < 1, <= 0.01) => 1.8 - (20 * gain),
+            ( < 1, _) => 1.601 - (0.101 * gain),
+            (_, <= 0.01) => 3 - (70 * gain),
+            _ => 2.303 - (0.303 * gain),
+        };
+    }
+
+    // Only the gain map itself has to be marked, and it follows the main image.
+    private static bool HasGainMap(ReadOnlySpan<byte> jpeg) =>
+        !JpegSegments.Find(jpeg, JpegSegments.App2, JpegSegments.IndexName).IsEmpty
+        && (jpeg.IndexOf(JpegSegments.GainMapName) >= 0 || jpeg.IndexOf("ns.adobe.com/hdr-gain-map/"u8) >= 0
+            || jpeg.IndexOf(AppleVersion) >= 0);
+
+    // The note has a header of 14 bytes, followed by a TIFF directory.
+    private static double? ReadFraction(ByteReader note, ushort tag)
+    {
+        note.TryUInt16(14, out var count);
+        for (var entry = 16; count > 0 && note.TryUInt16(entry, out var found); count--, entry += EntryBytes)
+        {
+            if (found == tag && note.TryUInt32(entry + 8, out var at) && note.TryUInt32(at, out var numerator)
+                && note.TryUInt32(at + 4L, out var denominator) && denominator != 0)
+            {
+                return (double)(int)numerator / (int)denominator;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,70 @@
+using System.Buffers.Binary;
+using System.Text;
+using System.Text.Unicode;
+
+namespace Millrace.Imaging.Formats.Tiff;
+
+/// <summary>The Artist and Copyright fields of Exif data. A field that is absent or blank is null.</summary>
+public sealed record ExifCopyright(string? Artist, string? Copyright)
+{
+    private const ushort ArtistTag = 0x013B;
+    private const ushort CopyrightTag = 0x8298;
+    private const ushort Ascii = 2;
+    private const int HeaderBytes = 8;
+    private const int EntryBytes = 12;
+
+    // With this limit, both fields fit in one JPEG segment.
+    private const int FieldBytesMax = 10_000;
+
+    /// <summary>Reads the fields from the first directory. Malformed data is ignored.</summary>
+    /// <param name="tiff">The Exif data, starting at its TIFF header or at the identifier before it.</param>
+    public static ExifCopyright Read(ReadOnlySpan<byte> tiff)
+    {
+        if (tiff.StartsWith("Exif\0\0"u8)) tiff = tiff[6..];
+        var reader = new ByteReader(tiff, littleEndian: tiff.StartsWith("II"u8));
+        return new(ReadField(reader, ArtistTag), ReadField(reader, CopyrightTag));
+    }
+
+    /// <summary>Returns Exif data with only these fields, from its TIFF header, or null if both are absent.</summary>
+    public byte[]? Write()
+    {
+        var fields = new (ushort Tag, string? Text)[] { (ArtistTag, Artist), (CopyrightTag, Copyright) }
+            .Where(field => field.Text is not null)
+            .Select(field => (field.Tag, Value: Encoding.UTF8.GetBytes(field.Text + '\0'))).ToList();
+        if (fields.Count == 0) return null;
+        List<byte> tiff = [.. "MM\0*"u8, 0, 0, 0, HeaderBytes, 0, (byte)fields.Count];
+        var (values, start) = (new List<byte>(), tiff.Count + (fields.Count * EntryBytes) + sizeof(int));
+        foreach (var (tag, value) in fields)
+        {
+            var entry = new byte[EntryBytes];
+            BinaryPrimitives.WriteInt32BigEndian(entry, (tag << 16) | Ascii);
+            BinaryPrimitives.WriteInt32BigEndian(entry.AsSpan(4), value.Length);
+            if (!value.AsSpan().TryCopyTo(entry.AsSpan(8)))
+            {
+                BinaryPrimitives.WriteInt32BigEndian(entry.AsSpan(8), start + values.Count);
+                values.AddRange([.. value, .. new byte[value.Length & 1]]);
+            }
+            tiff.AddRange(entry);
+        }
+        return [.. tiff, 0, 0, 0, 0, .. values];
+    }
+
+    private static string? ReadField(ByteReader reader, ushort wanted)
+    {
+        if (!reader.TryUInt32(4, out var first) || !reader.TryUInt16(first, out var count)) return null;
+        for (var at = first + 2L; count > 0 && reader.TryUInt32(at + 8, out var offset); count--, at += EntryBytes)
+        {
+            // A value of up to four bytes is stored in place of its offset.
+            if (reader.TryUInt16(at, out var tag) && tag == wanted && reader.TryUInt32(at + 4, out var length))
+                return Decode(reader.Slice(length <= 4 ? at + 8 : offset, Math.Min(length, FieldBytesMax)));
+        }
+        return null;
+    }
+
+    // Programs write UTF-8 or Latin-1. If the Copyright field names no photographer, an editor's name follows it.
+    private static string? Decode(ReadOnlySpan<byte> value)
+    {
+        var text = (Utf8.IsValid(value) ? Encoding.UTF8 : Encoding.Latin1).GetString(value);
+        return text.Split('\0').Take(2).Select(part => part.Trim()).FirstOrDefault(part => part.Length > 0);
+    }
+}

@@ -1,0 +1,102 @@
+namespace Millrace.Imaging.Formats.Tiff;
+
+/// <summary>
+/// Reads the header of a classic TIFF in either byte order: the dimensions of the first page, and the page count up to
+/// <see cref="ImageHeader.FramesCap"/>. libvips loads multiple pages together only if they all have the same
+/// dimensions.
+/// </summary>
+internal static class TiffHeader
+{
+    private const int EntrySize = 12;
+    private const ushort WidthTag = 256;
+    private const ushort HeightTag = 257;
+    private const ushort Short = 3;
+    private const ushort Long = 4;
+
+    /// <summary>Reads the first directory and counts the remaining directories.</summary>
+    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new ByteReader(bytes, littleEndian: bytes[0] == (byte)'I');
+        if (!reader.TryUInt32(4, out var first) || !reader.TryUInt16(first, out var entries))
+            return ProbeOutcome.Truncated(ImageFormat.Tiff);
+        if (first + 2L + (entries * EntrySize) > reader.Length) return ProbeOutcome.Truncated(ImageFormat.Tiff);
+        if (CameraRaw.IsRawTiff(reader, first)) return CameraRaw.Rejection;
+        if (ReadDimension(reader, first, WidthTag) is not { } width) return MissingDimension("width");
+        if (ReadDimension(reader, first, HeightTag) is not { } height) return MissingDimension("height");
+        if (DescribeUnsupported(TiffLayout.Read(bytes)) is { } kind)
+            return ProbeOutcome.UnsupportedVariant(kind, "save the image as RGB with LZW, Deflate or no compression");
+        return CountPages(reader, first) is { } pages
+            ? ProbeOutcome.Create(ImageFormat.Tiff, width, height, pages)
+            : ProbeOutcome.Damaged("The page directories of the TIFF file form a loop.");
+    }
+
+    /// <summary>
+    /// Describes a feature that the bundled libtiff does not support, or returns null if the image is readable.
+    /// </summary>
+    private static string? DescribeUnsupported(TiffLayout? layout) => layout switch
+    {
+        { Compression: 34712 or 33003 or 33005 } => "TIFF data compressed as JPEG 2000",
+        { Compression: 34925 } => "TIFF data compressed with LZMA",
+        { Compression: 50000 } => "TIFF data compressed with Zstandard",
+        { Compression: 34887 } => "TIFF data compressed with LERC",
+        { Compression: 34661 or 34715 } => "TIFF data compressed with JBIG",
+        { Compression: 50002 or 52546 } => "TIFF data compressed as JPEG XL",
+        { Photometric: TiffPhotometric.YCbCr, IsPlanar: true, IsSubsampled: true, IsJpeg: false } =>
+            "TIFF data with subsampled planar YCbCr",
+        _ => null,
+    };
+
+    private static ProbeOutcome MissingDimension(string side) =>
+        ProbeOutcome.Damaged($"The first page of the TIFF file does not specify a {side}.");
+
+    /// <summary>
+    /// Returns the value of the first entry with the given tag, as libtiff does. Returns null if the tag is missing or
+    /// is not an integer.
+    /// </summary>
+    private static uint? ReadDimension(ByteReader reader, long directory, ushort wanted) =>
+        FindEntry(reader, directory, wanted) is { } entry ? ReadValue(reader, entry) : null;
+
+    /// <summary>Returns the offset of the first entry with the given tag in a directory.</summary>
+    public static long? FindEntry(ByteReader reader, long directory, ushort wanted)
+    {
+        reader.TryUInt16(directory, out var entries);
+        for (var i = 0; i < entries; i++)
+        {
+            var entry = directory + 2 + (i * EntrySize);
+            if (!reader.TryUInt16(entry, out var tag)) break;
+            if (tag == wanted) return entry;
+        }
+        return null;
+    }
+
+    private static uint? ReadValue(ByteReader reader, long entry)
+    {
+        reader.TryUInt16(entry + 2, out var type);
+        if (type == Short && reader.TryUInt16(entry + 8, out var value)) return value;
+        return type == Long && reader.TryUInt32(entry + 8, out var longValue) ? longValue : null;
+    }
+
+    /// <summary>
+    /// Counts the pages, or returns null if the directory chain has a cycle. Uses Brent's cycle detection, which needs
+    /// constant memory: each directory is compared with a saved one, which is replaced at every power of two.
+    /// </summary>
+    private static int? CountPages(ByteReader reader, uint first)
+    {
+        var directory = first;
+        var held = first;
+        var pages = 1;
+        for (var next = ReadNextOffset(reader, directory); next != 0
+            && pages < ImageHeader.FramesCap; next = ReadNextOffset(reader, next))
+        {
+            if (next == held) return null;
+            if (int.IsPow2(pages++)) held = next;
+        }
+        return pages;
+    }
+
+    /// <summary>Returns the offset of the next directory, or 0 if there is none or it is truncated.</summary>
+    public static uint ReadNextOffset(ByteReader reader, uint directory) =>
+        reader.TryUInt16(directory, out var entries)
+        && reader.TryUInt32(directory + 2L + (entries * EntrySize), out var next)
+        && reader.TryUInt16(next, out _) ? next : 0;
+}
