@@ -42,7 +42,8 @@ public sealed class RouteTests
             Route.Choose(transform, facts with { HasDecoder = false, HasAvifEncoder = false }));
         Assert.Equal(
             new(RouteReason.SourceFile, RouteReason.Transparency),
-            Route.Choose(transform, facts with { IsRejected = true, Result = new(81) { HasAlpha = true } }));
+            Route.Choose(
+                transform, facts with { Rejection = RouteReason.SourceFile, Result = new(81) { HasAlpha = true } }));
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Probing;
-using Millrace.Imaging.Formats.Video;
+using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Imaging.Conversions;
@@ -21,40 +21,15 @@ public static class UnchangedSource
         && (transform.OrSource || transform.Format.Explicit is null
             || (transform.Format == source.Format && transform.Progressive == source.Progressive));
 
-    // This is an allowlist, so a new option prevents the replacement unless it is added here.
     private static bool ChangesNothing(Transform transform, ImageHeader source)
     {
         var (width, height) = (source.Width, source.Height);
         var plan = Geometry.PlanScale(transform, width, height) with { Density = 1 };
-        var rest = source.IsOpaque ? transform with { Background = null, Fill = null } : transform;
+        // These options have no effect on such a source at its own size.
+        var rest = transform with { Fit = Fit.Inside, KeepsHdr = transform.KeepsHdr && source.Hdr != HdrKind.None };
+        if (source.IsOpaque) rest = rest with { Background = null, Fill = null };
         return source.Shape is null && plan == new ScalePlan(width, height, width, height, width, height)
-            && transform.GetMaxOutputFrames(source.Format) >= source.Frames && transform.Metadata != MetadataPolicy.Keep
-            && (source.Progressive || !transform.Progressive) && Transform.None == rest with
-            {
-                Still = VideoStill.Default,
-                Width = null,
-                Height = null,
-                Fit = Fit.Inside,
-                MinWidth = null,
-                MinHeight = null,
-                SideLimit = null,
-                Density = 1,
-                Enlarge = false,
-                Gravity = Gravity.Center,
-                Centering = Centering.Exact,
-                AutoOrient = true,
-                Format = OutputFormat.Source,
-                OrFormats = default,
-                OrSource = false,
-                Quality = null,
-                BytesMax = null,
-                AutoQuality = null,
-                Progressive = false,
-                Effort = null,
-                Metadata = MetadataPolicy.Strip,
-                FramesMax = null,
-                KeepsDamaged = false,
-                KeepsHdr = transform.KeepsHdr && source.Hdr != HdrKind.None,
-            };
+            && transform.GetMaxOutputFrames(source.Format) >= source.Frames
+            && (source.Progressive || !transform.Progressive) && ConversionSteps.AllHave(StepTraits.KeepsSource, rest);
     }
 }

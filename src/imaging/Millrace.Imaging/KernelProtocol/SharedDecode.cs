@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Imaging.KernelProtocol;
@@ -48,7 +49,7 @@ public static class SharedDecode
     {
         // WebP is excluded because its decoder scales to the output size. GIF and TIFF are loaded by page.
         var isFit = source is { Format: ImageFormat.Jpeg or ImageFormat.Png or ImageFormat.Avif, Frames: 1 }
-            && transform is { Trim: null, Crop: null, Watermark: null, Format.IsAuto: false };
+            && !transform.Format.IsAuto && ConversionSteps.AllHave(StepTraits.SharesDecode, transform);
         if (!isFit) return null;
 
         // The header probe does not report the Exif orientation, so also check with the width and height swapped.

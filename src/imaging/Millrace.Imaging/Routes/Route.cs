@@ -45,7 +45,7 @@ public readonly record struct Route(RouteReason Scaling, RouteReason Encoding)
         var result = facts.Result ?? new(Geometry.GetResultSize(transform, size.Width, size.Height).Pixels);
         var scaling = CheckSource(facts) ?? CheckSteps(transform, facts)
             ?? CheckScale(transform, facts, plan, transform.Turn(area.Width, area.Height))
-            ?? (facts.IsRejected ? RouteReason.SourceFile : RouteReason.None);
+            ?? facts.Rejection;
         return new(
             scaling, CheckResult(transform, facts, result) ?? CheckEncoder(transform, facts) ?? RouteReason.None);
     }
@@ -60,16 +60,10 @@ public readonly record struct Route(RouteReason Scaling, RouteReason Encoding)
         _ => RouteReason.SourceFormat,
     };
 
-    // These options act before or during scaling. Every later step can fall back to libvips by itself.
-    private static RouteReason? CheckSteps(Transform transform, RouteFacts facts) => transform switch
-    {
-        not { Page: 0, Pages: 1, Thumbnail: false } => RouteReason.Animation,
-        not { Trim: null, Tilt: 0, AutoOrient: true, Interpolation: Interpolation.Lanczos3 } => RouteReason.Geometry,
-        { Crop.X: null } when (transform.CropGravity ?? transform.Gravity).IsDetected => RouteReason.Geometry,
-        { Metadata: MetadataPolicy.Keep } or { Color: ColorPolicy.Keep } => RouteReason.Metadata,
-        { KeepsDepth: true } when facts.Source.Format != ImageFormat.Jpeg => RouteReason.Metadata,
-        _ => null,
-    };
+    // A JPEG is always decoded to 8 bits, so it has no depth to keep.
+    private static RouteReason? CheckSteps(Transform transform, RouteFacts facts) => ConversionSteps.FindWithout(
+        StepTraits.ScalesPlanes,
+        facts.Source.Format == ImageFormat.Jpeg ? transform with { KeepsDepth = false } : transform)?.Reason;
 
     // Rounding to YCbCr changes colors by up to two levels, which is negligible only if the source or the output is
     // lossy. Only JPEG sources are known to be lossy.

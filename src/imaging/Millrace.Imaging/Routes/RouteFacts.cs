@@ -11,8 +11,8 @@ public sealed record RouteFacts(ImageHeader Source, ImageFormat Format)
     /// <summary>The result of <see cref="ContentHeuristics.IsGraphic"/>.</summary>
     public bool IsGraphic { get; init; }
 
-    /// <summary>Whether the decoder of the fast path has rejected the file.</summary>
-    public bool IsRejected { get; init; }
+    /// <summary>Why the image was not scaled as planes, once that is known.</summary>
+    public RouteReason Rejection { get; init; }
 
     /// <summary>The image to encode, or null before it exists.</summary>
     public ResultFacts? Result { get; init; }

@@ -32,7 +32,7 @@ public static class RouteReasons
         ("source_file", "the file is transparent, damaged or an unusual variant of its format"),
         ("animation", "the image is animated, or the request selects a page or a thumbnail"),
         ("not_reduced", "the image is enlarged, or keeps its size and its exact pixels"),
-        ("size", "the result has more than 4 megapixels"),
+        ("size", "the result has more than 4 megapixels, or exceeds another limit of the fast path"),
         ("geometry", "the request trims, tilts, ignores the orientation or selects a resampling filter"),
         ("metadata", "the request keeps all metadata, the color profile or the bit depth"),
         ("lossless_output", "the output is lossless"),
@@ -40,7 +40,7 @@ public static class RouteReasons
         ("transparency", "the AVIF result has an alpha channel"),
         ("graphic", "libwebp encodes text and gradients better"),
         ("encoder_option", "an encoder option, the effort or the quality needs it"),
-        ("missing_library", "an optional library is not installed"),
+        ("missing_library", "an optional library is not installed, or has failed"),
     ];
 
     /// <summary>Returns the name in metrics.</summary>

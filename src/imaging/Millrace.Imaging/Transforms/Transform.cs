@@ -3,18 +3,17 @@ using Millrace.Imaging.Formats.Video;
 namespace Millrace.Imaging.Transforms;
 
 /// <summary>
-/// The operations to apply to an image. Regardless of the parameter order, operations run in this order: orient, trim,
-/// crop, rotate, flip, scale, crop to the target size, filters (see <c>Effects</c> in the kernel), extend, padding,
-/// background, corners, watermarks, color conversion, encode.
+/// The operations to apply to an image. Regardless of the parameter order, they run in the order of the table in
+/// <c>ConversionSteps</c>.
 /// </summary>
 /// <remarks>
 /// Two canonical transforms are equal if and only if <see cref="ToString"/> returns the same text, which is used in
 /// cache keys and fingerprints. <see cref="TransformParser"/> validates all ranges and returns canonical transforms.
 /// Normalize any other instance with <see cref="CanonicalTransform"/>.
 /// <para>
-/// To add an option, add a property here, add a parameter to <see cref="TransformParameters"/>, and implement the
-/// option in the kernel. Tests fail if the parameter or the implementation is missing. Presets need no change. An
-/// imgproxy-style URL option is one more entry in <c>UrlOptionCatalogue</c>.
+/// To add an option, add a property here, a parameter to <see cref="TransformParameters"/>, and a row to that table.
+/// Tests fail if the parameter, the row or the implementation is missing. Presets need no change. An imgproxy-style URL
+/// option is one more entry in <c>UrlOptionCatalogue</c>.
 /// </para>
 /// </remarks>
 public sealed record Transform

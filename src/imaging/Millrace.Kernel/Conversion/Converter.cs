@@ -146,10 +146,11 @@ internal sealed class Converter
         using var gain =
             hasGain ? GainMapStage.Start(picture, GetArray(request.Source), transform, facts, _limits) : null;
         gain?.Follow(transform);
-        Effects.Apply(picture, transform);
-        var format = Encoder.ChooseBackgroundFormat(picture, transform, facts.Format);
-        Backdrop.Apply(picture, transform, format);
-        if (WatermarkStage.Apply(picture, gain, request, _limits, keepsDamaged) is { } failure) return failure;
+        var format = facts.Format;
+        var target = new StepTarget(
+            picture, transform, () => format = Encoder.ChooseBackgroundFormat(picture, transform, facts.Format),
+            () => WatermarkStage.Apply(picture, gain, request, _limits, keepsDamaged));
+        target.Apply(ConversionSteps.GetActive(transform));
         var made = gain?.Encode(picture, transform, facts)
             ?? Encoder.Encode(picture, transform, facts with { Format = format });
         if (!keepsDamaged) made = SourceReuse.Choose(made, picture, request, facts.Source);

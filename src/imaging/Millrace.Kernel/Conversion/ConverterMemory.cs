@@ -1,5 +1,6 @@
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Decode;
 using Millrace.Kernel.FastPath;
@@ -69,21 +70,7 @@ internal static class ConverterMemory
     private static int GetResultBytesPerPixel(Transform transform, ImageFormat format, bool hasAlpha) =>
         transform.OrFormats.Formats.Prepend(format)
             .Max(each => GetOutputBytesPerPixel(each, transform.Lossless, hasAlpha))
-        + GetExtraBytesPerPixel(transform);
-
-    // Returns the bytes per output pixel that are needed in addition to the encoder's memory.
-    private static int GetExtraBytesPerPixel(Transform transform)
-    {
-        var isEncodedAgain = !transform.OrFormats.IsEmpty || transform.AutoQuality is not null
-            || transform.BytesMax is not null;
-        // A watermark that can cover the whole image is composited onto a copy.
-        var covers = transform.GetWatermarks()
-            .Count(mark =>
-                mark is { Tiles: not null } or { Size: not null } or { Repeat: not Axes.None } or { Next: not null });
-        var isCopied = transform is { Tilt: not 0 } or { Corners: not null } or { Fill.Kind: not FillKind.Color };
-        bool[] copies = [isEncodedAgain, isCopied, transform.KeepsHdr];
-        return (copies.Count(isMade => isMade) + (covers * 2)) * Held;
-    }
+        + (ConversionSteps.CountCopies(transform) * Held);
 
     // Returns the size in bytes of the cropped region of all frames.
     private static long GetCropBytes(SourceImage source, Transform transform) =>

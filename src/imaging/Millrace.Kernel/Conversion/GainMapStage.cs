@@ -38,11 +38,8 @@ internal sealed class GainMapStage(WorkingImage map, GainCoding coding, double d
     public static GainMapStage? Start(
         WorkingImage picture, byte[] source, Transform transform, RouteFacts facts, ImageLimits limits)
     {
-        if (facts.Format != ImageFormat.Jpeg
-            || transform is not { Tilt: 0, Grayscale: false, Tones: null, OrFormats.IsEmpty: true })
-        {
+        if (facts.Format != ImageFormat.Jpeg || !ConversionSteps.AllHave(StepTraits.KeepsGainMap, transform))
             return null;
-        }
         try
         {
             var orientation = transform.AutoOrient ? facts.Source.Shape?.Orientation : null;
@@ -60,9 +57,10 @@ internal sealed class GainMapStage(WorkingImage map, GainCoding coding, double d
     /// <summary>Applies the blurs, the canvas and the corners of a transform.</summary>
     public void Follow(Transform transform)
     {
-        Effects.Apply(map, transform with { Sharpen = 0, Unsharp = null });
         var corners = transform.Corners is { } rounded ? rounded with { Color = null } : null;
-        Backdrop.Apply(map, transform with { Background = Neutral, Fill = null, Corners = corners }, ImageFormat.Jpeg);
+        var neutral = transform with { Background = Neutral, Fill = null, Corners = corners };
+        new StepTarget(map, neutral, () => ImageFormat.Jpeg)
+            .Apply(ConversionSteps.GetActive(transform).Where(step => step.ChangesGainMap));
     }
 
     /// <summary>Removes the gain under a watermark, in proportion to its opacity.</summary>

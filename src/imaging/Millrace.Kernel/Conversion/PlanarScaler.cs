@@ -18,26 +18,20 @@ namespace Millrace.Kernel.Conversion;
 /// </summary>
 internal static class PlanarScaler
 {
-    /// <summary>Returns null if the decoder does not support the file.</summary>
-    /// <param name="shared">The decode cache of the source image, or null for a single result.</param>
-    public static IPlanarSource? Open(byte[] bytes, ImageHeader header, DecodeCache? shared) => header.Format switch
-    {
-        ImageFormat.Jpeg => JpegSource.Open(bytes, header, shared),
-        ImageFormat.Png => PngSource.Open(bytes, header),
-        ImageFormat.Webp => WebpSource.Open(bytes, header),
-        _ => ExternalCodecs.CanRead(header.Format) ? HeifSource.Open(bytes, header) : null,
-    };
-
     /// <summary>Decodes and scales the source image, and converts it to sRGB.</summary>
+    /// <param name="shared">The decode cache of the source image, or null for a single result.</param>
     /// <param name="isAllowed">Returns whether the result is within the limits.</param>
-    /// <returns>Null if the image or the transform cannot be processed. libvips then reports the reason, if
-    /// any.</returns>
-    public static WorkingImage? Scale(
-        IPlanarSource source, Transform transform, RouteFacts facts, IReadOnlyList<FaceBox> faces,
-        Func<ScalePlan, bool> isAllowed)
+    /// <returns>The image, or the reason to leave it to libvips, which reports any error.</returns>
+    public static (WorkingImage? Picture, RouteReason Reason) Scale(
+        byte[] bytes, DecodeCache? shared, Transform transform, RouteFacts facts, IReadOnlyList<FaceBox> faces,
+        Func<IPlanarSource, ScalePlan, bool> isAllowed)
     {
-        if (source.Size != facts.Source.GetOrientedSize(autoOrient: true)) return null;
-        if (Geometry.GetCropRegion(transform, source.Size.Width, source.Size.Height) is not { } area) return null;
+        if (Route.Choose(transform, facts) is { ScalesPlanes: false } route) return (null, route.Scaling);
+        var source = Open(bytes, facts.Source, shared);
+        if (source is null || source.Size != facts.Source.GetOrientedSize(autoOrient: true))
+            return (null, RouteReason.SourceFile);
+        if (Geometry.GetCropRegion(transform, source.Size.Width, source.Size.Height) is not { } area)
+            return (null, RouteReason.Geometry);
         var plan = DecodeSize.PlanUpright(transform, area.Width, area.Height).Plan;
         var turned = transform.Turn(area.Width, area.Height);
         var toScaled = Matrix3x2.CreateTranslation(-area.X, -area.Y)
@@ -48,13 +42,29 @@ internal static class PlanarScaler
             Matrix3x2.CreateScale(source.Size.Width, source.Size.Height) * toScaled,
             (plan.ScaledWidth, plan.ScaledHeight), (plan.CropWidth, plan.CropHeight));
         var framing = Frame(transform, facts, plan, area, subject);
-        if (!isAllowed(plan) || source.Resize(framing) is not { } planes) return null;
+        if (!isAllowed(source, plan)) return (null, RouteReason.Size);
+        if (source.Resize(framing) is not { } planes) return (null, RouteReason.SourceFile);
         var picture = new WorkingImage(planes)
         {
             SourceSize = source.Size,
             FromSource = toScaled * Matrix3x2.CreateTranslation(-framing.Place.X, -framing.Place.Y),
             Faces = faces,
         };
+        return (Finish(picture, source, transform, facts, plan), RouteReason.None);
+    }
+
+    // Returns null if the decoder does not support the file.
+    private static IPlanarSource? Open(byte[] bytes, ImageHeader header, DecodeCache? shared) => header.Format switch
+    {
+        ImageFormat.Jpeg => JpegSource.Open(bytes, header, shared),
+        ImageFormat.Png => PngSource.Open(bytes, header),
+        ImageFormat.Webp => WebpSource.Open(bytes, header),
+        _ => ExternalCodecs.CanRead(header.Format) ? HeifSource.Open(bytes, header) : null,
+    };
+
+    private static WorkingImage Finish(
+        WorkingImage picture, IPlanarSource source, Transform transform, RouteFacts facts, ScalePlan plan)
+    {
         try
         {
             if (transform.Metadata == MetadataPolicy.Copyright) picture.Notices = source.ReadNotices();
@@ -76,7 +86,8 @@ internal static class PlanarScaler
     {
         var isSmart = transform.Gravity.IsDetected && subject is null
             && (plan.CropWidth, plan.CropHeight) != (plan.ScaledWidth, plan.ScaledHeight);
-        var sampling = !isSmart && EndsWithScaling(transform, plan) && Route.Choose(transform, facts).EncodesPlanes
+        var sampling = !isSmart && ConversionSteps.AllHave(StepTraits.SubsamplesEarly, transform, plan)
+            && Route.Choose(transform, facts).EncodesPlanes
             ? PlanarEncoder.GetSampling(Encoder.ForContent(transform, facts), facts)
             : 1;
         if (isSmart) plan = plan with { CropWidth = plan.ScaledWidth, CropHeight = plan.ScaledHeight };
@@ -85,10 +96,4 @@ internal static class PlanarScaler
             transform.Centering);
         return new(plan, place, sampling) { Crop = area, Rotate = transform.Rotate, Flip = transform.Flip };
     }
-
-    // Returns whether no later step needs the chroma at full resolution. Automatic quality may disable subsampling.
-    private static bool EndsWithScaling(Transform transform, ScalePlan plan) =>
-        (plan.CanvasWidth, plan.CanvasHeight, plan.Padding) == (plan.CropWidth, plan.CropHeight, default(Padding))
-        && transform is { Corners: null, Watermark: null, AutoQuality: null, OrFormats.IsEmpty: true }
-        && !Effects.ChangesColors(transform);
 }

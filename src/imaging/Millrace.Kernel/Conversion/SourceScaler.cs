@@ -7,6 +7,7 @@ using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Decode;
 using Millrace.Kernel.Encode;
+using Millrace.Kernel.FastPath;
 using Millrace.Kernel.Operations;
 using Millrace.Kernel.Pixels;
 
@@ -34,7 +35,7 @@ internal sealed class SourceScaler(
     public RouteFacts GetFacts(Transform transform) => new(Header, transform.GetOutputFormat(header.Format))
     {
         IsGraphic = ContentHeuristics.IsGraphic(bytes.Length, header),
-        IsRejected = keepsDamaged,
+        Rejection = keepsDamaged ? RouteReason.SourceFile : RouteReason.None,
         Frames = Math.Min(header.Frames, transform.GetMaxOutputFrames(header.Format)),
         HasDecoder = OptionalCodecs.Accelerators.Any(codec => !codec.IsEncoder && codec.Format == header.Format),
         HasAvifEncoder = OptionalCodecs.IsWorking(OptionalCodec.FastAvifOutput),
@@ -57,20 +58,15 @@ internal sealed class SourceScaler(
     {
         var facts = GetFacts(transform);
         if (header.Format.IsVector()) return (Render(transform, facts.Format, faces), facts);
-        return Route.Choose(transform, facts).ScalesPlanes && ScalePlanes(transform, facts, faces) is { } planes
-            ? (planes, facts)
-            : (ScaleWithLibvips(transform, facts, faces), facts with { IsRejected = true });
+        var (planes, reason) = PlanarScaler.Scale(bytes, pixels, transform, facts, faces, IsAllowed);
+        return (planes ?? ScaleWithLibvips(transform, facts, faces), facts with { Rejection = reason });
+
+        bool IsAllowed(IPlanarSource source, ScalePlan plan) => CheckOutputSize(
+            plan, frames: 1, facts.Format, size => ConverterMemory.Estimate(source, transform, facts.Format, size))
+            is null;
     }
 
     public void Dispose() => _sources.ForEach(source => source.Dispose());
-
-    private WorkingImage? ScalePlanes(Transform transform, RouteFacts facts, IReadOnlyList<FaceBox> faces)
-    {
-        if (PlanarScaler.Open(bytes, Header, pixels) is not { } source) return null;
-        long Estimate(long result) => ConverterMemory.Estimate(source, transform, facts.Format, result);
-        return PlanarScaler.Scale(
-            source, transform, facts, faces, plan => CheckOutputSize(plan, frames: 1, facts.Format, Estimate) is null);
-    }
 
     private WorkingImage ScaleWithLibvips(Transform transform, RouteFacts facts, IReadOnlyList<FaceBox> faces)
     {

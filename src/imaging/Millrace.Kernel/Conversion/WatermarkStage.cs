@@ -11,14 +11,14 @@ namespace Millrace.Kernel.Conversion;
 /// <summary>Draws the watermarks of a request, and tells their failures from those of the source image.</summary>
 internal static class WatermarkStage
 {
-    /// <summary>Returns the failure, or null.</summary>
-    public static ConversionOutcome? Apply(
+    /// <exception cref="ImageDecodeException">The source image or a watermark cannot be read.</exception>
+    public static void Apply(
         WorkingImage picture, GainMapStage? gain, ConversionRequest request, ImageLimits limits, bool keepsDamaged)
     {
-        if (request.Transform.Watermark is null) return null;
         // Decode the source image first so that any later failure can be attributed to a watermark.
         picture.Materialize();
-        if (TiffWarnings.DamageDetected && !keepsDamaged) return VipsFailures.Damaged;
+        if (TiffWarnings.DamageDetected && !keepsDamaged)
+            throw new ImageDecodeException(ConversionFailure.Damaged, VipsFailures.Damaged.Reason);
 
         var (images, index) = (WatermarkImages.Unpack(request.Watermark.Span), 0);
         foreach (var watermark in request.Transform.GetWatermarks())
@@ -27,10 +27,8 @@ internal static class WatermarkStage
             var bytes = watermark.IsText ? [] : images[Math.Min(index++, images.Count - 1)];
             if (Draw(picture, gain, watermark, bytes, request.Transform.Centering, limits) is not { } reason) continue;
             TiffWarnings.DamageDetected = false;
-            return ConversionOutcome.From(ConversionFailure.WatermarkUnreadable, reason);
+            throw new ImageDecodeException(ConversionFailure.WatermarkUnreadable, reason);
         }
-
-        return null;
     }
 
     // Returns the reason for a failure, or null.

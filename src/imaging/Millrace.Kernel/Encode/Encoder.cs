@@ -100,8 +100,9 @@ internal static class Encoder
         {
             // A streamed source can be read only once, but both encoders may need the pixels.
             picture.Materialize();
-            if (PlanarEncoder.Encode(picture, transform, facts) is { } bytes) return new(bytes, facts.Format, route);
-            route = route with { Encoding = RouteReason.Size };
+            var (file, reason) = PlanarEncoder.Encode(picture, transform, facts);
+            if (file is not null) return new(file, facts.Format, route);
+            route = route with { Encoding = reason };
         }
         return new(VipsEncoder.Encode(picture, transform, facts.Format), facts.Format, route);
 

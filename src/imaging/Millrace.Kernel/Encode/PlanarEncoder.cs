@@ -27,12 +27,12 @@ internal static class PlanarEncoder
 
     /// <summary>Encodes an image for which <see cref="Route.EncodesPlanes"/> is true.</summary>
     /// <param name="picture">Planes, or a libvips image in memory.</param>
-    /// <returns>Null if the result would exceed the encoder's limits.</returns>
-    public static byte[]? Encode(WorkingImage picture, Transform transform, RouteFacts facts)
+    /// <returns>The file, or the reason to leave the image to libvips.</returns>
+    public static (byte[]? File, RouteReason Reason) Encode(WorkingImage picture, Transform transform, RouteFacts facts)
     {
         var (quality, notices) = (GetQuality(transform, facts.Format), picture.Notices ?? CopyrightNotices.None);
-        if (picture.Frames > 1) return WebpWriter.WriteAnimation(picture, quality, notices);
-        if (picture.HasAlpha) return WebpWriter.WriteTransparent(picture, quality, notices);
+        if (picture.Frames > 1) return FromWebp(WebpWriter.WriteAnimation(picture, quality, notices));
+        if (picture.HasAlpha) return FromWebp(WebpWriter.WriteTransparent(picture, quality, notices));
         var sampling = GetSampling(transform, facts);
         using var converted = picture.Planes is not { } planes ? PlaneConversion.FromImage(picture.Image, sampling)
             : planes.Sampling < sampling && !planes.IsGray ? planes.Subsample()
@@ -41,14 +41,18 @@ internal static class PlanarEncoder
         var isOptimised = EncodingDefaults.JpegCoding(effort) == JpegCoding.Optimised;
         return facts.Format switch
         {
-            ImageFormat.Jpeg =>
+            ImageFormat.Jpeg => (
                 JpegNotices.Add(PlanesEncoder.Encode(image, quality, isOptimised, transform.Progressive), notices),
-            ImageFormat.Webp => WebpWriter.Write(image, quality, notices),
+                RouteReason.None),
+            ImageFormat.Webp => FromWebp(WebpWriter.Write(image, quality, notices)),
             _ => AomEncoder.Encode(image, quality, effort, facts.IsGraphic) is { } data
-                ? AvifWriter.Write(data, image, notices)
-                : null,
+                ? (AvifWriter.Write(data, image, notices), RouteReason.None)
+                : (null, RouteReason.MissingLibrary),
         };
     }
+
+    private static (byte[]? File, RouteReason Reason) FromWebp(byte[]? file) =>
+        (file, file is null ? RouteReason.Size : RouteReason.None);
 
     private static int GetQuality(Transform transform, ImageFormat format) =>
         transform.Quality ?? format.Encoder().Quality!.Value;

@@ -1,8 +1,8 @@
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Heif;
+using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Decode;
-using Millrace.Kernel.Operations;
 using Millrace.Kernel.Pixels;
 using NetVips;
 
@@ -35,7 +35,7 @@ internal static class VipsEncoder
             ImageFormat.Avif => EncodeAvif(image, transform, effort, keep),
             ImageFormat.Gif => image.GifsaveBuffer(
                 effort: EncodingDefaults.GifEffort(effort), interlace: transform.Progressive,
-                reuse: AddsNoColors(picture, transform), keep: keep),
+                reuse: ConversionSteps.AllHave(StepTraits.KeepsPalette, transform, picture.Plan), keep: keep),
             ImageFormat.Tiff => image.TiffsaveBuffer(
                 compression: Enums.ForeignTiffCompression.Deflate,
                 predictor: Enums.ForeignTiffPredictor.Horizontal, keep: keep),
@@ -73,12 +73,6 @@ internal static class VipsEncoder
         if (hdr is not null) AvifColor.Declare(avif, hdr);
         return avif;
     }
-
-    // The palette of a GIF source can then be used again, so that unchanged parts of an animation stay unchanged.
-    private static bool AddsNoColors(WorkingImage picture, Transform transform) =>
-        picture.Plan is { } plan && (plan.CropWidth, plan.CropHeight) == (picture.Width, picture.Height)
-        && transform is { Background: null, Fill: null, Corners: null, Watermark: null, Tilt: 0, Sharpen: 0 }
-        && !Effects.ChangesColors(transform);
 
     // Returns whether chroma subsampling is disabled, using the same rule as libvips uses for AVIF.
     private static bool UsesFullChroma(Subsampling subsampling, int? quality) =>

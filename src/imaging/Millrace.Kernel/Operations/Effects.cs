@@ -5,10 +5,7 @@ using NetVips;
 
 namespace Millrace.Kernel.Operations;
 
-/// <summary>
-/// Applies filters to each frame in this order: grayscale, area blur, face blur, blur, progressive blur, sharpen,
-/// unsharp mask, tone adjustments, pixelate.
-/// </summary>
+/// <summary>Blurs, sharpens and pixelates each frame.</summary>
 internal static class Effects
 {
     // The multiple of sigma by which visible colors are spread into transparent areas before sharpening. The sharpen
@@ -17,56 +14,21 @@ internal static class Effects
 
     private const int ExactSigmaMax = 100;
 
-    public static void Apply(WorkingImage picture, Transform transform)
-    {
-        // Collect the filters first, so that the image is copied to memory only if at least one filter applies.
-        var filters = GetFilters(picture, transform).ToList();
-        if (filters.Count == 0) return;
-        picture.Materialize();
-        foreach (var filter in filters) filter();
-    }
-
-    /// <summary>
-    /// Returns whether the transform has a filter other than sharpening, which changes only the luma.
-    /// </summary>
-    public static bool ChangesColors(Transform transform) =>
-        transform is not { Grayscale: false, Unsharp: null, Tones: null }
-            or not { BlurAreas: null, BlurFaces: 0, Blur: 0, ProgressiveBlur: null, Pixelate: 0 };
-
-    private static IEnumerable<Action> GetFilters(WorkingImage picture, Transform transform)
-    {
-        if (transform.Grayscale) yield return () => picture.Apply(image => image.Colourspace(Enums.Interpretation.Bw));
-        if (transform.BlurAreas is { } areas) yield return () => Blurring.Apply(picture, areas);
-        if (transform.BlurFaces > 0) yield return () => Blurring.ApplyToFaces(picture, transform.BlurFaces);
-        if (transform.Blur > 0) yield return () => Blur(picture, (double)transform.Blur);
-        if (transform.ProgressiveBlur is { } blur)
-            yield return () => picture.ApplyToFrames(image => Blurring.Apply(image, blur));
-        if (transform.Sharpen > 0) yield return () => Sharpen(picture, (double)transform.Sharpen);
-        if (GetUnsharpMask(picture, transform) is { } mask) yield return () => Sharpen(picture, mask);
-        if (transform.Tones is { } tones) yield return () => ColorAdjustments.Apply(picture, tones);
-        if (transform.Pixelate > 0) yield return () => Pixelate(picture, transform.Pixelate);
-    }
-
-    private static Unsharp? GetUnsharpMask(WorkingImage picture, Transform transform) =>
-        transform.Unsharp is { } mask && (mask.Always || (transform.Sharpen == 0 && picture.IsDownscaled))
-            ? mask
-            : null;
-
-    private static void Blur(WorkingImage picture, double sigma) =>
+    public static void Blur(WorkingImage picture, double sigma) =>
         picture.ApplyToFrames(image => sigma > ExactSigmaMax
             ? Blurring.BlurCoarsely(image, sigma, image.Width, image.Height)
             : WithPremultipliedAlpha(image, x => x.Gaussblur(sigma)));
 
-    private static void Pixelate(WorkingImage picture, int side) =>
+    public static void Pixelate(WorkingImage picture, int side) =>
         picture.ApplyToFrames(image => WithPremultipliedAlpha(image, x => Pixelate(x, side)));
 
-    private static void Sharpen(WorkingImage picture, double sigma)
+    public static void Sharpen(WorkingImage picture, double sigma)
     {
         if (picture.Planes is { } planes) LumaSharpener.Apply(planes.Planes[0], sigma);
         else picture.ApplyToFrames(image => Sharpen(image, sigma, colors => SharpenOpaque(colors, sigma)));
     }
 
-    private static void Sharpen(WorkingImage picture, Unsharp mask) =>
+    public static void Sharpen(WorkingImage picture, Unsharp mask) =>
         picture.ApplyToFrames(image => Sharpen(image, 1, colors => SharpenOpaque(colors, mask)));
 
     // Sharpening reads neighboring pixels, so transparent pixels are first filled with nearby visible colors.
