@@ -29,7 +29,7 @@ simulate() {
 drills() {
   need_dotnet
   case "${1:-}" in
-    kernel-kill | poison | stop | docs | upgrade) ;;
+    kernel-kill | poison | stop | docs | upgrade | upgrade-0.[2-4]) ;;
     *) region_drills "$@" ;;
   esac
   local name
@@ -40,12 +40,10 @@ drills() {
       poison) drill_tests '*FaultTests' ;;
       stop) drill_tests '*EndTests' ;;
       docs) prepare_machines; drills/machines/run docs/operate/{regions,runbook,security,backup,upgrade}.md ;;
-      upgrade)
-        prepare_machines
-        upgrade_drill 0.2 c95931dc docs/region.md
-        upgrade_drill 0.3 d34eade1 docs/operate/regions.md
-        upgrade_drill 0.4 c3ffbf79 docs/operate/regions.md
-        ;;
+      upgrade) drills upgrade-0.{2,3,4} ;;
+      upgrade-0.2) upgrade_drill 0.2 c95931dc docs/region.md ;;
+      upgrade-0.3) upgrade_drill 0.3 d34eade1 docs/operate/regions.md ;;
+      upgrade-0.4) upgrade_drill 0.4 c3ffbf79 docs/operate/regions.md ;;
       *) die "'$name' is a region drill and cannot be combined with single-service drills" ;;
     esac
   done
@@ -84,6 +82,7 @@ prepare_machines() {
 # upgrade_drill RELEASE COMMIT PAGE: sets up a region with a release and its own manual, and upgrades it.
 upgrade_drill() {
   local source=artifacts/releases/$1
+  prepare_machines
   if [ ! -x "$source/program/kernel/Millrace.Kernel" ]; then
     git cat-file -e "$2^{commit}" || die "release $1 is not in this clone; run git fetch --unshallow"
     say "building release $1"
