@@ -28,6 +28,9 @@ internal sealed class FeedServer : IAsyncDisposable
     /// <summary>Whether the server accepts requests but never responds.</summary>
     public bool IsSilent { get; set; }
 
+    /// <summary>A snapshot waits for this task after its first page.</summary>
+    public Task SnapshotPause { get; set; } = Task.CompletedTask;
+
     public int Calls { get; private set; }
 
     public static async Task<FeedServer> StartAsync(MemoryFeed? feed = null)
@@ -43,7 +46,10 @@ internal sealed class FeedServer : IAsyncDisposable
     }
 
     /// <summary>Creates a feed client that tries the given addresses in order.</summary>
-    public static HttpIdentityFeed Client(IdentityTestDirectory folder, params string[] addresses)
+    public static HttpIdentityFeed Client(IdentityTestDirectory folder, params string[] addresses) =>
+        Client(folder, TimeProvider.System, addresses);
+
+    public static HttpIdentityFeed Client(IdentityTestDirectory folder, TimeProvider time, params string[] addresses)
     {
         var file = Path.Combine(folder.Path, "secret");
         File.WriteAllText(file, Secret + "\n");
@@ -51,7 +57,7 @@ internal sealed class FeedServer : IAsyncDisposable
         {
             Addresses = addresses,
             SecretFile = file,
-        }), TimeProvider.System);
+        }), time);
     }
 
     public async ValueTask DisposeAsync() => await _app.DisposeAsync();
@@ -114,6 +120,7 @@ internal sealed class FeedServer : IAsyncDisposable
             }
             await context.Response.Body.WriteAsync(line, cancellationToken);
             sent += line.Length;
+            await SnapshotPause.WaitAsync(cancellationToken);
         }
     }
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Time.Testing;
 using Millrace.Core.Identity;
 using Millrace.Identity.Feed;
 using Millrace.Testing;
@@ -73,6 +74,34 @@ public sealed class HttpIdentityFeedTests : IDisposable
         {
             server.CutsAfter = cut;
             await Assert.ThrowsAsync<IdentityFeedException>(() => PagesAsync(feed));
+        }
+    }
+
+    [Fact]
+    public async Task Snapshot_WhenManagementAlwaysPauses_SucceedsOnALaterAttempt()
+    {
+        await using var server = await FeedServer.StartAsync(CreateFeed(15));
+        server.Feed.PageEntries = 10;
+        var time = new FakeTimeProvider();
+        using var feed = FeedServer.Client(_folder, time, server.Address);
+
+        await Assert.ThrowsAsync<IdentityFeedException>(ReadWithPauseAsync);
+        await Assert.ThrowsAsync<IdentityFeedException>(ReadWithPauseAsync);
+        Assert.True((await ReadWithPauseAsync()).IsLast);
+        // After a success, a hung replica is detected as quickly as before.
+        await Assert.ThrowsAsync<IdentityFeedException>(ReadWithPauseAsync);
+
+        async Task<IdentityPage> ReadWithPauseAsync()
+        {
+            var pause = new TaskCompletionSource();
+            server.SnapshotPause = pause.Task;
+            await using var pages = feed.ReadSnapshotAsync(Edge, Cancel).GetAsyncEnumerator(Cancel);
+            await pages.MoveNextAsync();
+            var second = pages.MoveNextAsync();
+            time.Advance(TimeSpan.FromSeconds(8));
+            pause.SetResult();
+            await second;
+            return pages.Current;
         }
     }
 

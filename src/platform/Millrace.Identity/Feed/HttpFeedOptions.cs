@@ -28,8 +28,9 @@ public sealed record HttpFeedOptions
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Timeout for receiving data from the management service, in addition to any long-poll wait. Range: 50 ms to 1
-    /// min. Default: 3 s.
+    /// Timeout for receiving data from the management service, in addition to any long-poll wait. Each snapshot that
+    /// stalls extends the timeout of the next attempt by this value, up to 10 times the value. Range: 50 ms to 1 min.
+    /// Default: 3 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.050", "00:01:00")]
     public TimeSpan SilenceTimeout { get; init; } = TimeSpan.FromSeconds(3);

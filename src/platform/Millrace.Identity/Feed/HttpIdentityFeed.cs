@@ -19,6 +19,7 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
 {
     private const int ConnectionsMax = 16;
     private const int HeaderKilobytesMax = 16;
+    private const int StalledSnapshotsMax = 9;
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1);
 
     // A batch of purges waits for management's write lock, and a timeout would make the edge send it again.
@@ -33,6 +34,7 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
     private readonly string _authorization;
     private readonly HttpMessageInvoker _http;
     private int _addressIndex;
+    private int _stalledSnapshots;
 
     /// <summary>Reads the secret file. Does not open a connection.</summary>
     public HttpIdentityFeed(IOptions<HttpFeedOptions> options, TimeProvider time)
@@ -53,17 +55,27 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
     public async IAsyncEnumerable<IdentityPage> ReadSnapshotAsync(
         IdentityReader reader, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        // A pause discards all pages read so far, so with a fixed timeout, a busy service might never finish.
+        var extraWait = _options.SilenceTimeout * Math.Min(Volatile.Read(ref _stalledSnapshots), StalledSnapshotsMax);
         using var answer = await OpenAsync(
-            new(IdentityProtocol.SnapshotPath + IdentityProtocol.BuildQuery(reader)), TimeSpan.Zero, cancellationToken);
+            new(IdentityProtocol.SnapshotPath + IdentityProtocol.BuildQuery(reader)), extraWait, cancellationToken);
         var lines = new LineReader(await answer.Response.Content.ReadAsStreamAsync(cancellationToken));
         var isWhole = false;
-        while (!isWhole)
+        try
         {
-            var text = await ReadAsync(lines, answer);
-            var page = GetValueOrThrow(IdentitySerializer.ReadPage(text), answer.Address);
-            isWhole = page.IsLast;
-            yield return page;
-            answer.Silence.Restart();
+            while (!isWhole)
+            {
+                var text = await ReadAsync(lines, answer);
+                var page = GetValueOrThrow(IdentitySerializer.ReadPage(text), answer.Address);
+                isWhole = page.IsLast;
+                yield return page;
+                answer.Silence.Restart();
+            }
+        }
+        finally
+        {
+            if (isWhole) Volatile.Write(ref _stalledSnapshots, 0);
+            else if (answer.Silence.IsTimedOut) Interlocked.Increment(ref _stalledSnapshots);
         }
     }
 
