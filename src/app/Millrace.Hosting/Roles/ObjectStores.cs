@@ -58,5 +58,7 @@ internal static class ObjectStores
     {
         public string? NotReadyReason =>
             health.NotReadyReason is { } reason ? "The object store is not ready: " + reason : null;
+
+        public bool IsShared => true;
     }
 }

@@ -24,6 +24,12 @@ public static class HealthEndpoints
         Map(routes, [HttpMethods.Get], context => WriteReadinessAsync(context, getNotReadyReason()), []);
 
     /// <summary>
+    /// Returns whether a readiness request asks only for the process's own state. Load balancers do so, because an
+    /// outage of a shared dependency would otherwise remove all replicas at once.
+    /// </summary>
+    public static bool IsLocalScope(HttpRequest request) => request.Query["scope"] == "local";
+
+    /// <summary>
     /// Responds with 200 if the service is ready (the reason is null), or with 503 and the reason as plain text.
     /// </summary>
     public static Task WriteReadinessAsync(HttpContext context, string? notReadyReason)

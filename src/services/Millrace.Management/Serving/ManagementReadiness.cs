@@ -12,12 +12,13 @@ internal sealed class ManagementReadiness(DatabaseConnector database, Draining d
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
 
     public async Task HandleAsync(HttpContext context) =>
-        await HealthEndpoints.WriteReadinessAsync(context, await FindNotReadyReasonAsync(context.RequestAborted));
+        await HealthEndpoints.WriteReadinessAsync(context, await FindNotReadyReasonAsync(context));
 
-    private async Task<string?> FindNotReadyReasonAsync(CancellationToken cancellationToken)
+    private async Task<string?> FindNotReadyReasonAsync(HttpContext context)
     {
         if (draining.IsDraining) return "The server is shutting down.";
-        return await IsDatabaseReachableAsync(cancellationToken) ? null : "The database is not responding.";
+        if (HealthEndpoints.IsLocalScope(context.Request)) return null;
+        return await IsDatabaseReachableAsync(context.RequestAborted) ? null : "The database is not responding.";
     }
 
     private async Task<bool> IsDatabaseReachableAsync(CancellationToken cancellationToken)

@@ -146,9 +146,11 @@ public sealed class ApiKeyCallerSourceTests
         await using var server = await KeyServer.StartAsync(feed);
 
         using var ready = await server.SendAsync(HttpMethod.Get, "/health/ready", null);
+        using var local = await server.SendAsync(HttpMethod.Get, "/health/ready?scope=local", null);
         using var answer = await server.ConvertAsync(KeyServer.Own);
 
         await ready.ProblemAsync(503, "identity-unavailable");
+        await local.ProblemAsync(503, "identity-unavailable");
         await answer.ProblemAsync(503, "identity-unavailable");
         feed.IsDown = false;
         await server.UntilAsync(KeyServer.Own, HttpStatusCode.OK);

@@ -151,11 +151,36 @@ public sealed class HealthTests
         Assert.Equal(HttpStatusCode.OK, after.StatusCode);
     }
 
+    [Fact]
+    public async Task LocalReady_WhenConversionsFail_Returns200UntilShutdown()
+    {
+        await using var server = await EdgeServer.StartAsync(Converters.Failing(ConversionFailure.NoKernel));
+
+        await (await GetAsync(server, "/health/ready")).ProblemAsync(503, "trial-failed");
+        Assert.Equal(HttpStatusCode.OK, (await GetAsync(server, "/health/ready?scope=local")).StatusCode);
+        server.App.Lifetime.StopApplication();
+        await (await GetAsync(server, "/health/ready?scope=local")).ProblemAsync(503, "stopping");
+    }
+
+    [Theory]
+    [InlineData(true, HttpStatusCode.OK)]
+    [InlineData(false, HttpStatusCode.ServiceUnavailable)]
+    public async Task LocalReady_IgnoresOnlySharedDependencies(bool isShared, HttpStatusCode expected)
+    {
+        await using var server = await EdgeServer.StartAsync(
+            services => services.AddSingleton<IReadinessCheck>(new FakeCheck(() => "It has failed.", isShared)));
+
+        await (await GetAsync(server, "/health/ready")).ProblemAsync(503, "part-not-ready");
+        Assert.Equal(expected, (await GetAsync(server, "/health/ready?scope=local")).StatusCode);
+    }
+
     private static Task<HttpResponseMessage> GetAsync(EdgeServer server, string path) =>
         server.Client.GetAsync(path, TestContext.Current.CancellationToken);
 
-    private sealed class FakeCheck(Func<string?> reason) : IReadinessCheck
+    private sealed class FakeCheck(Func<string?> reason, bool isShared = false) : IReadinessCheck
     {
         public string? NotReadyReason => reason();
+
+        public bool IsShared => isShared;
     }
 }

@@ -21,18 +21,20 @@ internal sealed class EdgeReadiness(
 
     /// <summary>
     /// Returns 200 if identity data is available, all dependencies are ready and conversions succeed. Otherwise,
-    /// returns 503 with the reason. An edge that fails this check should receive no traffic.
+    /// returns 503 with the reason. With <c>scope=local</c>, shared dependencies and conversions are not checked.
     /// </summary>
-    public async Task HandleAsync(HttpContext context) =>
-        await HealthEndpoints.WriteReadinessAsync(context, await FindProblemAsync(context.RequestAborted));
+    public async Task HandleAsync(HttpContext context) => await HealthEndpoints.WriteReadinessAsync(
+        context, await FindProblemAsync(HealthEndpoints.IsLocalScope(context.Request), context.RequestAborted));
 
-    private async Task<Problem?> FindProblemAsync(CancellationToken cancellationToken)
+    private async Task<Problem?> FindProblemAsync(bool isLocal, CancellationToken cancellationToken)
     {
         if (draining.IsDraining) return Stopping;
         // When API keys are disabled, there is no identity data to check.
         if (known?.Freshness < IdentityFreshness.Late) return Problem.Create(ProblemKinds.IdentityUnavailable);
-        if (parts.Select(part => part.NotReadyReason).FirstOrDefault(reason => reason is not null) is { } missing)
+        var reasons = parts.Where(part => !(isLocal && part.IsShared)).Select(part => part.NotReadyReason);
+        if (reasons.FirstOrDefault(reason => reason is not null) is { } missing)
             return Problem.Create(ProblemKinds.PartNotReady, missing);
+        if (isLocal) return null;
         var stalled = progress.GetStallDuration();
         if (stalled > options.Value.StallTimeout)
         {

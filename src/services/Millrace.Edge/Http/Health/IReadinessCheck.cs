@@ -10,4 +10,9 @@ public interface IReadinessCheck
     /// A message for operators that explains why the dependency is not ready, or null if it is ready. Must not block.
     /// </summary>
     string? NotReadyReason { get; }
+
+    /// <summary>
+    /// Whether all edges share the dependency and can serve some requests without it. <c>scope=local</c> ignores it.
+    /// </summary>
+    bool IsShared => false;
 }
