@@ -19,6 +19,7 @@ internal sealed class InternalFiles : IValidateOptions<InternalOptions>
             var addresses = ParseAddresses(options);
             if (addresses.Any(IsSecure)) LoadCertificate(options);
             if (options.ClientAuthority.Length > 0) LoadClientAuthority(options);
+            if (options.Advertised.Length > 0) ParseAdvertised(options.Advertised);
             return options.Advertised.Length == 0 && IsWildcard(addresses[0])
                 ? Fail(
                     "The Advertised setting is required because workers cannot connect to the wildcard address "
@@ -36,6 +37,24 @@ internal sealed class InternalFiles : IValidateOptions<InternalOptions>
     /// <exception cref="FormatException">An address is invalid.</exception>
     public static IReadOnlyList<BindingAddress> ParseAddresses(InternalOptions options) =>
         [.. options.Urls.Split(';', StringSplitOptions.RemoveEmptyEntries).Select(url => BindingAddress.Parse(url))];
+
+    /// <summary>
+    /// Returns the advertised URL without a trailing slash. Adds the brackets of an IPv6 address, because a template
+    /// such as <c>http://$(POD_IP):9000</c> must work with both kinds of address.
+    /// </summary>
+    /// <exception cref="FormatException">The text is not an HTTP URL.</exception>
+    public static string ParseAdvertised(string text)
+    {
+        var url = text.TrimEnd('/');
+        if (url.Split("://") is [var scheme, var authority] && authority.LastIndexOf(':') is > 0 and var colon
+            && authority[0] != '[' && Uri.CheckHostName(authority[..colon]) == UriHostNameType.IPv6)
+        {
+            url = $"{scheme}://[{authority[..colon]}]{authority[colon..]}";
+        }
+        return Uri.TryCreate(url, UriKind.Absolute, out var parsed) && parsed.Scheme is "http" or "https"
+            ? url
+            : throw new FormatException($"--advertise must be a URL such as http://edge-1:9000, but is '{text}'.");
+    }
 
     /// <summary>Loads the server certificate and its private key.</summary>
     public static X509Certificate2 LoadCertificate(InternalOptions options) =>

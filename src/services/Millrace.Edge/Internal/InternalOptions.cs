@@ -20,7 +20,8 @@ public sealed record InternalOptions
     /// <summary>
     /// URL that workers use to reach this edge, which is included in every ticket. The <c>--advertise</c> option of
     /// <c>millrace edge</c> overrides this setting. Default: the bound address of the first entry in
-    /// <see cref="Urls"/>. Required if that entry is a wildcard address.
+    /// <see cref="Urls"/>. Required if that entry is a wildcard address. An IPv6 address needs no brackets if a port
+    /// follows it.
     /// </summary>
     public string Advertised { get; init; } = "";
 

@@ -41,7 +41,7 @@ internal sealed partial class InternalServer(
         _app = Build();
         await _app.StartAsync(cancellationToken);
         var advertised = options.Value.Advertised;
-        address.Source = advertised.Length > 0 ? advertised.TrimEnd('/') : _app.Urls.First();
+        address.Source = advertised.Length > 0 ? InternalFiles.ParseAdvertised(advertised) : _app.Urls.First();
         addresses.All = Urls;
         LogListening(string.Join(' ', _app.Urls), address.Source);
     }
