@@ -123,6 +123,11 @@ public static class ManagementHttp
     public static Task OpenManagementStoreAsync(this IServiceProvider services, CancellationToken cancellationToken) =>
         services.GetRequiredService<DatabaseMigrator>().RunAsync(cancellationToken);
 
+    /// <inheritdoc cref="OidcSessionTokens.ExchangeAsync"/>
+    public static Task<string> ExchangeOidcTokenAsync(
+        this IServiceProvider services, string credential, CancellationToken cancellationToken) =>
+        services.GetRequiredService<OidcSessionTokens>().ExchangeAsync(credential, cancellationToken);
+
     private static void MapHealth(RouteTable routes, IServiceProvider services)
     {
         var readiness = services.GetRequiredService<ManagementReadiness>();
@@ -143,7 +148,7 @@ public static class ManagementHttp
         services.AddSingleton(provider => new OperatorTokens(
             provider.GetRequiredService<ChangeLog>(), provider.GetRequiredService<DatabaseConnector>()));
         services.AddSingleton<OwnerBootstrapService>();
-        services.AddSingleton<OidcTokenValidator>();
+        services.AddSingleton<OidcTokenValidator>().AddSingleton<OidcSessionTokens>();
         services.AddSingleton<OperatorAuthenticator>();
         services.AddSingleton<TenantAuthenticator>();
         services.AddSingleton<ClusterAuthenticator>();

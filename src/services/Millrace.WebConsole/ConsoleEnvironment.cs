@@ -28,4 +28,10 @@ public sealed record ConsoleEnvironment
 
     /// <summary>The audience that management requires in those tokens.</summary>
     public string OidcAudience { get; init; } = "";
+
+    /// <summary>
+    /// Exchanges an OIDC token for a short one that fits in a cookie, and returns other credentials unchanged. Throws
+    /// <see cref="IOException"/> if the database is unavailable. Null if the server has no management database.
+    /// </summary>
+    public Func<string, CancellationToken, Task<string>>? ExchangeOidcToken { get; init; }
 }

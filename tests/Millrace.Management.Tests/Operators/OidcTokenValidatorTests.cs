@@ -176,6 +176,34 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
         Assert.Equal(isMember ? OperatorRole.Owner : null, found?.Role);
     }
 
+    [Theory]
+    [InlineData("hd=example.org", "hd", "example.org", true)]
+    [InlineData("hd=example.org", "hd", "example.com", false)]
+    [InlineData("hd=example.org", "other", "example.org", false)]
+    [InlineData("hd=example.org hd=example.com", "hd", "example.com", true)]
+    [InlineData("hd=example.org amr=mfa", "hd", "example.org", false)]
+    [InlineData("email_verified=true", "email_verified", true, true)]
+    [InlineData("email_verified=true", "email_verified", false, false)]
+    public async Task Find_WithRequiredClaims_NeedsOneValueOfEach(
+        string required, string claim, object value, bool isAccepted)
+    {
+        using var operators = CreateValidator(
+            options => options with { Owners = new() { Users = ["anna"] }, RequiredClaims = required.Split(' ') });
+
+        Assert.Equal(isAccepted, await FindAsync(operators, _issuer.Token(value, rolesClaim: claim)) is not null);
+    }
+
+    [Theory]
+    [InlineData("hd=example.org", true)]
+    [InlineData("hd", false)]
+    [InlineData("hd=", false)]
+    public void Validate_WithARequiredClaim_NeedsANameAndAValue(string entry, bool isValid)
+    {
+        var options = new OidcOptions { Issuer = _issuer.Address, Audience = "millrace", RequiredClaims = [entry] };
+
+        Assert.Equal(isValid, new OidcIssuerValidator().Validate(null, options).Succeeded);
+    }
+
     private static async Task<Operator?> FindAsync(OidcTokenValidator operators, string token) =>
         (await operators.FindAsync(token)).Operator;
 

@@ -4,7 +4,7 @@ using Millrace.Testing;
 
 namespace Millrace.WebConsole.Tests.Access;
 
-/// <summary>Runs npm's oidc-provider with the users <c>member</c> and <c>guest</c>.</summary>
+/// <summary>Runs npm's oidc-provider with the users in <c>provider.mjs</c>.</summary>
 /// <param name="audience">The audience of the access tokens, or null for opaque ones.</param>
 internal sealed class IdentityProvider(string? audience) : ChildProcess(
     "node",

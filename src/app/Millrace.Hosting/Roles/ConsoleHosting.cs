@@ -6,6 +6,7 @@ using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Edge.Api.OpenApi;
 using Millrace.Edge.Internal;
+using Millrace.Management;
 using Millrace.Management.Operators;
 using Millrace.Management.Store;
 using Millrace.Web;
@@ -62,6 +63,7 @@ internal static class ConsoleHosting
             SignOuts = management.GetRequiredService<ISignOutLog>(),
             OidcIssuer = oidc.Issuer,
             OidcAudience = oidc.Audience,
+            ExchangeOidcToken = management.ExchangeOidcTokenAsync,
         };
     }
 

@@ -14,7 +14,9 @@ internal static class Bearer
     public const string Invalid = Realm + ", error=\"invalid_token\"";
 
     private const string Scheme = "Bearer ";
-    private const int LengthMax = 8 * 1024;
+
+    // An OIDC token with 200 groups has about 11 KB, and a credential can consist of two tokens.
+    private const int LengthMax = 32 * 1024;
 
     /// <summary>Returns the bearer token, or null if the header is missing, repeated or malformed.</summary>
     public static string? GetToken(HttpRequest request)

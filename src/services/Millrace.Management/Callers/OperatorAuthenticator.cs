@@ -13,14 +13,16 @@ internal sealed class OperatorAuthenticator
 {
     private readonly OperatorTokens _tokens;
     private readonly OidcTokenValidator _oidc;
+    private readonly OidcSessionTokens _sessions;
     private readonly InvalidKeyLimiter _wrong;
     private readonly byte[]? _owner;
 
     /// <summary>Reads the owner token file, if one is configured.</summary>
     public OperatorAuthenticator(
-        OperatorTokens tokens, OidcTokenValidator oidc, InvalidKeyLimiter wrong, IOptions<CallerOptions> options)
+        OperatorTokens tokens, OidcTokenValidator oidc, OidcSessionTokens sessions, InvalidKeyLimiter wrong,
+        IOptions<CallerOptions> options)
     {
-        (_tokens, _oidc, _wrong) = (tokens, oidc, wrong);
+        (_tokens, _oidc, _sessions, _wrong) = (tokens, oidc, sessions, wrong);
         var file = options.Value.OwnerFile;
         if (file.Length > 0) _owner = Bearer.ComputeHash(CallerSecretFiles.Read(file));
     }
@@ -51,6 +53,7 @@ internal sealed class OperatorAuthenticator
         if (_owner is not null && CryptographicOperations.FixedTimeEquals(hash, _owner))
             return (new Operator("token:owner-file", OperatorRole.Owner), true);
         if (OperatorTokens.IsToken(token)) return (await _tokens.FindAsync(token, cancellationToken), false);
+        if (OidcSessionTokens.IsToken(token)) return (await _sessions.FindAsync(token, cancellationToken), false);
         return await _oidc.FindAsync(token);
     }
 

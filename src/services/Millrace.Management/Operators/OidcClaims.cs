@@ -25,6 +25,10 @@ internal sealed class OidcClaims(JsonElement claims)
             .FirstOrDefault();
     }
 
+    /// <summary>Returns whether a claim has this value, or is a list that contains it.</summary>
+    public bool Has(string path, string value) =>
+        GetValues(path).Contains(value) || FindClaim(claims, path)?.GetRawText() == value;
+
     private string? GetDisplayName() => GetText("name") ?? GetText("preferred_username") ?? GetText("email");
 
     // With many issuers, users can enter any address, so only a verified one identifies them.

@@ -48,6 +48,12 @@ public sealed record OidcOptions
     [Required]
     public string GroupsClaim { get; init; } = "groups";
 
+    /// <summary>
+    /// Claims that every user must have, as <c>NAME=VALUE</c>, for example <c>hd=example.org</c> for Google Workspace.
+    /// Entries with the same name are alternatives. Default: none.
+    /// </summary>
+    public IReadOnlyList<string> RequiredClaims { get; init; } = [];
+
     /// <summary>Users and groups that have the viewer role without a role claim.</summary>
     public OidcMembers Viewers { get; init; } = new();
 
@@ -80,7 +86,7 @@ public sealed record OidcMembers
 /// <summary>The web console's client at the issuer. Its ID is the audience of its ID tokens, or empty.</summary>
 public sealed record OidcConsoleClient(string Id);
 
-/// <summary>Validates the issuer URL and the audience at startup.</summary>
+/// <summary>Validates the issuer URL, the audience and the required claims at startup.</summary>
 internal sealed class OidcIssuerValidator(OidcConsoleClient? console = null) : IValidateOptions<OidcOptions>
 {
     public ValidateOptionsResult Validate(string? name, OidcOptions options)
@@ -90,6 +96,11 @@ internal sealed class OidcIssuerValidator(OidcConsoleClient? console = null) : I
         {
             return ValidateOptionsResult.Fail(
                 "Management:Oidc: Audience is required. Without it, tokens for other applications would be accepted.");
+        }
+        if (options.RequiredClaims.Any(entry => entry?.Split('=', 2) is not [{ Length: > 0 }, { Length: > 0 }]))
+        {
+            return ValidateOptionsResult.Fail(
+                "Management:Oidc: Each entry of RequiredClaims must be NAME=VALUE, for example hd=example.org.");
         }
         var isAddress = Uri.TryCreate(options.Issuer, UriKind.Absolute, out var issuer)
             && (issuer.Scheme == Uri.UriSchemeHttps || (issuer.Scheme == Uri.UriSchemeHttp && issuer.IsLoopback));

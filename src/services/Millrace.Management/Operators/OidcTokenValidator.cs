@@ -73,12 +73,26 @@ internal sealed partial class OidcTokenValidator : IDisposable
             return default;
         }
         var claims = Parse(Base64UrlEncoder.DecodeBytes(((JsonWebToken)result.SecurityToken).EncodedPayload));
-        if (tokens is not [_, var accessToken]) return (claims.ToOperator(_options), true);
+        if (tokens is not [_, var accessToken]) return (Authorize(claims, claims), true);
         var info = await ReadUserInfoAsync(credential, accessToken);
-        return info?.Subject == claims.Subject ? (info?.ToOperator(_options), true) : default;
+        return info is not null && info.Subject == claims.Subject ? (Authorize(info, claims), true) : default;
     }
 
+    /// <summary>Returns the expiration time of a valid credential.</summary>
+    public static DateTimeOffset GetExpiration(string credential) =>
+        new(new JsonWebToken(credential.Split('~')[0]).ValidTo, TimeSpan.Zero);
+
     public void Dispose() => _http?.Dispose();
+
+    private Operator? Authorize(OidcClaims user, OidcClaims token)
+    {
+        var unmet = _options.RequiredClaims.Select(entry => entry.Split('=', 2))
+            .GroupBy(pair => pair[0], pair => pair[1], StringComparer.Ordinal)
+            .FirstOrDefault(claim => !claim.Any(value => token.Has(claim.Key, value) || user.Has(claim.Key, value)));
+        if (unmet is null) return user.ToOperator(_options);
+        LogRefused($"the claim '{unmet.Key}' does not match Management:Oidc:RequiredClaims");
+        return null;
+    }
 
     private static OidcClaims Parse(byte[] json) => new(JsonElement.Parse(json));
 

@@ -1,8 +1,10 @@
+using System.Text.Json;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.JsonWebTokens;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Millrace.Core.Http;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Layout;
@@ -10,15 +12,16 @@ using Millrace.WebConsole.Layout;
 namespace Millrace.WebConsole.Access;
 
 /// <summary>
-/// Signs an operator in with the authorization code flow and PKCE. The provider's token becomes the session's
-/// credential, so management decides which role it grants.
+/// Signs an operator in with the authorization code flow and PKCE. Management decides which role the provider's token
+/// grants.
 /// </summary>
 internal sealed partial class OidcSignIn(
-    ApiGateway gateway, ConsoleEnvironment environment, ConsoleOptions options, TimeProvider time,
-    ILogger<OidcSignIn> log) : OpenIdConnectEvents
+    SessionFactory sessions, ConsoleEnvironment environment, ILogger<OidcSignIn> log) : OpenIdConnectEvents
 {
     public const string Scheme = "oidc";
     public const string Path = SiteMap.SignInPath + "/oidc";
+
+    private const int ReasonLengthMax = 500;
 
     private static readonly string[] NameClaims = ["name", "preferred_username", "email"];
 
@@ -57,10 +60,12 @@ internal sealed partial class OidcSignIn(
         {
             await context.ChallengeAsync(Scheme, new() { RedirectUri = $"{context.Request.PathBase}/{destination}" });
         }
-        catch (Exception exception) when (exception is InvalidOperationException or HttpRequestException)
+        catch (Exception exception) when (exception is InvalidOperationException or HttpRequestException
+            or OpenIdConnectProtocolException or ArgumentException or OperationCanceledException)
         {
-            LogFailed(exception.Message);
-            Fail(context, SignInNotices.ProviderFailed);
+            // No callback will delete the cookies of this attempt, and repeated attempts would accumulate them.
+            context.Response.Headers.SetCookie = default;
+            await ReportAsync(context, exception);
         }
     }
 
@@ -78,18 +83,40 @@ internal sealed partial class OidcSignIn(
         catch (ApiException exception)
         {
             LogFailed(exception.Message);
-            Fail(http, exception.Status is 401 or 403 ? SignInNotices.RoleMissing : SignInNotices.ProviderFailed);
+            Fail(http, exception.Status is 401 or 403 ? ExplainMissingRole(id) : SignInNotices.ProviderFailed);
             context.HandleResponse();
         }
     }
 
     public override Task RemoteFailure(RemoteFailureContext context)
     {
-        LogFailed(context.Failure?.Message.ReplaceLineEndings(" "));
-        Fail(context.HttpContext, SignInNotices.ProviderFailed);
         context.HandleResponse();
-        return Task.CompletedTask;
+        return ReportAsync(context.HttpContext, context.Failure);
     }
+
+    // A link cannot inject a reason, because the handler reads a callback's error only after it has checked the state.
+    private Task ReportAsync(HttpContext context, Exception? failure)
+    {
+        LogFailed(failure?.Message.ReplaceLineEndings(" "));
+        if (failure?.Data["error"] is not string code)
+        {
+            Fail(context, SignInNotices.ProviderFailed);
+            return Task.CompletedTask;
+        }
+        // The handler substitutes this text for a missing description.
+        var reason = failure.Data["error_description"] is string text and not "error_description is null"
+            ? $"{text} ({code})"
+            : code;
+        var notice = "The identity provider rejected the sign-in: " + string.Concat(reason.Take(ReasonLengthMax));
+        return SignInPage.ShowAsync(context, StatusCodes.Status403Forbidden, notice, hasOidc: true, environment.IsOpen);
+    }
+
+    // Above 200 groups, Entra ID replaces the groups claim with a reference to its own API.
+    private static string ExplainMissingRole(JsonWebToken id) =>
+        id.TryGetPayloadValue<JsonElement>("_claim_names", out var names) && names.ValueKind == JsonValueKind.Object
+        && names.TryGetProperty("groups", out _)
+            ? SignInNotices.GroupsOmitted
+            : SignInNotices.RoleMissing;
 
     // An access token can look like a JWT and still be meant for the provider alone. The last credential makes
     // management ask the provider for the claims that the ID token lacks.
@@ -114,8 +141,7 @@ internal sealed partial class OidcSignIn(
     {
         try
         {
-            return await gateway.IdentifyAsync(
-                credentials[0], time.GetUtcNow() + options.SessionLifetime, ClientInfo.From(http), http.RequestAborted);
+            return await sessions.CreateAsync(credentials[0], http);
         }
         catch (ApiException exception) when (exception.Status == 401 && credentials.Length > 1)
         {

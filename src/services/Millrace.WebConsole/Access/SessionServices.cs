@@ -33,6 +33,7 @@ internal static class SessionServices
                 session.Events.OnValidatePrincipal = RejectIfEndedAsync;
             });
         services.AddSingleton<SignInEndpoints>().AddSingleton<OidcSignIn>().AddSingleton<EndedSessions>();
+        services.AddSingleton<SessionFactory>();
         if (!OidcSignIn.IsConfigured(environment, options)) return;
         authentication.AddOpenIdConnect(OidcSignIn.Scheme, oidc => OidcSignIn.Configure(oidc, environment, options));
     }

@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Layout;
@@ -11,11 +10,11 @@ namespace Millrace.WebConsole.Access;
 
 /// <summary>The routes for signing in and out. The API verifies each credential and limits failed attempts.</summary>
 internal sealed class SignInEndpoints(
-    ApiGateway gateway, OidcSignIn oidc, EndedSessions ended, ConsoleEnvironment environment, ConsoleOptions options,
-    TimeProvider time)
+    SessionFactory sessions, OidcSignIn oidc, EndedSessions ended, ConsoleEnvironment environment,
+    ConsoleOptions options)
 {
-    private const int CredentialLengthMax = 8 * 1024;
-    private const int FormBytesMax = 32 * 1024;
+    private const int CredentialLengthMax = 32 * 1024;
+    private const int FormBytesMax = 64 * 1024;
 
     private const string NotRecorded = "You are signed out in this browser, but the database is unavailable. If "
         + "someone may have copied your session, revoke your key or token.";
@@ -41,9 +40,7 @@ internal sealed class SignInEndpoints(
         }
         try
         {
-            var user = await gateway.IdentifyAsync(
-                credential, time.GetUtcNow() + options.SessionLifetime, ClientInfo.From(context),
-                context.RequestAborted);
+            var user = await sessions.CreateAsync(credential, context);
             await context.SignInAsync(user.ToPrincipal());
             Redirect(context, SiteMap.GetDestination(context.Request.Query["next"], user.Operator is not null));
         }
@@ -90,12 +87,5 @@ internal sealed class SignInEndpoints(
     }
 
     private Task ShowAsync(HttpContext context, int status, string? notice) =>
-        new RazorComponentResult<SignInPage>(new Dictionary<string, object?>
-        {
-            [nameof(SignInPage.Notice)] = notice,
-            [nameof(SignInPage.Next)] = context.Request.Query["next"].ToString(),
-            [nameof(SignInPage.HasOidc)] = HasOidc,
-            [nameof(SignInPage.IsOpen)] = environment.IsOpen,
-        })
-        { StatusCode = status }.ExecuteAsync(context);
+        SignInPage.ShowAsync(context, status, notice, HasOidc, environment.IsOpen);
 }
