@@ -100,7 +100,7 @@ deployments() {
     kubernetes-helm=3 actionlint)
   need_dotnet
   want_python; want_sandbox; want_postgres; want_node; want_nemesis; want bwrap bubblewrap; want caddy caddy
-  want prometheus prometheus; want curl curl; want wget wget; want openssl openssl; install_missing
+  want prometheus prometheus; want curl curl; want wget wget; want openssl openssl; want nginx nginx-light; install_missing
   dynalite
   if [ "$(cat "$engines/packages" 2>/dev/null)" != "${packages[*]}" ]; then
     command -v micromamba >/dev/null || die "micromamba is missing; it installs ${packages[*]} from conda-forge"

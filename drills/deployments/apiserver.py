@@ -12,10 +12,12 @@ from .model import eventually, run
 from .runtime import SUBNET, Runtime
 
 
-def apply_manifests(runtime: Runtime, credentials: Mapping[str, str], marker: str) -> tuple[list[dict[str, Any]], str]:
+def apply_manifests(
+    runtime: Runtime, credentials: Mapping[str, str], marker: str, then: str = ""
+) -> tuple[list[dict[str, Any]], str]:
     """Runs the manual's block that contains the marker. Returns the stored objects and the owner's token.
 
-    Without credentials, no secret is created, and the token is empty.
+    Without credentials, no secret is created, and the token is empty. The commands in `then` run after the block.
     """
     with start_server(runtime) as environment:
         run("kubectl", "label", "namespace", "default", "pod-security.kubernetes.io/warn=restricted",
@@ -28,7 +30,7 @@ def apply_manifests(runtime: Runtime, credentials: Mapping[str, str], marker: st
         if credentials:
             variables = {**environment, **credentials}
             token = manual.run_block("kubectl create secret", variables, then='echo "$MILLRACE_TOKEN"').split()[-1]
-        manual.run_block(marker, environment)
+        manual.run_block(marker, environment, then=then)
         kinds = "deployments,statefulsets,services,networkpolicies,ingresses,configmaps,secrets"
         return json.loads(run("kubectl", "get", kinds, "-o", "json", environment=environment))["items"], token
 

@@ -6,7 +6,7 @@ import http.client
 import json
 import socket
 import ssl
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from typing import Any
@@ -42,7 +42,8 @@ class Api:
 
     def send(self, method: str, path: str, body: bytes | None = None, headers: Mapping[str, str] = {}) -> Response:
         """Sends a request that must succeed, and follows a redirect to a job's result."""
-        host, port = self.address.split(":")
+        host, port = self.address.rsplit(":", 1)
+        host = host.strip("[]")
         connection = http.client.HTTPConnection("localhost" if self.tls else host, int(port))
         try:
             connection.sock = socket.create_connection((host, int(port)), timeout=5)
@@ -110,6 +111,16 @@ class Tenant:
 
         self.images.send("GET", path)
         eventually(check)
+
+
+def require_failure(request: Callable[[], object], status: int | None = None) -> None:
+    """Requires a request to fail, with the given status if there is one."""
+    try:
+        request()
+    except CheckError as error:
+        require(status is None or f" returned {status}:" in str(error), f"Expected status {status}, but {error}")
+        return
+    raise CheckError("A request that must fail has succeeded")
 
 
 def sign_path(pair: Mapping[str, str]) -> str:

@@ -10,12 +10,14 @@ from typing import Any
 
 from .images import find_image
 from .model import CheckError, Container, Mount, require, run
-from .runtime import SUBNET, Runtime
+from .runtime import SUBNET, SUBNET6, Runtime
 
 Json = dict[str, Any]
 
 # Amazon EKS mounts a token here for IAM roles. Other platforms also use directories under /var/run/secrets.
 INJECTED_TOKEN = "/run/secrets/eks.amazonaws.com/serviceaccount"
+# OpenShift gives a pod without a user and an fsGroup the first ID of its namespace's range.
+ASSIGNED_ID = 1000680000
 
 
 @dataclass(frozen=True)
@@ -30,12 +32,13 @@ class Pod:
 
 
 class Cluster:
-    def __init__(self, runtime: Runtime, objects: list[Json]) -> None:
+    def __init__(self, runtime: Runtime, objects: list[Json], ipv6: bool = False) -> None:
         self._runtime = runtime
+        self._iptables, self._own_address = ("ip6tables", f"{SUBNET6}:1") if ipv6 else ("iptables", f"{SUBNET}.1")
         self._objects = {(item["kind"], item["metadata"]["name"]): item for item in objects}
         self.pods = list(self._create_pods())
         for pod in self.pods:
-            runtime.add_host(pod.name)
+            runtime.add_host(pod.name, ipv6)
         for name, service in self._all("Service"):
             if "selector" in service:
                 runtime.add_name(name, self.endpoint(name)[0])
@@ -54,9 +57,12 @@ class Cluster:
             for each in rule["http"]["paths"] if rule["host"] == host and path.startswith(each["path"]))
         return next(map(self.endpoint, services), None)
 
+    def ingress_annotations(self) -> dict[str, str]:
+        return dict(self._objects["Ingress", "millrace"]["metadata"]["annotations"])
+
     def forward_ports(self, pod: str) -> None:
         """Lets this process bypass a pod's network policy, as kubectl port-forward does."""
-        run(*self._runtime.enter(pod), "iptables", "-w", "-I", "INPUT", "-s", f"{SUBNET}.1", "-j", "ACCEPT")
+        run(*self._runtime.enter(pod), self._iptables, "-w", "-I", "INPUT", "-s", self._own_address, "-j", "ACCEPT")
 
     def containers(self) -> list[Container]:
         return [self._translate(pod) for pod in self.pods]
@@ -76,18 +82,19 @@ class Cluster:
                 yield Pod(f"{name}-{replica}", spec["template"]["metadata"], spec["template"]["spec"], claims)
 
     def _enforce(self, policy: Json) -> None:
-        rules = ["-i lo -j ACCEPT", "-m conntrack --ctstate ESTABLISHED -j ACCEPT"]
+        # Protocol 58 is ICMPv6, which IPv6 needs to find its neighbors.
+        rules = ["-i lo -j ACCEPT", "-p 58 -j ACCEPT", "-m conntrack --ctstate ESTABLISHED -j ACCEPT"]
         for rule in policy["ingress"]:
-            for source in [each for peer in rule.get("from", []) for each in self._locate(peer)] or ["0.0.0.0/0"]:
-                rules += [f"-s {source} -p tcp --dport {port['port']} -j ACCEPT" for port in rule["ports"]]
+            for source in [f"-s {each}" for peer in rule.get("from", []) for each in self._locate(peer)] or [""]:
+                rules += [f"{source} -p tcp --dport {port['port']} -j ACCEPT" for port in rule["ports"]]
         for pod in self._select(policy["podSelector"]["matchLabels"]):
             for text in [*rules, "-j DROP"]:
-                run(*self._runtime.enter(pod.name), "iptables", "-w", "-A", "INPUT", *text.split())
+                run(*self._runtime.enter(pod.name), self._iptables, "-w", "-A", "INPUT", *text.split())
 
     def _locate(self, peer: Json) -> list[str]:
         """Returns the addresses of a policy's peer. This process stands for the ingress controller's namespace."""
         if "namespaceSelector" in peer:
-            return [f"{SUBNET}.1"]
+            return [self._own_address]
         return [self._runtime.addresses[pod.name] for pod in self._select(peer["podSelector"]["matchLabels"])]
 
     def _translate(self, pod: Pod) -> Container:
@@ -105,7 +112,8 @@ class Cluster:
             command=[*spec.get("command", image.entrypoint), *arguments],
             environment={**image.environment, **variables},
             mounts=[*mounts, Mount(self._create_volume(pod, "injected-token"), INJECTED_TOKEN, read_only=True)],
-            user=pod.spec["securityContext"]["runAsUser"],
+            user=pod.spec["securityContext"].get("runAsUser", ASSIGNED_ID),
+            assigned_group=None if "runAsUser" in pod.spec["securityContext"] else ASSIGNED_ID,
             read_only=spec["securityContext"]["readOnlyRootFilesystem"],
             health=["curl", "-sS", "--fail-with-body", "--fail-early", "--max-time", "10",
                     *(f"http://{pod.name}:{probe['port']}{probe['path']}" for probe in probes)],
@@ -113,7 +121,8 @@ class Cluster:
 
     def _environment(self, pod: Pod, spec: Json) -> Iterator[tuple[str, str]]:
         for source in spec.get("envFrom", []):
-            yield from self._data("ConfigMap", source["configMapRef"]["name"]).items()
+            kind, reference = ("Secret", "secretRef") if "secretRef" in source else ("ConfigMap", "configMapRef")
+            yield from self._data(kind, source[reference]["name"]).items()
         for variable in spec.get("env", []):
             match variable.get("valueFrom"):
                 case None:
@@ -137,7 +146,7 @@ class Cluster:
     def _create_volume(self, pod: Pod, name: str) -> Path:
         directory = self._runtime.directory / "data/pods" / pod.name / name
         directory.mkdir(parents=True)
-        os.chown(directory, 0, pod.spec["securityContext"]["fsGroup"])
+        os.chown(directory, 0, pod.spec["securityContext"].get("fsGroup", ASSIGNED_ID))
         directory.chmod(0o2775)
         return directory
 

@@ -30,6 +30,8 @@ class Container:
     environment: Mapping[str, str]
     mounts: Sequence[Mount]
     user: int
+    assigned_group: int | None = None
+    """If set, the user has no account, and belongs to group 0 and this group, as on OpenShift."""
     read_only: bool = False
     health: Sequence[str] = ()
     """The health check command, if any."""

@@ -2,6 +2,7 @@
 
 import os
 import shutil
+import signal
 import subprocess
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -12,6 +13,7 @@ from .images import DYNALITE
 from .model import CheckError, Container, eventually, require, run
 
 SUBNET = "10.205.0"
+SUBNET6 = "fd00:205:"
 SYSTEM_FILES = ("alternatives", "fonts", "ld.so.cache", "nsswitch.conf", "postgresql-common", "ssl/certs")
 
 
@@ -53,8 +55,11 @@ class Runtime:
         run("mount", "-t", "tmpfs", "netns", "/run/netns")
         run("sh", "-ec", f"ip link set lo up; ip link add hub up type bridge; ip addr add {SUBNET}.1/24 dev hub")
 
-    def add_host(self, host: str) -> str:
-        """Creates a host's network if it does not exist, and returns its address."""
+    def add_host(self, host: str, ipv6: bool = False) -> str:
+        """Creates a host's network if it does not exist, and returns its address.
+
+        An IPv6 host is known only by its IPv6 address, but can still reach the other hosts.
+        """
         if host not in self.addresses:
             number = 10 + len(self.addresses)
             self.addresses[host] = f"{SUBNET}.{number}"
@@ -64,10 +69,20 @@ class Runtime:
                 ip -n {host} addr add {SUBNET}.{number}/24 dev eth0
                 ip -n {host} link set eth0 up
                 ip -n {host} link set lo up""")
+            if ipv6:
+                self.addresses[host] = f"{SUBNET6}:{number}"
+                run("sh", "-ec", f"""
+                    ip addr replace {SUBNET6}:1/64 dev hub nodad
+                    ip -n {host} addr add {SUBNET6}:{number}/64 dev eth0 nodad""")
             # Container engines also let every user bind low ports.
             run(*self.enter(host), "sysctl", "-qw", "net.ipv4.ip_unprivileged_port_start=0")
             self.add_name(host, host)
         return self.addresses[host]
+
+    def authority(self, host: str, port: int) -> str:
+        """Returns a host's address and a port, as written in a URL."""
+        address = self.addresses[host]
+        return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
 
     def add_name(self, name: str, host: str) -> None:
         with self._hosts_file.open("a") as file:
@@ -104,6 +119,16 @@ class Runtime:
         """Runs a command with a container's files, user, network and environment."""
         return run(*self._wrap(self.containers[name], command))
 
+    def kill(self, name: str) -> None:
+        """Kills a container's first process, and thereby all its others."""
+        wrapper = self._processes.pop(name)
+        os.kill(int(run("pgrep", "--parent", str(wrapper.pid))), signal.SIGKILL)
+        wrapper.wait()
+
+    def restart(self, name: str) -> None:
+        self.kill(name)
+        self._launch(self.containers[name])
+
     def require_no_crash(self) -> None:
         for name, process in self._processes.items():
             if process.poll():
@@ -114,7 +139,7 @@ class Runtime:
         process = self._processes[container.name] = subprocess.Popen(
             self._wrap(container, container.command), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT)
-        with self._log(container.name).open("wb") as log:
+        with self._log(container.name).open("ab") as log:
             subprocess.Popen(["cat"], stdin=process.stdout, stdout=log)
 
     def _log(self, name: str) -> Path:
@@ -132,7 +157,8 @@ class Runtime:
         (root / "var/run").symlink_to("../run")
         for name in ("bin", "lib", "lib64", "sbin"):
             (root / name).symlink_to(f"usr/{name}")
-        (root / "etc/passwd").write_text(f"service:x:{container.user}:{container.user}::/nonexistent:/bin/sh\n")
+        account = f"service:x:{container.user}:{container.user}::/nonexistent:/bin/sh\n"
+        (root / "etc/passwd").write_text("" if container.assigned_group else account)
         (root / "etc/resolv.conf").write_text("nameserver 127.0.0.1\n")
 
     def _wrap(self, container: Container, command: Sequence[str]) -> list[str]:
@@ -150,7 +176,8 @@ class Runtime:
             words += [*create_parents(path), "--ro-bind-try", path, path]
         words += ["--remount-ro", "/"] if container.read_only else []
         user = str(container.user)
-        words += ["setpriv", "--reuid", user, "--regid", user, "--clear-groups", "--bounding-set=-all"]
+        groups = ["0", f"--groups={container.assigned_group}"] if container.assigned_group else [user, "--clear-groups"]
+        words += ["setpriv", "--reuid", user, "--regid", *groups, "--bounding-set=-all"]
         environment = {**self.programs.environment, **container.environment}
         return [*words, "--inh-caps=-all", "env", "-i", *map("=".join, environment.items()), *command]
 

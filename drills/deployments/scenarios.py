@@ -2,30 +2,33 @@
 
 import json
 import re
+import shlex
 import ssl
 import subprocess
-from collections.abc import Iterator
+import time
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from . import manual
+from . import manual, proxies
 from .apiserver import apply_manifests
-from .client import PHOTO, Api, Tenant, require_cache_hit, sign_path
+from .chart import helm_values
+from .client import PHOTO, Api, Tenant, require_cache_hit, require_failure, sign_path
 from .compose import Project
-from .kubernetes import Cluster, Pod
+from .kubernetes import ASSIGNED_ID, Cluster, Json, Pod
 from .model import ROOT, CheckError, Container, Mount, eventually, require, run
 from .runtime import Runtime
 
 EXTERNAL_SERVICES = ("rabbit", "postgres", "store", "ledger")
 STORAGE_TESTS = ROOT / "artifacts/bin/Millrace.Storage.Tests/debug/Millrace.Storage.Tests"
 SIGNING_PAIR = {"key": "736563726574", "salt": "68656c6c6f"}
+SIGNING_VARIABLES = {f"IMGPROXY_{name.upper()}": value for name, value in SIGNING_PAIR.items()}
 
 
 def single(runtime: Runtime) -> Iterator[str]:
     yield "start compose.yaml with its optional image directory and signing pair"
     project = Project(runtime, "compose.yaml")
     (server,) = map(add_images, project.containers())
-    signing = {f"IMGPROXY_{name.upper()}": value for name, value in SIGNING_PAIR.items()}
-    runtime.start([replace(server, environment={**server.environment, **signing})])
+    runtime.start([replace(server, environment={**server.environment, **SIGNING_VARIABLES})])
     api = Api(project.published(8080), runtime.execute("millrace", "cat", "/data/first.key").strip())
     yield from use_service(Tenant(api, api))
     yield "serve an image URL from the cache"
@@ -54,7 +57,8 @@ def region(runtime: Runtime) -> Iterator[str]:
     tenant.require_secure_upload_url()
     yield "serve an image URL from the cache that the edges share"
     first, second = (Api(f"{runtime.addresses[host]}:8080") for host in ("edge-1", "edge-2"))
-    require_cache_hit(first, second, tenant.sign_url(operator))
+    url = tenant.sign_url(operator)
+    require_cache_hit(first, second, url)
     yield "scrape every role with Prometheus"
     eventually(lambda: require_targets_up(Api(project.published(9090))))
     yield "RabbitMQ has the required policy and timeouts"
@@ -67,6 +71,30 @@ def region(runtime: Runtime) -> Iterator[str]:
     yield "the setup services can run again"
     for name in ("rabbit-setup", "store-setup"):
         runtime.execute(name, *runtime.containers[name].command)
+    yield from stop_workers(runtime, key, url)
+    yield "an edge that starts without the object store passes the local check, and serves its cached image"
+    runtime.kill("store")
+    runtime.restart("edge-1")
+    eventually(lambda: first.send("GET", "/health/ready?scope=local"), runtime.require_no_crash)
+    # Only the disk can provide the image. A lookup misses while the index is loading, or if a read is slow.
+    eventually(lambda: first.send("GET", url).require_webp(100))
+    require_failure(lambda: first.send("GET", "/health/ready"), 503)
+
+
+def stop_workers(runtime: Runtime, key: str, cached_url: str) -> Iterator[str]:
+    yield "without workers, the packaged Caddy file still serves cached images and accepts jobs"
+    caddyfile = proxies.CADDYFILE.read_text()
+    with proxies.caddy(runtime, caddyfile, key) as proxy:
+        runtime.kill("worker-1")
+        runtime.kill("worker-2")
+        # Caddy checks each edge several times during these requests.
+        for _ in range(20):
+            replace(proxy, token="").send("GET", cached_url).require_webp(100)
+            proxy.send("POST", "/v1/jobs?width=200", PHOTO.read_bytes())
+            time.sleep(0.5)
+    yield "control: with the full readiness check, Caddy rejects the cached image"
+    with proxies.caddy(runtime, caddyfile.replace("?scope=local", ""), "") as proxy:
+        eventually(lambda: require_failure(lambda: proxy.send("GET", cached_url), 503))
 
 
 def store(runtime: Runtime) -> Iterator[str]:
@@ -101,13 +129,23 @@ def files(runtime: Runtime) -> Iterator[str]:
     run("actionlint", environment=environment)
 
 
+def customize(secret: Mapping[str, str], values: Json) -> str:
+    """Returns commands that create the Secret "extra", and give the release these values and an assigned user."""
+    literals = shlex.join(f"--from-literal={name}={value}" for name, value in secret.items())
+    text = shlex.quote(json.dumps({**values, "platformAssignsUser": True}))
+    return f"""kubectl create secret generic extra {literals}
+        helm upgrade millrace packaging/helm/millrace --reuse-values -f - <<<{text}"""
+
+
 def helm_single(runtime: Runtime) -> Iterator[str]:
-    yield "install the chart of a single server, and pass its probes"
-    cluster = Cluster(runtime, apply_manifests(runtime, {}, "helm/millrace \\")[0])
+    yield "install the chart of a single server with an arbitrary user ID, and pass its probes"
+    changes = customize(SIGNING_VARIABLES, {"extraEnvFrom": [{"secretRef": {"name": "extra"}}]})
+    cluster = Cluster(runtime, apply_manifests(runtime, {}, "helm/millrace \\", changes)[0])
     (pod,) = cluster.pods
     # The chart's default could equal this machine's number of processors.
     pod.spec["containers"][0]["resources"]["requests"]["cpu"] = "1"
-    runtime.start(cluster.containers())
+    runtime.start([add_images(container) for container in cluster.containers()])
+    require(int(runtime.execute(pod.name, "id", "-u")) == ASSIGNED_ID, "The chart sets a user")
     key = runtime.execute(pod.name, "cat", "/data/first.key").strip()
     api = through_ingress(runtime, cluster, "images.example.com", "/", key)
     yield from use_service(Tenant(api, api))
@@ -116,16 +154,31 @@ def helm_single(runtime: Runtime) -> Iterator[str]:
     yield "one requested CPU gives two kernels, a spare and a quarantine kernel"
     kernels = re.findall(rb"^millrace_worker_kernels\b.*? (\d+)\b", scrape(runtime, pod), re.MULTILINE)
     require(kernels == [b"4"], f"The number of kernels is {kernels}")
+    yield "serve an image URL with the signing pair from a Secret"
+    require_cache_hit(api, api, sign_path(SIGNING_PAIR))
+    yield "nginx accepts an upload of 1.5 MB with the annotations of the Ingress, but not without them"
+    upload = ("POST", "/v1/images:convert?width=50&format=webp", PHOTO.read_bytes().ljust(1_500_000, b"\0"))
+    with proxies.ingress_nginx(runtime, cluster.ingress_annotations(), api) as proxy:
+        proxy.send(*upload).require_webp(50)
+    with proxies.ingress_nginx(runtime, {}, api) as proxy:
+        require_failure(lambda: proxy.send(*upload), 413)
 
 
 def scrape(runtime: Runtime, pod: Pod) -> bytes:
-    metrics = Api(f"{runtime.addresses[pod.name]}:{pod.metadata['annotations']['prometheus.io/port']}")
+    metrics = Api(runtime.authority(pod.name, int(pod.metadata["annotations"]["prometheus.io/port"])))
     return metrics.send("GET", "/metrics").body
 
 
 def helm_region(runtime: Runtime) -> Iterator[str]:
-    yield "install the chart of a region, and pass its probes"
-    cluster, token = start_region(runtime, "mode=region")
+    yield "install the chart of a region with IPv6 and an arbitrary user ID, and pass its probes"
+    token = "the-owner-token-in-another-secret"
+    cluster, _ = start_region(runtime, "mode=region", ipv6=True, then=customize({"token": token}, {"region": {
+        "manage": {
+            "extraVolumes": [{"name": "extra", "secret": {"secretName": "extra", "defaultMode": 0o440}}],
+            "extraVolumeMounts": [{"name": "extra", "mountPath": "/run/secrets/extra"}],
+            "extraEnv": [{"name": "Management__Callers__OwnerFile", "value": "/run/secrets/extra/token"}],
+        }}}))
+    yield "create a tenant with the token from a mounted Secret"
     key = create_tenant(runtime, cluster.endpoint("millrace-manage")[0], token)
     account = through_ingress(runtime, cluster, "account.example.com", "/v1/account", key)
     tenant = Tenant(through_ingress(runtime, cluster, "images.example.com", "/", key), account)
@@ -135,15 +188,25 @@ def helm_region(runtime: Runtime) -> Iterator[str]:
     tenant.read_reports()
     tenant.require_secure_upload_url()
     require(not cluster.route("account.example.com", "/admin/v1/tenants"), "The Ingress exposes the admin API")
+    yield "scrape every pod"
+    for pod in cluster.pods:
+        require(b"# TYPE" in scrape(runtime, pod), f"{pod.name} has no metrics")
+    for dependency, service in (("millrace-worker-0", "millrace"), ("postgres", "millrace-manage")):
+        yield f"without {dependency}, the pods of the Service {service} pass their probes, but not the full check"
+        name, port = cluster.endpoint(service)
+        runtime.kill(dependency)
+        server = Api(runtime.authority(name, port))
+        eventually(lambda: require_failure(lambda: server.send("GET", "/health/ready"), 503))
+        runtime.execute(name, *runtime.containers[name].health)
 
 
 def through_ingress(runtime: Runtime, cluster: Cluster, host: str, path: str, key: str) -> Api:
     if (endpoint := cluster.route(host, path)) is None:
         raise CheckError(f"The Ingress has no rule for {host}{path}")
-    return Api(f"{runtime.addresses[endpoint[0]]}:{endpoint[1]}", key)
+    return Api(runtime.authority(*endpoint), key)
 
 
-def start_region(runtime: Runtime, marker: str) -> tuple[Cluster, str]:
+def start_region(runtime: Runtime, marker: str, then: str = "", ipv6: bool = False) -> tuple[Cluster, str]:
     """Starts a Kubernetes region with the external services of region.yaml. Returns it with the owner's token."""
     project = Project(runtime, "region.yaml")
     services = {container.name: container for container in project.containers()}
@@ -152,12 +215,14 @@ def start_region(runtime: Runtime, marker: str) -> tuple[Cluster, str]:
         "RABBIT_USER": settings["MILLRACE_RABBIT_USER"], "RABBIT_PASSWORD": settings["MILLRACE_RABBIT_PASSWORD"],
         "POSTGRES_PASSWORD": (project.directory / "secrets/postgres").read_text().strip(),
         **{name: value for name, value in settings.items() if name.startswith("AWS_")},
-    }, marker)
+    }, marker, then)
     runtime.start([each for each in services.values() if each.name.startswith(EXTERNAL_SERVICES)])
     runtime.add_name("rabbitmq", "rabbit-1")
+    for node in range(3):
+        runtime.add_name(f"rabbitmq-server-{node}.rabbitmq-nodes", f"rabbit-{node + 1}")
     for name in ("rabbit-setup", "store-setup"):
         runtime.wait(name, "service_completed_successfully")
-    cluster = Cluster(runtime, objects)
+    cluster = Cluster(runtime, objects, ipv6)
     runtime.start([add_images(container) for container in cluster.containers()])
     return cluster, token
 
@@ -174,8 +239,8 @@ def kubernetes(runtime: Runtime) -> Iterator[str]:
     for pod in cluster.pods:
         require(b"# TYPE" in scrape(runtime, pod), f"{pod.name} has no metrics")
     yield "the network policy blocks the management API, and the Service has no metrics"
-    require_failure(operator, "/health/live")
-    require_failure(images, "/metrics")
+    require_failure(lambda: operator.send("GET", "/health/live"))
+    require_failure(lambda: images.send("GET", "/metrics"))
     tenant = Tenant(images, replace(operator, token=key))
     yield from use_service(tenant)
     yield "serve an image URL from the cache"
@@ -210,14 +275,6 @@ def use_service(tenant: Tenant) -> Iterator[str]:
     tenant.read_usage({"interactive": 1, "bulk": 1})
 
 
-def require_failure(api: Api, path: str) -> None:
-    try:
-        api.send("GET", path)
-    except CheckError:
-        return
-    raise CheckError(f"{api.address}{path} must not be reachable")
-
-
 def require_targets_up(prometheus: Api) -> None:
     targets = prometheus.send("GET", "/api/v1/targets").json()["data"]["activeTargets"]
     down = [target["scrapeUrl"] for target in targets if target["health"] != "up"]
@@ -245,5 +302,5 @@ def run_doctor(runtime: Runtime, edge: str) -> None:
 
 SCENARIOS = {
     scenario.__name__: scenario
-    for scenario in (files, single, bind, store, region, kubernetes, helm_single, helm_region)
+    for scenario in (files, single, bind, store, region, kubernetes, helm_values, helm_single, helm_region)
 }

@@ -37,6 +37,16 @@ public sealed partial class DeploymentTests
     public void Manifests_LeaveRoomForInjectedTokens() =>
         Assert.DoesNotMatch(@"mountPath: (/var)?/run/secrets/?\s", Manifests.Text);
 
+    [Fact]
+    public void LoadBalancers_ProbeOnlyTheServersOwnState()
+    {
+        const string path = "/health/ready?scope=local";
+
+        Assert.Contains($"\t\thealth_uri {path}", Repository.Read("packaging/proxy/Caddyfile").Lines);
+        Assert.Contains($"\"{path}\", port: 8080", Manifests.Text, StringComparison.Ordinal);
+        Assert.Contains($"\"{path}\", port: 9300", Manifests.Text, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("edge")]
     [InlineData("manage")]
@@ -60,6 +70,7 @@ public sealed partial class DeploymentTests
         var version = Repository.Read("Directory.Build.props").Text.Split(["<Version>", "</Version>"], default)[1];
 
         Assert.Contains($"version: {version}", Repository.Read("packaging/helm/millrace/Chart.yaml").Lines);
+        Assert.Contains($"app.kubernetes.io/version: {version}\n", Manifests.Text, StringComparison.Ordinal);
     }
 
     [Fact]

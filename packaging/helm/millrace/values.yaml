@@ -10,28 +10,66 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# The service account of all pods, for example one that has an IAM role.
+# The values from here to storageClass apply to all pods. You can also set them for one role, such as region.worker:
+# its lists are appended, its maps are merged, and its strings take precedence. A role can also have its own imageTag.
+
+# A service account, for example one that has an IAM role.
 serviceAccountName: ""
+# Entries for env, envFrom, volumes and volumeMounts. An entry of extraEnv replaces the chart's variable of that name.
+extraEnv: []
+extraEnvFrom: []
+extraVolumes: []
+extraVolumeMounts: []
+podAnnotations: {}
+podLabels: {}
+nodeSelector: {}
+affinity: {}
+tolerations: []
+# Default: each role is spread over the zones, if possible.
+topologySpreadConstraints: []
+priorityClassName: ""
+# Changes to the security contexts of the pod and the container, which meet the "restricted" standard.
+podSecurityContext: {}
+securityContext: {}
+# Default: the cluster's default class. Kubernetes does not allow a change after the installation.
+storageClass: ""
+
+# Omits the user, group and fsGroup 10001, for a platform that assigns them, such as OpenShift.
+platformAssignsUser: false
 
 # The settings of all roles (docs/reference/settings.md).
 settings:
   # The addresses from which forwarding headers are accepted. Narrow these to the pods of your ingress controller.
-  Proxies: { Trusted: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16] }
+  Proxies: { Trusted: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, "fc00::/7"] }
 
 # Restarts the pods when the settings or the addresses change.
 restartOnChange: true
+
+# The Service of the image API.
+service:
+  # Default: ClusterIP.
+  type: ""
+  annotations: {}
 
 ingress:
   # The host name of the image API. Without one, there is no Ingress.
   host: ""
   # In a region, the host name of the console and /v1/account. The rest of the management API stays private.
   accountHost: ""
-  # The namespace of the ingress controller, which the network policy then admits to management.
+  # The namespace of the ingress controller or the Gateway's proxies, which the network policy then admits to management.
   controllerNamespace: ingress-nginx
   className: ""
+  # These are merged with the chart's annotations, which make ingress-nginx stream uploads of any size.
   annotations: {}
   # The Secret with a certificate for both host names.
   tlsSecret: ""
+
+httpRoute:
+  # With a Gateway, such as [{ name: public, namespace: gateways }], HTTPRoutes for the hosts above replace the Ingress.
+  parentRefs: []
+  annotations: {}
+  # The request timeout. Set it to "" if your Gateway does not support timeouts.
+  timeout: 120s
 
 single:
   storage: 20Gi
@@ -40,6 +78,8 @@ single:
 region:
   # The Secret with the region's credentials. Default: the name of the release.
   secretName: ""
+  # List every RabbitMQ node, because failover needs a connection to each. The default suits only a single node.
+  #   brokers: [amqp://rabbitmq-server-0.rabbitmq-nodes:5672, amqp://rabbitmq-server-1.rabbitmq-nodes:5672, ...]
   brokers: amqp://rabbitmq:5672
   database: Host=postgres;Database=millrace;Username=millrace
   # Further settings of a region. On AWS, set each Endpoint to null, and set each Region.

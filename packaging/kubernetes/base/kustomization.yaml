@@ -9,6 +9,7 @@ configMapGenerator:
     files: [settings.json]
   - name: millrace-addresses
     literals:
+      # For a RabbitMQ cluster, list every node, separated by semicolons. Failover needs a connection to each.
       - BROKERS=amqp://rabbitmq:5672
       - MANAGEMENT=http://millrace-manage:9300
       - DATABASE=Host=postgres;Database=millrace;Username=millrace

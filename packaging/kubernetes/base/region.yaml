@@ -3,22 +3,30 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: { name: millrace-edge }
-spec: { maxUnavailable: 1, selector: { matchLabels: { app: millrace-edge } } }
+spec:
+  maxUnavailable: 1
+  selector: { matchLabels: { app: millrace-edge } }
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: { name: millrace-worker }
-spec: { maxUnavailable: 1, selector: { matchLabels: { app: millrace-worker } } }
+spec:
+  maxUnavailable: 1
+  selector: { matchLabels: { app: millrace-worker } }
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: { name: millrace-webhooks }
-spec: { maxUnavailable: 1, selector: { matchLabels: { app: millrace-webhooks } } }
+spec:
+  maxUnavailable: 1
+  selector: { matchLabels: { app: millrace-webhooks } }
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: { name: millrace-manage }
-spec: { maxUnavailable: 1, selector: { matchLabels: { app: millrace-manage } } }
+spec:
+  maxUnavailable: 1
+  selector: { matchLabels: { app: millrace-manage } }
 ---
 apiVersion: v1
 kind: Service
@@ -33,7 +41,9 @@ spec: { clusterIP: None, selector: { app: millrace-worker }, ports: [{ name: htt
 apiVersion: v1
 kind: Service
 metadata: { name: millrace }
-spec: { selector: { app: millrace-edge }, ports: [{ name: http, port: 80, targetPort: 8080 }] }
+spec:
+  selector: { app: millrace-edge }
+  ports: [{ name: http, port: 80, targetPort: 8080 }]
 ---
 apiVersion: v1
 kind: Service
@@ -48,16 +58,18 @@ spec:
   selector: { matchLabels: { app: millrace-webhooks } }
   template:
     metadata:
-      labels: { app: millrace-webhooks }
+      labels:
+        app: millrace-webhooks
+        app.kubernetes.io/version: 0.5.0
       annotations:
-        prometheus.io/scrape: "true"
         prometheus.io/port: "9200"
+        prometheus.io/scrape: "true"
     spec:
       # Allows in-flight work to finish before the pod is killed.
       terminationGracePeriodSeconds: 60
       automountServiceAccountToken: false
       enableServiceLinks: false
-      securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch, seccompProfile: { type: RuntimeDefault } }
+      securityContext: {"fsGroup":10001,"fsGroupChangePolicy":"OnRootMismatch","runAsGroup":10001,"runAsNonRoot":true,"runAsUser":10001,"seccompProfile":{"type":"RuntimeDefault"}}
       topologySpreadConstraints:
         - { maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: millrace-webhooks } } }
       containers:
@@ -66,7 +78,7 @@ spec:
           imagePullPolicy: IfNotPresent
           args:
             - webhooks
-            - --urls=http://0.0.0.0:9200
+            - --urls=http://*:9200
             - --brokers=$(BROKERS)
             - --management=$(MANAGEMENT)
             - --feed-secret-file=/run/secrets/millrace/feed
@@ -80,12 +92,12 @@ spec:
             - {"name":"MILLRACE_RABBIT_PASSWORD","valueFrom":{"secretKeyRef":{"key":"rabbit-password","name":"millrace"}}}
             - {"name":"AWS_ACCESS_KEY_ID","valueFrom":{"secretKeyRef":{"key":"store-key","name":"millrace","optional":true}}}
             - {"name":"AWS_SECRET_ACCESS_KEY","valueFrom":{"secretKeyRef":{"key":"store-secret","name":"millrace","optional":true}}}
-          envFrom: [{ configMapRef: { name: millrace-addresses } }]
-          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+          envFrom: [{"configMapRef":{"name":"millrace-addresses"}}]
+          securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}
           resources: {"limits":{"memory":"1Gi"},"requests":{"cpu":"250m","memory":"512Mi"}}
           startupProbe: { httpGet: { path: /health/live, port: 9200 }, periodSeconds: 2, failureThreshold: 60 }
           livenessProbe: { httpGet: { path: /health/live, port: 9200 }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          readinessProbe: { httpGet: { path: /health/ready, port: 9200 }, periodSeconds: 5, timeoutSeconds: 5 }
+          readinessProbe: { httpGet: { path: "/health/ready", port: 9200 }, periodSeconds: 5, timeoutSeconds: 5 }
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
@@ -110,16 +122,18 @@ spec:
   selector: { matchLabels: { app: millrace-manage } }
   template:
     metadata:
-      labels: { app: millrace-manage }
+      labels:
+        app: millrace-manage
+        app.kubernetes.io/version: 0.5.0
       annotations:
-        prometheus.io/scrape: "true"
         prometheus.io/port: "9301"
+        prometheus.io/scrape: "true"
     spec:
       # Allows in-flight work to finish before the pod is killed.
       terminationGracePeriodSeconds: 60
       automountServiceAccountToken: false
       enableServiceLinks: false
-      securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch, seccompProfile: { type: RuntimeDefault } }
+      securityContext: {"fsGroup":10001,"fsGroupChangePolicy":"OnRootMismatch","runAsGroup":10001,"runAsNonRoot":true,"runAsUser":10001,"seccompProfile":{"type":"RuntimeDefault"}}
       topologySpreadConstraints:
         - { maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: millrace-manage } } }
       containers:
@@ -128,8 +142,8 @@ spec:
           imagePullPolicy: IfNotPresent
           args:
             - manage
-            - --urls=http://0.0.0.0:9300
-            - --metrics-urls=http://0.0.0.0:9301
+            - --urls=http://*:9300
+            - --metrics-urls=http://any:9301
             - --database=$(DATABASE)
             - --password-file=/run/secrets/millrace/postgres-password
             - --seal-file=/run/secrets/millrace/seal
@@ -144,12 +158,12 @@ spec:
             - {"name":"Billing__WorkFolder","value":"/data/work"}
             - {"name":"AWS_ACCESS_KEY_ID","valueFrom":{"secretKeyRef":{"key":"store-key","name":"millrace","optional":true}}}
             - {"name":"AWS_SECRET_ACCESS_KEY","valueFrom":{"secretKeyRef":{"key":"store-secret","name":"millrace","optional":true}}}
-          envFrom: [{ configMapRef: { name: millrace-addresses } }]
-          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+          envFrom: [{"configMapRef":{"name":"millrace-addresses"}}]
+          securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}
           resources: {"limits":{"memory":"1Gi"},"requests":{"cpu":"250m","memory":"512Mi"}}
           startupProbe: { httpGet: { path: /health/live, port: 9300 }, periodSeconds: 2, failureThreshold: 60 }
           livenessProbe: { httpGet: { path: /health/live, port: 9300 }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          readinessProbe: { httpGet: { path: /health/ready, port: 9300 }, periodSeconds: 5, timeoutSeconds: 5 }
+          readinessProbe: { httpGet: { path: "/health/ready?scope=local", port: 9300 }, periodSeconds: 5, timeoutSeconds: 5 }
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
@@ -177,16 +191,18 @@ spec:
   selector: { matchLabels: { app: millrace-bill } }
   template:
     metadata:
-      labels: { app: millrace-bill }
+      labels:
+        app: millrace-bill
+        app.kubernetes.io/version: 0.5.0
       annotations:
-        prometheus.io/scrape: "true"
         prometheus.io/port: "9400"
+        prometheus.io/scrape: "true"
     spec:
       # Allows in-flight work to finish before the pod is killed.
       terminationGracePeriodSeconds: 60
       automountServiceAccountToken: false
       enableServiceLinks: false
-      securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch, seccompProfile: { type: RuntimeDefault } }
+      securityContext: {"fsGroup":10001,"fsGroupChangePolicy":"OnRootMismatch","runAsGroup":10001,"runAsNonRoot":true,"runAsUser":10001,"seccompProfile":{"type":"RuntimeDefault"}}
       topologySpreadConstraints:
         - { maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: millrace-bill } } }
       containers:
@@ -195,7 +211,7 @@ spec:
           imagePullPolicy: IfNotPresent
           args:
             - bill
-            - --urls=http://0.0.0.0:9400
+            - --urls=http://*:9400
             - --settings=/etc/millrace/settings.json
             - --log=json
           ports:
@@ -207,12 +223,12 @@ spec:
             - {"name":"Management__Store__SealFile","value":"/run/secrets/millrace/seal"}
             - {"name":"AWS_ACCESS_KEY_ID","valueFrom":{"secretKeyRef":{"key":"store-key","name":"millrace","optional":true}}}
             - {"name":"AWS_SECRET_ACCESS_KEY","valueFrom":{"secretKeyRef":{"key":"store-secret","name":"millrace","optional":true}}}
-          envFrom: [{ configMapRef: { name: millrace-addresses } }]
-          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+          envFrom: [{"configMapRef":{"name":"millrace-addresses"}}]
+          securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}
           resources: {"limits":{"memory":"1Gi"},"requests":{"cpu":"250m","memory":"512Mi"}}
           startupProbe: { httpGet: { path: /health/live, port: 9400 }, periodSeconds: 2, failureThreshold: 60 }
           livenessProbe: { httpGet: { path: /health/live, port: 9400 }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          readinessProbe: { httpGet: { path: /health/ready, port: 9400 }, periodSeconds: 5, timeoutSeconds: 5 }
+          readinessProbe: { httpGet: { path: "/health/ready", port: 9400 }, periodSeconds: 5, timeoutSeconds: 5 }
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
@@ -257,16 +273,18 @@ spec:
   selector: { matchLabels: { app: millrace-edge } }
   template:
     metadata:
-      labels: { app: millrace-edge }
+      labels:
+        app: millrace-edge
+        app.kubernetes.io/version: 0.5.0
       annotations:
-        prometheus.io/scrape: "true"
         prometheus.io/port: "9001"
+        prometheus.io/scrape: "true"
     spec:
       # Allows in-flight work to finish before the pod is killed.
       terminationGracePeriodSeconds: 120
       automountServiceAccountToken: false
       enableServiceLinks: false
-      securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch, seccompProfile: { type: RuntimeDefault } }
+      securityContext: {"fsGroup":10001,"fsGroupChangePolicy":"OnRootMismatch","runAsGroup":10001,"runAsNonRoot":true,"runAsUser":10001,"seccompProfile":{"type":"RuntimeDefault"}}
       topologySpreadConstraints:
         - { maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: millrace-edge } } }
       containers:
@@ -275,9 +293,9 @@ spec:
           imagePullPolicy: IfNotPresent
           args:
             - edge
-            - --urls=http://0.0.0.0:8080
-            - --metrics-urls=http://0.0.0.0:9001
-            - --internal-urls=http://0.0.0.0:9000
+            - --urls=http://*:8080
+            - --metrics-urls=http://any:9001
+            - --internal-urls=http://*:9000
             - --advertise=http://$(POD_IP):9000
             - --brokers=$(BROKERS)
             - --management=$(MANAGEMENT)
@@ -295,12 +313,12 @@ spec:
             - {"name":"MILLRACE_RABBIT_PASSWORD","valueFrom":{"secretKeyRef":{"key":"rabbit-password","name":"millrace"}}}
             - {"name":"AWS_ACCESS_KEY_ID","valueFrom":{"secretKeyRef":{"key":"store-key","name":"millrace","optional":true}}}
             - {"name":"AWS_SECRET_ACCESS_KEY","valueFrom":{"secretKeyRef":{"key":"store-secret","name":"millrace","optional":true}}}
-          envFrom: [{ configMapRef: { name: millrace-addresses } }]
-          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+          envFrom: [{"configMapRef":{"name":"millrace-addresses"}}]
+          securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}
           resources: {"limits":{"memory":"2Gi"},"requests":{"cpu":"1","memory":"1Gi"}}
           startupProbe: { httpGet: { path: /health/live, port: 8080 }, periodSeconds: 2, failureThreshold: 60 }
           livenessProbe: { httpGet: { path: /health/live, port: 8080 }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          readinessProbe: { httpGet: { path: /health/ready, port: 8080 }, periodSeconds: 5, timeoutSeconds: 5 }
+          readinessProbe: { httpGet: { path: "/health/ready?scope=local", port: 8080 }, periodSeconds: 5, timeoutSeconds: 5 }
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
@@ -318,7 +336,9 @@ spec:
               - { key: feed, path: feed }
   volumeClaimTemplates:
     - metadata: { name: data }
-      spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: { requests: { storage: 10Gi } }
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -329,16 +349,18 @@ spec:
   selector: { matchLabels: { app: millrace-worker } }
   template:
     metadata:
-      labels: { app: millrace-worker }
+      labels:
+        app: millrace-worker
+        app.kubernetes.io/version: 0.5.0
       annotations:
-        prometheus.io/scrape: "true"
         prometheus.io/port: "9100"
+        prometheus.io/scrape: "true"
     spec:
       # Allows in-flight work to finish before the pod is killed.
       terminationGracePeriodSeconds: 60
       automountServiceAccountToken: false
       enableServiceLinks: false
-      securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch, seccompProfile: { type: RuntimeDefault } }
+      securityContext: {"fsGroup":10001,"fsGroupChangePolicy":"OnRootMismatch","runAsGroup":10001,"runAsNonRoot":true,"runAsUser":10001,"seccompProfile":{"type":"RuntimeDefault"}}
       topologySpreadConstraints:
         - { maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: millrace-worker } } }
       containers:
@@ -347,7 +369,7 @@ spec:
           imagePullPolicy: IfNotPresent
           args:
             - worker
-            - --urls=http://0.0.0.0:9100
+            - --urls=http://*:9100
             - --brokers=$(BROKERS)
             - --secret-file=/run/secrets/millrace/region
             - --settings=/etc/millrace/settings.json
@@ -360,12 +382,12 @@ spec:
             - {"name":"MILLRACE_RABBIT_PASSWORD","valueFrom":{"secretKeyRef":{"key":"rabbit-password","name":"millrace"}}}
             - {"name":"AWS_ACCESS_KEY_ID","valueFrom":{"secretKeyRef":{"key":"store-key","name":"millrace","optional":true}}}
             - {"name":"AWS_SECRET_ACCESS_KEY","valueFrom":{"secretKeyRef":{"key":"store-secret","name":"millrace","optional":true}}}
-          envFrom: [{ configMapRef: { name: millrace-addresses } }]
-          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+          envFrom: [{"configMapRef":{"name":"millrace-addresses"}}]
+          securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}
           resources: {"limits":{"memory":"8Gi"},"requests":{"cpu":"2","memory":"4Gi"}}
           startupProbe: { httpGet: { path: /health/live, port: 9100 }, periodSeconds: 2, failureThreshold: 60 }
           livenessProbe: { httpGet: { path: /health/live, port: 9100 }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          readinessProbe: { httpGet: { path: /health/ready, port: 9100 }, periodSeconds: 5, timeoutSeconds: 5 }
+          readinessProbe: { httpGet: { path: "/health/ready", port: 9100 }, periodSeconds: 5, timeoutSeconds: 5 }
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
@@ -382,7 +404,9 @@ spec:
               - { key: region, path: region }
   volumeClaimTemplates:
     - metadata: { name: data }
-      spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: { requests: { storage: 10Gi } }
 ---
 # Clients can reach only port 8080 of the edges. Only workers can reach the edges' internal port, and only edges and
 # webhook senders can reach the management API. The metrics ports are open to the cluster, but no Service exposes them.

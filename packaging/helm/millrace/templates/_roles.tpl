@@ -3,6 +3,7 @@
 {{- define "millrace.serve" -}}
 port: 8080
 metricsPort: 9001
+servesClients: true
 args: [--data=/data]
 env:
 {{ include "millrace.processorVariable" . }}
@@ -12,10 +13,11 @@ env:
 {{- define "millrace.edge" -}}
 port: 8080
 metricsPort: 9001
+servesClients: true
 graceSeconds: 120
 secrets: [region, feed]
 args:
-- --internal-urls=http://0.0.0.0:9000
+- --internal-urls=http://*:9000
 - --advertise=http://$(POD_IP):9000
 - --brokers=$(BROKERS)
 - --management=$(MANAGEMENT)
@@ -58,6 +60,7 @@ env:
 {{- define "millrace.manage" -}}
 port: 9300
 metricsPort: 9301
+servesClients: true
 secrets: [feed, owner-token, postgres-password, seal]
 args:
 - --database=$(DATABASE)

@@ -29,13 +29,20 @@
 The objects of one role. The argument has:
   root      the chart's context
   role      the command, which also names the objects
-  values    the role's replicas, autoscaling, storage and resources; a role with storage is a StatefulSet
-  spec      YAML with port, metricsPort, graceSeconds, secrets (the keys to mount), args and env
+  values    the role's replicas, autoscaling, storage, resources and pod options; a role with storage is a StatefulSet
+  spec      YAML with port, metricsPort, servesClients, graceSeconds, secrets (the keys to mount), args and env
+
+A role that serves clients is probed only for its own state, because a shared dependency would remove all its pods from
+the Service. The other roles receive no traffic, and their full check stops a rollout with wrong addresses.
+
+A listener whose host is not an IP address accepts IPv4 and, if the node has it, IPv6. Release 0.4 rejects the usual "*"
+in --metrics-urls.
 */}}
 {{- define "millrace.workload" -}}
 {{- $root := .root }}
 {{- $spec := fromYaml .spec }}
 {{- $name := printf "%s-%s" $root.Release.Name .role }}
+{{- $options := include "millrace.options" (dict "root" $root "values" .values "spec" $spec "name" $name) | fromJson }}
 {{- $kind := ternary "StatefulSet" "Deployment" (hasKey .values "storage") -}}
 apiVersion: apps/v1
 kind: {{ $kind }}
@@ -51,36 +58,37 @@ spec:
   selector: { matchLabels: { app: {{ $name }} } }
   template:
     metadata:
-      labels: { app: {{ $name }} }
-      annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/port: "{{ $spec.metricsPort | default $spec.port }}"
-        {{- if $root.Values.restartOnChange }}
-        checksum/settings: {{ include (print $root.Template.BasePath "/settings.yaml") $root | sha256sum }}
-        {{- end }}
+      labels: {{- toYaml $options.podLabels | nindent 8 }}
+      annotations: {{- toYaml $options.podAnnotations | nindent 8 }}
     spec:
       # Allows in-flight work to finish before the pod is killed.
       terminationGracePeriodSeconds: {{ $spec.graceSeconds | default 60 }}
-      {{- with $root.Values.serviceAccountName }}
-      serviceAccountName: {{ quote . }}
+      {{- range $key := list "serviceAccountName" "priorityClassName" "nodeSelector" "affinity" "tolerations" }}
+      {{- with get $options $key }}
+      {{ $key }}: {{ toJson . }}
+      {{- end }}
       {{- end }}
       {{- with $root.Values.image.pullSecrets }}
       imagePullSecrets: [{{ range . }}{ name: {{ quote . }} }, {{ end }}]
       {{- end }}
       automountServiceAccountToken: false
       enableServiceLinks: false
-      securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch, seccompProfile: { type: RuntimeDefault } }
+      securityContext: {{ toJson $options.podSecurityContext }}
       topologySpreadConstraints:
+        {{- range $options.topologySpreadConstraints }}
+        - {{ toJson . }}
+        {{- else }}
         - { maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: {{ $name }} } } }
+        {{- end }}
       containers:
         - name: {{ .role }}
-          image: {{ $root.Values.image.repository }}:{{ $root.Values.image.tag }}
+          image: {{ $root.Values.image.repository }}:{{ .values.imageTag | default $root.Values.image.tag }}
           imagePullPolicy: {{ $root.Values.image.pullPolicy }}
           args:
             - {{ .role }}
-            - --urls=http://0.0.0.0:{{ $spec.port }}
+            - --urls=http://*:{{ $spec.port }}
             {{- with $spec.metricsPort }}
-            - --metrics-urls=http://0.0.0.0:{{ . }}
+            - --metrics-urls=http://any:{{ . }}
             {{- end }}
             {{- range $spec.args }}
             - {{ . }}
@@ -92,24 +100,28 @@ spec:
             {{- with $spec.metricsPort }}
             - { name: metrics, containerPort: {{ . }} }
             {{- end }}
-          env:
-            {{- range $spec.env }}
-            - {{ toJson . }}
-            {{- end }}
+          env: {{- include "millrace.variables" (concat $spec.env $options.extraEnv) | trim | nindent 12 }}
+          {{- $sources := $options.extraEnvFrom }}
           {{- if include "millrace.isRegion" $root }}
-          envFrom: [{ configMapRef: { name: {{ $root.Release.Name }}-addresses } }]
+          {{- $sources = prepend $sources (dict "configMapRef" (dict "name" (print $root.Release.Name "-addresses"))) }}
           {{- end }}
-          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+          {{- with $sources }}
+          envFrom: {{ toJson . }}
+          {{- end }}
+          securityContext: {{ toJson $options.securityContext }}
           resources: {{ toJson .values.resources }}
           startupProbe: { httpGet: { path: /health/live, port: {{ $spec.port }} }, periodSeconds: 2, failureThreshold: 60 }
           livenessProbe: { httpGet: { path: /health/live, port: {{ $spec.port }} }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          readinessProbe: { httpGet: { path: /health/ready, port: {{ $spec.port }} }, periodSeconds: 5, timeoutSeconds: 5 }
+          readinessProbe: { httpGet: { path: "/health/ready{{ if $spec.servesClients }}?scope=local{{ end }}", port: {{ $spec.port }} }, periodSeconds: 5, timeoutSeconds: 5 }
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
             - { name: settings, mountPath: /etc/millrace }
             {{- if $spec.secrets }}
             - { name: secrets, mountPath: /run/secrets/millrace }
+            {{- end }}
+            {{- range $options.extraVolumeMounts }}
+            - {{ toJson . }}
             {{- end }}
       volumes:
         {{- if not .values.storage }}
@@ -127,10 +139,18 @@ spec:
               - { key: {{ . }}, path: {{ . }} }
               {{- end }}
         {{- end }}
+        {{- range $options.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
   {{- with .values.storage }}
   volumeClaimTemplates:
     - metadata: { name: data }
-      spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: {{ . }} } } }
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: { requests: { storage: {{ . }} } }
+        {{- with $options.storageClass }}
+        storageClassName: {{ quote . }}
+        {{- end }}
 ---
 apiVersion: v1
 kind: Service
@@ -142,7 +162,13 @@ spec: { clusterIP: None, selector: { app: {{ $name }} }, ports: [{ name: http, p
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: { name: {{ $name }} }
-spec: { maxUnavailable: 1, selector: { matchLabels: { app: {{ $name }} } } }
+spec:
+  maxUnavailable: 1
+  selector: { matchLabels: { app: {{ $name }} } }
+  {{- if semverCompare ">=1.27.0-0" $root.Capabilities.KubeVersion.Version }}
+  # Otherwise, an outage that makes all pods unready would prevent nodes from being drained.
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  {{- end }}
 {{- end }}
 {{- if .values.replicasMax }}
 ---

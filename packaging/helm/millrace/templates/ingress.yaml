@@ -1,3 +1,10 @@
+{{/* By default, ingress-nginx rejects bodies above 1 MiB and waits 60 seconds. Millrace has its own limits. */}}
+{{- define "millrace.ingressAnnotations" -}}
+nginx.ingress.kubernetes.io/proxy-body-size: "0"
+nginx.ingress.kubernetes.io/proxy-request-buffering: "off"
+nginx.ingress.kubernetes.io/proxy-read-timeout: "120"
+{{- end }}
+
 {{- with .Values.ingress }}
 {{- if and .accountHost (not (include "millrace.isRegion" $)) }}
 {{- fail "ingress.accountHost needs mode=region; a single server has its console at ingress.host" }}
@@ -5,10 +12,12 @@
 {{- if and .accountHost (eq .accountHost .host) }}
 {{- fail "ingress.accountHost must differ from ingress.host, because the edges also serve paths under /v1/account" }}
 {{- end }}
-{{- if or .host .accountHost -}}
+{{- if and (or .host .accountHost) (not ($.Values.httpRoute).parentRefs) -}}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
-metadata: { name: {{ $.Release.Name }}, annotations: {{ toJson .annotations }} }
+metadata:
+  name: {{ $.Release.Name }}
+  annotations: {{ mergeOverwrite (include "millrace.ingressAnnotations" . | fromYaml) (.annotations | default dict) | toJson }}
 spec:
   {{- with .className }}
   ingressClassName: {{ quote . }}

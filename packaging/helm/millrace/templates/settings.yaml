@@ -11,7 +11,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata: { name: {{ .Release.Name }}-addresses }
 data:
-  BROKERS: {{ quote .Values.region.brokers }}
+  BROKERS: {{ join ";" .Values.region.brokers | quote }}
   MANAGEMENT: http://{{ .Release.Name }}-manage:9300
   DATABASE: {{ quote .Values.region.database }}
 {{- end }}

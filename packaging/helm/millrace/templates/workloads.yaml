@@ -7,8 +7,13 @@
 ---
 apiVersion: v1
 kind: Service
-metadata: { name: {{ .Release.Name }} }
-spec: { selector: { app: {{ .Release.Name }}-{{ if $isRegion }}edge{{ else }}serve{{ end }} }, ports: [{ name: http, port: 80, targetPort: 8080 }] }
+metadata: { name: {{ .Release.Name }}{{ with (.Values.service).annotations }}, annotations: {{ toJson . }}{{ end }} }
+spec:
+  {{- with (.Values.service).type }}
+  type: {{ . }}
+  {{- end }}
+  selector: { app: {{ .Release.Name }}-{{ if $isRegion }}edge{{ else }}serve{{ end }} }
+  ports: [{ name: http, port: 80, targetPort: 8080 }]
 {{- if $isRegion }}
 ---
 apiVersion: v1

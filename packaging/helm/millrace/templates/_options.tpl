@@ -1,0 +1,71 @@
+{{/*
+The pod options of one role, as JSON: the chart's defaults, then the values for all pods, then those of the role. The
+argument is that of millrace.workload, with the parsed spec and the name of the objects.
+
+"helm upgrade --reuse-values" ignores the new chart's values.yaml, so the defaults are here, and any value can be missing.
+*/}}
+{{- define "millrace.options" -}}
+{{- $options := include "millrace.defaultOptions" . | fromYaml }}
+{{- range $values := list .root.Values .values }}
+  {{- range $key, $current := $options }}
+    {{- with get $values $key }}
+      {{- if ne (kindOf .) (kindOf $current) }}
+        {{- fail (printf "%s must be a %s" $key (kindOf $current | replace "slice" "list")) }}
+      {{- else if kindIs "slice" . }}
+        {{- $_ := set $options $key (concat $current .) }}
+      {{- else if kindIs "map" . }}
+        {{- $_ := set $options $key (mergeOverwrite $current (deepCopy .)) }}
+      {{- else }}
+        {{- $_ := set $options $key . }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- if ne $options.podLabels.app .name }}{{ fail "podLabels must not set app, because the chart selects pods by that label" }}{{ end }}
+{{- toJson $options }}
+{{- end }}
+
+{{- define "millrace.defaultOptions" -}}
+serviceAccountName: ""
+extraEnv: []
+extraEnvFrom: []
+extraVolumes: []
+extraVolumeMounts: []
+podAnnotations:
+  prometheus.io/scrape: "true"
+  prometheus.io/port: "{{ .spec.metricsPort | default .spec.port }}"
+  {{- if .root.Values.restartOnChange }}
+  checksum/settings: {{ include (print .root.Template.BasePath "/settings.yaml") .root | sha256sum | quote }}
+  {{- end }}
+podLabels:
+  app: {{ .name }}
+  # A new version restarts the pods, even if the image's tag stays the same.
+  app.kubernetes.io/version: {{ quote .root.Chart.AppVersion }}
+nodeSelector: {}
+affinity: {}
+tolerations: []
+topologySpreadConstraints: []
+priorityClassName: ""
+podSecurityContext:
+  runAsNonRoot: true
+  {{- if not .root.Values.platformAssignsUser }}
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  {{- end }}
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: { type: RuntimeDefault }
+securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+storageClass: ""
+{{- end }}
+
+{{/* The entries of env for a list of variables. Of several with one name, the last applies. */}}
+{{- define "millrace.variables" -}}
+{{- $last := dict }}
+{{- range $index, $variable := . }}{{ $_ := set $last .name $index }}{{ end }}
+{{- range $index, $variable := . }}
+{{- if eq $index (get $last .name) }}
+- {{ toJson . }}
+{{- end }}
+{{- end }}
+{{- end }}
