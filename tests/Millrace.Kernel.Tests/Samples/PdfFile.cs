@@ -32,9 +32,14 @@ internal static class PdfFile
     /// <summary>
     /// Creates a page of 200 × 100 with text in a font that is not embedded. A and B are named glyphs.
     /// </summary>
-    public static byte[] WithGlyphs(string font, string glyphs) => Write(
-        "", [("/MediaBox[0 0 200 100]", "BT /D 60 Tf 10 30 Td (AB) Tj ET")],
-        ["null", "null", $"<</Type/Font/Subtype/Type1/BaseFont/{font}/Encoding<</Differences[65{glyphs}]>>>>"]);
+    public static byte[] WithGlyphs(string font, string glyphs) =>
+        WithFont($"/Type1/BaseFont/{font}/Encoding<</Differences[65{glyphs}]>>", "(AB) Tj");
+
+    /// <summary>Creates a page of 200 × 100 with text. Object 7 is a square glyph for a Type 3 font.</summary>
+    /// <param name="font">The subtype of the font, followed by its other entries.</param>
+    public static byte[] WithFont(string font, string operators) => Write(
+        "", [("/MediaBox[0 0 200 100]", $"BT /D 60 Tf 10 30 Td {operators} ET")],
+        ["null", Stream("", "1 0 d0 0 0 1 1 re f"), $"<</Type/Font/Subtype{font}>>"]);
 
     private static string[] EmbedFont(byte[] font) =>
     [

@@ -53,7 +53,7 @@ public static class WarningCodes
         (ImageWarnings.SvgPathLength, "svg-path-length",
             "A pathLength attribute was ignored. Give the lengths of dashes in user units."),
         (ImageWarnings.PdfFont, "pdf-font",
-            "Some characters were omitted, because their font is neither embedded nor installed. Embed the font."),
+            "Characters are missing or wrong, because their font is neither embedded nor installed. Embed the font."),
         (ImageWarnings.AvifAnimation, "avif-animation",
             "Only the first frame was converted, because the animation is rotated or cropped, or dav1d is missing."),
         (ImageWarnings.FaceModel, "face-model",

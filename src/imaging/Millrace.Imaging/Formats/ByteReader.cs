@@ -6,7 +6,7 @@ namespace Millrace.Imaging.Formats;
 /// Reads integers at arbitrary offsets of a byte span. Out-of-range reads return false instead of throwing.
 /// </summary>
 /// <param name="littleEndian">Whether integers are little-endian. The default is big-endian.</param>
-internal readonly ref struct ByteReader(ReadOnlySpan<byte> bytes, bool littleEndian = false)
+public readonly ref struct ByteReader(ReadOnlySpan<byte> bytes, bool littleEndian = false)
 {
     private readonly ReadOnlySpan<byte> _bytes = bytes;
     private readonly bool _littleEndian = littleEndian;

@@ -1,21 +1,24 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using Millrace.Imaging.Formats;
 
 namespace Millrace.Kernel.Decode;
 
 /// <summary>
-/// Handles the fonts that a PDF does not embed (fpdf_sysfontinfo.h and fpdf_edit.h). The fonts inside PDFium have only
+/// Handles the fonts that a PDF does not embed (fpdf_sysfontinfo.h). The fonts inside PDFium have only
 /// Western European letters, so the Liberation fonts, which have the same widths, replace them if they are installed.
 /// </summary>
 internal static unsafe partial class PdfFonts
 {
     private const string Library = "pdfium";
-    private const int CharactersMax = 20_000;
+    private const byte MacintoshPlatform = 1;
+    private const byte CustomPlatform = 4;
 
     private static readonly (string Standard, string Family)[] Substitutes =
         [("Helvetica", "Liberation Sans"), ("Times", "Liberation Serif"), ("Courier", "Liberation Mono")];
 
     private static delegate* unmanaged<FontInfo*, int, int, int, int, byte*, int*, nint> DefaultMapFont;
+    private static delegate* unmanaged<FontInfo*, nint, uint, byte*, nuint, nuint> DefaultGetFontData;
 
     /// <summary>Adds the substitutes to the font mapper. PDFium must be initialized.</summary>
     public static void Install()
@@ -23,22 +26,36 @@ internal static unsafe partial class PdfFonts
         var info = FPDF_GetDefaultSystemFontInfo();
         DefaultMapFont = info->MapFont;
         info->MapFont = &MapFont;
+        DefaultGetFontData = info->GetFontData;
+        info->GetFontData = &GetFontData;
         FPDF_SetSystemFontInfo(info);
     }
 
-    /// <summary>Returns whether a page has a letter that its font neither embeds nor finds in a substitute.</summary>
-    public static bool HasMissingLetters(nint page)
+    // Table 0 is the whole font file.
+    [UnmanagedCallersOnly]
+    private static nuint GetFontData(FontInfo* info, nint font, uint table, byte* buffer, nuint capacity)
     {
-        var text = FPDFText_LoadPage(page);
-        if (text == 0) return false;
-        var isMissing = Enumerable.Range(0, Math.Clamp(FPDFText_CountChars(text), 0, CharactersMax))
-            .Select(index => (Index: index, Code: FPDFText_GetUnicode(text, index)))
-            .Where(each => each.Code is > 0xFF and <= char.MaxValue && char.IsLetter((char)each.Code))
-            .Select(each => (Font: FPDFTextObj_GetFont(FPDFText_GetTextObject(text, each.Index)), each.Code))
-            .Distinct()
-            .Any(each => FPDFFont_GetIsEmbedded(each.Font) == 0 && FPDFFont_GetGlyphPath(each.Font, each.Code, 1) == 0);
-        FPDFText_ClosePage(text);
-        return isMissing;
+        var size = DefaultGetFontData(info, font, table, buffer, capacity);
+        if (table == 0 && size <= Math.Min(capacity, int.MaxValue)) HideMacintoshMap(new(buffer, (int)size));
+        return size;
+    }
+
+    // Unless a PDF marks a TrueType font as nonsymbolic, PDFium prefers the Mac Roman character map and ignores the
+    // glyph names in the PDF. That suits only the original font. Without this map, it looks the names up in Unicode.
+    private static void HideMacintoshMap(Span<byte> font)
+    {
+        var reader = new ByteReader(font, littleEndian: false);
+        _ = reader.TryUInt16(4, out var tables);
+        for (var entry = 12; entry < 12 + (16 * tables); entry += 16)
+        {
+            if (!reader.MatchesAt(entry, "cmap"u8) || !reader.TryUInt32(entry + 8, out var start)) continue;
+            _ = reader.TryUInt16(start + 2L, out var maps);
+            // The maps are sorted by platform, so the last one is for Windows, or the font has no alternative.
+            for (var map = start + 4L; maps > 1; maps--, map += 8)
+            {
+                if (reader.MatchesAt(map, [0, MacintoshPlatform])) font[(int)map + 1] = CustomPlatform;
+            }
+        }
     }
 
     // PDFium has already replaced names such as Arial-BoldMT with those of the standard fonts.
@@ -63,30 +80,6 @@ internal static unsafe partial class PdfFonts
     [LibraryImport(Library)]
     private static partial void FPDF_SetSystemFontInfo(FontInfo* info);
 
-    [LibraryImport(Library)]
-    private static partial nint FPDFText_LoadPage(nint page);
-
-    [LibraryImport(Library)]
-    private static partial void FPDFText_ClosePage(nint text);
-
-    [LibraryImport(Library)]
-    private static partial int FPDFText_CountChars(nint text);
-
-    [LibraryImport(Library)]
-    private static partial uint FPDFText_GetUnicode(nint text, int index);
-
-    [LibraryImport(Library)]
-    private static partial nint FPDFText_GetTextObject(nint text, int index);
-
-    [LibraryImport(Library)]
-    private static partial nint FPDFTextObj_GetFont(nint textObject);
-
-    [LibraryImport(Library)]
-    private static partial int FPDFFont_GetIsEmbedded(nint font);
-
-    [LibraryImport(Library)]
-    private static partial nint FPDFFont_GetGlyphPath(nint font, uint code, float size);
-
     /// <summary>The leading fields of FPDF_SYSFONTINFO.</summary>
     [StructLayout(LayoutKind.Sequential)]
     private struct FontInfo
@@ -96,5 +89,6 @@ internal static unsafe partial class PdfFonts
         public nint EnumFonts;
         public delegate* unmanaged<FontInfo*, int, int, int, int, byte*, int*, nint> MapFont;
         public delegate* unmanaged<FontInfo*, byte*, nint> GetFont;
+        public delegate* unmanaged<FontInfo*, nint, uint, byte*, nuint, nuint> GetFontData;
     }
 }

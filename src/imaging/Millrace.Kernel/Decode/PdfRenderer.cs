@@ -51,7 +51,7 @@ internal sealed unsafe class PdfRenderer : VectorRenderer
     }
 
     public override ImageWarnings FindWarnings() =>
-        PdfFonts.HasMissingLetters(_page) ? ImageWarnings.PdfFont : ImageWarnings.None;
+        PdfTextCheck.HasWrongCharacters(_page) ? ImageWarnings.PdfFont : ImageWarnings.None;
 
     public override void Dispose()
     {
