@@ -22,14 +22,24 @@ internal sealed record ExternalTool(string Program, string Package)
 
     /// <summary>Runs the program with several input files.</summary>
     public byte[] RunOnFiles(
-        IEnumerable<(string Name, byte[] Content)> inputs, string outputName, params string[] arguments)
+        IEnumerable<(string Name, byte[] Content)> inputs, string outputName, params string[] arguments) =>
+        WithFiles(inputs, directory =>
+        {
+            Execute(directory, arguments);
+            return File.ReadAllBytes(Path.Combine(directory, outputName));
+        });
+
+    /// <summary>Runs the program, and returns its standard output and standard error.</summary>
+    public string Print(IEnumerable<(string Name, byte[] Content)> inputs, params string[] arguments) =>
+        WithFiles(inputs, directory => Execute(directory, arguments));
+
+    private static T WithFiles<T>(IEnumerable<(string Name, byte[] Content)> inputs, Func<string, T> run)
     {
         var directory = Directory.CreateTempSubdirectory("millrace-tool-");
         try
         {
             foreach (var (name, content) in inputs) File.WriteAllBytes(Path.Combine(directory.FullName, name), content);
-            Execute(directory.FullName, arguments);
-            return File.ReadAllBytes(Path.Combine(directory.FullName, outputName));
+            return run(directory.FullName);
         }
         finally
         {
@@ -37,7 +47,7 @@ internal sealed record ExternalTool(string Program, string Package)
         }
     }
 
-    private void Execute(string directory, string[] arguments)
+    private string Execute(string directory, string[] arguments)
     {
         using var process = Start(new ProcessStartInfo(Program, arguments)
         {
@@ -55,10 +65,11 @@ internal sealed record ExternalTool(string Program, string Package)
             process.Kill(entireProcessTree: true);
             Assert.Fail(Program + " timed out.");
         }
-        if (process.ExitCode == 0) return;
         // Only the overload without a timeout waits for the last lines of output.
         process.WaitForExit();
-        Assert.Fail($"{Program}: {string.Join('\n', messages)}");
+        var output = string.Join('\n', messages).Trim();
+        Assert.True(process.ExitCode == 0, $"{Program}: {output}");
+        return output;
     }
 
     private Process Start(ProcessStartInfo start)

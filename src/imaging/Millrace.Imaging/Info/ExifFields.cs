@@ -14,6 +14,9 @@ public static class ExifFields
 
     private const string Ascii = ", ASCII, ";
 
+    // libexif prints this before a number for which it has no name.
+    private const string Unnamed = "Internal error (unknown value ";
+
     // Titles that cannot be derived by inserting spaces into the tag name.
     private static readonly Dictionary<string, string> Titles = new(StringComparer.Ordinal)
     {
@@ -63,14 +66,17 @@ public static class ExifFields
     public static IReadOnlyDictionary<string, string> Read(
         IReadOnlyDictionary<string, string> fields, bool hasNames)
     {
-        var told = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var values = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var (field, shown) in fields)
         {
             if (!IsField(field)) continue;
             var name = field[(Prefix.Length + 2)..];
-            told[hasNames ? name : GetTitle(name)] = ExtractValue(shown);
+            var value = ExtractValue(shown);
+            if (value.StartsWith(Unnamed, StringComparison.Ordinal))
+                value = ExifValueNames.Describe(name, value[Unnamed.Length..].TrimEnd(')'));
+            values[hasNames ? name : GetTitle(name)] = value;
         }
-        return told;
+        return values;
     }
 
     // Extracts the display text from a libvips field, which has the form "raw (text, type, 1 components, 8 bytes)". For

@@ -22,6 +22,7 @@ internal static class VipsEncoder
     public static byte[] Encode(WorkingImage picture, Transform transform, ImageFormat format)
     {
         if (picture.Notices is { } notices) picture.Apply(image => SourceMetadata.WithOnly(image, notices));
+        picture.Apply(image => SourceMetadata.WithIptcFor(image, format));
         var (image, quality, keep) = (picture.Image, transform.Quality, GetKeepFlags(transform, picture));
         var effort = transform.Effort ?? format.Encoder().Effort ?? 0;
         return format switch
@@ -36,9 +37,7 @@ internal static class VipsEncoder
             ImageFormat.Gif => image.GifsaveBuffer(
                 effort: EncodingDefaults.GifEffort(effort), interlace: transform.Progressive,
                 reuse: ConversionSteps.AllHave(StepTraits.KeepsPalette, transform, picture.Plan), keep: keep),
-            ImageFormat.Tiff => image.TiffsaveBuffer(
-                compression: Enums.ForeignTiffCompression.Deflate,
-                predictor: Enums.ForeignTiffPredictor.Horizontal, keep: keep),
+            ImageFormat.Tiff => EncodeTiff(image, keep),
             ImageFormat.Heic => HeicEncoder.Encode(
                 RawImage.From(image, keep), transform.Lossless ? null : quality,
                 UsesFullChroma(transform.Subsampling, quality), effort),
@@ -58,6 +57,15 @@ internal static class VipsEncoder
     /// <summary>Returns the encoding of an image whose PQ or HLG samples must be written as such, or null.</summary>
     public static ColorDescription? GetKeptHdr(Transform transform, Image image) =>
         transform is { KeepsHdr: true, Lossless: false } ? Colors.GetHdrCoding(image) : null;
+
+    // libvips writes no Exif fields to a TIFF.
+    private static byte[] EncodeTiff(Image image, Enums.ForeignKeep keep)
+    {
+        var tiff = image.TiffsaveBuffer(
+            compression: Enums.ForeignTiffCompression.Deflate, predictor: Enums.ForeignTiffPredictor.Horizontal,
+            keep: keep);
+        return keep.HasFlag(Enums.ForeignKeep.Exif) ? SourceMetadata.ReadNotices(image).Exif.AddTo(tiff) : tiff;
+    }
 
     private static byte[] EncodeAvif(Image image, Transform transform, int effort, Enums.ForeignKeep keep)
     {

@@ -29,6 +29,10 @@ internal sealed record CopyrightNotices(ExifCopyright Exif, byte[]? Xmp, byte[]?
     private static readonly XNamespace Photoshop = "http://ns.adobe.com/photoshop/1.0/";
     private static readonly XNamespace Rights = "http://ns.adobe.com/xap/1.0/rights/";
 
+    // ExifTool and Exiv2 do not recognize names in a default namespace, although that is valid XML.
+    private static readonly (string Prefix, XNamespace Name)[] Prefixes =
+        [("dc", Core), ("photoshop", Photoshop), ("xmpRights", Rights)];
+
     private static ReadOnlySpan<byte> Photoshop3 => "Photoshop 3.0\0"u8;
 
     private static ReadOnlySpan<byte> Block => "8BIM"u8;
@@ -40,7 +44,15 @@ internal sealed record CopyrightNotices(ExifCopyright Exif, byte[]? Xmp, byte[]?
         new(ExifCopyright.Read(exif), FilterXmp(xmp), FilterIptc(iptc));
 
     /// <summary>Returns the IPTC records as the body of a JPEG segment, or null if there are none.</summary>
-    public byte[]? GetPhotoshopBlock() => Iptc is null || Iptc.StartsWith(Photoshop3) ? Iptc : Wrap(Iptc);
+    public byte[]? GetPhotoshopBlock() => Iptc is null ? null : ConvertIptc(Iptc, isForTiff: false);
+
+    /// <summary>Returns IPTC data as bare records in whole 32-bit words for TIFF, or else as image resources.</summary>
+    public static byte[] ConvertIptc(byte[] block, bool isForTiff)
+    {
+        if (!isForTiff) return block is [RecordMark, ..] ? Wrap(block) : block;
+        var records = block.StartsWith(Photoshop3) ? FindIptcResource(block) : block;
+        return [.. records, .. new byte[-records.Length & 3]];
+    }
 
     private static byte[]? FilterIptc(ReadOnlySpan<byte> block)
     {
@@ -67,10 +79,7 @@ internal sealed record CopyrightNotices(ExifCopyright Exif, byte[]? Xmp, byte[]?
             text.Position = 0;
             using var reader = XmlReader.Create(text, settings);
             var kept = FindNotices(XDocument.Load(reader));
-            if (kept.Length == 0) return null;
-            var about = new XElement(Rdf + "Description", new XAttribute(Rdf + "about", ""), kept);
-            var document = new XElement(Meta + "xmpmeta", new XElement(Rdf + "RDF", about));
-            return Encoding.UTF8.GetBytes(PacketStart + document.ToString(SaveOptions.DisableFormatting) + PacketEnd);
+            return kept.Length == 0 ? null : WriteXmp(kept);
         }
         catch (XmlException)
         {
@@ -89,13 +98,29 @@ internal sealed record CopyrightNotices(ExifCopyright Exif, byte[]? Xmp, byte[]?
         return false;
     }
 
-    private static object[] FindNotices(XDocument document)
+    private static byte[] WriteXmp(XElement[] notices)
     {
-        var descriptions = document.Descendants(Rdf + "Description").ToList();
+        var about = new XElement(Rdf + "Description", new XAttribute(Rdf + "about", ""), notices);
+        about.Descendants().Attributes().Where(attribute => attribute.IsNamespaceDeclaration).Remove();
+        foreach (var (prefix, name) in Prefixes)
+        {
+            if (notices.Any(notice => notice.Name.Namespace == name)) about.Add(Declare(prefix, name));
+        }
+        var document = new XElement(
+            Meta + "xmpmeta", Declare("x", Meta), new XElement(Rdf + "RDF", Declare("rdf", Rdf), about));
+        return Encoding.UTF8.GetBytes(PacketStart + document.ToString(SaveOptions.DisableFormatting) + PacketEnd);
+
+        static XAttribute Declare(string prefix, XNamespace name) => new(XNamespace.Xmlns + prefix, name.NamespaceName);
+    }
+
+    // Nested descriptions belong to other images. Exiv2 rejects a packet that repeats a property.
+    private static XElement[] FindNotices(XDocument document)
+    {
+        var descriptions = document.Descendants(Rdf + "RDF").Elements(Rdf + "Description").ToList();
         return
         [
-            .. descriptions.Attributes().Where(attribute => IsNotice(attribute.Name)).DistinctBy(one => one.Name),
-            .. descriptions.Elements().Where(element => IsNotice(element.Name)),
+            .. descriptions.Attributes().Select(attribute => new XElement(attribute.Name, attribute.Value))
+                .Concat(descriptions.Elements()).Where(each => IsNotice(each.Name)).DistinctBy(each => each.Name),
         ];
     }
 

@@ -1,3 +1,5 @@
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Tiff;
 using Millrace.Imaging.Privacy;
 using NetVips;
 
@@ -10,10 +12,6 @@ internal static class SourceMetadata
 {
     private const string ExifPrefix = "exif-";
     private const string Exif = "exif-data";
-
-    // A suffix for Exif string values. libvips removes everything from the last opening parenthesis before it writes a
-    // string, so a value that contains parentheses would be truncated without this suffix.
-    private const string EmptyTail = " (, ASCII, 1 components, 1 bytes)";
     private const string Orientation = "orientation";
     private const string Iptc = "iptc-data";
     private const string Xmp = "xmp-data";
@@ -32,15 +30,34 @@ internal static class SourceMetadata
         CopyrightNotices.Read(GetBlock(image, Exif), GetBlock(image, Xmp), GetBlock(image, Iptc));
 
     /// <summary>Returns the image with the notices as its only Exif, XMP and IPTC metadata.</summary>
-    /// <remarks>libvips builds a new Exif block from the fields if the raw block is missing.</remarks>
-    public static Image WithOnly(Image image, CopyrightNotices notices) => image.Mutate(mutable =>
+    public static Image WithOnly(Image image, CopyrightNotices notices)
     {
-        Replace(mutable, Iptc, notices.Iptc);
-        Replace(mutable, Xmp, notices.Xmp);
-        foreach (var field in image.GetFields().Where(IsExif)) mutable.Remove(field);
-        if (notices.Exif.Artist is { } artist) mutable.Set(GValue.GStrType, "exif-ifd0-Artist", artist + EmptyTail);
-        if (notices.Exif.Copyright is { } text) mutable.Set(GValue.GStrType, "exif-ifd0-Copyright", text + EmptyTail);
-    });
+        using var filtered = image.Mutate(mutable =>
+        {
+            Replace(mutable, Iptc, notices.Iptc);
+            Replace(mutable, Xmp, notices.Xmp);
+            foreach (var field in image.GetFields().Where(IsExif)) mutable.Remove(field);
+        });
+        return WithExif(filtered, notices.Exif);
+    }
+
+    /// <summary>Adds the fields to an image without Exif data.</summary>
+    /// <remarks>
+    /// libvips reduces a field that is set as text to ASCII, but leaves the fields of a block unchanged. Setting a
+    /// block also replaces the resolution.
+    /// </remarks>
+    public static Image WithExif(Image image, ExifCopyright fields)
+    {
+        if (fields.Write() is not { } block) return image.Copy();
+        using var tagged = image.Mutate(mutable => Replace(mutable, Exif, [.. "Exif\0\0"u8, .. block]));
+        return tagged.Copy(xres: image.Xres, yres: image.Yres);
+    }
+
+    /// <summary>Converts the IPTC data to the layout of a format, because libvips copies it unchanged.</summary>
+    public static Image WithIptcFor(Image image, ImageFormat format) => GetBlock(image, Iptc) is { } block
+        ? image.Mutate(
+            mutable => Replace(mutable, Iptc, CopyrightNotices.ConvertIptc(block, format == ImageFormat.Tiff)))
+        : image;
 
     public static Image RemoveEmbeddedMedia(Image image) => image.Mutate(mutable =>
     {
@@ -63,7 +80,7 @@ internal static class SourceMetadata
     private static void Replace(MutableImage mutable, string field, byte[]? value)
     {
         mutable.Remove(field);
-        if (value is not null) mutable.Set(GValue.BlobType, field, value);
+        if (value is { Length: > 0 }) mutable.Set(GValue.BlobType, field, value);
     }
 
     private static bool IsExif(string field) =>

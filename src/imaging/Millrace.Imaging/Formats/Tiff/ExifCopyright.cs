@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Text;
 using System.Text.Unicode;
 
@@ -16,6 +15,8 @@ public sealed record ExifCopyright(string? Artist, string? Copyright)
     // With this limit, both fields fit in one JPEG segment.
     private const int FieldBytesMax = 10_000;
 
+    private bool IsEmpty => Artist is null && Copyright is null;
+
     /// <summary>Reads the fields from the first directory. Malformed data is ignored.</summary>
     /// <param name="tiff">The Exif data, starting at its TIFF header or at the identifier before it.</param>
     public static ExifCopyright Read(ReadOnlySpan<byte> tiff)
@@ -26,28 +27,47 @@ public sealed record ExifCopyright(string? Artist, string? Copyright)
     }
 
     /// <summary>Returns Exif data with only these fields, from its TIFF header, or null if both are absent.</summary>
-    public byte[]? Write()
+    public byte[]? Write() => IsEmpty ? null : AddTo([.. "MM\0*"u8, 0, 0, 0, HeaderBytes]);
+
+    /// <summary>Adds the fields to a TIFF file that lacks them, by appending a new first directory.</summary>
+    public byte[] AddTo(byte[] tiff)
     {
-        var fields = new (ushort Tag, string? Text)[] { (ArtistTag, Artist), (CopyrightTag, Copyright) }
-            .Where(field => field.Text is not null)
-            .Select(field => (field.Tag, Value: Encoding.UTF8.GetBytes(field.Text + '\0'))).ToList();
-        if (fields.Count == 0) return null;
-        List<byte> tiff = [.. "MM\0*"u8, 0, 0, 0, HeaderBytes, 0, (byte)fields.Count];
-        var (values, start) = (new List<byte>(), tiff.Count + (fields.Count * EntryBytes) + sizeof(int));
+        if (IsEmpty) return tiff;
+        var isLittle = tiff[0] == 'I';
+        var reader = new ByteReader(tiff, isLittle);
+        _ = reader.TryUInt32(4, out var first);
+        _ = reader.TryUInt16(first, out var count);
+        _ = reader.TryUInt32(first + 2L + (count * EntryBytes), out var next);
+        var entries = reader.Slice(first + 2L, count * EntryBytes).ToArray().Chunk(EntryBytes).ToList();
+        var (fields, values, directory) = (GetFields(), new List<byte>(), (tiff.Length + 1) & ~1);
+        var start = directory + 2 + ((count + fields.Count) * EntryBytes) + sizeof(int);
         foreach (var (tag, value) in fields)
         {
-            var entry = new byte[EntryBytes];
-            BinaryPrimitives.WriteInt32BigEndian(entry, (tag << 16) | Ascii);
-            BinaryPrimitives.WriteInt32BigEndian(entry.AsSpan(4), value.Length);
-            if (!value.AsSpan().TryCopyTo(entry.AsSpan(8)))
+            var place = new byte[4];
+            if (!value.AsSpan().TryCopyTo(place))
             {
-                BinaryPrimitives.WriteInt32BigEndian(entry.AsSpan(8), start + values.Count);
+                place = Encode(start + values.Count, 4);
                 values.AddRange([.. value, .. new byte[value.Length & 1]]);
             }
-            tiff.AddRange(entry);
+            entries.Add([.. Encode(tag, 2), .. Encode(Ascii, 2), .. Encode(value.Length, 4), .. place]);
         }
-        return [.. tiff, 0, 0, 0, 0, .. values];
+        var sorted = entries.OrderBy(entry => isLittle ? (entry[1], entry[0]) : (entry[0], entry[1]));
+        return
+        [
+            .. tiff.AsSpan(0, 4), .. Encode(directory, 4), .. tiff.AsSpan(HeaderBytes), .. new byte[tiff.Length & 1],
+            .. Encode(entries.Count, 2), .. sorted.SelectMany(entry => entry).ToArray(), .. Encode(next, 4), .. values,
+        ];
+
+        byte[] Encode(long number, int length) =>
+            [.. Enumerable.Range(0, length).Select(at => (byte)(number >> (8 * (isLittle ? at : length - 1 - at))))];
     }
+
+    private List<(ushort Tag, byte[] Value)> GetFields() =>
+    [
+        .. new (ushort Tag, string? Text)[] { (ArtistTag, Artist), (CopyrightTag, Copyright) }
+            .Where(field => field.Text is not null)
+            .Select(field => (field.Tag, Encoding.UTF8.GetBytes(field.Text + '\0'))),
+    ];
 
     private static string? ReadField(ByteReader reader, ushort wanted)
     {
