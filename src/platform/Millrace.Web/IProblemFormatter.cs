@@ -8,6 +8,9 @@ public interface IProblemFormatter
 {
     /// <summary>Returns the response for an error, or null to respond with problem details.</summary>
     TextProblem? Format(Problem problem);
+
+    /// <summary>Returns the error as it is written in problem details.</summary>
+    Problem Reword(Problem problem);
 }
 
 /// <summary>An error response with a plain text body, which may be empty.</summary>

@@ -45,8 +45,11 @@ public sealed class ProblemWriter(Func<int, ProblemKind?> kindOf) : IProblemDeta
     /// <summary>Writes a problem as the response.</summary>
     public static Task WriteAsync(HttpContext context, Problem problem)
     {
-        var text = context.Features.Get<IProblemFormatter>()?.Format(problem);
-        var body = text is null ? ToJson(problem, context.TraceIdentifier) : Encoding.UTF8.GetBytes(text.Text);
+        var formatter = context.Features.Get<IProblemFormatter>();
+        var text = formatter?.Format(problem);
+        var body = text is null
+            ? ToJson(formatter?.Reword(problem) ?? problem, context.TraceIdentifier)
+            : Encoding.UTF8.GetBytes(text.Text);
         // Store the error for the response classifier, because the status code alone does not distinguish overload from
         // failure.
         context.Features.Set(problem);

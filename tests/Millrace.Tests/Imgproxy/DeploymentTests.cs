@@ -26,6 +26,7 @@ public sealed class DeploymentTests
             IMGPROXY_USE_ETAG=true
             IMGPROXY_ENABLE_WEBP_DETECTION=true
             IMGPROXY_MAX_SRC_RESOLUTION=16.8
+            IMGPROXY_MAX_SRC_FILE_SIZE=1000000
             """;
         await using var server = await ImgproxyProcess.StartAsync(environment);
         var photo = Store(Origin.CreateImage(MagickFormat.Jpeg));
@@ -43,6 +44,7 @@ public sealed class DeploymentTests
         Assert.Equal("200 Png 20x20", await ConvertAsync(Origin.CreateImage(MagickFormat.WebP, "#c838")));
         Assert.Equal("200 Gif 20x20", await ConvertAsync(CreateAnimation()));
         await AssertSvgPassesThroughAsync(server, Store);
+        await AssertSourceErrorsAsync(server, Store);
         Assert.Equal(0, (await ImgproxyProcess.RunAsync(environment, "health")).ExitCode);
         await AssertOnlyImageUrlsAsync(server, photo);
 
@@ -124,6 +126,27 @@ public sealed class DeploymentTests
         IMGPROXY_PORT=tcp://10.0.0.1:80
         IMGPROXY_PORT_80_TCP_ADDR=10.0.0.1
         """;
+
+    // Supabase Storage responds with 400 and its own message if the body contains one of these phrases.
+    private static async Task AssertSourceErrorsAsync(ImgproxyProcess server, Func<byte[], string> store)
+    {
+        var png = Origin.CreateImage(MagickFormat.Png);
+        using var large = new MagickImage(MagickColors.White, 4_200, 4_200);
+        (byte[] Source, string Phrase)[] cases =
+        [
+            ("This is not an image."u8.ToArray(), "Source image type not supported"),
+            ([], "Source image type not supported"),
+            (png[..(png.AsSpan().IndexOf("IDAT"u8) + 8)], "Image is not compatible with "),
+            (large.ToByteArray(MagickFormat.Jpeg), "Source image resolution is too big"),
+            ([.. png, .. new byte[1_000_000]], "Source image file is too big"),
+        ];
+        foreach (var (source, phrase) in cases)
+        {
+            var reply = await server.GetAsync(store(source));
+            Assert.Contains(phrase, reply.Text, StringComparison.Ordinal);
+            Assert.Equal((422, "application/problem+json"), (reply.Status, reply.Headers["Content-Type"]));
+        }
+    }
 
     private static async Task AssertSvgPassesThroughAsync(ImgproxyProcess server, Func<byte[], string> store)
     {

@@ -38,6 +38,16 @@ internal static class ImageUrlProblems
         [ProblemKinds.OutputTooLarge.Code] = UrlFailureKind.TooManyPixels,
     };
 
+    // Supabase Storage searches the body for these phrases. It matches imgproxy's shorter texts only as a whole body.
+    private static readonly Dictionary<string, string> ImgproxyTexts = new(StringComparer.Ordinal)
+    {
+        [ProblemKinds.EmptyBody.Code] = "Source image type not supported",
+        [ProblemKinds.UnsupportedFormat.Code] = "Source image type not supported",
+        [ProblemKinds.Damaged.Code] = "Image is not compatible with its format",
+        [ProblemKinds.TooManyBytes.Code] = "Source image file is too big",
+        [ProblemKinds.TooManyPixels.Code] = "Source image resolution is too big",
+    };
+
     public static ProblemKind HashMismatch { get; } = new(StatusCodes.Status422UnprocessableEntity, "hash-mismatch",
         "The source image does not match the expected checksum",
         "Update the hashsum option to the current checksum of the source image, or remove the option.");
@@ -56,6 +66,11 @@ internal static class ImageUrlProblems
     /// <summary>Describes an error to a dialect.</summary>
     public static UrlFailure ToFailure(Problem problem) =>
         new(FailureKinds.GetValueOrDefault(problem.Kind.Code), problem.Kind.Status, problem.Detail);
+
+    /// <summary>Appends the phrases by which clients of imgproxy recognize an unusable source.</summary>
+    public static Problem AddImgproxyText(Problem problem) => ImgproxyTexts.TryGetValue(problem.Kind.Code, out var text)
+        ? problem with { Detail = $"{problem.Detail} (Invalid source image: {text}.)" }
+        : problem;
 
     public static Problem Redirect(Problem problem, string location) => problem with
     {

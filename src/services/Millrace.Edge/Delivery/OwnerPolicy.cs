@@ -35,5 +35,7 @@ internal sealed record OwnerPolicy(
             ? new(problem.Location is null ? error.Status : problem.Kind.Status, error.Text, error.Headers)
             : null;
 
+    public Problem Reword(Problem problem) => ImageUrlProblems.AddImgproxyText(problem);
+
     private bool LeavesBaseUrl(string? source) => MountBoundary.LeavesBaseUrl(Mount, Signing, source);
 }
