@@ -22,6 +22,12 @@ public sealed record InfoUrl
     /// <inheritdoc cref="ImageUrl.CacheBuster"/>
     public string? CacheBuster { get; init; }
 
+    /// <inheritdoc cref="ImageUrl.BypassesCache"/>
+    public bool BypassesCache { get; init; }
+
+    /// <summary>The tags that can be used to purge the result from the cache, or null.</summary>
+    public IReadOnlyList<string>? CacheTags { get; init; }
+
     /// <summary>The metadata items to return.</summary>
     public InfoParts Parts { get; init; }
 

@@ -19,6 +19,24 @@ public sealed class PurgeBehaviorTests
         Assert.Equal(2, (await edge.GetAsync(Url("w:20/ct:summer", source))).Version);
     }
 
+    [Fact]
+    public async Task InfoUrl_CanBypassTheCacheAndBePurgedByTag()
+    {
+        await using var edge = await StartAsync();
+        var source = edge.Origin.Put("a.png", OriginFile.Image(1));
+        var first = await ReadAsync("ct:summer");
+        await ReadAsync("bc:1");
+        edge.Origin.Put("a.png", OriginFile.Image(2));
+        Assert.Equal(first, await ReadAsync("ct:summer"));
+        Assert.NotEqual(first, await ReadAsync("bc:1"));
+
+        await edge.PurgeAsync(Tenant, tag: "summer");
+
+        Assert.NotEqual(first, await ReadAsync("ct:summer"));
+
+        async Task<byte[]> ReadAsync(string option) => (await edge.GetAsync("/info" + Url(option, source))).Body;
+    }
+
     [Theory]
     [InlineData("my café.png", "my café.png")]
     [InlineData("my café.png", "my%20caf%C3%A9.png")]

@@ -34,6 +34,8 @@ public sealed class VariableTests
             IMGPROXY_MAX_SRC_RESOLUTION=9999
             IMGPROXY_TIMEOUT=45
             IMGPROXY_AVIF_SPEED=7
+            IMGPROXY_AUTOQUALITY_METHOD=dssim
+            IMGPROXY_AUTOQUALITY_MAX=90
             IMGPROXY_LOG_LEVEL=error
             IMGPROXY_SECRET=hidden
             IMGPROXY_GCS_KEY=hidden
@@ -48,7 +50,8 @@ public sealed class VariableTests
                 "Pictures:AllowOrigins:0=https://example.com", "Pictures:Secret=***",
                 "Pictures:Sources:Azure:ConnectionString=***", "Pictures:Sources:Azure:Containers:0=*",
                 "Pictures:Sources:Google:Key=***", "Pictures:Sources:S3:Endpoint=http://minio:9000",
-                "Pictures:Url:AvifEffort=2", "Pictures:Url:Presets:0=a=w:2",
+                "Pictures:Url:AvifEffort=2", "Pictures:Url:Defaults=aq:none:::90/aq:dssim",
+                "Pictures:Url:Presets:0=a=w:2",
             ],
             settings.Select(setting => $"{setting.Key}={setting.Value}"));
     }

@@ -44,6 +44,14 @@ internal static class ProcessingVariables
             "Default quality of JPEG output. Use IMGPROXY_FORMAT_QUALITY for other formats."),
         new("FORMAT_QUALITY", MapQualities,
             "Default quality per format, for example jpeg=80,avif=50. Unsupported formats are ignored."),
+        new("AUTOQUALITY_TARGET", Argument("aq:none:"), "Default target of `autoquality`: a DSSIM or a size in bytes."),
+        new("AUTOQUALITY_MIN", Argument("aq:none::"), "Lowest quality that `autoquality` selects, also for AVIF."),
+        new("AUTOQUALITY_MAX", Argument("aq:none:::"), "Highest quality that `autoquality` selects, also for AVIF."),
+        new("AUTOQUALITY_ALLOWED_ERROR", Argument("aq:none::::"), "Allowed deviation from a DSSIM target."),
+        // This entry must follow those above, which set the method to none.
+        new("AUTOQUALITY_METHOD", (value, _) => [(Defaults, "aq:" + (value == "ml" ? "dssim" : value))],
+            "Default method of `autoquality`: none, size or dssim. The method ml is replaced with dssim, which has "
+            + "the same target but is slower. Default: none."),
         new("JPEG_PROGRESSIVE", Flag("jpgo:"), "Whether JPEG output is progressive."),
         new("JPEG_NO_SUBSAMPLE", Flag("jpgo::"), "Whether to disable chroma subsampling in JPEG output."),
         new("JPEG_TRELLIS_QUANT", Flag("jpgo:::"), "Whether to use trellis quantization for JPEG output."),

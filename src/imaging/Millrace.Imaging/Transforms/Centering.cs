@@ -7,8 +7,8 @@ public enum Centering
     Exact,
 
     /// <summary>
-    /// The left or top margin is (outer − inner + 1) / 2, rounded half to even, and a focus point is also rounded half
-    /// to even. Image URLs use this rule to select the same pixels as imgproxy.
+    /// The left or top margin is (outer − inner + 1) / 2, rounded half to even, as are a focus point and scaled
+    /// padding. Image URLs use this rule to select the same pixels as imgproxy.
     /// </summary>
     Imgproxy,
 }

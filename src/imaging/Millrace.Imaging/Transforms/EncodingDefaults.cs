@@ -31,7 +31,7 @@ public static class EncodingDefaults
 
     /// <summary>Returns the default quality range for automatic quality selection.</summary>
     public static (int Min, int Max) QualityRange(ImageFormat format) =>
-        format == ImageFormat.Avif ? (40, 50) : (70, 80);
+        format == ImageFormat.Avif ? (60, 65) : (70, 80);
 
     /// <summary>Maps an effort, clamped to 0 to 9, to the WebP effort scale of 0 to 6.</summary>
     public static int WebpEffort(int effort) => ClampEffort(effort) * 6 / EffortMax;

@@ -14,6 +14,15 @@ public static class Rotation
     public static (T Width, T Height) Turn<T>(this Transform transform, T width, T height) =>
         transform.Rotate is 90 or 270 ? (height, width) : (width, height);
 
+    /// <summary>Converts a position in the turned and flipped image to the same position in the source.</summary>
+    public static Gravity TurnBack(this Transform transform, Gravity gravity)
+    {
+        if (transform.Flip is Flip.Horizontal or Flip.Both) gravity = Mirror(gravity);
+        if (transform.Flip is Flip.Vertical or Flip.Both) gravity = Transpose(Mirror(Transpose(gravity)));
+        for (var degrees = 0; degrees < transform.Rotate; degrees += 90) gravity = Transpose(Mirror(gravity));
+        return gravity;
+    }
+
     /// <summary>Returns the size of the rectangle that contains a tilted image.</summary>
     public static (double Width, double Height) GetTiltedSize(this Transform transform, double width, double height)
     {
@@ -27,4 +36,14 @@ public static class Rotation
         var tilted = transform.GetTiltedSize(width, height);
         return Math.Sqrt(plan.ScaledWidth / tilted.Width * (plan.ScaledHeight / tilted.Height));
     }
+
+    // An offset from an edge points inward on either side, but an offset from the center has a direction.
+    private static Gravity Mirror(Gravity g) => g with
+    {
+        X = Geometry.FullScale - g.X,
+        OffsetX = g.X == Gravity.Center.X ? g.OffsetX with { Value = -g.OffsetX.Value } : g.OffsetX,
+    };
+
+    private static Gravity Transpose(Gravity g) =>
+        g with { X = g.Y, Y = g.X, OffsetX = g.OffsetY, OffsetY = g.OffsetX };
 }

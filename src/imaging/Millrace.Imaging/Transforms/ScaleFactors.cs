@@ -73,7 +73,8 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
         return new ScalePlan(scaledWidth, scaledHeight, cropWidth, cropHeight, canvasWidth, canvasHeight)
         {
             Density = Density,
-            Padding = ScalePadding(t.Padding),
+            Padding = ScalePadding(
+                t.Padding, t.Centering == Centering.Imgproxy ? MidpointRounding.ToEven : MidpointRounding.AwayFromZero),
         };
     }
 
@@ -121,8 +122,8 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
     private int? ScaleTarget(int? side, decimal? zoom) =>
         side is { } length ? RoundDimension(length * Density * (double)(zoom ?? 1)) : null;
 
-    private Padding ScalePadding(Padding p) =>
-        new(ScaleBorder(p.Top), ScaleBorder(p.Right), ScaleBorder(p.Bottom), ScaleBorder(p.Left));
+    private Padding ScalePadding(Padding p, MidpointRounding mode) => new(
+        ScaleBorder(p.Top, mode), ScaleBorder(p.Right, mode), ScaleBorder(p.Bottom, mode), ScaleBorder(p.Left, mode));
 
-    private int ScaleBorder(int length) => (int)Math.Round(length * Density, MidpointRounding.AwayFromZero);
+    private int ScaleBorder(int length, MidpointRounding mode) => (int)Math.Round(length * Density, mode);
 }

@@ -41,7 +41,7 @@ internal static class TransformPlacement
 
     /// <summary>Resets the centering rule if the transform positions nothing.</summary>
     public static Transform NormalizeCentering(Transform t) =>
-        t.Centering == Centering.Exact || CropsToBox(t) || HasGravityCrop(t) || Extends(t)
+        t.Centering == Centering.Exact || CropsToBox(t) || HasGravityCrop(t) || Extends(t) || ScalesPadding(t)
         || (t.Watermark is not null && t.GetWatermarks().Any(mark => mark.Size is not null))
             ? t
             : t with { Centering = Centering.Exact };
@@ -52,6 +52,9 @@ internal static class TransformPlacement
     public static Gravity NormalizeGravity(Gravity gravity) => gravity.IsDetected
         ? Gravity.Center with { Kind = gravity.Kind }
         : gravity with { Focus = !(IsCompassCoordinate(gravity.X) && IsCompassCoordinate(gravity.Y)) };
+
+    private static bool ScalesPadding(Transform t) =>
+        t.Padding != default && (t.Density != 1 || t.SideLimit is not null);
 
     private static Gravity? GetCropGravity(Transform t) =>
         HasGravityCrop(t) ? NormalizeGravity(t.CropGravity ?? t.Gravity) : null;

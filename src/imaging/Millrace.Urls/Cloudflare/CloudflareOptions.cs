@@ -75,10 +75,15 @@ internal static class CloudflareOptions
         {
             if (!Options.TryGetValue(ExpandAlias(name), out var option)) draft.Ignored.Add($"{name}={value}");
             else if (allowed?.Check(ExpandAlias(name), value, name) is { } unlisted) return unlisted;
+            else if (IsPlaceholder(ExpandAlias(name), value)) draft.Ignored.Add($"{name}={value}");
             else if (!option.Read(value, draft)) return ImageUrlError.Create(name, value, option.Allowed);
         }
         return null;
     }
+
+    // Sites write these values for options that they do not set.
+    private static bool IsPlaceholder(string name, string value) =>
+        (name, value) is ("width" or "height", "-") or ("height" or "quality", "auto");
 
     private static string ExpandAlias(string name) => name switch
     {

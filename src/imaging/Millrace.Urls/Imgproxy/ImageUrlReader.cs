@@ -41,7 +41,7 @@ public static class ImageUrlReader
         var draft = new UrlDraft();
         draft.Watermark.OpacityMax = rules.WatermarkOpacity;
         draft.Choices = rules.Choices;
-        var rest = ReplaceSeparator(path.Path, rules.ArgumentSeparator).AsSpan(1);
+        var rest = ReplaceSeparator(path.TrimSlashes().Path, rules.ArgumentSeparator).AsSpan(1);
         if (new OptionReader(rules, UrlOptionCatalogue.Catalogue).Read(ref rest, ref draft) is { } wrongOption)
             return new(null, wrongOption);
         if (SourceReader.Read(rest, rules, out var source, out var format) is { } wrongSource)
@@ -100,6 +100,7 @@ public static class ImageUrlReader
             Limits = new(draft.SourceBytesMax, (long)draft.PixelsMax, (long)draft.FramePixelsMax),
             Choices = draft.Choices,
             IsBest = draft.IsBest,
+            IgnoredOptions = draft.Ignored ?? ImageUrl.NoTags,
         };
 
     private static ImageUrlResult Reject(

@@ -37,7 +37,12 @@ public sealed class ImgproxyDialect : IUrlDialect
     // If unsigned URLs are allowed and there is no pair, any text can take the place of the signature.
     internal static bool IsAuthorized(SignedPath path, SigningPolicy signing) =>
         (signing.AllowsUnsigned && (signing.Pairs.Count == 0 || path.Signature.Span is "unsafe" or "insecure" or "_"))
-        || UrlSignature.IsValid(path, signing.Pairs, signing.SignatureSize, signing.Trusted);
+        || IsSigned(path, signing);
+
+    // imgproxy verifies the path without a doubled first slash.
+    internal static bool IsSigned(SignedPath path, SigningPolicy signing) =>
+        UrlSignature.IsValid(path, signing.Pairs, signing.SignatureSize, signing.Trusted)
+        || (path.Path is ['/', '/', ..] && IsSigned(path.TrimSlashes(), signing));
 
     // A path without a source is not an image URL, so its signature is irrelevant. The source is not decrypted, because
     // the outcome would tell an unauthenticated client whether a ciphertext is valid.

@@ -71,6 +71,8 @@ public static class InfoOptions
         UrlOptionCatalogue.Find("video_thumbnail_second")!,
         UrlOptionCatalogue.Find("video_thumbnail_keyframes")!,
         UrlOptionCatalogue.Find("cachebuster")!,
+        UrlOptionCatalogue.Find("bypass_cache")!,
+        UrlOptionCatalogue.Find("cache_tags")!,
         UrlOptionCatalogue.Find("expires")!,
         .. CreateUnsupported(
             ("crop", ["c"], ""), ("hashsum", ["hs"], ""), ("preset", ["pr"], ""),

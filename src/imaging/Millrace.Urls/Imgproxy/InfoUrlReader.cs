@@ -30,7 +30,7 @@ public static class InfoUrlReader
                 "path", path.Path, $"at most {ImageUrlReader.LengthMax} characters"));
         }
         var draft = new UrlDraft();
-        var rest = path.Path.AsSpan(1);
+        var rest = path.TrimSlashes().Path.AsSpan(1);
         if (new OptionReader(ImageUrlRules.Default, InfoOptions.Catalogue).Read(ref rest, ref draft) is { } option)
             return new(null, option);
         if (SourceReader.Read(rest, rules, out var source, out var format) is { } refusal) return new(null, refusal);
@@ -71,6 +71,8 @@ public static class InfoUrlReader
         Source = source,
         ExpiresAt = draft.ExpiresAt,
         CacheBuster = draft.CacheBuster,
+        BypassesCache = draft.BypassesCache,
+        CacheTags = draft.CacheTags,
         Parts = draft.Info.Parts,
         PaletteMax = draft.Info.PaletteMax,
         Blurhash = (draft.Info.BlurhashX, draft.Info.BlurhashY),

@@ -41,6 +41,7 @@ internal static class TransformPreset
         if (preset.Gravity != Gravity.Center) draft.Gravity = preset.Gravity;
         var extendGravity = preset.ExtendGravity ?? preset.Gravity;
         if (extendGravity != Gravity.Center) draft.ExtendGravity = draft.ExtendRatioGravity = extendGravity;
+        draft.CropsSource |= preset.Crop is not null;
         if (preset.CropRatio is { } ratio) (draft.CropRatio, draft.CropGrows) = ((double)ratio.Value, ratio.Grows);
         draft.FlipHorizontal |= preset.Flip == Flip.Horizontal;
         draft.FlipVertical |= preset.Flip == Flip.Vertical;

@@ -41,7 +41,11 @@ internal struct UrlDraft()
     public bool StripMetadata = true;
     public bool KeepCopyright = true;
     public WatermarkDraft Watermark = new();
+    public AutoQualityDraft AutoQuality = new();
     public ImageFormat? Format;
+
+    /// <summary>Whether the crop comes from transform parameters, which refer to the image before rotation.</summary>
+    public bool CropsSource;
 
     /// <summary>Whether to encode in several formats and return the smallest result.</summary>
     public bool IsBest;
@@ -61,6 +65,7 @@ internal struct UrlDraft()
     public bool DependsOnSettings;
     public string? CacheBuster;
     public List<string>? CacheTags;
+    public List<string>? Ignored;
     public string? FallbackSource;
     public SourceHash? Hash;
     public int SourceBytesMax;

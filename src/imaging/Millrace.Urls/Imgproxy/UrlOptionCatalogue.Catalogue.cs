@@ -89,7 +89,7 @@ public static partial class UrlOptionCatalogue
             "Encoder quality. If 0 (the default), format_quality or the default quality of the output format applies.",
             (ref d, ref a) => a.ReadInteger(ref d.Quality, 0, 100)),
         Create("format_quality", ["fq"],
-            "one or more FORMAT:QUALITY pairs separated by colons, with QUALITY from 1 to 100",
+            "one or more FORMAT:QUALITY pairs separated by colons, with QUALITY from 1 to 100, or 0 for no change",
             "Encoder quality for each output format. Applies if quality is not set.", ReadFormatQualities),
         Create("max_bytes", ["mb"], "an integer from 0 to 999999999",
             "Maximum size of JPEG, WebP or AVIF output, in bytes. The quality is reduced until the output fits or the "
@@ -194,10 +194,10 @@ public static partial class UrlOptionCatalogue
         while (!arguments.IsAtEnd)
         {
             ImageFormat? format = null;
-            var quality = 0;
+            var quality = -1;
             if (!arguments.ReadFormat(ref format) || format is null || arguments.IsAtEnd) return false;
-            if (!arguments.ReadInteger(ref quality, 1, 100) || quality == 0) return false;
-            (draft.Qualities ??= [])[format.Value] = quality;
+            if (!arguments.ReadInteger(ref quality, 0, 100) || quality < 0) return false;
+            if (quality > 0) (draft.Qualities ??= [])[format.Value] = quality;
         }
         return true;
     }

@@ -12,7 +12,8 @@ public static partial class UrlOptionCatalogue
             + "value (0.0001 to 0.5); MIN and MAX are quality levels (1 to 100); and ERROR is the allowed deviation "
             + "from the DSSIM target",
             "Selects the quality automatically to reach a target file size or a target DSSIM, calculated as "
-            + "(1 - SSIM) / 2. For dssim, TARGET defaults to 0.02 and ERROR to 0.001.", ReadAutoQuality,
+            + "(1 - SSIM) / 2. For dssim, TARGET defaults to 0.02 and ERROR to 0.001. MIN and MAX default to 70 and "
+            + "80, or to 60 and 65 for AVIF.", ReadAutoQuality,
             "The ml method is not supported because it requires a machine learning model."),
         Create("jpeg_options", ["jpgo"],
             "PROGRESSIVE:NO_SUBSAMPLE:TRELLIS_QUANT:OVERSHOOT_DERINGING:OPTIMIZE_SCANS:QUANT_TABLE, where QUANT_TABLE "
@@ -24,8 +25,12 @@ public static partial class UrlOptionCatalogue
             + "from 2 to 256",
             "PNG encoder options. QUANTIZE converts the image to a palette. COLORS is rounded up to 2, 4, 16 or 256. "
             + "Default: 0:0:256.", ReadPngOptions),
-        Create("webp_options", ["webpo"], "lossy, near_lossless or lossless", "WebP compression mode. Default: lossy.",
-            (ref d, ref a) => ReadWebpOptions(ref d.Choices, a.ReadNext())),
+        Create("webp_options", ["webpo"],
+            "COMPRESSION:SMART_SUBSAMPLE:PRESET, where COMPRESSION is lossy, near_lossless or lossless; "
+            + "SMART_SUBSAMPLE is 1 or 0; and PRESET is default, photo, picture, drawing, icon or text",
+            "WebP compression mode. Default: lossy.",
+            (ref d, ref a) => ReadWebpOptions(ref d.Choices, a.ReadNext()) && ReadWebpHints(ref d, ref a),
+            "SMART_SUBSAMPLE and PRESET have no effect."),
         Create("avif_options", ["avifo"], "auto, on or off",
             "Chroma subsampling for AVIF output. auto (the default) enables subsampling below quality 90.",
             (ref d, ref a) => ReadAvifOptions(ref d.Choices, a.ReadNext())),
@@ -33,28 +38,10 @@ public static partial class UrlOptionCatalogue
 
     private static bool ReadAutoQuality(ref UrlDraft draft, ref OptionArguments arguments)
     {
-        var method = arguments.ReadNext();
-        var isSize = method is "size";
-        if (method is not ("none" or "size" or "dssim" or "")) return false;
-        var (target, least, most) = isSize ? (0.0, 1.0, (double)TransformValues.IntegerMax) : (0.02, 0.0001, 0.5);
-        var (min, max, error) = (0, 0, (double)AutoQuality.ErrorDefault);
-        var read = arguments.ReadNumber(ref target, least, most) && arguments.ReadInteger(ref min, 0, 100)
-            && arguments.ReadInteger(ref max, 0, 100) && arguments.ReadNumber(ref error, 0, most);
-        var quality = method is "none" ? null : CreateAutoQuality(isSize, (decimal)target, min, max, (decimal)error);
-        draft.Transform = draft.Transform with { AutoQuality = quality };
-        return read && target > 0 && AreInOrder(min, max);
+        if (!draft.AutoQuality.Read(ref arguments)) return false;
+        draft.Transform = draft.Transform with { AutoQuality = draft.AutoQuality.Build() };
+        return true;
     }
-
-    private static AutoQuality CreateAutoQuality(bool isSize, decimal target, int min, int max, decimal error)
-    {
-        var (least, most) = (min == 0 ? default(int?) : min, max == 0 ? default(int?) : max);
-        return isSize
-            ? new AutoQuality(QualityMeasure.Size, decimal.Round(target), least, most, AutoQuality.ErrorDefault)
-            : new AutoQuality(QualityMeasure.Dssim, decimal.Round(target, 4), least, most, decimal.Round(error, 4));
-    }
-
-    // A value of 0 means that the bound is not set.
-    private static bool AreInOrder(int min, int max) => min == 0 || max == 0 || min <= max;
 
     private static bool ReadJpegOptions(ref UrlDraft draft, ref OptionArguments arguments)
     {
@@ -93,6 +80,7 @@ public static partial class UrlOptionCatalogue
     {
         WebpCompression? read = name switch
         {
+            "" => choices.Webp,
             "lossy" => WebpCompression.Lossy,
             "near_lossless" => WebpCompression.NearLossless,
             "lossless" => WebpCompression.Lossless,
@@ -100,6 +88,15 @@ public static partial class UrlOptionCatalogue
         };
         choices = choices with { Webp = read ?? choices.Webp };
         return read is not null;
+    }
+
+    private static bool ReadWebpHints(ref UrlDraft draft, ref OptionArguments arguments)
+    {
+        if (OptionArguments.IsTrue(arguments.ReadNext())) (draft.Ignored ??= []).Add("webpo::1");
+        var preset = arguments.ReadNext();
+        if (preset is "" or "default") return true;
+        (draft.Ignored ??= []).Add($"webpo:::{preset}");
+        return preset is "photo" or "picture" or "drawing" or "icon" or "text";
     }
 
     private static bool ReadAvifOptions(ref FormatChoices choices, ReadOnlySpan<char> name)

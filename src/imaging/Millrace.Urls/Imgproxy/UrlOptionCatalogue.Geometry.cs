@@ -35,7 +35,8 @@ public static partial class UrlOptionCatalogue
         Create("crop", ["c"],
             "WIDTH:HEIGHT:GRAVITY, where sizes of 1 or more are pixels, smaller sizes are a fraction of the source "
             + "size, and 0 is the full width or height",
-            "Crops the source image before resizing. GRAVITY defaults to the value of the gravity option.", ReadCrop),
+            "Crops the source image before resizing. The area refers to the image after flip and the quarter turns of "
+            + "rotate. GRAVITY defaults to the value of the gravity option.", ReadCrop),
         Create("crop_aspect_ratio", ["crop_ar", "car"],
             "RATIO:ENLARGE, where RATIO is 0 (disabled) or a number from 0.01 to 100, and ENLARGE is 1 or 0",
             "Adjusts the crop area to an aspect ratio (width divided by height). The area shrinks by default. If "
@@ -102,6 +103,7 @@ public static partial class UrlOptionCatalogue
         var (hasGravity, gravity) = (!arguments.IsAtEnd, draft.Gravity);
         if (hasGravity && !arguments.ReadGravity(ref gravity)) return false;
         draft.Transform = draft.Transform with { Crop = crop, CropGravity = hasGravity ? gravity : null };
+        draft.CropsSource = false;
         return true;
     }
 

@@ -35,7 +35,9 @@ internal static class UrlOptionSyntax
         ["video-keyframe"] = (_, _) => "vtk:1",
         ["crop"] = (_, t) => $"c:{FormatCropSide(t.Crop!.Width)}:{FormatCropSide(t.Crop.Height)}"
             + (t.CropGravity is { } gravity ? ":" + Format(gravity) : ""),
-        ["crop-ratio"] = (value, _) => "car:" + value.Replace(",grow", ":1", StringComparison.Ordinal),
+        // A quarter turn inverts the ratio, which needs more digits to be inverted again.
+        ["crop-ratio"] = (_, t) =>
+            FormattableString.Invariant($"car:{t.CropRatio!.Value:0.#########}{(t.CropRatio.Grows ? ":1" : "")}"),
         ["gravity"] = (_, t) => "g:" + Format(t.Gravity),
         ["auto-orient"] = (_, _) => "ar:0",
         ["rotate"] = Rename("rot"),

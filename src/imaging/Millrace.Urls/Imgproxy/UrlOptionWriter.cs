@@ -21,7 +21,8 @@ public static class UrlOptionWriter
     public static WrittenUrlOptions Write(Transform transform)
     {
         var equivalent = ToUrlTerms(transform);
-        string[] options = [.. UrlOptionSyntax.Write(equivalent)];
+        string[] options =
+            [.. UrlOptionSyntax.Write(CanonicalTransform.Normalize(TurnedCrop.FromSource(equivalent)))];
         return new(options, FindDifferences(equivalent, options));
     }
 

@@ -6,8 +6,17 @@ namespace Millrace.Urls.Imgproxy;
 internal static class UrlTransformBuilder
 {
     /// <summary>Builds the canonical transform for a draft.</summary>
-    public static Transform Build(in UrlDraft draft, bool isNegotiable) =>
-        CanonicalTransform.Normalize(draft.Transform with
+    public static Transform Build(in UrlDraft draft, bool isNegotiable)
+    {
+        var transform = Collect(in draft, isNegotiable);
+        if (!draft.CropsSource) transform = TurnedCrop.ToSource(transform);
+        if (transform.CropRatio is { } ratio)
+            transform = transform with { CropRatio = ratio with { Value = decimal.Round(ratio.Value, 4) } };
+        return CanonicalTransform.Normalize(transform);
+    }
+
+    private static Transform Collect(in UrlDraft draft, bool isNegotiable) =>
+        draft.Transform with
         {
             Width = NullIfZero(draft.Width),
             Height = NullIfZero(draft.Height),
@@ -20,14 +29,14 @@ internal static class UrlTransformBuilder
             Quality = NullIfZero(draft.Quality),
             Zoom = ToZoom(draft.ZoomX, draft.ZoomY),
             ExtendGravity = GetExtendGravity(in draft),
-            CropRatio = draft.CropRatio == 0 ? null : new CropRatio(RoundFactor(draft.CropRatio), draft.CropGrows),
+            CropRatio = draft.CropRatio == 0 ? null : new CropRatio((decimal)draft.CropRatio, draft.CropGrows),
             Flip = ToFlip(draft.FlipHorizontal, draft.FlipVertical),
             Background = GetBackground(in draft),
             FramesMax = draft.IsStill ? 1 : draft.Transform.FramesMax,
             Metadata = ToMetadataPolicy(draft.StripMetadata, draft.KeepCopyright),
             Watermark = draft.Watermark.Build(),
             Format = ImageUrl.ToOutputFormat(draft.Format, isNegotiable),
-        });
+        };
 
     /// <summary>Converts 0, which means "not set" in a URL, to null.</summary>
     public static int? NullIfZero(int value) => value == 0 ? null : value;

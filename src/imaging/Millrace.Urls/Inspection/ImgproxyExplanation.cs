@@ -12,7 +12,7 @@ internal static class ImgproxyExplanation
     public static IEnumerable<UrlPart> Explain(ImageUrlParts address, UrlContext terms, TimeProvider time)
     {
         yield return ExplainSignature(address, terms);
-        var path = ImageUrlReader.ReplaceSeparator(address.Path, terms.Rules.ArgumentSeparator);
+        var path = ImageUrlReader.ReplaceSeparator("/" + address.Path.TrimStart('/'), terms.Rules.ArgumentSeparator);
         var options = path[1..].Split('/').TakeWhile((segment, at) =>
             segment.Contains(':', StringComparison.Ordinal) || (at == 0 && terms.Rules.OnlyPresets)).ToList();
         var parts = options.ConvertAll(option => ExplainOption(option, address, terms.Rules));
@@ -32,8 +32,7 @@ internal static class ImgproxyExplanation
         if (terms.MayLackKeys && signing.Pairs.Count == 0 && signing.Trusted.Count == 0)
             return new(signature, "signature, not checked: no key is configured; use --key and --salt");
         var path = new SignedPath(signature, address.Path);
-        if (UrlSignature.IsValid(path, signing.Pairs, signing.SignatureSize, signing.Trusted))
-            return new(signature, "signature, valid");
+        if (ImgproxyDialect.IsSigned(path, signing)) return new(signature, "signature, valid");
         return ImgproxyDialect.IsAuthorized(path, signing)
             ? new(signature, "signature placeholder; unsigned URLs are allowed")
             : new(signature, "signature, invalid: it does not match any configured key and salt", Rejected: true);

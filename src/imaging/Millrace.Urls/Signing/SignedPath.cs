@@ -36,6 +36,9 @@ public readonly record struct SignedPath(ReadOnlyMemory<char> Signature, string 
         return end <= 0 || end == path.Length - 1 ? null : new(path[..end], RevertProxyRewrites(path.Span[end..]));
     }
 
+    /// <summary>Returns the path without the empty segments that joining a URL can leave after the signature.</summary>
+    internal SignedPath TrimSlashes() => Path is ['/', '/', ..] ? this with { Path = "/" + Path.TrimStart('/') } : this;
+
     // Some proxies encode colons as %3A and merge consecutive slashes.
     private static string RevertProxyRewrites(ReadOnlySpan<char> rest)
     {

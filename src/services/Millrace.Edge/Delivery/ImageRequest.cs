@@ -50,7 +50,8 @@ internal sealed record ImageRequest(OwnerPolicy Owner, ImageUrl Url, string Acce
             ExpiresAt = info.ExpiresAt,
             CacheBuster = info.CacheBuster,
             // Checksums are computed from the source file, which the cache does not keep.
-            BypassesCache = info.Hashes.Count > 0,
+            BypassesCache = info.BypassesCache || info.Hashes.Count > 0,
+            CacheTags = info.CacheTags ?? [],
         };
         return new(owner, url, Accept: "", Vary: "") { Info = info };
     }
