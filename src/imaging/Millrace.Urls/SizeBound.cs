@@ -14,7 +14,7 @@ public sealed record SizeBound(RequestedSize Size)
     private const int Tolerance = 2;
 
     /// <summary>Returns whether only a kernel can find the size of the result.</summary>
-    public static bool NeedsKernel(Transform transform) => transform.Trim is not null || transform.Pages > 1;
+    public static bool NeedsKernel(Transform transform) => transform is not { Trim: null, Pages: 1, FaceCrop: 0 };
 
     /// <summary>Makes the kernel scale down a result that cannot be checked in advance.</summary>
     internal Transform Apply(Transform transform, ImageHeader source) => NeedsKernel(transform)

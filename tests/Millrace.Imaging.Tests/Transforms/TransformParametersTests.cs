@@ -32,7 +32,9 @@ public sealed class TransformParametersTests
     [Fact]
     public void Example_WithPrerequisites_IsAccepted() => Assert.All(TransformParameters.All, p =>
     {
-        var prerequisites = p.Name == "face-zoom" ? "width=10&height=10&fit=cover&gravity=face" : Prerequisites;
+        var prerequisites = p.Name is "face-zoom" or "face-position"
+            ? "width=10&height=10&fit=cover&gravity=face"
+            : Prerequisites;
         var company = prerequisites.Split('&').Where(part => !part.StartsWith(p.Name + "=", StringComparison.Ordinal));
 
         var query = string.Join('&', [.. company, $"{p.Name}={Uri.EscapeDataString(p.Example)}"]);

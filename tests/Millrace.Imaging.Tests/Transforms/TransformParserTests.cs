@@ -86,7 +86,7 @@ public sealed class TransformParserTests
 
         Assert.Equal(
             new TransformError(
-                "fit", " inside", "inside, cover, contain, fill, stretch, cover-down, auto or scale-down"),
+                "fit", " inside", "inside, cover, contain, fill, stretch, cover-down, auto, outside or scale-down"),
             parsing.Refusal);
     }
 

@@ -73,6 +73,22 @@ public sealed class WatermarkTests(Kernels kernels)
         ColorAssert.Near(Grey, found[4, 4], 3);
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(5)]
+    public async Task Chessboard_FillsEverySecondCellFromTheCenter(int columns)
+    {
+        var white = Raster.Paint(10 * columns, 30, (_, _) => ColorAssert.White).Png();
+        var red = Raster.Paint(8, 8, (_, _) => ColorAssert.Red).Png();
+
+        var found = await kernels.RasterAsync(white, "watermark=upload&watermark-tiles=2,2,chessboard", red);
+
+        Assert.Equal(0, found.Error(Raster.Paint(found.Width, found.Height, (x, y) =>
+            ((x / 10) + (y / 10) + (columns / 2)) % 2 == 1 && x % 10 is > 0 and < 9 && y % 10 is > 0 and < 9
+                ? ColorAssert.Red
+                : ColorAssert.White)));
+    }
+
     [Fact]
     public async Task Watermark_OnTransparentImage_KeepsRestTransparent()
     {

@@ -32,8 +32,9 @@ public sealed class ParameterEffectTests(Kernels kernels)
         ("width=1200&enlarge=true&format=jpeg", ["side-limit"]),
         ("crop=100,100", ["crop-ratio", "crop-gravity", "gravity"]),
         (Box + "&fit=cover&gravity=face", ["face-zoom"]),
+        ("face-crop=2", ["face-position"]),
         ("width=100&height=73&fit=cover&format=jpeg", ["centering"]),
-        ("trim=10", ["trim-color", "trim-equal", "trim-animations"]),
+        ("trim=10", ["trim-color", "trim-equal", "trim-margin", "trim-animations"]),
         ("padding=10&format=png", ["background", "fill"]),
         ("quality=100&format=jpeg", ["max-bytes", "auto-quality"]),
         (Downscale + "&progressive=true", ["optimize-scans"]),
@@ -84,7 +85,8 @@ public sealed class ParameterEffectTests(Kernels kernels)
     {
         "page" or "pages" or "animation" or "frames" or "trim-animations" or "palette" or "or-format" => [Animation],
         "metadata" or "color" => [CreateJpeg(withMetadata: true)],
-        "face-zoom" or "blur-faces" => [Raster.From(Portraits.Svg(600, 400, (120, 120, 80))).Png()],
+        "face-zoom" or "face-crop" or "face-position" or "blur-faces" =>
+            [Raster.From(Portraits.Svg(600, 400, (120, 120, 80))).Png()],
         "hdr" => [UltraHdr.Write(Bordered, Noise)],
         "or-source" => [Jpeg],
         "auto-orient" => [Oriented.Jpeg(Bordered, 6)],

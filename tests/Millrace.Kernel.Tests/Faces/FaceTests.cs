@@ -73,6 +73,42 @@ public sealed class FaceTests(Kernels kernels)
         Assert.InRange(Locate(upright, 300, 900).X, 25, 75);
     }
 
+    // The face is 100 pixels wide. The expected values are fractions of the result.
+    [Theory]
+    [InlineData("face-crop=2", 0.5, 0.5, 0.5)]
+    [InlineData("face-crop=2&crop=0,0,50,50&trim=10", 0.5, 0.5, 0.5)]
+    [InlineData("face-crop=2&width=200&height=100&fit=cover", 0.5, 0.5, 0.22)]
+    [InlineData("face-crop=3&face-position=30%25,60%25&flip=horizontal", 0.3, 0.6, 0.33)]
+    [InlineData("face-crop=3&face-position=south-east,20,10%25&width=200", 0.73, 0.73, 0.33)]
+    [InlineData("face-crop=3&face-position=proportional", 0.4, 0.5, 0.33)]
+    [InlineData(Crop + "&width=200&height=400&face-position=west&flip=horizontal", 0.21, 0.5, 0.25)]
+    [InlineData("gravity=face&crop=400,400&face-position=east&flip=horizontal", 0.79, 0.5, 0.25)]
+    public async Task Convert_WithFaceCropOrPosition_FramesTheFace(string transform, double x, double y, double width)
+    {
+        var svg = Portraits.Svg(1_200, 800, (420, 400, 100));
+        var raster = Raster.From(svg);
+        foreach (var source in (byte[][])[svg, raster.Encode(MagickFormat.Jpeg), raster.Encode(MagickFormat.Tiff)])
+        {
+            var face = Assert.Single(await FindAsync((await kernels.ConvertAsync(source, transform)).Bytes));
+
+            Assert.Equal(x, face.Left + (face.Width / 2), tolerance: 0.06);
+            Assert.Equal(y, face.Top + (face.Height / 2), tolerance: 0.06);
+            Assert.Equal(width, face.Width, tolerance: 0.06);
+        }
+    }
+
+    [Fact]
+    public async Task Convert_WithFaceCrop_KeepsTheFacesThatFit()
+    {
+        var all = await kernels.ConvertAsync(Jpeg, "face-crop=1.1");
+        var narrow = await kernels.ConvertAsync(Jpeg, "face-crop=1.1&width=200&height=400&fit=cover");
+        var none = await kernels.ConvertAsync(Portraits.Svg(900, 600), "face-crop=2&crop=70,50");
+
+        Assert.InRange(all.Width, 1_350, 1_470);
+        Assert.Single(await FindAsync(narrow.Bytes));
+        Assert.Equal((70, 50), (none.Width, none.Height));
+    }
+
     [Fact]
     public async Task Convert_InSeveralSizes_ShowsTheSameArea()
     {

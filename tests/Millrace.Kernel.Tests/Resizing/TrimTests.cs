@@ -15,6 +15,8 @@ public sealed class TrimTests(Kernels kernels)
         : ColorAssert.Green);
 
     [Theory]
+    [InlineData("trim=10&trim-margin=2", 1, 1, 38, 20)]
+    [InlineData("trim=10&trim-margin=99", 0, 0, 40, 22)]
     [InlineData("trim=10", 3, 3, 34, 16)]
     [InlineData("trim=10&trim-color=ffffff", 3, 3, 34, 16)]
     [InlineData("trim=10&trim-color=00ff00", 0, 0, 40, 22)]
@@ -38,6 +40,18 @@ public sealed class TrimTests(Kernels kernels)
         var found = await kernels.RasterAsync(inner.Png(), "trim=10&trim-color=0f0" + equal);
 
         Assert.Equal(0, found.Error(inner.Crop(x, y, width, height)));
+    }
+
+    [Fact]
+    public async Task TrimMargin_OfAVectorImage_IsInSourceUnits()
+    {
+        var svg = """
+            <svg xmlns="http://www.w3.org/2000/svg" width="60" height="40"><path d="M2 10h20v10H2z"/></svg>
+            """u8.ToArray();
+
+        var found = await kernels.ConvertAsync(svg, "trim=10&trim-margin=5&density=2");
+
+        Assert.Equal((54, 40), (found.Width, found.Height));
     }
 
     [Fact]

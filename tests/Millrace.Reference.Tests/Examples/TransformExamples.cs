@@ -18,6 +18,7 @@ internal static class TransformExamples
                 "`cover`: the image covers the target size, and the excess is cropped."),
             new("width=160&height=160&fit=cover",
                 "`cover` does not enlarge a small image unless `enlarge=true`.", Small),
+            new("width=160&height=160&fit=outside", "`outside`: like `cover`, but nothing is cropped."),
             new("width=160&height=160&fit=cover-down",
                 "`cover-down`: a small image is cropped to the target aspect ratio.", Small),
             new("width=160&height=160&fit=contain&background=48c",
@@ -70,6 +71,8 @@ internal static class TransformExamples
             new("crop=200,140&gravity=smart", "`smart`: the most interesting region is detected."),
             new("crop=200,140&gravity=face", "`face`: the largest face, and the others that fit.", People),
         ],
+        ["face-crop"] = [new("width=240&face-crop=1.3", Source: People)],
+        ["face-position"] = [new("crop=200,140&gravity=face&face-position=west", Source: People)],
         ["face-zoom"] =
         [
             new("width=120&height=120&fit=cover&gravity=face", "Without the parameter.", People),
@@ -92,6 +95,7 @@ internal static class TransformExamples
             new("trim=10&trim-color=c0c0c0&format=webp", "The border has this color.", Bordered),
             new("trim=10&trim-color=000000&format=webp", "The border has another color, so it remains.", Bordered),
         ],
+        ["trim-margin"] = [new("trim=10&trim-margin=6&format=webp", Source: Bordered)],
         ["trim-equal"] = [new("trim=10&trim-equal=horizontal&format=webp", Source: Bordered)],
         ["padding"] = [new("width=180&padding=10,30,10,30&background=48c")],
         ["background"] = [new("width=180&padding=20&background=fc0")],

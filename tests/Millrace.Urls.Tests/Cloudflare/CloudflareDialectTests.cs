@@ -36,6 +36,7 @@ public sealed class CloudflareDialectTests
     [InlineData("background=rgb%28240%2C40%2C145%29", "background=f02891")]
     [InlineData("background=rgb(100%25%200%200%20%2F%2020%25)", "background=ff000033")]
     [InlineData("background=hsl(210,50%25,40%25)", "background=336699")]
+    [InlineData("trim=border,trim.border.keep=7", "trim=10&trim-margin=7")]
     [InlineData("trim=border,trim.border.color=white,trim.border.tolerance=5", "trim=5&trim-color=fff")]
     public void Parse_WithOptions_SetsTheTransform(string options, string query)
     {

@@ -14,6 +14,10 @@ public sealed class ImageUrlReaderTests
 
     [Theory]
     [InlineData("/s/rs:fill:300:200/plain/https://example.com/a.jpg", "width=300&height=200&fit=cover")]
+    [InlineData("/s/c_obj:1.5:face/op:prop" + Photo, "face-crop=1.5&face-position=proportional")]
+    [InlineData("/s/c:9:9:obj/op:no:0:0.1" + Photo, "crop=9,9&gravity=face&face-position=north,0,10%25")]
+    [InlineData("/s/op:fp:0.3:0.3" + Photo, "")]
+    [InlineData("/s/wm:1:ch:5:5" + Photo, "watermark=upload&watermark-size=own&watermark-tiles=5,5,chessboard")]
     [InlineData("/s/resize:fit:300/plain/https://example.com/a.jpg", "width=300")]
     [InlineData("/s/rs:force:300:200:1/plain/https://example.com/a.jpg", "width=300&height=200&fit=fill&enlarge=true")]
     [InlineData("/s/s:300:200:0:1/plain/https://example.com/a.jpg", "width=300&height=200&fit=contain")]
@@ -184,6 +188,7 @@ public sealed class ImageUrlReaderTests
     [InlineData("/s/pgs:0/plain/https://a/b", "pgs", "0")]
     [InlineData("/s/mb:-1/plain/https://a/b", "mb", "-1")]
     [InlineData("/s/dpi:1e9/plain/https://a/b", "dpi", "1e9")]
+    [InlineData("/s/c_obj:1:cat/plain/https://a/b", "c_obj", "1:cat")]
     [InlineData("/s/aq:ml:0.02/plain/https://a/b", "aq", "ml:0.02")]
     [InlineData("/s/aq:size/plain/https://a/b", "aq", "size")]
     [InlineData("/s/aq:dssim:0.02:80:70/plain/https://a/b", "aq", "dssim:0.02:80:70")]

@@ -41,7 +41,7 @@ public sealed class UrlOptionWriterTests
 
         Assert.Equal(
             "corners effort face-zoom fill frames hue invert lossless on-damage or-format or-source palette rgb "
-            + "subsampling watermark-gravity watermark-repeat watermark2 watermark2-rotate",
+            + "subsampling trim-margin watermark-gravity watermark-repeat watermark2 watermark2-rotate",
             string.Join(" ", unsupported.Distinct().Order(StringComparer.Ordinal)));
     }
 

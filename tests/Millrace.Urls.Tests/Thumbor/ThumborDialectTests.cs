@@ -122,7 +122,7 @@ public sealed class ThumborDialectTests
     [Theory]
     [InlineData("debug", "debug")]
     [InlineData("trim:bottom-right", "trim:bottom-right")]
-    [InlineData("trim/full-fit-in/10x10", "trim")]
+    [InlineData("trim/adaptive-fit-in/10x10", "trim")]
     [InlineData("filters:noise(20):grayscale()", "noise(20)")]
     [InlineData("filters:quality(high)", "quality(high)")]
     [InlineData("filters:rotate(45)", "rotate(45)")]

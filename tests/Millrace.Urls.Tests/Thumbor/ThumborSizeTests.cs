@@ -31,6 +31,8 @@ public sealed class ThumborSizeTests
     [InlineData("fit-in/1000x300/filters:fill(blur):rotate(90)", 600, 800, 300, 1000)]
     [InlineData("fit-in/100x100/1x2:3x4/filters:fill(red)", 600, 800, 104, 106)]
     [InlineData("301x201/filters:proportion(0.5)", 600, 800, 150, 100)]
+    [InlineData("trim/full-fit-in/500x400", 200, 250, 500, 625)]
+    [InlineData("trim/full-fit-in/50x50", 800, 400, 100, 50)]
     [InlineData("trim/300x200/filters:rotate(270)", 600, 800, 200, 300)]
     public void Size_WithExample_MatchesThumbor(string options, int width, int height, int toWidth, int toHeight) =>
         Assert.Equal((toWidth, toHeight), Read(options).GetSize(width, height));

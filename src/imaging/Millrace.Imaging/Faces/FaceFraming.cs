@@ -14,26 +14,24 @@ public static class FaceFraming
     // A face that is less than a third as wide as the main face belongs to the background.
     private const float AreaShareMin = 1 / 9f;
 
-    // The share of the spare height that is above the heads. A portrait looks best with the face above the center.
-    private const float ShareAbove = 0.4f;
-
     /// <summary>Returns whether a transform crops around faces.</summary>
-    public static bool IsNeeded(Transform transform) =>
-        transform.Gravity.Kind == GravityKind.Face || transform.CropGravity?.Kind == GravityKind.Face;
+    public static bool IsNeeded(Transform transform) => TransformPlacement.CropsToFaces(transform);
 
     /// <summary>Returns the position of a crop that has the main face, and as many others as fit.</summary>
     /// <param name="toPixels">Maps the fractions of the faces to the pixels of the image.</param>
     /// <returns>Null if the image shows none of the faces.</returns>
     public static (int X, int Y)? Place(
-        IReadOnlyList<FaceBox> faces, Matrix3x2 toPixels, (int Width, int Height) image, (int Width, int Height) crop)
+        IReadOnlyList<FaceBox> faces, Matrix3x2 toPixels, (int Width, int Height) image, (int Width, int Height) crop,
+        FacePlacement placement)
     {
         var shown = FindSubjects(faces, toPixels, image);
-        return shown.Count == 0 ? null : Place(FindGroup(shown, toPixels, image, crop), image, crop);
+        return shown.Count == 0 ? null : placement.Locate(FindGroup(shown, toPixels, image, crop), image, crop);
     }
 
-    /// <summary>Replaces <see cref="Transform.FaceZoom"/> with a crop.</summary>
+    /// <summary>Replaces <see cref="Transform.FaceZoom"/> or <see cref="Transform.FaceCrop"/> with a crop.</summary>
     public static Transform ApplyZoom(Transform transform, IReadOnlyList<FaceBox> faces, ImageHeader source)
     {
+        if (transform.FaceCrop != 0) return CropToFaces(transform, faces, source);
         var size = source.GetOrientedSize(transform.AutoOrient);
         if (transform.FaceZoom == 0 || Geometry.GetCropRegion(transform, size.Width, size.Height) is not { } area)
             return transform;
@@ -51,20 +49,55 @@ public static class FaceFraming
         if (!transform.Enlarge && !isVector) scale = Math.Max(scale, 1);
         if (scale >= widest) return transform;
         var crop = GetSize(scale);
-        var (x, y) = Place(heads, image, crop);
-        return transform with
-        {
-            Crop = new(
-                ToExtent(area.X + x, size.Width), ToExtent(area.Y + y, size.Height), ToExtent(crop.Width, size.Width),
-                ToExtent(crop.Height, size.Height)),
-        };
+        var (x, y) = FacePlacement.InSource(transform).Locate(heads, image, crop);
+        return WithCrop(transform, new(area.X + x, area.Y + y, crop.Width, crop.Height), source);
 
         (int Width, int Height) GetSize(float factor) =>
             ((int)Math.Ceiling(width * factor), (int)Math.Ceiling(height * factor));
+    }
+
+    private static Transform CropToFaces(Transform transform, IReadOnlyList<FaceBox> faces, ImageHeader source)
+    {
+        var size = source.GetOrientedSize(transform.AutoOrient);
+        var toPixels = Matrix3x2.CreateScale(size.Width, size.Height);
+        var subjects = FindSubjects(faces, toPixels, size);
+        if (subjects.Count == 0) return transform;
+        var group = subjects.Select(face => face.GetBounds(toPixels)).Aggregate(RectangleF.Union);
+        var area = group.Size * (float)transform.FaceCrop;
+        if (transform is { Fit: Fit.Cover or Fit.CoverDown, Width: { } across, Height: { } down })
+        {
+            var (width, height) = transform.Turn<float>(across, down);
+            area = new SizeF(width, height) * Math.Min(
+                Math.Max(area.Width / width, area.Height / height), Math.Min(size.Width / width, size.Height / height));
+        }
+        var crop = (Width: ToPixels(area.Width, size.Width), Height: ToPixels(area.Height, size.Height));
+        // Between distant faces that do not all fit, the crop would show none of them.
+        if (transform.FaceCrop >= 1
+            && !(Fits(group.Width - 1, crop.Width, size.Width) && Fits(group.Height - 1, crop.Height, size.Height)))
+        {
+            group = FindGroup(subjects, toPixels, size, crop);
+        }
+        var placement = new FacePlacement(FacePlacement.InSource(transform).Position ?? new(Gravity.Center));
+        var (x, y) = placement.Locate(group, size, crop);
+        // Trimming would move the coordinates.
+        return WithCrop(transform with { Trim = null }, new(x, y, crop.Width, crop.Height), source);
+
+        static int ToPixels(float length, int side) => (int)Math.Clamp(MathF.Round(length), 1, side);
+    }
+
+    private static Transform WithCrop(Transform transform, PixelRectangle area, ImageHeader source)
+    {
+        var (width, height) = source.GetOrientedSize(transform.AutoOrient);
+        return transform with
+        {
+            Crop = new(
+                ToExtent(area.X, width), ToExtent(area.Y, height), ToExtent(area.Width, width),
+                ToExtent(area.Height, height)),
+        };
 
         // The header of a PDF can have the size of another page.
         Extent ToExtent(int length, int side) =>
-            isVector ? new((int)((long)length * Geometry.FullScale / side), IsShare: true) : new(length);
+            source.Format.IsVector() ? new((int)((long)length * Geometry.FullScale / side), true) : new(length);
     }
 
     // Returns the faces that matter, starting with the main one.
@@ -91,18 +124,7 @@ public static class FaceFraming
         return group;
     }
 
-    private static (int X, int Y) Place(
-        RectangleF group, (int Width, int Height) image, (int Width, int Height) crop) =>
-        (GetStart(group.X, group.Width, 0.5f, crop.Width, image.Width),
-            GetStart(group.Y, group.Height, ShareAbove, crop.Height, image.Height));
-
     private static bool Fits(float length, int crop, int image) => length <= crop || crop >= image;
-
-    private static int GetStart(float start, float length, float share, int crop, int image)
-    {
-        var wanted = start - ((crop - length) * share);
-        return (int)Math.Clamp(MathF.Round(wanted), 0, Math.Max(0, image - crop));
-    }
 
     private static float GetArea(FaceBox face) => face.Width * face.Height;
 

@@ -22,7 +22,7 @@ public static class CanonicalTransform
         if (t.Format == ImageFormat.Svg) return SanitizedSvg;
         t = NormalizeOrientation(NormalizeCrop(NormalizeTrim(t)));
         t = Placement.NormalizeCentering(Placement.Normalize(NormalizeSize(t)));
-        if (t.FaceZoom != 0 && !Placement.CanZoomToFaces(t)) t = t with { FaceZoom = 0 };
+        t = Placement.NormalizeFaces(t);
         return NormalizeEncoding(NormalizeWatermark(NormalizeColors(t)));
     }
 
@@ -54,8 +54,8 @@ public static class CanonicalTransform
     }
 
     private static Transform NormalizeTrim(Transform t) =>
-        t is { Trim: null } and not { TrimColor: null, TrimEqual: Axes.None, TrimAnimations: true }
-            ? t with { TrimColor = null, TrimEqual = Axes.None, TrimAnimations = true }
+        t is { Trim: null } and not { TrimColor: null, TrimEqual: Axes.None, TrimAnimations: true, TrimMargin: 0 }
+            ? t with { TrimColor = null, TrimEqual = Axes.None, TrimAnimations = true, TrimMargin = 0 }
             : t;
 
     private static bool IsZero(Extent? extent) => extent is null or { Value: 0 };

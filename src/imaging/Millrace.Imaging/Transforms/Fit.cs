@@ -43,4 +43,7 @@ public enum Fit
     /// otherwise.
     /// </summary>
     Auto,
+
+    /// <summary>Like <see cref="Cover"/>, but the excess is not cropped.</summary>
+    Outside,
 }

@@ -69,6 +69,7 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
         var (cropWidth, cropHeight) = t.Fit == Fit.CoverDown
             ? GetInscribedSize(scaledWidth, scaledHeight, boxWidth!.Value, boxHeight!.Value)
             : (Math.Min(scaledWidth, boxWidth ?? int.MaxValue), Math.Min(scaledHeight, boxHeight ?? int.MaxValue));
+        if (t.Fit == Fit.Outside) (cropWidth, cropHeight) = (scaledWidth, scaledHeight);
         var (canvasWidth, canvasHeight) = GetCanvasSize(t, cropWidth, cropHeight, boxWidth, boxHeight);
         return new ScalePlan(scaledWidth, scaledHeight, cropWidth, cropHeight, canvasWidth, canvasHeight)
         {
@@ -101,7 +102,8 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
         };
     }
 
-    private static bool UsesCover(Transform t, double width, double height) => t.Fit is Fit.Cover or Fit.CoverDown
+    private static bool UsesCover(Transform t, double width, double height) =>
+        t.Fit is Fit.Cover or Fit.CoverDown or Fit.Outside
         || (t.Fit == Fit.Auto && width >= height == t.Width >= t.Height);
 
     // Returns the largest area with the target aspect ratio that fits within both the image and the target size.

@@ -123,6 +123,15 @@ public sealed record Transform
     /// </summary>
     public decimal FaceZoom { get; init; }
 
+    /// <summary>
+    /// The size of a crop around the faces as a multiple of their bounds, or 0 for none. If there are faces, this crop
+    /// replaces <see cref="Crop"/> and <see cref="Trim"/>.
+    /// </summary>
+    public decimal FaceCrop { get; init; }
+
+    /// <summary>The position of the faces in a crop around them, or null for a position near the center.</summary>
+    public FacePosition? FacePosition { get; init; }
+
     /// <summary>Whether the EXIF orientation is applied. Default: true.</summary>
     public bool AutoOrient { get; init; } = true;
 
@@ -149,6 +158,9 @@ public sealed record Transform
 
     /// <summary>The axes on which trimming removes the same amount from opposite edges.</summary>
     public Axes TrimEqual { get; init; }
+
+    /// <summary>The number of source pixels of the border that trimming leaves on each side.</summary>
+    public int TrimMargin { get; init; }
 
     /// <summary>Whether animations are also trimmed. Default: true.</summary>
     public bool TrimAnimations { get; init; } = true;

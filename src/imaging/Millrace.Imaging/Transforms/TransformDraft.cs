@@ -76,7 +76,7 @@ internal sealed record TransformDraft
         Size = mark.Size is { } size
             ? new WatermarkSize(ToDevicePixels(size.Width), ToDevicePixels(size.Height))
             : null,
-        Tiles = mark.Tiles is { } gaps ? new WatermarkGaps(ToDevicePixels(gaps.X), ToDevicePixels(gaps.Y)) : null,
+        Tiles = mark.Tiles is { } gaps ? gaps with { X = ToDevicePixels(gaps.X), Y = ToDevicePixels(gaps.Y) } : null,
     };
 
     private Gravity ToDevicePixels(Gravity gravity) =>

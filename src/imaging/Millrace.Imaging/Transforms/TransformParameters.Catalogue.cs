@@ -90,10 +90,20 @@ public static partial class TransformParameters
             + "possible, and 1 keeps only the heads.",
             "0", "0.75", Set<decimal>((t, v) => t with { FaceZoom = v }),
             t => TransformSerializer.NumberUnlessZero(t.FaceZoom)),
+        Create("face-crop", Values.Hundredths(0, 100),
+            "Crops to the bounds of the faces, multiplied by this factor. With fit=cover, the area grows to the aspect "
+            + "ratio of the target size. If there are faces, crop and trim have no effect.",
+            "0", "2", Set<decimal>((t, v) => t with { FaceCrop = v }),
+            t => TransformSerializer.NumberUnlessZero(t.FaceCrop)),
+        Create("face-position", FacePosition.Value,
+            "Position of the faces in the result of gravity=face or face-crop, as far as the image allows. The value "
+            + "'proportional' keeps their relative position. Offsets are not multiplied by dpr.",
+            "near the center", "west", Set<FacePosition>((t, v) => t with { FacePosition = v }),
+            t => t.FacePosition?.ToString()),
         Create("centering", Centerings.Value,
             "How a centered position is rounded. With 'exact', opposite margins differ by at most one pixel. With "
             + "'imgproxy', which image URLs use, the position is the same as in imgproxy and can be one pixel further "
-            + "right or down.",
+            + "right or down. Padding that is multiplied by density is then rounded half to even.",
             "exact", "imgproxy", Set<Centering>((t, v) => t with { Centering = v }),
             t => TransformSerializer.Name(Centerings, t.Centering, Centering.Exact)),
         Create("auto-orient", Values.Flag, "Rotates the image according to its EXIF orientation.",
@@ -106,6 +116,10 @@ public static partial class TransformParameters
         Create("flip", Flips.Value, "Flips the image after rotation.",
             "none", "horizontal", Set<Flip>((t, v) => t with { Flip = v }),
             t => TransformSerializer.Name(Flips, t.Flip, Flip.None)),
+    ];
+
+    private static TransformParameter[] CreateTrimParameters() =>
+    [
         Create("trim", Values.Trim,
             "Removes borders whose color differs from trim-color by at most this threshold. Trimming happens before "
             + "cropping.",
@@ -118,6 +132,10 @@ public static partial class TransformParameters
             + "edges (vertical), or both.",
             "none", "horizontal", Set<Axes>((t, v) => t with { TrimEqual = v }),
             t => TransformSerializer.Name(AxisChoices, t.TrimEqual, Axes.None)),
+        Create("trim-margin", Values.Integer(0, Transform.SideMax),
+            "Width of the border that trim leaves on each side, in source pixels.",
+            "0", "2", Set<int>((t, v) => t with { TrimMargin = v }),
+            t => TransformSerializer.NumberUnlessZero(t.TrimMargin)),
         Create("trim-animations", Values.Flag, "Whether trim also applies to animations.",
             "true", "false", Set<bool>((t, v) => t with { TrimAnimations = v }),
             t => t.TrimAnimations ? null : "false"),

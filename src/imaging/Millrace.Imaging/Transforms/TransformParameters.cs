@@ -15,7 +15,7 @@ public static partial class TransformParameters
     private static readonly ParameterChoice<(Fit Fit, bool ScaleDown)> Fits = new(
         ("inside", (Fit.Inside, false)), ("cover", (Fit.Cover, false)), ("contain", (Fit.Contain, false)),
         ("fill", (Fit.Fill, false)), ("stretch", (Fit.Stretch, false)), ("cover-down", (Fit.CoverDown, false)),
-        ("auto", (Fit.Auto, false)), ("scale-down", (Fit.Inside, true)));
+        ("auto", (Fit.Auto, false)), ("outside", (Fit.Outside, false)), ("scale-down", (Fit.Inside, true)));
 
     private static readonly ParameterChoice<Flip> Flips = new(
         ("none", Flip.None), ("horizontal", Flip.Horizontal), ("vertical", Flip.Vertical), ("both", Flip.Both));
@@ -66,6 +66,7 @@ public static partial class TransformParameters
     public static IReadOnlyList<TransformParameter> All { get; } =
     [
         .. CreateSizeParameters(), .. CreateSourceParameters(), .. CreateGeometryParameters(),
+        .. CreateTrimParameters(),
         .. CreateCanvasParameters(), .. CreateEffectParameters(), .. CreateFilterParameters(),
         .. CreateToneParameters(), .. CreateTintParameters(), .. CreateWatermarkParameters(),
         .. CreateWatermarkLayoutParameters(), .. CreateOutputParameters(), .. CreateEncoderParameters(),

@@ -37,7 +37,18 @@ internal static class TransformPlacement
 
     /// <summary>Returns whether <see cref="Transform.FaceZoom"/> can affect the output.</summary>
     public static bool CanZoomToFaces(Transform t) => !HasGravityCrop(t)
-        && t is { Gravity.Kind: GravityKind.Face, Fit: Fit.Cover or Fit.CoverDown, Trim: null, Tilt: 0 };
+        && t is { Gravity.Kind: GravityKind.Face, Fit: Fit.Cover or Fit.CoverDown, Trim: null, Tilt: 0, FaceCrop: 0 };
+
+    public static bool CropsToFaces(Transform t) =>
+        t.FaceCrop != 0 || t.Gravity.Kind == GravityKind.Face || t.CropGravity?.Kind == GravityKind.Face;
+
+    /// <summary>Removes the options for faces that have no effect.</summary>
+    public static Transform NormalizeFaces(Transform t)
+    {
+        if (t.FaceZoom != 0 && !CanZoomToFaces(t)) t = t with { FaceZoom = 0 };
+        if (t.FacePosition is not null && !CropsToFaces(t)) t = t with { FacePosition = null };
+        return t.FacePosition?.Point is { } point ? t with { FacePosition = new(NormalizeGravity(point)) } : t;
+    }
 
     /// <summary>Resets the centering rule if the transform positions nothing.</summary>
     public static Transform NormalizeCentering(Transform t) =>

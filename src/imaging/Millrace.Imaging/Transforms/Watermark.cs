@@ -74,4 +74,5 @@ public readonly record struct WatermarkSize(Extent Width, Extent Height);
 /// <summary>
 /// The horizontal and vertical gaps between watermark tiles, in device pixels or as a percentage of the output size.
 /// </summary>
-public readonly record struct WatermarkGaps(Extent X, Extent Y);
+/// <param name="IsChessboard">Whether every second tile is left out, as on a chessboard.</param>
+public readonly record struct WatermarkGaps(Extent X, Extent Y, bool IsChessboard = false);

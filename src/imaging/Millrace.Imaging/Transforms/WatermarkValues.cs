@@ -7,6 +7,7 @@ namespace Millrace.Imaging.Transforms;
 internal static class WatermarkValues
 {
     private const string Own = "own";
+    private const string Chessboard = ",chessboard";
     private const int FractionMax = 10 * Geometry.FullScale;
 
     public static ParameterValue<string> Source { get; } = new(
@@ -20,7 +21,7 @@ internal static class WatermarkValues
 
     public static ParameterValue<WatermarkGaps> Gaps { get; } = new(
         "X,Y, where each value is a number of pixels (0 to 65535) or a percentage of the output size (0.01% to "
-        + "1000%)", ReadGaps);
+        + $"1000%), optionally followed by '{Chessboard}' to leave out every second tile", ReadGaps);
 
     public static string? Format(WatermarkSize? size) => size switch
     {
@@ -29,8 +30,9 @@ internal static class WatermarkValues
         { } s => $"{TransformSerializer.Length(s.Width)},{TransformSerializer.Length(s.Height)}",
     };
 
-    public static string? Format(WatermarkGaps? gaps) =>
-        gaps is { } g ? $"{TransformSerializer.Length(g.X)},{TransformSerializer.Length(g.Y)}" : null;
+    public static string? Format(WatermarkGaps? gaps) => gaps is { } g
+        ? $"{TransformSerializer.Length(g.X)},{TransformSerializer.Length(g.Y)}{(g.IsChessboard ? Chessboard : "")}"
+        : null;
 
     /// <summary>
     /// Returns whether watermark text is valid: within the length limit, well-formed Unicode, without control
@@ -66,8 +68,9 @@ internal static class WatermarkValues
 
     private static bool ReadGaps(string text, out WatermarkGaps value)
     {
-        var read = ReadPair(text, out var x, out var y);
-        value = new WatermarkGaps(x, y);
+        var isChessboard = text.EndsWith(Chessboard, StringComparison.Ordinal);
+        var read = ReadPair(isChessboard ? text[..^Chessboard.Length] : text, out var x, out var y);
+        value = new WatermarkGaps(x, y, isChessboard);
         return read;
     }
 

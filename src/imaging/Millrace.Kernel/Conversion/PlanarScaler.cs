@@ -40,7 +40,8 @@ internal static class PlanarScaler
         var subject = FaceFraming.Place(
             transform.Gravity.Kind == GravityKind.Face ? faces : [],
             Matrix3x2.CreateScale(source.Size.Width, source.Size.Height) * toScaled,
-            (plan.ScaledWidth, plan.ScaledHeight), (plan.CropWidth, plan.CropHeight));
+            (plan.ScaledWidth, plan.ScaledHeight), (plan.CropWidth, plan.CropHeight),
+            FacePlacement.InResult(transform));
         var framing = Frame(transform, facts, plan, area, subject);
         if (!isAllowed(source, plan)) return (null, RouteReason.Size);
         if (source.Resize(framing) is not { } planes) return (null, RouteReason.SourceFile);

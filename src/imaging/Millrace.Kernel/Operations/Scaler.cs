@@ -120,7 +120,8 @@ internal static class Scaler
         if (Geometry.GetCropRegion(transform, picture.Width, picture.Height) is not { } region)
             throw RejectCrop(picture.Width, picture.Height);
         var gravity = transform.CropGravity ?? transform.Gravity;
-        if (crop.X is null && gravity.IsDetected) CropToSubject(picture, gravity, region.Width, region.Height);
+        if (crop.X is null && gravity.IsDetected)
+            CropToSubject(picture, gravity, region.Width, region.Height, FacePlacement.InSource(transform));
         else Extract(picture, region);
     }
 
@@ -182,7 +183,8 @@ internal static class Scaler
         if ((plan.CropWidth, plan.CropHeight) == (picture.Width, picture.Height)) return;
         if (transform.Gravity.IsDetected)
         {
-            CropToSubject(picture, transform.Gravity, plan.CropWidth, plan.CropHeight);
+            CropToSubject(
+                picture, transform.Gravity, plan.CropWidth, plan.CropHeight, FacePlacement.InResult(transform));
             return;
         }
         var (x, y) = Geometry.GetPosition(
@@ -191,10 +193,12 @@ internal static class Scaler
         Extract(picture, new PixelRectangle(x, y, plan.CropWidth, plan.CropHeight));
     }
 
-    private static void CropToSubject(WorkingImage picture, Gravity gravity, int width, int height)
+    private static void CropToSubject(
+        WorkingImage picture, Gravity gravity, int width, int height, FacePlacement placement)
     {
         var faces = gravity.Kind == GravityKind.Face ? picture.Faces : [];
-        var place = FaceFraming.Place(faces, picture.FromFractions, (picture.Width, picture.Height), (width, height));
+        var place = FaceFraming.Place(
+            faces, picture.FromFractions, (picture.Width, picture.Height), (width, height), placement);
         Extract(picture, place is var (x, y) ? new(x, y, width, height) : SmartCrop.Locate(picture, width, height));
     }
 

@@ -21,7 +21,9 @@ internal static class Trimming
         if (transform.TrimColor is { Alpha: 0 } && !seen.HasAlpha()) return null;
         var corner = transform.TrimColor is { } named ? Colors.ToBandValues(named, seen.Bands) : seen.Getpoint(0, 0);
         var found = Find(picture, seen, transform.Trim!.Value, corner);
-        return found is { } region ? Equalize(region, transform.TrimEqual, picture.Width, picture.Height) : null;
+        if (found is not { } region) return null;
+        region = new VectorWindow(picture.Width, picture.Height, region).Inflate(transform.TrimMargin).Region;
+        return Equalize(region, transform.TrimEqual, picture.Width, picture.Height);
     }
 
     private static PixelRectangle? Find(WorkingImage picture, Image seen, int threshold, double[] corner)

@@ -66,7 +66,8 @@ internal static class VectorScaler
         var gravity = transform.CropGravity ?? transform.Gravity;
         if (transform.Crop is not { X: null } || !gravity.IsDetected) return cropped;
         var (x, y) = FindSubject(
-            source, area, (cropped.Width / area.Width, cropped.Height / area.Height), gravity, faces);
+            source, area, (cropped.Width / area.Width, cropped.Height / area.Height), gravity, faces,
+            FacePlacement.InSource(transform));
         return cropped with
         {
             X = area.X + (x * (area.Width - cropped.Width)),
@@ -85,7 +86,8 @@ internal static class VectorScaler
         if (transform.Gravity.IsDetected)
         {
             var subject = FindSubject(
-                source, area, ((double)width / scaled.Width, (double)height / scaled.Height), transform.Gravity, faces);
+                source, area, ((double)width / scaled.Width, (double)height / scaled.Height), transform.Gravity, faces,
+                FacePlacement.InSource(transform));
             return new PixelRectangle((int)(subject.X * roomX), (int)(subject.Y * roomY), width, height);
         }
         var (x, y) = Geometry.GetPosition(
@@ -101,7 +103,7 @@ internal static class VectorScaler
     /// <returns>The position on each axis, from 0 (at the start of the area) to 1 (at its end).</returns>
     private static (double X, double Y) FindSubject(
         VectorRenderer source, VectorArea area, (double Width, double Height) size, Gravity gravity,
-        IReadOnlyList<FaceBox> faces)
+        IReadOnlyList<FaceBox> faces, FacePlacement placement)
     {
         var scale = PreviewSide / Math.Max(area.Width, area.Height);
         var window = VectorGeometry.GetWindow(source.Bounds, area, scale, scale);
@@ -110,8 +112,8 @@ internal static class VectorScaler
         var height = Math.Clamp((int)Math.Round(down * size.Height), 1, down);
         var toPixels =
             Matrix3x2.CreateScale(window.FullWidth, window.FullHeight) * Matrix3x2.CreateTranslation(-left, -top);
-        var (x, y) =
-            FaceFraming.Place(gravity.Kind == GravityKind.Face ? faces : [], toPixels, (across, down), (width, height))
+        var (x, y) = FaceFraming.Place(
+                gravity.Kind == GravityKind.Face ? faces : [], toPixels, (across, down), (width, height), placement)
             ?? FindInteresting(source, window, width, height);
         return (x / Math.Max(1.0, across - width), y / Math.Max(1.0, down - height));
     }

@@ -36,7 +36,7 @@ internal static class VectorTrimming
             if (finer < scale * GainMin) break;
             scale = finer;
             if (FindContent(source, transform, searched, scale) is not { } content) break;
-            kept = Equalize(ToArea(content, whole), transform.TrimEqual, whole);
+            kept = Equalize(AddMargin(ToArea(content, whole), transform.TrimMargin, whole), transform.TrimEqual, whole);
             searched = ToArea(content.Inflate(BorderPixels), whole);
         }
         return kept;
@@ -56,7 +56,7 @@ internal static class VectorTrimming
         var window = VectorGeometry.GetWindow(source.Bounds, area, scale, scale);
         using var picture = new WorkingImage(source.Render(window), frames: 1);
         picture.Materialize();
-        return Trimming.Find(picture, transform with { TrimEqual = Axes.None }) is { } found
+        return Trimming.Find(picture, transform with { TrimEqual = Axes.None, TrimMargin = 0 }) is { } found
             ? window with { Region = found with { X = window.Region.X + found.X, Y = window.Region.Y + found.Y } }
             : null;
     }
@@ -66,6 +66,13 @@ internal static class VectorTrimming
         var (across, down) = (whole.Width / window.FullWidth, whole.Height / window.FullHeight);
         var (x, y, width, height) = window.Region;
         return new VectorArea(x * across, y * down, width * across, height * down);
+    }
+
+    private static VectorArea AddMargin(VectorArea area, int margin, VectorArea whole)
+    {
+        var (x, y) = (Math.Max(0, area.X - margin), Math.Max(0, area.Y - margin));
+        return new(
+            x, y, Math.Min(whole.Width, area.Right + margin) - x, Math.Min(whole.Height, area.Bottom + margin) - y);
     }
 
     private static VectorArea Equalize(VectorArea area, Axes axes, VectorArea whole)

@@ -190,10 +190,18 @@ internal static class WatermarkLayer
         var (width, height) = (image.Width + gapX, image.Height + gapY);
         var (across, down) = (GetOddTileCount(picture.Width, width), GetOddTileCount(picture.Height, height));
         using var tile = image.Embed(gapX / 2, gapY / 2, width, height, extend: Enums.Extend.Black);
-        using var tiles = tile.Replicate(across, down);
+        using var tiles = gaps.IsChessboard ? Alternate(tile, across, down) : tile.Replicate(across, down);
         return tiles.ExtractArea(
             ((across * width) - picture.Width) / 2, ((down * height) - picture.Height) / 2,
             picture.Width, picture.Height);
+    }
+
+    // Fills every second cell of a grid, including the central one.
+    private static Image Alternate(Image tile, int across, int down)
+    {
+        var isCornerFilled = ((across / 2) + (down / 2)) % 2 == 0;
+        using var diagonal = tile.Insert(tile, isCornerFilled ? tile.Width : -tile.Width, tile.Height, expand: true);
+        return diagonal.Replicate((across + 1) / 2, (down + 1) / 2);
     }
 
     private static Image Repeat(Image image, Axes axes, WorkingImage picture)

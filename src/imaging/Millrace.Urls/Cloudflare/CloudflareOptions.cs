@@ -61,6 +61,7 @@ internal static class CloudflareOptions
         {
             TrimColor = v.Alpha == 0 ? default : v with { Alpha = byte.MaxValue },
         }),
+        ["trim.border.keep"] = Length((d, v) => d.Transform = TrimBorder(d.Transform) with { TrimMargin = v }),
         ["trim.border.tolerance"] =
             Integer(0, 255, (d, v) => d.Transform = d.Transform with { Trim = Math.Max(1, v) }),
     };

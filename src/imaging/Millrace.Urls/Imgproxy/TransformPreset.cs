@@ -21,7 +21,7 @@ internal static class TransformPreset
     private static Transform ClearReplacedGroups(Transform current, Transform preset)
     {
         if (preset.Trim is not null)
-            current = current with { TrimColor = null, TrimEqual = Axes.None, TrimAnimations = true };
+            current = current with { TrimColor = null, TrimEqual = Axes.None, TrimAnimations = true, TrimMargin = 0 };
         return preset.Jpeg is null ? current : current with { Jpeg = null };
     }
 

@@ -42,6 +42,13 @@ public static partial class UrlOptionCatalogue
             "Adjusts the crop area to an aspect ratio (width divided by height). The area shrinks by default. If "
             + "ENLARGE is 1, the area grows as far as the source image allows.",
             ReadCropRatio),
+        Create("crop_objects", ["c_obj"], "SCALE:face, where SCALE is a number from 0 (disabled) to 100",
+            "Crops to the bounds of the faces, multiplied by SCALE. With fill or fill-down, the area grows to the "
+            + "requested aspect ratio. If there are faces, crop and trim have no effect.",
+            ReadFaceCrop, "The only class is face. Small faces in the background are ignored."),
+        Create("objects_position", ["obj_pos", "op"], $"prop; {GravitySyntax}",
+            "Position of the faces in the result of gravity:obj or crop_objects. prop keeps their relative position.",
+            ReadFacePosition, "By default, gravity:obj places the faces slightly above the center."),
         Create("trim", ["t"],
             "THRESHOLD:COLOR:EQUAL_HOR:EQUAL_VER, where THRESHOLD is a number from 0 to 255, COLOR is 3 or 6 hex "
             + "digits, and EQUAL_HOR and EQUAL_VER are 1 or 0",
@@ -104,6 +111,24 @@ public static partial class UrlOptionCatalogue
         if (hasGravity && !arguments.ReadGravity(ref gravity)) return false;
         draft.Transform = draft.Transform with { Crop = crop, CropGravity = hasGravity ? gravity : null };
         draft.CropsSource = false;
+        return true;
+    }
+
+    private static bool ReadFaceCrop(ref UrlDraft draft, ref OptionArguments arguments)
+    {
+        var scale = 1d;
+        if (!arguments.ReadCapped(ref scale, 0, 100)) return false;
+        draft.Transform = draft.Transform with { FaceCrop = decimal.Round((decimal)scale, 2) };
+        return arguments.ReadFaceClasses();
+    }
+
+    private static bool ReadFacePosition(ref UrlDraft draft, ref OptionArguments arguments)
+    {
+        var ahead = arguments;
+        var (isProportional, point) = (ahead.ReadNext() is "prop", Gravity.Center);
+        if (isProportional) arguments.ReadNext();
+        else if (!arguments.ReadGravity(ref point, takesSmart: false)) return false;
+        draft.Transform = draft.Transform with { FacePosition = new(Point: isProportional ? null : point) };
         return true;
     }
 

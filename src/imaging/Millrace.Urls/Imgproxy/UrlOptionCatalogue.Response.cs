@@ -95,8 +95,6 @@ public static partial class UrlOptionCatalogue
         ("style", ["st"], "Custom styles for SVG images are not supported."),
         ("color_profile", ["cp", "icc"], "The output uses sRGB or the color profile of the source image."),
         ("draw_detections", ["dd"], "An info URL with detect_objects lists the faces."),
-        ("objects_position", ["obj_pos", "op"], "Faces are placed near the center."),
-        ("crop_objects", ["c_obj"], "The transform parameter face-zoom crops closer to faces."),
         ("video_thumbnail_tile", ["vtt"], OneFrame),
         ("video_thumbnail_animation", ["vta"], OneFrame));
 

@@ -9,9 +9,10 @@ public static partial class UrlOptionCatalogue
     [
         Create("watermark", ["wm"],
             "OPACITY:POSITION:X:Y:SCALE, where OPACITY is from 0 to 1; POSITION is one of ce, no, so, ea, we, noea, "
-            + "nowe, soea, sowe or re; X and Y are offsets (in pixels, or a fraction of the image size if less than "
-            + "1); and SCALE is from 0 to 10",
-            "Adds a watermark. POSITION defaults to ce (center); re tiles the watermark with gaps of X and Y. SCALE is "
+            + "nowe, soea, sowe, re or ch; X and Y are offsets (in pixels, or a fraction of the image size if less "
+            + "than 1); and SCALE is from 0 to 10",
+            "Adds a watermark. POSITION defaults to ce (center); re tiles the watermark with gaps of X and Y, and ch "
+            + "leaves out every second tile, as on a chessboard. SCALE is "
             + "the watermark size relative to the output; 0 (the default) keeps the original size. The option has "
             + "no effect if no watermark is configured or named in the URL.",
             ReadWatermark),
@@ -42,7 +43,8 @@ public static partial class UrlOptionCatalogue
         var (position, x, y) = (Gravity.Center, 0d, 0d);
         if (!arguments.ReadNumber(ref draft.Watermark.Opacity, 0, 1)) return false;
         var name = arguments.ReadNext();
-        draft.Watermark.IsTiled = name is "re";
+        draft.Watermark.IsTiled = name is "re" or "ch";
+        draft.Watermark.IsChessboard = name is "ch";
         if (!draft.Watermark.IsTiled && !name.IsEmpty)
         {
             if (GravityNames.Find(name) is not { Kind: GravityKind.Point } named) return false;

@@ -39,6 +39,8 @@ internal static class UrlOptionSyntax
         ["crop-ratio"] = (_, t) =>
             FormattableString.Invariant($"car:{t.CropRatio!.Value:0.#########}{(t.CropRatio.Grows ? ":1" : "")}"),
         ["gravity"] = (_, t) => "g:" + Format(t.Gravity),
+        ["face-crop"] = Rename("c_obj"),
+        ["face-position"] = (_, t) => "op:" + (t.FacePosition!.Point is { } point ? Format(point) : "prop"),
         ["auto-orient"] = (_, _) => "ar:0",
         ["rotate"] = Rename("rot"),
         ["flip"] = (_, t) => t.Flip == Flip.Horizontal ? "fl:1" : "fl:0:1",
@@ -126,7 +128,7 @@ internal static class UrlOptionSyntax
     private static string FormatWatermark(Watermark mark)
     {
         var (position, x, y) = mark.Tiles is { } gaps
-            ? ("re", gaps.X, gaps.Y)
+            ? (gaps.IsChessboard ? "ch" : "re", gaps.X, gaps.Y)
             : (FindName(mark.Gravity) ?? "ce", mark.Gravity.OffsetX, mark.Gravity.OffsetY);
         var scale = mark.Size is { Width.IsShare: true } size ? ":" + Format(size.Width) : "";
         return $"wm:{Format(mark.OpacityPercent / 100)}:{position}:{Format(x)}:{Format(y)}{scale}";

@@ -15,6 +15,7 @@ internal struct WatermarkDraft()
     public Gravity Position = Gravity.Center;
 
     public bool IsTiled;
+    public bool IsChessboard;
 
     /// <summary>
     /// The size as a fraction of the image size. If 0, <see cref="Width"/> and <see cref="Height"/> apply, or the
@@ -37,7 +38,7 @@ internal struct WatermarkDraft()
         {
             OpacityPercent = percent,
             Gravity = IsTiled ? Gravity.Center : Position,
-            Tiles = IsTiled ? new WatermarkGaps(ToGap(Position.OffsetX), ToGap(Position.OffsetY)) : null,
+            Tiles = IsTiled ? new WatermarkGaps(ToGap(Position.OffsetX), ToGap(Position.OffsetY), IsChessboard) : null,
             Size = Scale > 0
                 ? new WatermarkSize(ToFraction(Scale), ToFraction(Scale))
                 : new WatermarkSize(new(Width), new(Height)),

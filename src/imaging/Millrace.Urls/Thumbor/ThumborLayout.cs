@@ -92,7 +92,7 @@ internal sealed record ThumborLayout : ISourceLayout
 
     /// <summary>Returns whether <see cref="Approximate"/> implements every option of this layout.</summary>
     public bool CanApproximate() => Width != Original && Height != Original && Focals.Boxes.Count == 0
-        && this is { Crop: null, Mode: not ThumborFit.Outside, IsAdaptive: false, Proportion: 1 };
+        && this is { Crop: null, IsAdaptive: false, Proportion: 1 };
 
     /// <summary>
     /// Sets the geometry without knowing the source's dimensions, which trimming changes. Sizes can differ from
@@ -105,6 +105,7 @@ internal sealed record ThumborLayout : ISourceLayout
         {
             ThumborFit.Crop => (Fit.Cover, !LimitsToSource),
             ThumborFit.Stretch => (Fit.Fill, !LimitsToSource),
+            ThumborFit.Outside => (Fit.Outside, !LimitsToSource),
             _ => (Fills ? Fit.Contain : Fit.Inside, Upscales),
         };
         return SourceLayouts.FlipThenRotate(transform, FlipsHorizontally, FlipsVertically, Rotate) with
