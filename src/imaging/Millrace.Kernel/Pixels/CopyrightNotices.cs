@@ -46,12 +46,13 @@ internal sealed record CopyrightNotices(ExifCopyright Exif, byte[]? Xmp, byte[]?
     /// <summary>Returns the IPTC records as the body of a JPEG segment, or null if there are none.</summary>
     public byte[]? GetPhotoshopBlock() => Iptc is null ? null : ConvertIptc(Iptc, isForTiff: false);
 
-    /// <summary>Returns IPTC data as bare records in whole 32-bit words for TIFF, or else as image resources.</summary>
+    /// <summary>Returns IPTC data as bare records for TIFF, or else as image resources.</summary>
     public static byte[] ConvertIptc(byte[] block, bool isForTiff)
     {
         if (!isForTiff) return block is [RecordMark, ..] ? Wrap(block) : block;
         var records = block.StartsWith(Photoshop3) ? FindIptcResource(block) : block;
-        return [.. records, .. new byte[-records.Length & 3]];
+        // libvips gives libtiff the length in 32-bit words, which libtiff takes for bytes.
+        return [.. records, .. new byte[3 * records.Length]];
     }
 
     private static byte[]? FilterIptc(ReadOnlySpan<byte> block)

@@ -58,14 +58,14 @@ NO_EFFECT = [
     "enforce_thumbnail|eth:1", "strip_color_profile|scp:1", "hashsum|hs:none", "ra:lanczos3", "wm:0", "aq:none",
     *(f"hs:{name}:{hashlib.new(name, PHOTO).hexdigest()}" for name in ("md5", "sha1", "sha256", "sha512")),
     # Release 0.2 rejected these options, which were missing features. The photo is no video and has no face.
-    "blur_detections|bd:1", "video_thumbnail_second|vts:1", "video_thumbnail_keyframes|vtk:1",
+    "blur_detections|bd:1", "video_thumbnail_second|vts:1", "video_thumbnail_keyframes|vtk:1", "crop_objects|c_obj:1",
 ]
 # Release 0.2 also rejected f:svg with 404, which was a missing feature. The option now returns a sanitized SVG.
 # It rejected w:65536, dpr:9, bl:101 and rot:45 too. Their results are in SIZES.
 REJECTED = [
     "nothing:1", "w:-1", "q:101", "rt:round", "pr:none", "exp:1",
     "style|st:YQ", "color_profile|cp|icc:srgb", "draw_detections|dd:1",
-    "objects_position|obj_pos|op:0.5:0.5", "crop_objects|c_obj:1",
+    "objects_position|obj_pos|op:0.5:0.5",
     "video_thumbnail_tile|vtt:1", "video_thumbnail_animation|vta:1",
 ]
 
