@@ -10,7 +10,7 @@ public sealed class TransformErrorTests
     [Theory]
     [InlineData("width", "", "0", "-1", "+1", "65536", "1.5", "1e3", " 1", "1\0", "9999999999", "\u0661")]
     [InlineData("height", "0", "65536", "auto")]
-    [InlineData("fit", "", "outside")]
+    [InlineData("fit", "", "beside")]
     [InlineData("enlarge", "", "yes", "2")]
     [InlineData("dpr", "0", "0.09", "8.01", "1.123", "1.", ".5", "-1", "1,5")]
     [InlineData("extend", "on")]

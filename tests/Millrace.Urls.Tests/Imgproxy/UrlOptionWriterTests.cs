@@ -40,8 +40,8 @@ public sealed class UrlOptionWriterTests
             example => UrlOptionWriter.Write(example.Transform).Unsupported);
 
         Assert.Equal(
-            "corners effort face-zoom fill frames hue invert lossless on-damage or-format or-source palette rgb "
-            + "subsampling trim-margin watermark-gravity watermark-repeat watermark2 watermark2-rotate",
+            "corners effort extend face-zoom fill fit frames hue invert lossless on-damage or-format or-source "
+            + "palette rgb subsampling trim-margin watermark-gravity watermark-repeat watermark2 watermark2-rotate",
             string.Join(" ", unsupported.Distinct().Order(StringComparer.Ordinal)));
     }
 
