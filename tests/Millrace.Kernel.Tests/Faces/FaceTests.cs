@@ -101,11 +101,11 @@ public sealed class FaceTests(Kernels kernels)
     public async Task Convert_WithFaceCrop_KeepsTheFacesThatFit()
     {
         var all = await kernels.ConvertAsync(Jpeg, "face-crop=1.1");
-        var narrow = await kernels.ConvertAsync(Jpeg, "face-crop=1.1&width=200&height=400&fit=cover");
+        var narrow = await kernels.ConvertAsync(Jpeg, "face-crop=2&width=200&height=400&fit=cover");
         var none = await kernels.ConvertAsync(Portraits.Svg(900, 600), "face-crop=2&crop=70,50");
 
         Assert.InRange(all.Width, 1_350, 1_470);
-        Assert.Single(await FindAsync(narrow.Bytes));
+        Assert.InRange(Assert.Single(await FindAsync(narrow.Bytes)).Width, 0.44, 0.56);
         Assert.Equal((70, 50), (none.Width, none.Height));
     }
 

@@ -71,7 +71,7 @@ internal static class TransformExamples
             new("crop=200,140&gravity=smart", "`smart`: the most interesting region is detected."),
             new("crop=200,140&gravity=face", "`face`: the largest face, and the others that fit.", People),
         ],
-        ["face-crop"] = [new("width=240&face-crop=1.3", Source: People)],
+        ["face-crop"] = [new("width=120&height=120&fit=cover&face-crop=2", Source: People)],
         ["face-position"] = [new("crop=200,140&gravity=face&face-position=west", Source: People)],
         ["face-zoom"] =
         [

@@ -70,7 +70,7 @@ internal static class UrlExamples
         ["sharpen"] = [new("w:240/sh:3")],
         ["pixelate"] = [new("w:240/pix:10")],
         ["unsharp_masking"] = [new("w:240/ush:always:8:12")],
-        ["crop_objects"] = [new("w:240/c_obj:1.3:face", Source: People)],
+        ["crop_objects"] = [new("rs:fill:120:120/c_obj:2:face", Source: People)],
         ["objects_position"] = [new("c:200:140/g:obj:face/op:we", Source: People)],
         ["blur_detections"] = [new("w:240/bd:6:face", Source: People)],
         ["blur_areas"] = [new("w:240/ba:10:0.5:0.15:0.35:0.55")],

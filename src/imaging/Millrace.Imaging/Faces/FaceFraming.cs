@@ -24,8 +24,8 @@ public static class FaceFraming
         IReadOnlyList<FaceBox> faces, Matrix3x2 toPixels, (int Width, int Height) image, (int Width, int Height) crop,
         FacePlacement placement)
     {
-        var shown = FindSubjects(faces, toPixels, image);
-        return shown.Count == 0 ? null : placement.Locate(FindGroup(shown, toPixels, image, crop), image, crop);
+        var heads = FindSubjects(faces, toPixels, image).ConvertAll(face => face.GetHead());
+        return heads.Count == 0 ? null : placement.Locate(FindGroup(heads, toPixels, image, crop), image, crop);
     }
 
     /// <summary>Replaces <see cref="Transform.FaceZoom"/> or <see cref="Transform.FaceCrop"/> with a crop.</summary>
@@ -43,7 +43,7 @@ public static class FaceFraming
         var (width, height) = transform.Turn(plan.CropWidth, plan.CropHeight);
         // Each scale is a number of source pixels per output pixel.
         var widest = Math.Min((float)area.Width / width, (float)area.Height / height);
-        var heads = FindGroup(subjects, toPixels, image, GetSize(widest));
+        var heads = FindGroup(subjects.ConvertAll(face => face.GetHead()), toPixels, image, GetSize(widest));
         var closest = Math.Max(heads.Width / width, heads.Height / height);
         var scale = float.Lerp(widest, closest, (float)transform.FaceZoom);
         if (!transform.Enlarge && !isVector) scale = Math.Max(scale, 1);
@@ -62,27 +62,22 @@ public static class FaceFraming
         var toPixels = Matrix3x2.CreateScale(size.Width, size.Height);
         var subjects = FindSubjects(faces, toPixels, size);
         if (subjects.Count == 0) return transform;
-        var group = subjects.Select(face => face.GetBounds(toPixels)).Aggregate(RectangleF.Union);
+        var hasRatio = transform is { Fit: Fit.Cover or Fit.CoverDown, Width: not null, Height: not null };
+        var (across, down) = hasRatio ? transform.Turn(transform.Width!.Value, transform.Height!.Value) : size;
+        var widest = Math.Min((float)size.Width / across, (float)size.Height / down);
+        var group = FindGroup(subjects, toPixels, size, Round(new SizeF(across, down) * widest));
         var area = group.Size * (float)transform.FaceCrop;
-        if (transform is { Fit: Fit.Cover or Fit.CoverDown, Width: { } across, Height: { } down })
-        {
-            var (width, height) = transform.Turn<float>(across, down);
-            area = new SizeF(width, height) * Math.Min(
-                Math.Max(area.Width / width, area.Height / height), Math.Min(size.Width / width, size.Height / height));
-        }
-        var crop = (Width: ToPixels(area.Width, size.Width), Height: ToPixels(area.Height, size.Height));
-        // Between distant faces that do not all fit, the crop would show none of them.
-        if (transform.FaceCrop >= 1
-            && !(Fits(group.Width - 1, crop.Width, size.Width) && Fits(group.Height - 1, crop.Height, size.Height)))
-        {
-            group = FindGroup(subjects, toPixels, size, crop);
-        }
+        var crop = Round(hasRatio
+            ? new SizeF(across, down) * Math.Min(widest, Math.Max(area.Width / across, area.Height / down))
+            : area);
         var placement = new FacePlacement(FacePlacement.InSource(transform).Position ?? new(Gravity.Center));
         var (x, y) = placement.Locate(group, size, crop);
         // Trimming would move the coordinates.
         return WithCrop(transform with { Trim = null }, new(x, y, crop.Width, crop.Height), source);
 
-        static int ToPixels(float length, int side) => (int)Math.Clamp(MathF.Round(length), 1, side);
+        (int Width, int Height) Round(SizeF exact) => (
+            (int)Math.Clamp(MathF.Round(exact.Width), 1, size.Width),
+            (int)Math.Clamp(MathF.Round(exact.Height), 1, size.Height));
     }
 
     private static Transform WithCrop(Transform transform, PixelRectangle area, ImageHeader source)
@@ -110,14 +105,14 @@ public static class FaceFraming
         return [.. shown.Where(face => GetArea(face) >= GetArea(shown[0]) * AreaShareMin)];
     }
 
-    // Returns the bounds of the main head and of the others that fit into a crop with it.
+    // Returns the bounds of the first box and of the others that fit into a crop with it.
     private static RectangleF FindGroup(
         List<FaceBox> subjects, Matrix3x2 toPixels, (int Width, int Height) image, (int Width, int Height) crop)
     {
-        var group = subjects[0].GetHead().GetBounds(toPixels);
+        var group = subjects[0].GetBounds(toPixels);
         foreach (var face in subjects.Skip(1))
         {
-            var joined = RectangleF.Union(group, face.GetHead().GetBounds(toPixels));
+            var joined = RectangleF.Union(group, face.GetBounds(toPixels));
             if (Fits(joined.Width, crop.Width, image.Width) && Fits(joined.Height, crop.Height, image.Height))
                 group = joined;
         }
