@@ -5,6 +5,7 @@ using Millrace.Imaging.Formats.Heif;
 using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.Formats.Tiff;
 using Millrace.Imaging.Formats.Webp;
+using Millrace.Imaging.Hdr;
 using Millrace.Imaging.Privacy;
 using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
@@ -126,7 +127,8 @@ internal static class Targets
         var notice = ExifCopyright.Read(bytes).Write();
         Require(notice is null or { Length: < 65_000 }, "the copyright notice does not fit in a JPEG segment");
         Require(LossyWebp.Read(bytes) is not { Frame.IsEmpty: true }, "a WebP without a frame was accepted");
-        Require(HdrProbe.ReadAppleStops(bytes) is null or <= 3, "the gain of an iPhone photo is out of range");
+        Require(HdrProbe.ReadAppleStops(bytes) is null or <= 10, "the gain of an iPhone photo is out of range");
+        Require(GainMapMetadata.Find(bytes) is not { Coding.Channels.Count: not 3 }, "a gain map lacks a channel");
         Require(HdrProbe.FindAppleGainMap(bytes) is [] or [0xFF, 0xD8, ..], "a gain map is not a JPEG");
         if (header is null) return;
         _ = HdrProbe.Detect(bytes, header.Format);

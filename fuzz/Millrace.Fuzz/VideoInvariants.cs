@@ -13,6 +13,7 @@ internal static class VideoInvariants
     {
         var whole = HeaderProbe.Read(bytes);
         if (HeaderProbe.DetectFormat(bytes)?.IsVideo() != true || new VideoFile(bytes).IsExcerpt) return;
+        Targets.Require(VideoProbe.Locate(bytes, 0.3).Second >= 0, "an edit gives an invalid time");
         var excerpt = new VideoExcerpt(bytes.Length);
         excerpt.Add(0, bytes[..Math.Min(bytes.Length, 64)]);
         byte[] parts;

@@ -57,7 +57,7 @@ public static class KernelHost
         InstalledFonts.Open();
         var channel = new FrameChannel();
         ParentWatch.Start();
-        var converter = new Converter(settings.Limits);
+        var converter = new Converter(settings.Limits) { VideoTime = settings.VideoTime };
         WarmUp.Run(channel.Announce, settings.Limits.AllowVideo);
         FontAccess.Redirect(hasPdfium: ExternalCodecs.CanRead(ImageFormat.Pdf));
         missing.AddRange(KernelSandbox.Enable());

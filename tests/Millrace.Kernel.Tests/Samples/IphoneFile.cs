@@ -10,7 +10,7 @@ namespace Millrace.Kernel.Tests.Samples;
 internal static class IphoneFile
 {
     // Tag 33 is 3/2, and tag 48 is 0/1.
-    private static readonly byte[] MakerNote =
+    public static readonly byte[] MakerNote =
     [
         .. "Apple iOS\0\0\u0001MM"u8, 0, 2, 0, 33, 0, 10, 0, 0, 0, 1, 0, 0, 0, 44,
         0, 48, 0, 10, 0, 0, 0, 1, 0, 0, 0, 52, 0, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 1,

@@ -1,10 +1,9 @@
-using System.Globalization;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Probing;
-using Millrace.Imaging.Formats.Video;
 using Millrace.Imaging.Info;
 using Millrace.Kernel.Tests.Samples;
+using static Millrace.Kernel.Tests.Samples.Clips;
 
 namespace Millrace.Kernel.Tests.Video;
 
@@ -17,23 +16,23 @@ public sealed class VideoKernels : Kernels
 [Trait("Suite", "engines")]
 public sealed class VideoTests(VideoKernels kernels, Kernels withoutVideo) : IClassFixture<VideoKernels>
 {
-    private const string Vp9 = "-c:v libvpx-vp9 -deadline realtime -cpu-used 8";
-    private const string Av1 = "-c:v libaom-av1 -usage realtime -cpu-used 8";
-    private const string Hevc = "-c:v libx265 -preset ultrafast -x265-params log-level=none";
+    private const string Wide = ":color_primaries=bt2020:colorspace=bt2020nc -pix_fmt yuv420p10le";
 
-    private static readonly Lazy<byte[]> Mp4 = new(() => Clips.Create("mp4", Clips.H264));
+    private static readonly Lazy<byte[]> Mp4 = new(() => Clips.Create("mp4", H264));
 
     [Theory]
-    [InlineData("mp4", Clips.H264)]
-    [InlineData("mp4", Clips.H264 + " -movflags faststart -bf 0")]
-    [InlineData("mp4", Clips.H264 + " -movflags frag_keyframe+empty_moov -bf 0 -an")]
-    [InlineData("mp4", Clips.H264 + " -movflags frag_keyframe -bf 0 -an")]
-    [InlineData("mp4", Clips.H264 + " -x264-params open-gop=1")]
+    [InlineData("mp4", H264)]
+    [InlineData("mp4", H264 + " -movflags faststart -bf 0")]
+    [InlineData("mp4", H264 + " -movflags frag_keyframe+empty_moov -bf 0 -an")]
+    [InlineData("mp4", H264 + " -movflags frag_keyframe -bf 0 -an")]
+    [InlineData("mp4", H264 + " -x264-params open-gop=1")]
+    [InlineData("mp4", H264 + " -x264-params intra-refresh=1")]
+    [InlineData("mkv", H264 + " -x264-params intra-refresh=1 -an")]
     [InlineData("mp4", Hevc)]
     [InlineData("mp4", Av1)]
     [InlineData("mp4", Vp9)]
     [InlineData("mp4", "-c:v mpeg4 -bf 2")]
-    [InlineData("mov", Clips.H264)]
+    [InlineData("mov", H264)]
     [InlineData("mov", Hevc + " -pix_fmt yuv420p10le -tag:v hvc1")]
     [InlineData("mov", "-c:v prores")]
     [InlineData("mov", "-c:v mjpeg")]
@@ -41,7 +40,7 @@ public sealed class VideoTests(VideoKernels kernels, Kernels withoutVideo) : ICl
     [InlineData("webm", Vp9 + " -an")]
     [InlineData("webm", Vp9 + " -an -live 1")]
     [InlineData("webm", Av1 + " -an")]
-    [InlineData("mkv", Clips.H264 + " -c:a pcm_s16le")]
+    [InlineData("mkv", H264 + " -c:a pcm_s16le")]
     public async Task Convert_WholeFileOrExcerpt_ReturnsTheFrameOfFfmpeg(string container, string options)
     {
         var clip = Clips.Create(container, options);
@@ -85,16 +84,16 @@ public sealed class VideoTests(VideoKernels kernels, Kernels withoutVideo) : ICl
     [InlineData(0, -1, -1, 0)]
     public async Task Convert_WithDisplayMatrix_TurnsTheFrame(int a, int b, int c, int d)
     {
-        var clip = Clips.WithMatrix(Clips.Create("mov", Clips.H264 + " -pix_fmt yuv444p -t 1.1"), a, b, c, d);
+        var clip = Clips.WithMatrix(Clips.Create("mov", H264 + " -pix_fmt yuv444p -t 1.1"), a, b, c, d);
 
         await AssertShownAsync(Clips.GetFrame(clip, "1"), clip);
     }
 
     [Theory]
-    [InlineData("mp4", Clips.H264 + " -vf setsar=3/2", "240:96")]
+    [InlineData("mp4", H264 + " -vf setsar=3/2", "240:96")]
     [InlineData("webm", Vp9 + " -an -vf setsar=3/4", "160:128")]
-    [InlineData("mp4", Clips.H264 + " -vf scale=159:95 -pix_fmt yuv444p", "iw:ih")]
-    [InlineData("mp4", Clips.H264 + " -vf scale=out_color_matrix=bt709 -colorspace bt709", "iw:ih")]
+    [InlineData("mp4", H264 + " -vf scale=159:95 -pix_fmt yuv444p", "iw:ih")]
+    [InlineData("mp4", H264 + " -vf scale=out_color_matrix=bt709 -colorspace bt709", "iw:ih")]
     [InlineData("webm", Vp9 + " -an -vf scale=out_range=pc -color_range pc", "iw:ih")]
     public async Task Convert_WithAspectOrColorTags_HonorsThem(string container, string options, string size)
     {
@@ -119,10 +118,30 @@ public sealed class VideoTests(VideoKernels kernels, Kernels withoutVideo) : ICl
         Assert.InRange(mapped.Error(Clips.GetFrame(clip, "1")), 4, 255);
     }
 
+    [Theory]
+    [InlineData("mp4", H264 + " -vf setparams=color_trc=arib-std-b67" + Wide, HdrKind.Curve, true)]
+    [InlineData("mov", H264 + " -vf setparams=color_trc=smpte2084" + Wide, HdrKind.Curve, true)]
+    [InlineData("webm", Vp9 + " -vf setparams=color_trc=smpte2084" + Wide, HdrKind.Curve, true)]
+    [InlineData("mp4", Hevc + ":transfer=smpte2084 -pix_fmt yuv420p10le", HdrKind.Curve, true)]
+    [InlineData("mkv", Hevc + ":transfer=smpte2084 -pix_fmt yuv420p10le", HdrKind.Curve, true)]
+    [InlineData("mp4", Hevc + " -vf setparams=color_trc=bt709" + Wide, HdrKind.None, true)]
+    [InlineData("mp4", Hevc, HdrKind.None, true)]
+    [InlineData("webm", Vp9 + " -pix_fmt yuva420p", HdrKind.None, false)]
+    [InlineData("mov", "-c:v prores_ks -pix_fmt yuva444p10le", HdrKind.None, false)]
+    public async Task Probe_Video_FindsHdrAndAlpha(string container, string options, HdrKind hdr, bool isOpaque)
+    {
+        var clip = Draw("color=red@0.5:64x64:d=0.04,format=rgba", container, options);
+
+        var header = ContentHeuristics.Complete(HeaderProbe.Read(clip).Header!, Cut(clip, "1", false));
+
+        Assert.Equal((hdr, isOpaque, isOpaque), (header.Hdr, header.IsOpaque, header.IsPhotograph));
+        Assert.Equal(isOpaque ? 255 : 127, (await kernels.RasterAsync(clip, "format=png"))[9, 9].Alpha, 2.0);
+    }
+
     [Fact]
     public async Task Inspect_Video_ReturnsTagsStreamsAndTheColorsOfTheFrame()
     {
-        var clip = Clips.Create("mp4", Clips.H264 + " -metadata title=Grüße -metadata:s:a language=deu");
+        var clip = Clips.Create("mp4", H264 + " -metadata title=Grüße -metadata:s:a language=deu");
 
         var found = await kernels.DescribeAsync(Cut(clip, "1", false), new(InfoParts.Average, 0, 0, 0));
 
@@ -140,14 +159,13 @@ public sealed class VideoTests(VideoKernels kernels, Kernels withoutVideo) : ICl
     [Theory]
     [InlineData("mov", "-c:v qtrle -t 1", "", ConversionFailure.UnsupportedFormat)]
     [InlineData("mp4", "-vn", "", ConversionFailure.Damaged)]
-    [InlineData("mp4", Clips.H264 + " -g 250 -sc_threshold 0", "video-second=3", ConversionFailure.TooManyFrames)]
-    [InlineData("mp4", Clips.H264 + " -t 0.1 -vf scale=1200:900", "", ConversionFailure.TooManyPixels)]
+    [InlineData("mp4", H264 + " -t 0.1 -vf scale=1200:900", "", ConversionFailure.TooManyPixels)]
     public async Task Convert_UnsuitableVideo_IsRejected(
         string container, string options, string query, ConversionFailure expected) =>
         Assert.Equal(expected, (await kernels.TryAsync(Clips.Create(container, options), query)).Failure);
 
     [Theory]
-    [InlineData("mp4", Clips.H264 + " -movflags faststart")]
+    [InlineData("mp4", H264 + " -movflags faststart")]
     [InlineData("webm", Vp9 + " -an")]
     public async Task Convert_TruncatedVideo_ReturnsOnlyTheFramesThatExist(string container, string options)
     {
@@ -159,8 +177,17 @@ public sealed class VideoTests(VideoKernels kernels, Kernels withoutVideo) : ICl
     }
 
     [Fact]
+    public async Task Convert_UnknownCodec_NamesItsTag()
+    {
+        var clip = Mp4.Value.ToArray();
+        "abcd"u8.CopyTo(clip.AsSpan(clip.AsSpan().LastIndexOf("avc1"u8)));
+
+        Assert.Contains("abcd", (await kernels.TryAsync(clip, "")).Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Convert_ExcerptForAnotherTime_IsRejected() => Assert.Equal(
-        ConversionFailure.Damaged, (await kernels.TryAsync(Cut(Mp4.Value, "0.2", false), "video-second=0.9")).Failure);
+        ConversionFailure.Damaged, (await kernels.TryAsync(Cut(Mp4.Value, "0.2", false), "video-second=2.9")).Failure);
 
     [Fact]
     public async Task Convert_VideoThatIsNotAllowed_IsRejected()
@@ -191,18 +218,6 @@ public sealed class VideoTests(VideoKernels kernels, Kernels withoutVideo) : ICl
             outcome.Image?.Dispose();
             Assert.True(outcome.Failure?.Kind() is null or FailureKind.Image, $"Round {round}: {outcome.Reason}");
         }
-    }
-
-    // Reads only what is missing, one range at a time, as from a large file.
-    private static byte[] Cut(byte[] clip, string second, bool isKeyframe)
-    {
-        var excerpt = new VideoExcerpt(clip.Length);
-        VideoStill[] stills = [new(decimal.Parse(second, CultureInfo.InvariantCulture), isKeyframe)];
-        excerpt.Add(0, clip[..64]);
-        byte[] bytes;
-        while (excerpt.FindMissing(stills, out bytes) is var (start, end))
-            excerpt.Add(start, clip[(int)start..(int)end]);
-        return bytes;
     }
 
     private async Task AssertShownAsync(Raster expected, byte[] clip)

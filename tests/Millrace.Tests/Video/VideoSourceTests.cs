@@ -75,7 +75,7 @@ public sealed class VideoSourceTests(VideoServer server) : IClassFixture<VideoSe
     }
 
     [Theory]
-    [InlineData("msfs:1000000/vts:5.9", "", HttpStatusCode.UnprocessableEntity)]
+    [InlineData("msfs:80000/vts:5.9", "", HttpStatusCode.UnprocessableEntity)]
     [InlineData("msfs:1000000/vts:5.9/vtk:1", "%3Fwhole", HttpStatusCode.UnprocessableEntity)]
     [InlineData("msfs:1000000/vts:5.5/vtk:1", "", HttpStatusCode.OK)]
     [InlineData("vts:7", "%3Fchanging", HttpStatusCode.BadGateway)]
@@ -86,6 +86,50 @@ public sealed class VideoSourceTests(VideoServer server) : IClassFixture<VideoSe
             await Client.GetAsync($"/unsafe/{options}/plain/{server.Origin.Url}/clip.mov{query}", Cancel);
 
         Assert.Equal(expected, response.StatusCode);
+    }
+
+    [Theory]
+    [InlineData("clip.mov")]
+    [InlineData("clip.mkv")]
+    public async Task ImageUrl_OfAFrameBeyondTheBudget_ReturnsTheKeyframeWithAWarning(string name)
+    {
+        using var response = await Client.GetAsync($"/unsafe/msfs:1000000/vts:5.9/f:png/plain/local:///{name}", Cancel);
+
+        Assert.Equal(["video-keyframe"], response.Headers.GetValues("Millrace-Warning"));
+        await AssertFrameAsync(await response.Content.ReadAsByteArrayAsync(Cancel), "0");
+    }
+
+    // The first frame of a recording that starts within an intra refresh appears much later than its index says.
+    [Fact]
+    public async Task ImageUrl_WhenTheExcerptFails_ReadsMore()
+    {
+        await server.RunFfmpegAsync(
+            "-f lavfi -i testsrc2=320x96:d=5 -c:v libx264 -preset ultrafast -g 25 -b:v 8M -maxrate 8M -bufsize 2M "
+            + "-x264-params nal-hrd=cbr:intra-refresh=1 refresh.mkv");
+        await server.RunFfmpegAsync("-i refresh.mkv -ss 1 -c copy joined.mp4");
+        using var body = new ByteArrayContent(Read("joined.mp4"));
+        using var upload = await Client.PostAsync("/v1/images:convert?video-second=0&format=png", body, Cancel);
+        using var expected = new MagickImage(await upload.Content.ReadAsByteArrayAsync(Cancel));
+
+        foreach (var limit in (string[])["", "/msfs:3000000"])
+        {
+            using var actual = new MagickImage(
+                await Client.GetByteArrayAsync($"/unsafe{limit}/vts:0/f:png/plain/local:///joined.mp4", Cancel));
+            Assert.Equal(expected.Signature, actual.Signature);
+        }
+    }
+
+    [Fact]
+    public async Task ImageUrl_OfAnUnusableVideo_GivesAdviceForVideos()
+    {
+        await server.RunFfmpegAsync("-i short.mov -frames:v 1 -c:v qtrle other.mov");
+
+        using var codec = await Client.GetAsync("/unsafe/plain/local:///other.mov", Cancel);
+        using var size =
+            await Client.GetAsync($"/unsafe/msfs:900000/plain/{server.Origin.Url}/clip.mov%3Fwhole", Cancel);
+
+        Assert.Matches("qtrle(?!.*PNG)", await codec.Content.ReadAsStringAsync(Cancel));
+        Assert.Contains("Range", await size.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
     }
 
     [Fact]

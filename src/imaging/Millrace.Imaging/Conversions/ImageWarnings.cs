@@ -23,6 +23,7 @@ public enum ImageWarnings
     AvifAnimation = 4096,
     FaceModel = 8192,
     Hdr = 16384,
+    VideoKeyframe = 32768,
 }
 
 /// <summary>
@@ -61,6 +62,9 @@ public static class WarningCodes
         (ImageWarnings.Hdr, "hdr",
             "High dynamic range was lost. A gain map needs JPEG output without color changes or an oblique rotation. "
             + "PQ and HLG need lossy AVIF output that is only resized, cropped or turned."),
+        (ImageWarnings.VideoKeyframe, "video-keyframe",
+            "The keyframe before the requested time was used, because the exact frame exceeds the limits. Encode the "
+            + "video with more keyframes."),
     ];
 
     /// <summary>Returns a message for each warning, which starts with its code.</summary>

@@ -8,6 +8,8 @@ public sealed record KernelSettings
 {
     private const string VideoFlag = "video";
 
+    private static readonly TimeSpan DefaultVideoTime = TimeSpan.FromSeconds(10);
+
     /// <summary>The limits on source and output images.</summary>
     public ImageLimits Limits { get; init; } = new();
 
@@ -23,12 +25,16 @@ public sealed record KernelSettings
     /// </summary>
     public int CpuSecondsMax { get; init; } = 60;
 
+    /// <summary>The estimated CPU time above which a keyframe replaces the requested frame of a video.</summary>
+    public TimeSpan VideoTime { get; init; } = DefaultVideoTime;
+
     /// <summary>Formats the settings as positional command-line arguments.</summary>
     public IReadOnlyList<string> ToArguments() =>
     [
         Format(Limits.BytesMax), Format(Limits.PixelsMax), Format(Limits.FramesMax), Format(Limits.PixelsAllFramesMax),
         Format(Limits.ScansMax), Format(Limits.OutputPixelsMax), Format(Limits.OutputSideMax), Format(DataBytesMax),
-        Format(CpuSecondsMax), Format(Limits.MemoryBytesMax), .. Limits.AllowVideo ? [VideoFlag] : (string[])[],
+        Format(CpuSecondsMax), Format(Limits.MemoryBytesMax),
+        .. Limits.AllowVideo ? [Format(VideoTime.Ticks), VideoFlag] : (string[])[],
     ];
 
     /// <summary>
@@ -36,8 +42,8 @@ public sealed record KernelSettings
     /// </summary>
     public static KernelSettings? Parse(IReadOnlyList<string> arguments)
     {
-        var numbers = new long[10];
         var allowsVideo = arguments is [.., VideoFlag];
+        var numbers = new long[allowsVideo ? 11 : 10];
         if (arguments.Count != numbers.Length + (allowsVideo ? 1 : 0)) return null;
         for (var i = 0; i < numbers.Length; i++)
         {
@@ -59,6 +65,7 @@ public sealed record KernelSettings
                 AllowVideo = allowsVideo,
             },
             DataBytesMax = numbers[7],
+            VideoTime = allowsVideo ? new(numbers[10]) : DefaultVideoTime,
             CpuSecondsMax = (int)Math.Min(numbers[8], int.MaxValue),
         };
     }

@@ -34,6 +34,9 @@ internal sealed class Converter
         TiffWarnings.Listen();
     }
 
+    /// <inheritdoc cref="KernelSettings.VideoTime"/>
+    public TimeSpan VideoTime { get; init; } = new KernelSettings().VideoTime;
+
     /// <summary>Inspects the source image or applies the main transform, as the request specifies.</summary>
     /// <param name="request">The request. The caller submits its additional transforms separately.</param>
     /// <param name="pixels">
@@ -49,7 +52,8 @@ internal sealed class Converter
             if (request.Transform.Format == ImageFormat.Svg) return SvgRequests.Sanitize(request, header, _limits);
             var (prepared, warnings) = SvgRequests.Prepare(request, header, _limits);
             var outcome = header.Format.IsVideo()
-                ? VideoRequests.Convert(prepared, header, _limits, (frame, png) => ConvertPrepared(frame, png, null))
+                ? VideoRequests.Convert(
+                    prepared, header, new(_limits, VideoTime), (frame, png) => ConvertPrepared(frame, png, null))
                 : ConvertPrepared(prepared, header, pixels);
             if (outcome.Image is not { } image) return outcome;
             image.Warnings |= warnings;

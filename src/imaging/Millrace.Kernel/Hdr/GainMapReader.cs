@@ -1,8 +1,7 @@
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Probing;
+using Millrace.Imaging.Hdr;
 using Millrace.Kernel.Decode;
-using Millrace.Kernel.Pixels;
-using NetVips;
 
 namespace Millrace.Kernel.Hdr;
 
@@ -15,31 +14,14 @@ internal sealed record GainMapFile(byte[] File, GainCoding Coding, byte[]? Curve
 internal static class GainMapReader
 {
     /// <summary>Returns null if the image has no gain map of a supported kind.</summary>
-    /// <exception cref="VipsException">The gain map is damaged.</exception>
     public static GainMapFile? Read(byte[] bytes, ImageHeader header)
     {
         if (header.Format == ImageFormat.Heic)
             return FromApple(bytes, HeicDecoder.DecodeAuxiliary(bytes, header, HdrProbe.AppleType));
         if (header.Format != ImageFormat.Jpeg) return null;
+        if (GainMapMetadata.Find(bytes) is var (offset, coding)) return new(bytes[offset..], coding);
         var apple = HdrProbe.FindAppleGainMap(bytes);
-        return FromApple(bytes, apple.IsEmpty ? null : apple.ToArray()) ?? ReadUltraHdr(bytes);
-    }
-
-    private static GainMapFile? ReadUltraHdr(byte[] bytes)
-    {
-        using var image = Vips.LoadUltraHdr(bytes);
-        if (!image.Contains("gainmap-data") || !image.Contains("gainmap-gamma")) return null;
-        GainChannel[] channels =
-        [
-            .. Enumerable.Range(0, 3).Select(channel => new GainChannel(
-                Math.Log2(Get("min-content-boost")[channel]), Math.Log2(Get("max-content-boost")[channel]),
-                Get("gamma")[channel], Get("offset-sdr")[channel], Get("offset-hdr")[channel])),
-        ];
-        return new((byte[])image.Get("gainmap-data"), new(channels, GetStops("min"), GetStops("max")));
-
-        double[] Get(string name) => (double[])image.Get("gainmap-" + name);
-
-        double GetStops(string end) => Math.Log2((double)image.Get("gainmap-hdr-capacity-" + end));
+        return FromApple(bytes, apple.IsEmpty ? null : apple.ToArray());
     }
 
     // Apple encodes the share of the largest gain with the Rec. 709 curve, whereas the standard is logarithmic.

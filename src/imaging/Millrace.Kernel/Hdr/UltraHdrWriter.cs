@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
+using Millrace.Imaging.Formats;
 using static Millrace.Imaging.Formats.Jpeg.JpegSegments;
 
 namespace Millrace.Kernel.Hdr;

@@ -26,24 +26,6 @@ internal static class Vips
         }
     }
 
-    /// <summary>
-    /// Reads the header of an Ultra HDR JPEG. The loader is otherwise blocked, because libvips would prefer it to the
-    /// JPEG loader.
-    /// </summary>
-    public static Image LoadUltraHdr(byte[] bytes)
-    {
-        const string Loader = "VipsForeignLoadUhdr";
-        Operation.Block(Loader, false);
-        try
-        {
-            return Image.UhdrloadBuffer(bytes);
-        }
-        finally
-        {
-            Operation.Block(Loader, true);
-        }
-    }
-
     public static string GetVersion() => string.Join(
         '.',
         Enumerable.Range(0, 3).Select(part => NetVips.NetVips.Version(part).ToString(CultureInfo.InvariantCulture)));

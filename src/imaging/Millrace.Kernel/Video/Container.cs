@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Millrace.Kernel.Video;
 
 // FFmpeg has no accessor functions. These are the offsets of its public fields on 64-bit processors, which change
-// between major versions of libavformat: 59 (FFmpeg 5.1), 60 (6.1) and 61 (7.1).
+// between major versions of libavformat: 59 (FFmpeg 5.1), 60 (6), 61 (7), 62 (8) and 63 (9).
 
 /// <summary>AVRational.</summary>
 [StructLayout(LayoutKind.Sequential)]
@@ -18,10 +18,11 @@ internal readonly struct Rational
 
 /// <summary>AVPacket.</summary>
 [StructLayout(LayoutKind.Explicit)]
-internal readonly struct Packet
+internal unsafe struct Packet
 {
-    [FieldOffset(8)] public readonly long Time;
+    [FieldOffset(8)] public long Time;
     [FieldOffset(16)] public readonly long DecodingTime;
+    [FieldOffset(24)] public readonly byte* Data;
     [FieldOffset(32)] public readonly int Size;
     [FieldOffset(36)] public readonly int Stream;
     [FieldOffset(72)] public readonly long Position;
@@ -37,15 +38,22 @@ internal readonly struct Frame
     [FieldOffset(108)] public readonly int Height;
     [FieldOffset(116)] public readonly int PixelFormat;
     [FieldOffset(136)] public readonly long Time;
-    [FieldOffset(296)] private readonly FrameColor _newerColor;
-    [FieldOffset(320)] private readonly FrameColor _olderColor;
+    [FieldOffset(280)] private readonly FrameColor _color62;
+    [FieldOffset(296)] private readonly FrameColor _color61;
+    [FieldOffset(320)] private readonly FrameColor _color59;
 
-    public FrameColor Color => FFmpegLibrary.Version!.Major >= 61 ? _newerColor : _olderColor;
+    public FrameColor Color => FFmpegLibrary.Version!.Major switch { >= 62 => _color62, 61 => _color61, _ => _color59 };
+
+    /// <summary>Reads the flags of AVPixFmtDescriptor.</summary>
+    public unsafe bool HasAlpha => (*(long*)(FFmpegLibrary.av_pix_fmt_desc_get(PixelFormat) + 16) & 0x80) != 0;
 }
 
-/// <summary>The range (2 is full), and the code points of ITU-T H.273.</summary>
+/// <summary>The range, and the code points of ITU-T H.273.</summary>
 [StructLayout(LayoutKind.Sequential)]
-internal readonly record struct FrameColor(int Range, int Primaries, int Transfer, int Matrix);
+internal readonly record struct FrameColor(int Range, int Primaries, int Transfer, int Matrix)
+{
+    public bool IsFullRange => Range == 2;
+}
 
 /// <summary>AVFormatContext.</summary>
 internal readonly unsafe record struct Container(nint Address)
@@ -54,17 +62,18 @@ internal readonly unsafe record struct Container(nint Address)
 
     public ReadOnlySpan<Track> Tracks => new(*(Track**)(Address + 48), *(int*)(Address + 44));
 
-    public long Microseconds => *(long*)(Address + (IsNewest ? 104 : 72));
+    public long Microseconds => *(long*)(Address + (IsFrom61 ? 104 : 72));
 
-    public nint Tags => *(nint*)(Address + (IsNewest ? 192 : 176));
+    public nint Tags => *(nint*)(Address + (IsFrom61 ? 192 : 176));
 
-    internal static bool IsNewest => FFmpegLibrary.Version!.Major >= 61;
+    internal static bool IsFrom61 => FFmpegLibrary.Version!.Major >= 61;
 }
 
 /// <summary>AVStream and its AVCodecParameters.</summary>
 internal readonly unsafe record struct Track(nint Address)
 {
     private const int CoverArt = 0x400;
+    private const int Default = 1;
 
     public nint Parameters => *(nint*)(Address + (IsOldest ? 208 : 16));
 
@@ -73,6 +82,8 @@ internal readonly unsafe record struct Track(nint Address)
     public long Duration => *(long*)(Common + 16);
 
     public bool IsVideo => Type == 0 && (*(int*)(Common + 32) & CoverArt) == 0;
+
+    public bool IsDefault => (*(int*)(Common + 32) & Default) != 0;
 
     public ref int Discard => ref *(int*)(Common + 36);
 
@@ -84,12 +95,16 @@ internal readonly unsafe record struct Track(nint Address)
 
     public string Codec => Marshal.PtrToStringUTF8(FFmpegLibrary.avcodec_get_name(*(int*)(Parameters + 4)))!;
 
-    public long BitRate => *(long*)(Parameters + (Container.IsNewest ? 48 : 32));
+    /// <summary>The letters and digits of the four-character code of the codec.</summary>
+    public string CodecTag => string.Concat(
+        System.Text.Encoding.ASCII.GetString((byte*)Parameters + 8, 4).Where(char.IsAsciiLetterOrDigit));
 
-    public int SampleRate => *(int*)(Parameters + (Container.IsNewest ? 152 : 116));
+    public long BitRate => *(long*)(Parameters + (Container.IsFrom61 ? 48 : 32));
+
+    public int SampleRate => *(int*)(Parameters + (Container.IsFrom61 ? 152 : 116));
 
     /// <summary>Starts with the order of the channels, which is 0 if it is unknown, and their number.</summary>
-    public int* GetChannelLayout() => (int*)(Parameters + (Container.IsNewest ? 128 : 144));
+    public int* GetChannelLayout() => (int*)(Parameters + (Container.IsFrom61 ? 128 : 144));
 
     private static bool IsOldest => FFmpegLibrary.Version!.Major == 59;
 

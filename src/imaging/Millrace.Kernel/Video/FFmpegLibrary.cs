@@ -3,7 +3,7 @@ using Millrace.Kernel.Decode;
 
 namespace Millrace.Kernel.Video;
 
-/// <summary>Bindings for the system's FFmpeg libraries, versions 5.1 to 7.1.</summary>
+/// <summary>Bindings for the system's FFmpeg libraries, versions 5.1 to 9.</summary>
 internal static unsafe partial class FFmpegLibrary
 {
     /// <summary>The result of a decoder that needs more input (EAGAIN).</summary>
@@ -24,12 +24,13 @@ internal static unsafe partial class FFmpegLibrary
     public static void Load()
     {
         // The unsupported versions are loaded only so that the operator learns why they are not used.
-        var library = SystemLibrary.Load(((int[])[61, 60, 59, 62, 58]).Select(major => $"libavformat.so.{major}"));
+        int[] majors = [63, 62, 61, 60, 59, 64, 58];
+        var library = SystemLibrary.Load(majors.Select(major => $"libavformat.so.{major}"));
         if (library == 0) return;
         SystemLibrary.Bind(Format, library);
         var number = avformat_version();
         var version = new Version(number >> 16, (number >> 8) & 0xFF, number & 0xFF);
-        SystemLibrary.CheckVersion(version, oldest: new(59, 27), tooNew: new(62, 0));
+        SystemLibrary.CheckVersion(version, oldest: new(59, 27), tooNew: new(64, 0));
         // The major versions of the libraries advance together. The first two are dependencies of libavformat.
         SystemLibrary.Bind(Codec, library);
         SystemLibrary.Bind(Util, library);
@@ -53,7 +54,7 @@ internal static unsafe partial class FFmpegLibrary
     public static partial nint av_find_input_format(string name);
 
     [LibraryImport(Format, StringMarshalling = StringMarshalling.Utf8)]
-    public static partial int avformat_open_input(ref nint context, string url, nint format, nint options);
+    public static partial int avformat_open_input(ref nint context, string url, nint format, ref nint options);
 
     [LibraryImport(Format)]
     public static partial void avformat_close_input(ref nint context);
@@ -114,6 +115,18 @@ internal static unsafe partial class FFmpegLibrary
 
     [LibraryImport(Util, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int av_opt_set(nint context, string name, string value, int flags);
+
+    [LibraryImport(Util, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int av_opt_get_int(nint context, string name, int flags, out long value);
+
+    [LibraryImport(Util)]
+    public static partial nint av_pix_fmt_desc_get(int format);
+
+    [LibraryImport(Util, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int av_dict_set(ref nint dictionary, string key, string value, int flags);
+
+    [LibraryImport(Util)]
+    public static partial void av_dict_free(ref nint dictionary);
 
     /// <summary>Returns the next entry, which consists of pointers to its key and its value, or null.</summary>
     [LibraryImport(Util, StringMarshalling = StringMarshalling.Utf8)]

@@ -6,12 +6,13 @@ using static Millrace.Kernel.Video.FFmpegLibrary;
 
 namespace Millrace.Kernel.Video;
 
-/// <summary>Converts a decoded frame to an upright RGB image with square pixels.</summary>
+/// <summary>Converts a decoded frame to an upright RGB or RGBA image with square pixels.</summary>
 internal static unsafe class FrameWriter
 {
     private const int Rgb24 = 2;
     private const int Rgb48BigEndian = 34;
-    private const int FullRange = 2;
+    private const int Rgba = 26;
+    private const int Rgba64BigEndian = 104;
 
     // Bicubic, with interpolated chroma and exact rounding, and the same result on every processor.
     private const int ScalerFlags = 0x4 | 0x2000 | 0x40000 | 0x80000;
@@ -20,20 +21,22 @@ internal static unsafe class FrameWriter
     private const int RowSlack = 64;
 
     /// <summary>Returns an uncompressed PNG, which has 16 bits per channel for PQ and HLG.</summary>
-    public static byte[] ToPng(Frame* frame, VideoTrack track)
+    public static byte[] ToPng(Frame* frame, FrameColor color, VideoTrack track)
     {
-        var (color, size) = (frame->Color, track.GetSquareSize());
+        var size = track.GetSquareSize();
         var (width, height) = ((int)size.Width, (int)size.Height);
         var isDeep = ColorDescription.FromCodePoints(color.Primaries, color.Transfer) is { IsHdr: true };
-        var pixelBytes = isDeep ? 6 : 3;
+        var (bands, format) =
+            frame->HasAlpha ? (4, isDeep ? Rgba64BigEndian : Rgba) : (3, isDeep ? Rgb48BigEndian : Rgb24);
+        var pixelBytes = isDeep ? 2 * bands : bands;
         var stride = ((width * pixelBytes / RowSlack) + 2) * RowSlack;
         var pixels = (byte*)NativeMemory.AlignedAlloc((nuint)stride * (nuint)height, RowSlack);
         try
         {
-            Convert(frame, pixels, stride, (width, height), isDeep ? Rgb48BigEndian : Rgb24);
+            Convert(frame, color, pixels, stride, (width, height), format);
             var grid = new PixelGrid(width, height, 0, pixelBytes, stride).Apply(track.Geometry);
             var notes = new EmbeddedMetadata { Coding = ((byte)color.Primaries, (byte)color.Transfer) };
-            using var png = new PngWriter(grid.Width, grid.Height, 3, isDeep ? 16 : 8, notes);
+            using var png = new PngWriter(grid.Width, grid.Height, bands, isDeep ? 16 : 8, notes);
             var row = new byte[png.RowBytes];
             for (var y = 0; y < grid.Height; y++)
             {
@@ -48,7 +51,8 @@ internal static unsafe class FrameWriter
         }
     }
 
-    private static void Convert(Frame* frame, byte* pixels, int stride, (int Width, int Height) size, int format)
+    private static void Convert(
+        Frame* frame, FrameColor color, byte* pixels, int stride, (int Width, int Height) size, int format)
     {
         var scaler = sws_getContext(
             frame->Width, frame->Height, frame->PixelFormat, size.Width, size.Height, format, ScalerFlags, 0, 0, 0);
@@ -58,7 +62,7 @@ internal static unsafe class FrameWriter
             scaler, out _, out var isFull, out var rgb, out _, out var brightness, out var contrast,
             out var saturation);
         _ = sws_setColorspaceDetails(
-            scaler, sws_getCoefficients(frame->Color.Matrix), frame->Color.Range == FullRange ? 1 : isFull, rgb, 1,
+            scaler, sws_getCoefficients(color.Matrix), color.IsFullRange ? 1 : isFull, rgb, 1,
             brightness, contrast, saturation);
         var planes = stackalloc byte*[] { pixels, null, null, null };
         var strides = stackalloc int[] { stride, 0, 0, 0 };

@@ -23,25 +23,35 @@ internal sealed unsafe class VideoDemuxer : IDisposable
 
     private readonly ReadOnlyMemory<byte> _bytes;
     private readonly nint _self;
+    private readonly bool _isMatroska;
     private nint _input;
     private nint _context;
     private long _position;
     private long _zeros;
     private long? _soughtTime;
+    private long? _partEnd;
 
+    /// <param name="appliesEdits">
+    /// Whether FFmpeg applies the edit list of an MP4. Durations are then right, but seeking is unreliable.
+    /// </param>
     /// <exception cref="ImageDecodeException">The container is damaged.</exception>
-    public VideoDemuxer(ReadOnlyMemory<byte> bytes, ImageFormat format)
+    public VideoDemuxer(ReadOnlyMemory<byte> bytes, ImageFormat format, bool appliesEdits = false)
     {
         (_bytes, _self) = (bytes, GCHandle.ToIntPtr(GCHandle.Alloc(this)));
         _input = avio_alloc_context(av_malloc(BufferBytes), BufferBytes, 0, _self, &Read, 0, &Seek);
         _context = avformat_alloc_context();
         Container.Input = _input;
-        var demuxer = av_find_input_format(format is ImageFormat.Mp4 or ImageFormat.Mov ? "mov" : "matroska");
+        _isMatroska = format is ImageFormat.Webm or ImageFormat.Matroska;
+        var demuxer = av_find_input_format(_isMatroska ? "matroska" : "mov");
+        nint options = 0;
         if (demuxer != 0 && av_opt_set(_context, "protocol_whitelist", "none", 0) == 0
-            && avformat_open_input(ref _context, "", demuxer, 0) == 0)
+            && av_dict_set(ref options, "ignore_editlist", appliesEdits ? "0" : "1", 0) >= 0
+            && avformat_open_input(ref _context, "", demuxer, ref options) == 0)
         {
-            Index = Array.FindIndex(Container.Tracks.ToArray(), track => track.IsVideo);
+            Index = Container.Tracks.ToArray().Index().Where(each => each.Item.IsVideo)
+                .OrderBy(each => !each.Item.IsDefault).Select(each => each.Index).FirstOrDefault(-1);
         }
+        av_dict_free(ref options);
         if (Index >= 0) return;
         Dispose();
         throw ImageDecodeException.Damaged(format.Title());
@@ -49,23 +59,26 @@ internal sealed unsafe class VideoDemuxer : IDisposable
 
     public Container Container => new(_context);
 
-    /// <summary>The first video track.</summary>
+    /// <summary>The video track that the header probe describes.</summary>
     public Track Track => Container.Tracks[Index];
 
     /// <summary>Whether reading ended before the end of the track.</summary>
     public bool IsCutShort { get; private set; }
 
+    /// <summary>Whether the last packet is in a part of an excerpt that ends before the file does.</summary>
+    public bool IsBeforeGap => _partEnd < new VideoFile(_bytes.Span).Length;
+
     private int Index { get; } = -1;
 
-    /// <summary>Moves to the last keyframe up to a time. Stays at the start if that is impossible.</summary>
+    /// <summary>Moves to the last keyframe up to a time, or else to the first keyframe.</summary>
     public void SeekTo(long time)
     {
         foreach (var track in Container.Tracks)
         {
             if (track != Track) track.Discard = DiscardAll;
         }
-        _ = av_seek_frame(_context, Index, time, SeekBackward);
-        (_zeros, _soughtTime) = (0, time);
+        if (av_seek_frame(_context, Index, time, SeekBackward) < 0) _ = av_seek_frame(_context, Index, time, 0);
+        (_zeros, _soughtTime, _partEnd) = (0, time, null);
     }
 
     /// <summary>Reads the next packet of the video track. Returns false unless there is a whole one.</summary>
@@ -76,7 +89,7 @@ internal sealed unsafe class VideoDemuxer : IDisposable
         if (_soughtTime is { } time && packet->Time > time && packet->DecodingTime != long.MinValue
             && packet->DecodingTime < packet->Time)
         {
-            SeekTo(time - (packet->Time - packet->DecodingTime));
+            SeekTo(packet->DecodingTime - 1);
             isWhole = TryReadNext(packet);
         }
         _soughtTime = null;
@@ -101,8 +114,12 @@ internal sealed unsafe class VideoDemuxer : IDisposable
             result = av_read_frame(_context, packet);
         }
         while (result >= 0 && packet->Stream != Index);
-        var isWhole = result >= 0 && new VideoFile(_bytes.Span).From(packet->Position, out _).Length >= packet->Size;
-        IsCutShort = !isWhole && result != EndOfFile;
+        if (packet->Time == long.MinValue) packet->Time = packet->DecodingTime;
+        var present = new VideoFile(_bytes.Span).From(packet->Position, out _).Length;
+        // At a gap, the Matroska demuxer reports the end of the file or silently continues in the next part.
+        var isWhole = result >= 0 && present >= packet->Size && !(_isMatroska && packet->Position > _partEnd);
+        if (isWhole) _partEnd = packet->Position + present;
+        IsCutShort = !isWhole && (result != EndOfFile || (_isMatroska && IsBeforeGap));
         return isWhole;
     }
 
@@ -131,7 +148,9 @@ internal sealed unsafe class VideoDemuxer : IDisposable
     private static long Seek(nint state, long offset, int origin)
     {
         var self = (VideoDemuxer)GCHandle.FromIntPtr(state).Target!;
-        if ((origin & AskForSize) != 0) return new VideoFile(self._bytes.Span).Length;
+        // If the segment index of an MP4 adds up to its size, FFmpeg looks for a keyframe in only one fragment, and
+        // goes to the first frame if it finds none. The extra byte makes it read all fragments.
+        if ((origin & AskForSize) != 0) return new VideoFile(self._bytes.Span).Length + (self._isMatroska ? 0 : 1);
         return (origin & 3) == 0 && offset >= 0 ? self._position = offset : -1;
     }
 }

@@ -25,7 +25,7 @@ internal static class VideoRequests
     /// <param name="convert">Converts or inspects an image.</param>
     /// <exception cref="ImageDecodeException">The frame cannot be decoded.</exception>
     public static ConversionOutcome Convert(
-        ConversionRequest request, ImageHeader header, ImageLimits limits,
+        ConversionRequest request, ImageHeader header, DecodeBudget budget,
         Func<ConversionRequest, ImageHeader, ConversionOutcome> convert)
     {
         if (!IsAvailable)
@@ -33,43 +33,46 @@ internal static class VideoRequests
             throw ImageDecodeException.Unsupported(
                 $"Video is not available on this server. The operator must run: {KernelBuild.InstallVideo}.");
         }
-        using var demuxer = new VideoDemuxer(request.Source, header.Format);
         var (isInspection, info) = (request.Operation == KernelOperation.Inspect, request.Info);
         var found = new ImageMetadata { Orientation = ImageShape.Upright };
         if (!isInspection || info.NeedsPixels || (info.Parts & FrameParts) != 0)
         {
-            var png = Decode(demuxer, request, isInspection ? info.Still : request.Transform.Still, limits);
+            using var demuxer = new VideoDemuxer(request.Source, header.Format);
+            var still = (isInspection ? info.Still : request.Transform.Still) ?? VideoStill.Default;
+            var track = VideoProbe.ReadTrack(request.Source.Span)!;
+            var plan = new FramePlanner(request.Source, header.Format, track, demuxer.Track.TimeBase, still, budget)
+                .Plan();
+            var png = Decode(demuxer, track, plan, budget);
             var transform = request.Transform with { Format = request.Transform.GetOutputFormat(header.Format) };
             var outcome = convert(request with { Source = png, Transform = transform }, HeaderProbe.Read(png).Header!);
             if (outcome.Image is not { } image) return outcome;
-            if (!isInspection) return ConversionOutcome.From(WithSource(image, header), default);
+            if (!isInspection) return ConversionOutcome.From(WithSource(image, header, plan), default);
             found = ImageMetadata.Read(image.Bytes.Span)!;
         }
-        var video = VideoDescription.Read(demuxer.Container, new VideoFile(request.Source.Span).Length);
+        using var edited = new VideoDemuxer(request.Source, header.Format, appliesEdits: true);
+        var video = VideoDescription.Read(edited.Container, new VideoFile(request.Source.Span).Length);
         return ConversionOutcome.From(ConvertedImage.FromMetadata(found with { Video = video }, header), default);
     }
 
-    private static unsafe byte[] Decode(
-        VideoDemuxer demuxer, ConversionRequest request, VideoStill? still, ImageLimits limits)
+    private static unsafe byte[] Decode(VideoDemuxer demuxer, VideoTrack track, FramePlan plan, DecodeBudget budget)
     {
-        var track = VideoProbe.ReadTrack(request.Source.Span)!;
-        using var decoder = new FrameDecoder(demuxer, limits);
-        var frame = decoder.Decode(still ?? VideoStill.Default, track);
+        using var decoder = new FrameDecoder(demuxer, track, budget);
+        var frame = decoder.Decode(plan);
         var aspect =
             FFmpegLibrary.av_guess_sample_aspect_ratio(demuxer.Container.Address, demuxer.Track.Address, frame);
         // The frame can differ from what the container declares.
         track = track with { Width = frame->Width, Height = frame->Height, PixelAspect = aspect.Value ?? 1 };
         var (width, height) = track.GetSquareSize();
-        var check = SourceCheck.Check(new ImageHeader(ImageFormat.Png, (int)width, (int)height), 1, limits);
+        var check = SourceCheck.Check(new ImageHeader(ImageFormat.Png, (int)width, (int)height), 1, budget.Limits);
         return check.Failure is { } failure
             ? throw new ImageDecodeException(failure, check.Reason)
-            : FrameWriter.ToPng(frame, track);
+            : FrameWriter.ToPng(frame, decoder.GetColor(height), track);
     }
 
-    private static ConvertedImage WithSource(ConvertedImage image, ImageHeader source) =>
+    private static ConvertedImage WithSource(ConvertedImage image, ImageHeader source, FramePlan plan) =>
         new(image.Bytes, image.Format, image.Width, image.Height, image.Frames, source, release: null)
         {
-            Warnings = image.Warnings,
+            Warnings = image.Warnings | (plan.IsFallback ? ImageWarnings.VideoKeyframe : ImageWarnings.None),
             Route = image.Route,
         };
 }

@@ -94,7 +94,7 @@ internal sealed partial class ConversionStage(
         var failure = outcome.Failure!.Value;
         var kind = ProblemKinds.FromFailure(failure);
         if (failure.Kind() == FailureKind.Death) LogKernelDied(kind.Code, call.RequestId);
-        var problem = Problem.Create(kind, outcome.Reason);
+        var problem = ConversionProblems.Create(kind, call.Header, outcome.Reason);
         return kind.Status == StatusCodes.Status503ServiceUnavailable
             ? problem with
             {

@@ -5,7 +5,9 @@ using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Purges.State;
 using Millrace.Edge.Delivery.Sources;
+using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats.Video;
 
 namespace Millrace.Edge.Delivery;
 
@@ -52,7 +54,14 @@ internal sealed class ImagePipeline(
     {
         var request = attempt.Work.Request;
         using var source = await SourceDownload.FetchAsync(
-            sources, request.Source, known?.Version ?? SourceVersion.None, request.Limits, request.Still, abandoned);
+            sources, request.Source, request.Limits,
+            read => read with
+            {
+                Known = known?.Version ?? SourceVersion.None,
+                Stills = request.Still is { } still ? [still] : [],
+                IsWide = attempt.IsWide,
+            },
+            abandoned);
         return source.Result switch
         {
             SourceFetchResult.Fetched fetched => await ProcessAsync(attempt, source, fetched, abandoned),
@@ -85,6 +94,11 @@ internal sealed class ImagePipeline(
             return ResultFactory.FromSource(work.Request, representation, upload, source.Transfer());
 
         var (image, failure, timing) = await processor.ConvertAsync(work, upload, header!, abandoned);
+        if (failure?.Kind == ProblemKinds.Damaged && !attempt.IsWide && new VideoFile(upload.Source.Span).IsExcerpt)
+        {
+            source.Dispose();
+            return await FetchAsync(attempt with { IsWide = true }, known: null, abandoned);
+        }
         if (image is null) return new ImageResult.Failed(failure!, header, upload.Source.Length) { Timing = timing };
         var etag = ResultETag.WithContent(representation.ETag, image.Bytes.Span);
         using var entry = new CacheEntry(image, etag, upload.Source.Length, known!, results.Build);
@@ -171,6 +185,9 @@ internal sealed class ImagePipeline(
 
     private sealed record Attempt(ImageWork Work, CacheLease Lease, Cached? Cached)
     {
+        /// <inheritdoc cref="SourceRead.IsWide"/>
+        public bool IsWide { get; init; }
+
         /// <summary>The cache status if the result does not come from the cache.</summary>
         public CacheStatus Status => !Work.Request.UsesCache ? CacheStatus.Bypass
             : Cached is null ? CacheStatus.Miss

@@ -1,6 +1,5 @@
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Formats.Video;
 
 namespace Millrace.Edge.Delivery;
 
@@ -11,17 +10,15 @@ internal sealed class SourceDownload(SourceFetchResult result, ByteReservation r
 
     public SourceFetchResult Result => result;
 
-    /// <param name="known">The version that the caller already has, or <see cref="SourceVersion.None"/>.</param>
-    /// <param name="still">The frame that is needed if the source is a video, or null for the whole file.</param>
+    /// <param name="describe">Says what to read, given a read of the whole source.</param>
     public static async Task<SourceDownload> FetchAsync(
-        ImageSources sources, SourceRequest request, SourceVersion known, ImageLimits limits, VideoStill? still,
+        ImageSources sources, SourceRequest request, ImageLimits limits, Func<SourceRead, SourceRead> describe,
         CancellationToken cancellationToken)
     {
         var reservation = sources.CreateReservation(request.Tenant, limits);
         try
         {
-            var read = new SourceRead(reservation) { Known = known, Stills = still is null ? [] : [still] };
-            return new(await sources.FetchAsync(request, read, cancellationToken), reservation);
+            return new(await sources.FetchAsync(request, describe(new(reservation)), cancellationToken), reservation);
         }
         catch
         {

@@ -105,8 +105,8 @@ internal sealed partial class WatermarkResolver(
         {
             var old = cache.Watermarks.Find(key);
             using var download = await SourceDownload.FetchAsync(
-                sources, source, old?.Version ?? SourceVersion.None,
-                limits with { BytesMax = Math.Min(WatermarkOptions.BytesMax, limits.BytesMax) }, still: null,
+                sources, source, limits with { BytesMax = Math.Min(WatermarkOptions.BytesMax, limits.BytesMax) },
+                read => read with { Known = old?.Version ?? SourceVersion.None },
                 CancellationToken.None);
             var outcome = ToOutcome(download.Result, old);
             if (outcome.Watermark is { } watermark) cache.Watermarks.Set(key, watermark, lease);

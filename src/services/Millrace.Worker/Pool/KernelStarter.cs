@@ -18,6 +18,7 @@ internal sealed partial class KernelStarter(
         Limits = options.GetEffectiveImageLimits(limits),
         DataBytesMax = (options.GetKernelLimits(isLarge: true).MemoryBytes * 3 / 2) + KernelEnvironment.StackBytes,
         CpuSecondsMax = (int)Math.Ceiling(options.GetKernelLimits(isLarge: true).Processor.TotalSeconds) + 10,
+        VideoTime = options.ConversionTimeout / 2,
     };
 
     private ImmutableHashSet<string> _skippedCodecs = [];

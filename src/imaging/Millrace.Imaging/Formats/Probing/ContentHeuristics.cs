@@ -1,6 +1,7 @@
 using Millrace.Imaging.Formats.Bmp;
 using Millrace.Imaging.Formats.Jxl;
 using Millrace.Imaging.Formats.Tiff;
+using Millrace.Imaging.Formats.Video;
 
 namespace Millrace.Imaging.Formats.Probing;
 
@@ -40,7 +41,8 @@ public static class ContentHeuristics
     public static bool IsOpaquePhotograph(ReadOnlySpan<byte> bytes, ImageHeader header)
     {
         if (header.Frames > 1 && header.Format != ImageFormat.Tiff) return false;
-        if (header.Format == ImageFormat.Jpeg || header.Format.IsVideo()) return true;
+        if (header.Format == ImageFormat.Jpeg || header.Format.IsVideo())
+            return !MayBeTransparent(bytes, header.Format);
         if (header.PixelsPerFrame < PixelsMin || MayBeTransparent(bytes, header.Format)) return false;
         var isLossy = header.Format is ImageFormat.Avif or ImageFormat.Heic or ImageFormat.Jxl
             || (header.Format == ImageFormat.Webp && Head(bytes).IndexOf("VP8 "u8) >= 0);
@@ -78,7 +80,7 @@ public static class ContentHeuristics
             ImageFormat.Bmp => !BmpHeader.Is24Bit(bytes),
             ImageFormat.Jxl => JxlHeader.MayHaveExtraChannels(bytes),
             ImageFormat.Tiff => TiffLayout.Read(bytes) is not { HasExtraSamples: false },
-            _ => !format.IsVideo(),
+            _ => !format.IsVideo() || VideoProbe.ReadTrack(bytes) is { HasAlpha: true },
         };
     }
 }

@@ -1,6 +1,8 @@
+using System.Buffers.Text;
 using Millrace.Imaging.Formats.Heif;
 using Millrace.Imaging.Formats.Jpeg;
 using Millrace.Imaging.Formats.Png;
+using Millrace.Imaging.Formats.Video;
 
 namespace Millrace.Imaging.Formats.Probing;
 
@@ -13,6 +15,9 @@ public static class HdrProbe
     private const ushort HeadroomTag = 33;
     private const ushort GainTag = 48;
     private const int EntryBytes = 12;
+    private const int HeadroomMax = 1024;
+
+    private static ReadOnlySpan<byte> AppleHeadroom => ":HDRGainMapHeadroom"u8;
 
     private static ReadOnlySpan<byte> AppleVersion => "HDRGainMap:HDRGainMapVersion"u8;
 
@@ -23,6 +28,7 @@ public static class HdrProbe
         ImageFormat.Avif or ImageFormat.Heic when HeifItems.FindIds(bytes, "tmap"u8).Count > 0
             || HeifItems.FindBox(bytes, "iprp"u8).IndexOf("aux:hdrgainmap"u8) >= 0 => HdrKind.GainMap,
         ImageFormat.Png when PngHeader.ReadColor(bytes) is { IsHdr: true } => HdrKind.Curve,
+        _ when format.IsVideo() && VideoProbe.ReadTrack(bytes) is { MayBeHdr: true } => HdrKind.Curve,
         _ => HdrKind.None,
     };
 
@@ -35,9 +41,19 @@ public static class HdrProbe
 
     /// <summary>
     /// Returns the binary logarithm of the largest gain in an iPhone's gain map, or null if the file does not say.
-    /// Apple publishes the formula, whose inputs are two tags of the maker note.
     /// </summary>
-    public static double? ReadAppleStops(ReadOnlySpan<byte> file)
+    public static double? ReadAppleStops(ReadOnlySpan<byte> file) => ReadStopsInXmp(file) ?? ReadStopsInNote(file);
+
+    // The property is a factor, in an element or an attribute.
+    private static double? ReadStopsInXmp(ReadOnlySpan<byte> file) =>
+        file.IndexOf(AppleHeadroom) is >= 0 and var at
+        && Utf8Parser.TryParse(file[(at + AppleHeadroom.Length)..].TrimStart(">=\"' \t\r\n"u8), out double gain, out _)
+        && gain is >= 1 and <= HeadroomMax
+            ? Math.Log2(gain)
+            : null;
+
+    // Apple publishes the formula, whose inputs are two tags of the maker note.
+    private static double? ReadStopsInNote(ReadOnlySpan<byte> file)
     {
         if (file.IndexOf("Apple iOS\0\0\x01MM"u8) is not (>= 0 and var start)) return null;
         var note = new ByteReader(file[start..]);

@@ -9,8 +9,9 @@ internal ref struct MatroskaIndex
     private const int ElementsCap = 256;
     private const int BlocksCap = 1_000_000;
 
-    // The number of frames that are read after the wanted one, which can be stored after frames that it precedes.
-    private const int ReorderMax = 8;
+    // A frame can be stored after one that it precedes, but not after the next frame that is later than both. One more
+    // is read, because VP8 has frames that are not shown.
+    private const int LaterFrames = 3;
 
     private const long Segment = 0x18538067;
     private const long SeekHead = 0x114D9B74;
@@ -23,16 +24,6 @@ internal ref struct MatroskaIndex
     private const long SeekId = 0x53AB;
     private const long SeekPosition = 0x53AC;
     private const long TimestampScale = 0x2AD7B1;
-    private const long TrackEntry = 0xAE;
-    private const long TrackNumber = 0xD7;
-    private const long TrackType = 0x83;
-    private const long Video = 0xE0;
-    private const long PixelWidth = 0xB0;
-    private const long PixelHeight = 0xBA;
-    private const long DisplayWidth = 0x54B0;
-    private const long DisplayHeight = 0x54BA;
-    private const long Projection = 0x7670;
-    private const long PoseRoll = 0x7675;
     private const long CuePoint = 0xBB;
     private const long CueTime = 0xB3;
     private const long CuePositions = 0xB7;
@@ -48,7 +39,7 @@ internal ref struct MatroskaIndex
     private ReadOnlySpan<byte> _tracks;
     private ReadOnlySpan<byte> _cues;
 
-    /// <summary>Returns the first video track, or null.</summary>
+    /// <summary>Returns the default video track, or null.</summary>
     /// <param name="still">The still whose blocks are read too, or null.</param>
     public static VideoTrack? Read(ref VideoFile file, VideoStill? still)
     {
@@ -58,15 +49,10 @@ internal ref struct MatroskaIndex
         var start = position + length;
         var index = default(MatroskaIndex);
         var firstCluster = index.ReadHead(ref file, start);
-        var entries = new EbmlReader(index._tracks);
-        while (entries.TryReadNext(TrackEntry, out var entry))
-        {
-            if (FindNumber(entry, TrackType) != 1) continue;
-            if (still is not null)
-                index.ReadStill(ref file, (start, firstCluster), FindNumber(entry, TrackNumber), still);
-            return Describe(Find(entry, Video)) with { IsTruncated = size != Unknown && start + size > file.Length };
-        }
-        return null;
+        var track = MatroskaTrack.Choose(index._tracks);
+        if (!track.Exists) return null;
+        if (still is not null) index.ReadStill(ref file, (start, firstCluster), track, still);
+        return track.Describe() with { IsTruncated = size != Unknown && start + size > file.Length };
     }
 
     // Reads the elements before the first cluster and those that they refer to. Returns the position of that cluster.
@@ -97,12 +83,18 @@ internal ref struct MatroskaIndex
     }
 
     private readonly void ReadStill(
-        ref VideoFile file, (long Start, long FirstCluster) segment, long track, VideoStill still)
+        ref VideoFile file, (long Start, long FirstCluster) segment, MatroskaTrack track, VideoStill still)
     {
         var nanoseconds = FindNumber(_info, TimestampScale) is > 0 and var scale ? scale : 1_000_000;
         var target = (long)Math.Round(still.Second * 1_000_000_000 / nanoseconds);
-        var (time, position) = FindCue(segment.Start, track, target) ?? (target, segment.FirstCluster);
-        ReadBlocks(ref file, position, track, still.IsKeyframe ? time : target);
+        var (time, position) = FindCue(segment.Start, track.Number, target) ?? (target, segment.FirstCluster);
+        var keyframe = ReadBlocks(ref file, position, track.Number, time);
+        if (track.IsH264 && VideoCodecs.StartsRefresh(keyframe)
+            && FindCue(segment.Start, track.Number, time - 1) is { } previous)
+        {
+            ReadBlocks(ref file, previous.Position, track.Number, time);
+        }
+        if (!still.IsKeyframe && time < target) ReadBlocks(ref file, position, track.Number, target);
     }
 
     // Returns the last keyframe up to a time.
@@ -118,13 +110,15 @@ internal ref struct MatroskaIndex
         return cue;
     }
 
+    // Reads up to a time, and returns the frame that has exactly this time, if there is one.
     // Clusters are entered instead of being read whole, because they can be large or open.
-    private static void ReadBlocks(ref VideoFile file, long position, long track, long target)
+    private static ReadOnlySpan<byte> ReadBlocks(scoped ref VideoFile file, long position, long track, long target)
     {
-        var (clusterTime, framesAfter) = (0L, 0);
-        for (var count = 0; count < BlocksCap && framesAfter <= ReorderMax; count++)
+        var (clusterTime, next, later) = (0L, target, 0);
+        var found = ReadOnlySpan<byte>.Empty;
+        for (var count = 0; count < BlocksCap && later < LaterFrames; count++)
         {
-            if (ReadHeader(file.Read(position, HeaderBytesMax)) is not var (id, length, _)) return;
+            if (ReadHeader(file.Read(position, HeaderBytesMax)) is not var (id, length, _)) break;
             if (id == Cluster)
             {
                 position += length;
@@ -132,16 +126,20 @@ internal ref struct MatroskaIndex
             }
             var body = ReadElement(ref file, ref position);
             if (id == Timestamp) clusterTime = ToNumber(body);
-            if (clusterTime + ReadBlockTime(id, body, track) >= target) framesAfter++;
+            var block = ReadBlock(id, body, track);
+            if (!BinaryPrimitives.TryReadInt16BigEndian(block, out var offset) || clusterTime + offset < next) continue;
+            if (clusterTime + offset == target) found = new ByteReader(block).From(sizeof(short) + 1);
+            (next, later) = (clusterTime + offset + 1, later + 1);
         }
+        return found;
     }
 
-    // Returns the time of a frame relative to its cluster, or null for any other element.
-    private static short? ReadBlockTime(long id, ReadOnlySpan<byte> body, long track)
+    // Returns a frame's time in its cluster, a byte of flags and the frame, or an empty span for any other element.
+    private static ReadOnlySpan<byte> ReadBlock(long id, ReadOnlySpan<byte> body, long track)
     {
         var block = id switch { SimpleBlock => body, BlockGroup => Find(body, Block), _ => [] };
         var (number, length) = ReadVariable(block);
-        return number == track && BinaryPrimitives.TryReadInt16BigEndian(block[length..], out var time) ? time : null;
+        return number == track ? block[length..] : [];
     }
 
     private static ReadOnlySpan<byte> ReadElement(scoped ref VideoFile file, scoped ref long position)
@@ -149,19 +147,5 @@ internal ref struct MatroskaIndex
         var (_, length, size) = ReadHeader(file.Read(position, HeaderBytesMax)) ?? default;
         position += length + size;
         return file.Read(position - size, size);
-    }
-
-    private static VideoTrack Describe(ReadOnlySpan<byte> video)
-    {
-        var (width, height) = (FindNumber(video, PixelWidth), FindNumber(video, PixelHeight));
-        var (across, down) = (FindNumber(video, DisplayWidth), FindNumber(video, DisplayHeight));
-        var aspect = (double)(across > 0 ? across : width) * height / (down > 0 ? down : height) / width;
-        var degrees = Find(video, Projection, PoseRoll) switch
-        {
-            { Length: sizeof(float) } single => BinaryPrimitives.ReadSingleBigEndian(single),
-            { Length: sizeof(double) } wide => BinaryPrimitives.ReadDoubleBigEndian(wide),
-            _ => 0,
-        };
-        return new(width, height, aspect) { Geometry = new() { QuarterTurns = (int)Math.Round(degrees / 90) & 3 } };
     }
 }

@@ -1,3 +1,4 @@
+using System.Numerics;
 using Millrace.Imaging.Formats.Heif;
 
 namespace Millrace.Imaging.Formats.Video;
@@ -7,23 +8,29 @@ internal static class Mp4Index
 {
     private const int BoxesCap = 10_000;
     private const int LongHeader = 16;
+    private const int Enabled = 1;
 
     // The offset of the child boxes in the description of a video codec.
     private const int VisualEntryBytes = 78;
 
-    /// <summary>Returns the first video track, or null.</summary>
+    /// <summary>Returns the first enabled video track, or else the first video track, or null.</summary>
     /// <param name="still">The still whose samples are read too, or null.</param>
     public static VideoTrack? Read(ref VideoFile file, VideoStill? still)
     {
         var position = 0L;
-        var tracks = new BoxReader(ReadNext(ref file, ref position, "moov"u8, readsOthers: false), BoxesCap);
-        while (tracks.TryReadNext(out var box))
-        {
-            if (!box.Is("trak"u8) || !new ByteReader(Find(box.Body, "mdiahdlr"u8)).MatchesAt(8, "vide"u8)) continue;
-            if (still is not null) ReadSamples(ref file, position, box.Body, still);
-            return Describe(box.Body);
-        }
-        return null;
+        var movie = ReadNext(ref file, ref position, "moov"u8, readsOthers: false);
+        var track = FindTrack(movie);
+        if (track.IsEmpty) return null;
+        if (still is not null) ReadSamples(ref file, position, track, new(movie, track), still);
+        return Describe(Find(movie, "mvhd"u8), track);
+    }
+
+    /// <inheritdoc cref="Mp4Edits.Locate"/>
+    public static TrackTime Locate(ref VideoFile file, double second)
+    {
+        var position = 0L;
+        var movie = ReadNext(ref file, ref position, "moov"u8, readsOthers: false);
+        return new Mp4Edits(movie, FindTrack(movie)).Locate(second);
     }
 
     /// <summary>Returns the body of a nested box, or an empty span.</summary>
@@ -42,6 +49,22 @@ internal static class Mp4Index
         return reader.TryUInt32(at, out var value) ? value : 0;
     }
 
+    /// <summary>Reads the time scale of a movie or media header, or the ID of a track header.</summary>
+    public static long ReadAfterDates(ReadOnlySpan<byte> header) => ReadNumber(header, header is [1, ..] ? 20 : 12);
+
+    private static ReadOnlySpan<byte> FindTrack(ReadOnlySpan<byte> movie)
+    {
+        var tracks = new BoxReader(movie, BoxesCap);
+        var first = ReadOnlySpan<byte>.Empty;
+        while (tracks.TryReadNext(out var box))
+        {
+            if (!box.Is("trak"u8) || !new ByteReader(Find(box.Body, "mdiahdlr"u8)).MatchesAt(8, "vide"u8)) continue;
+            if ((ReadNumber(Find(box.Body, "tkhd"u8), 0) & Enabled) != 0) return box.Body;
+            if (first.IsEmpty) first = box.Body;
+        }
+        return first;
+    }
+
     // Advances past the next top-level box of a type and returns its body. The data of other boxes is optional.
     private static ReadOnlySpan<byte> ReadNext(
         scoped ref VideoFile file, scoped ref long position, scoped ReadOnlySpan<byte> kind, bool readsOthers)
@@ -53,66 +76,79 @@ internal static class Mp4Index
             if (size < 8) break;
             position += size;
             var isWanted = header[4..].StartsWith(kind);
-            var box = isWanted || readsOthers || header[4..].StartsWith("ftyp"u8) ? file.Read(start, size) : [];
+            var box = isWanted || readsOthers || IsParsed(header[4..]) ? file.Read(start, size) : [];
             if (isWanted) return box.Length == size ? new ByteReader(box).From(declared == 1 ? LongHeader : 8) : [];
         }
         return [];
     }
 
-    private static VideoTrack Describe(ReadOnlySpan<byte> track)
+    // The boxes outside the movie and its fragments that FFmpeg depends on.
+    private static bool IsParsed(ReadOnlySpan<byte> kind) => kind.StartsWith("ftyp"u8) || kind.StartsWith("sidx"u8);
+
+    private static ReadOnlySpan<byte> FindEntry(ReadOnlySpan<byte> track) =>
+        new ByteReader(Find(track, "mdiaminfstblstsd"u8)).From(LongHeader);
+
+    private static ReadOnlySpan<byte> FindInEntry(ReadOnlySpan<byte> entry, scoped ReadOnlySpan<byte> kind) =>
+        Find(new ByteReader(entry).From(VisualEntryBytes), kind);
+
+    private static VideoTrack Describe(ReadOnlySpan<byte> movieHeader, ReadOnlySpan<byte> track)
     {
-        var entry = new ByteReader(Find(track, "mdiaminfstblstsd"u8)).From(LongHeader);
+        var entry = FindEntry(track);
         var (width, height) = (ReadNumber(entry, 24) >> 16, ReadNumber(entry, 24) & ushort.MaxValue);
-        var spacing = Find(new ByteReader(entry).From(VisualEntryBytes), "pasp"u8);
+        var spacing = FindInEntry(entry, "pasp"u8);
         // The track header ends with a matrix and the displayed size.
         var header = Find(track, "tkhd"u8);
         var matrix = new ByteReader(header).From(header is [1, ..] ? 52 : 40);
         var aspect = spacing.IsEmpty
             ? (double)ReadNumber(matrix, 36) * height / ReadNumber(matrix, 40) / width
             : (double)ReadNumber(spacing, 0) / ReadNumber(spacing, 4);
-        return new(width, height, aspect) { Geometry = ToGeometry(matrix) };
+        return new(width, height, aspect)
+        {
+            Geometry = ToGeometry(ReadMatrix(matrix, 0) * ReadMatrix(movieHeader, movieHeader is [1, ..] ? 48 : 36)),
+            // The last field but one is the number of bits per pixel.
+            HasAlpha = ReadNumber(entry, VisualEntryBytes - 4) >> 16 == 32,
+            MayBeHdr = VideoCodecs.MayBeHdr(
+                ReadTransfer(entry), FindInEntry(entry, "avcC"u8), FindInEntry(entry, "hvcC"u8),
+                FindInEntry(entry, "av1C"u8)),
+        };
     }
 
+    private static long ReadTransfer(ReadOnlySpan<byte> entry) =>
+        FindInEntry(entry, "colr"u8) is var color && color.StartsWith("ncl"u8)
+            ? ReadNumber(color, 4) & ushort.MaxValue
+            : ReadNumber(FindInEntry(entry, "vpcC"u8), 8) >> 24;
+
+    private static Matrix3x2 ReadMatrix(ReadOnlySpan<byte> body, int at) => new(
+        (int)ReadNumber(body, at), (int)ReadNumber(body, at + 4), (int)ReadNumber(body, at + 12),
+        (int)ReadNumber(body, at + 16), 0, 0);
+
     // Only quarter turns and mirroring are applied.
-    private static HeifGeometry ToGeometry(ReadOnlySpan<byte> matrix)
+    private static HeifGeometry ToGeometry(Matrix3x2 matrix)
     {
-        var (a, b) = ((double)(int)ReadNumber(matrix, 0), (double)(int)ReadNumber(matrix, 4));
-        var (c, d) = ((double)(int)ReadNumber(matrix, 12), (double)(int)ReadNumber(matrix, 16));
-        var isMirrored = (a * d) - (b * c) < 0;
-        var quarters = (int)Math.Round(Math.Atan2(-b, isMirrored ? -a : a) / (Math.PI / 2));
+        var isMirrored = matrix.GetDeterminant() < 0;
+        var quarters = (int)Math.Round(Math.Atan2(-matrix.M12, isMirrored ? -matrix.M11 : matrix.M11) / (Math.PI / 2));
         return new() { QuarterTurns = quarters & 3, Mirror = isMirrored ? 1 : null };
     }
 
-    private static void ReadSamples(ref VideoFile file, long position, ReadOnlySpan<byte> track, VideoStill still)
+    private static void ReadSamples(
+        ref VideoFile file, long position, ReadOnlySpan<byte> track, Mp4Edits edits, VideoStill still)
     {
-        var media = Find(track, "mdiamdhd"u8);
-        var start = ReadMediaStart(Find(track, "edtselst"u8));
-        var ticksPerSecond = ReadNumber(media, media is [1, ..] ? 20 : 12);
-        var target = start + (long)(still.Second * ticksPerSecond);
-        var table = new Mp4SampleTable(Find(track, "mdiaminfstbl"u8));
-        if (table.Count > 0)
-        {
-            var (first, end) = table.FindBytes(start, target, still.IsKeyframe);
-            file.Read(first, end - first);
-        }
-        var header = Find(track, "tkhd"u8);
+        var time = edits.Locate((double)still.Second);
+        var (start, target) = (edits.ToTicks(time.Start), edits.ToTicks(time.Second));
+        var isH264 = !FindInEntry(FindEntry(track), "avcC"u8).IsEmpty;
+        var table = new Mp4SampleTable(Find(track, "mdiaminfstbl"u8), isH264);
+        if (table.Count > 0) table.Read(ref file, start, target, still.IsKeyframe && !edits.IsFragmented);
         // The table is read again for each missing fragment, and describes at most the first one. A second is more
         // than any delay that reordering frames can cause.
-        if (table.Count < Mp4SampleTable.FewSamples && table.Duration <= target)
-            ReadFragments(ref file, position, ReadNumber(header, header is [1, ..] ? 20 : 12), target + ticksPerSecond);
-    }
-
-    // Returns the media time at which playback starts. An empty edit, which delays the track, has the time -1.
-    private static long ReadMediaStart(ReadOnlySpan<byte> edits)
-    {
-        var isLong = edits is [1, ..];
-        var (at, entryBytes) = isLong ? (16, 20) : (12, 12);
-        return ReadNumber(edits, new ByteReader(edits).MatchesAt(at, [0xFF]) ? at + entryBytes : at, isLong);
+        var end = target + edits.TicksPerSecond;
+        if (edits.IsFragmented && table.Count < Mp4SampleTable.FewSamples && table.Duration <= end)
+            ReadFragments(ref file, position, ReadAfterDates(Find(track, "tkhd"u8)), end);
     }
 
     // A fragmented file has no index that is certain to exist, so it is read from the start.
     private static void ReadFragments(ref VideoFile file, long position, long trackId, long end)
     {
+        var hasFrames = false;
         for (var count = 0; count < BoxesCap; count++)
         {
             var fragment = ReadNext(ref file, ref position, "moof"u8, readsOthers: count > 0);
@@ -120,9 +156,10 @@ internal static class Mp4Index
             var tracks = new BoxReader(fragment, BoxesCap);
             while (tracks.TryReadNext(out var box))
             {
+                if (ReadNumber(Find(box.Body, "tfhd"u8), 4) != trackId) continue;
                 var time = Find(box.Body, "tfdt"u8);
-                if (ReadNumber(Find(box.Body, "tfhd"u8), 4) == trackId && ReadNumber(time, 4, time is [1, ..]) > end)
-                    return;
+                if (hasFrames && ReadNumber(time, 4, time is [1, ..]) > end) return;
+                hasFrames = true;
             }
         }
     }

@@ -4,7 +4,7 @@ namespace Millrace.Imaging.Formats.Video;
 
 /// <summary>Finds the samples of a track that a frame depends on (ISO/IEC 14496-12, 8.6 and 8.7).</summary>
 /// <param name="table">The body of the stbl box.</param>
-internal readonly ref struct Mp4SampleTable(ReadOnlySpan<byte> table)
+internal readonly ref struct Mp4SampleTable(ReadOnlySpan<byte> table, bool isH264)
 {
     /// <summary>The most samples whose number the size of the table does not have to justify.</summary>
     public const long FewSamples = 100_000;
@@ -37,17 +37,28 @@ internal readonly ref struct Mp4SampleTable(ReadOnlySpan<byte> table)
         }
     }
 
-    /// <summary>Returns the bytes from the keyframe before a time to the first frame at that time or later.</summary>
+    /// <summary>Reads the samples from the keyframe before a time to the first frame at that time or later.</summary>
     /// <param name="start">The time at which playback starts.</param>
     /// <param name="isKeyframe">Whether the keyframe is enough.</param>
-    public FileRange FindBytes(long start, long target, bool isKeyframe)
+    public void Read(ref VideoFile file, long start, long target, bool isKeyframe)
     {
         var margin = Find(_table, "ctts"u8).IsEmpty ? 1 : ReorderMargin;
-        var (key, last) = (FindKeyframe(target, 0), FindFrame(target));
+        var key = FindKeyframe(target, 0);
         var first = margin == 1 ? key : FindKeyframe(target, -margin);
-        // A keyframe before the start is decoded, but not shown.
-        var isAlone = isKeyframe && key.Time >= start && first == key && FindKeyframe(target, margin) == key;
-        return Locate(first.Index, isAlone ? key.Index : Math.Max(key.Index, last) + margin);
+        if (!isKeyframe) Read(ref file, first.Index, Math.Max(key.Index, FindFrame(target)) + margin);
+        foreach (var (index, time) in new[] { first, key, FindKeyframe(target, margin) }.Distinct())
+        {
+            // A keyframe before the start is decoded, but not shown.
+            var samples = Read(ref file, index, time < start ? FindFrame(start) + margin : index);
+            if (isH264 && VideoCodecs.StartsRefresh(samples))
+                Read(ref file, FindKeyframe(time - 1, -margin).Index, index + margin);
+        }
+    }
+
+    private ReadOnlySpan<byte> Read(scoped ref VideoFile file, long first, long last)
+    {
+        var (start, end) = Locate(first, last);
+        return file.Read(start, end - start);
     }
 
     // Returns the last keyframe that is shown no later than some frames after a time.

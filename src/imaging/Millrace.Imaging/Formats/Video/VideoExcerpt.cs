@@ -18,11 +18,15 @@ public sealed class VideoExcerpt(long length)
     private const int ReadAheadMin = 128 * 1024;
 
     private readonly List<(long Start, byte[] Bytes)> _parts = [];
+    private List<FileRange> _surroundings = [];
 
     /// <summary>The total number of bytes that have been added.</summary>
     public long BytesRead { get; private set; }
 
     internal static ReadOnlySpan<byte> Signature => "\0MRCLIP\x01"u8;
+
+    private IEnumerable<FileRange> Ranges =>
+        _parts.Select(part => new FileRange(part.Start, part.Start + part.Bytes.Length));
 
     public void Add(long offset, byte[] bytes)
     {
@@ -31,14 +35,23 @@ public sealed class VideoExcerpt(long length)
         BytesRead += bytes.Length;
     }
 
+    /// <summary>Also requires the whole file if it fits in a limit, or else the bytes around each part.</summary>
+    public void Widen(long bytesMax)
+    {
+        var parts = Merge(Ranges);
+        var margin = length <= bytesMax ? length : Math.Max(0, bytesMax - BytesRead) / (2 * parts.Count);
+        _surroundings = parts.ConvertAll(part => new FileRange(Math.Max(0, part.Start - margin), part.End + margin));
+    }
+
     /// <summary>Finds out what to add next.</summary>
     /// <param name="excerpt">If nothing is missing, the parts that the stills need.</param>
     /// <returns>The range that is missing, or null. A damaged video is left for the header probe to report.</returns>
     public FileRange? FindMissing(IEnumerable<VideoStill> stills, out byte[] excerpt)
     {
-        excerpt = Write(_parts.Select(part => new FileRange(part.Start, part.Start + part.Bytes.Length)));
+        excerpt = Write(Ranges);
         var file = new VideoFile(excerpt) { Used = [] };
         foreach (var still in stills.Distinct()) VideoProbe.ReadStill(ref file, still);
+        foreach (var (start, end) in _surroundings) file.Read(start, end - start);
         if (file.Missing is null) excerpt = Write(file.Used!);
         return file.Missing;
     }
@@ -50,7 +63,8 @@ public sealed class VideoExcerpt(long length)
     /// <param name="bytesMax">The limit for <see cref="BytesRead"/>, which only the missing bytes can exceed.</param>
     public FileRange ReadAhead(FileRange missing, long bytesMax)
     {
-        var extra = Math.Min(Math.Max(ReadAheadMin, BytesRead / 2), bytesMax - BytesRead);
+        var spare = _surroundings.Count > 0 ? 0 : bytesMax - BytesRead;
+        var extra = Math.Min(Math.Max(ReadAheadMin, BytesRead / 2), spare);
         var next = _parts.Select(part => part.Start).FirstOrDefault(start => start > missing.Start, length);
         return missing with { End = Math.Min(next, Math.Max(missing.End, missing.Start + extra)) };
     }

@@ -1,40 +1,19 @@
-using Millrace.Imaging.Formats.Heif;
-
 namespace Millrace.Imaging.Formats.Video;
-
-/// <summary>What a container declares about its first video track.</summary>
-/// <param name="Width">The stored width.</param>
-/// <param name="Height">The stored height.</param>
-/// <param name="PixelAspect">The width of a pixel divided by its height.</param>
-public sealed record VideoTrack(long Width, long Height, double PixelAspect)
-{
-    // No camera has pixels that are further from square.
-    private const double AspectMax = 8;
-
-    /// <summary>The rotation and mirroring for display.</summary>
-    public HeifGeometry Geometry { get; init; } = new();
-
-    /// <summary>Whether the file is shorter than its container declares.</summary>
-    public bool IsTruncated { get; init; }
-
-    /// <summary>Returns the size with square pixels, before rotation. As in browsers, one side grows.</summary>
-    public (long Width, long Height) GetSquareSize() => PixelAspect switch
-    {
-        > 1 and <= AspectMax => ((long)Math.Round(Width * PixelAspect), Height),
-        < 1 and >= 1 / AspectMax => (Width, (long)Math.Round(Height / PixelAspect)),
-        _ => (Width, Height),
-    };
-}
 
 /// <summary>Reads the containers of videos, without decoding any frame. Never throws.</summary>
 public static class VideoProbe
 {
-    // The start of the major brand. Other brands are audio, images and camera RAW files.
-    private static readonly byte[][] Mp4Brands =
-    [
-        .. "iso mp4 avc1 hvc1 av01 M4V 3gp 3g2 dash cmf msdh mmp4 XAVC MSNV f4v".Split(' ')
-            .Select(System.Text.Encoding.ASCII.GetBytes),
-    ];
+    private const int BrandsEnd = 256;
+
+    // Prefixes of brands.
+    private static readonly byte[][] VideoBrands =
+        Split("iso mp4 avc1 hvc1 av01 M4V 3g dash cmf msdh mmp4 XAVC MSNV f4v");
+
+    // Audio, images and camera RAW files, which also declare that they are compatible with a video brand.
+    private static readonly byte[][] OtherBrands = Split("M4A M4B M4P F4A F4B crx mif msf");
+
+    // Older QuickTime files have no brand.
+    private static readonly byte[][] FirstBoxes = Split("moov wide free skip pnot");
 
     /// <summary>Detects a container from the first bytes of a file or of an excerpt.</summary>
     public static ImageFormat? DetectFormat(ReadOnlySpan<byte> bytes)
@@ -42,20 +21,34 @@ public static class VideoProbe
         var head = new ByteReader(new VideoFile(bytes).From(0, out _));
         if (head.MatchesAt(0, [0x1A, 0x45, 0xDF, 0xA3]))
             return head.Slice(0, 64).IndexOf("webm"u8) >= 0 ? ImageFormat.Webm : ImageFormat.Matroska;
-        if (head.MatchesAt(4, "ftypqt  "u8) || head.MatchesAt(0, "\0\0\0\bwide"u8)) return ImageFormat.Mov;
-        if (!head.MatchesAt(4, "ftyp"u8)) return null;
-        foreach (var brand in Mp4Brands)
+        // A small size tells a box from a word in a text.
+        if (head.MatchesAt(4, "ftypqt  "u8) || head.MatchesAt(4, "mdat"u8)
+            || (head.MatchesAt(0, [0]) && MatchesAny(head, 4, FirstBoxes)))
         {
-            if (head.MatchesAt(8, brand)) return ImageFormat.Mp4;
+            return ImageFormat.Mov;
+        }
+        if (!head.MatchesAt(4, "ftyp"u8) || MatchesAny(head, 8, OtherBrands)) return null;
+        head.TryUInt32(0, out var size);
+        for (var at = 8; at < Math.Min(size, BrandsEnd); at += 4)
+        {
+            if (MatchesAny(head, at, VideoBrands)) return ImageFormat.Mp4;
+            if (head.MatchesAt(at, "qt  "u8)) return ImageFormat.Mov;
         }
         return null;
     }
 
-    /// <summary>Returns the first video track, or null if there is none or the container is damaged.</summary>
+    /// <summary>Returns the default video track, or null if there is none or the container is damaged.</summary>
     public static VideoTrack? ReadTrack(ReadOnlySpan<byte> bytes)
     {
         var file = new VideoFile(bytes);
         return IsMatroska(ref file) ? MatroskaIndex.Read(ref file, still: null) : Mp4Index.Read(ref file, still: null);
+    }
+
+    /// <summary>Converts the time of a player to the time of the default video track.</summary>
+    public static TrackTime Locate(ReadOnlySpan<byte> bytes, double second)
+    {
+        var file = new VideoFile(bytes);
+        return IsMatroska(ref file) ? new(second) : Mp4Index.Locate(ref file, second);
     }
 
     /// <summary>Returns the size of the frames as they are displayed.</summary>
@@ -74,4 +67,15 @@ public static class VideoProbe
         _ = IsMatroska(ref file) ? MatroskaIndex.Read(ref file, still) : Mp4Index.Read(ref file, still);
 
     private static bool IsMatroska(ref VideoFile file) => file.Read(0, 1) is [0x1A];
+
+    private static byte[][] Split(string names) => [.. names.Split(' ').Select(System.Text.Encoding.ASCII.GetBytes)];
+
+    private static bool MatchesAny(ByteReader head, int at, byte[][] names)
+    {
+        foreach (var name in names)
+        {
+            if (head.MatchesAt(at, name)) return true;
+        }
+        return false;
+    }
 }

@@ -36,7 +36,7 @@ internal sealed class JobDraftFactory(
             if (problem is not null) return (null, WithTransformName(problem, name, requested));
             source = new DraftImage(upload.Source, Hex(upload.SourceHash), resolved.Header!);
             if (IsQuarantined(call.Tenant, source, resolved.Transform, upload))
-                return (null, Problem.Create(ProblemKinds.Quarantined));
+                return (null, ConversionProblems.Create(ProblemKinds.Quarantined, source.Header));
             transforms.Add(new(name, resolved.Transform.ToString()));
         }
         var trace = EdgeActivities.GetTraceParent(context.Request);

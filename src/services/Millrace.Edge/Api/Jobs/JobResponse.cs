@@ -35,8 +35,8 @@ internal static class JobResponse
     }
 
     /// <summary>Converts a stored failure to the error that an interactive request would have returned.</summary>
-    public static Problem ToProblem(JobFailure failure) =>
-        Problem.Create(ProblemKinds.FromStoredFailure(failure.Failure), failure.Reason);
+    public static Problem ToProblem(JobFailure failure, JobView view) => ConversionProblems.Create(
+        ProblemKinds.FromStoredFailure(failure.Failure), view.Record.Source.Header, failure.Reason);
 
     private static JobDto ToDto(Links links, JobView view)
     {
@@ -69,7 +69,7 @@ internal static class JobResponse
         var outcome = view.Outcome?.Transforms.FirstOrDefault(one => one.Name == transform.Name);
         var entry = new JobResultEntry(transform.Name, transform.Transform)
         {
-            Problem = outcome?.Failure is { } failure ? new(ToProblem(failure), view.Record.Id.ToString()) : null,
+            Problem = outcome?.Failure is { } failure ? new(ToProblem(failure, view), view.Record.Id.ToString()) : null,
         };
         if (outcome?.Result is not { } result) return entry;
         var hasFile = view.State.HasResults();

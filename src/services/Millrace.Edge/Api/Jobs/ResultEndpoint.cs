@@ -29,7 +29,7 @@ internal sealed class ResultEndpoint(JobErrorHandler errors, JobViewReader views
         if (GetResultName(context, view.Record) is not { } name) return UnknownResult(view.Record);
         if (view.Outcome is { IsExpired: true }) return ResultUnavailable(JobState.Expired);
         var made = view.Outcome?.Transforms.FirstOrDefault(one => one.Name == name);
-        if (made?.Failure is { } failure) return JobResponse.ToProblem(failure);
+        if (made?.Failure is { } failure) return JobResponse.ToProblem(failure, view);
         return view.State.HasResults() ? await SendAsync(context, view, made!.Result!) : ResultUnavailable(view.State);
     }
 

@@ -23,6 +23,9 @@ internal sealed record SourceRead(IByteGrant Memory)
     /// <summary>The frames that are needed if the source is a video. Empty if the whole file is needed.</summary>
     public IReadOnlyList<VideoStill> Stills { get; init; } = [];
 
+    /// <summary>Whether to read as much of a video as the limit allows, because a smaller excerpt failed.</summary>
+    public bool IsWide { get; init; }
+
     /// <summary>The part of a video to read, or null to read from the start.</summary>
     public ByteRange? Range { get; init; }
 

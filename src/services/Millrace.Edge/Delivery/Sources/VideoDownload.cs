@@ -7,12 +7,27 @@ using Millrace.Imaging.Formats.Video;
 namespace Millrace.Edge.Delivery.Sources;
 
 /// <summary>Reads a source, and of a large video only the ranges that its stills need.</summary>
-internal static class VideoDownload
+internal sealed class VideoDownload
 {
     /// <summary>The most that an excerpt adds to the bytes of its parts.</summary>
     private const int FramingBytes = 2048;
 
     private static readonly string[] Extensions = [".mp4", ".m4v", ".mov", ".webm", ".mkv", ".3gp"];
+
+    private readonly SourceRead _read;
+    private readonly SourceFetchResult.Part _head;
+    private readonly Func<SourceRead, Task<SourceFetchResult>> _fetch;
+    private readonly VideoExcerpt _excerpt;
+    private byte[] _bytes = [];
+    private int _requests = 1;
+
+    private VideoDownload(SourceRead read, SourceFetchResult.Part head, Func<SourceRead, Task<SourceFetchResult>> fetch)
+    {
+        (_read, _head, _fetch, _excerpt) = (read, head, fetch, new(head.Length));
+        _excerpt.Add(0, head.Bytes);
+    }
+
+    private long Budget => _read.Memory.Limits.BytesMax - FramingBytes;
 
     /// <summary>Returns any result but <see cref="SourceFetchResult.Part"/>.</summary>
     /// <param name="fetch">Sends one request for the source.</param>
@@ -22,27 +37,43 @@ internal static class VideoDownload
     {
         var result = await FetchHeadAsync(source, read, fetch);
         if (result is not SourceFetchResult.Part head) return result;
-        var budget = read.Memory.Limits.BytesMax - FramingBytes;
+        var download = new VideoDownload(read, head, fetch);
         if (read.Memory is IWaitingByteGrant waiting)
-            await waiting.WaitAsync(Math.Min(head.Length, budget) + FramingBytes, cancellationToken);
-        var (excerpt, requests) = (new VideoExcerpt(head.Length), 1);
-        excerpt.Add(0, head.Bytes);
-        byte[] bytes;
-        while (excerpt.FindMissing(read.Stills, out bytes) is { } missing)
+            await waiting.WaitAsync(Math.Min(head.Length, download.Budget) + FramingBytes, cancellationToken);
+        var (stills, tooLarge) = (read.Stills, ExceedsBudget(read));
+        var other = await download.CollectAsync(stills, tooLarge);
+        if (other == tooLarge && stills.Any(still => !still.IsKeyframe))
         {
-            var (start, end) = excerpt.ReadAhead(missing, budget);
-            if (excerpt.BytesRead + missing.End - start > budget || requests++ == VideoExcerpt.PartsMax)
-                return ExceedsBudget(read);
-            if (read.Memory.Reserve(excerpt.BytesRead + end - start) is { } full)
-                return new SourceFetchResult.Failed(full, SourceFailure.Rejected);
-            result = await fetch(new(read.Memory) { Range = new(start, end - start) });
-            // A server that ignores the range sends the whole file.
-            if (result is not SourceFetchResult.Part part) return result;
-            if ((part.Version.Tag, part.Version.ModifiedAt) != (head.Version.Tag, head.Version.ModifiedAt))
-                return Changed;
-            excerpt.Add(start, part.Bytes);
+            // The kernel notices that a frame is missing, and uses the keyframe with a warning.
+            stills = [.. stills.Select(still => still with { IsKeyframe = true })];
+            // The frames of one still can have used up the budget for the keyframes of the others.
+            if (stills.Distinct().Skip(1).Any()) download = new(read, head, fetch);
+            other = await download.CollectAsync(stills, tooLarge);
         }
-        return await CompleteAsync(read, head, bytes, cancellationToken);
+        if (other is null && read.IsWide)
+        {
+            download._excerpt.Widen(download.Budget);
+            other = await download.CollectAsync(stills, tooLarge);
+        }
+        return other ?? await CompleteAsync(read, head, download._bytes, cancellationToken);
+    }
+
+    // Returns null if the excerpt is complete, and otherwise the result that takes its place.
+    private async Task<SourceFetchResult?> CollectAsync(IReadOnlyList<VideoStill> stills, SourceFetchResult tooLarge)
+    {
+        while (_excerpt.FindMissing(stills, out _bytes) is { } missing)
+        {
+            var (start, end) = _excerpt.ReadAhead(missing, Budget);
+            if (_excerpt.BytesRead + end - start > Budget || _requests++ >= VideoExcerpt.PartsMax) return tooLarge;
+            if (_read.Memory.Reserve(_excerpt.BytesRead + end - start) is { } full)
+                return new SourceFetchResult.Failed(full, SourceFailure.Rejected);
+            var result = await _fetch(new(_read.Memory) { Range = new(start, end - start) });
+            if (result is not SourceFetchResult.Part part) return ExplainWholeFile(result, _read);
+            if ((part.Version.Tag, part.Version.ModifiedAt) != (_head.Version.Tag, _head.Version.ModifiedAt))
+                return Changed;
+            _excerpt.Add(start, part.Bytes);
+        }
+        return null;
     }
 
     // When a response is abandoned, the origin has already sent as much as the connection's buffers hold, which can be
@@ -54,8 +85,16 @@ internal static class VideoDownload
         var result = await fetch(read with { Range = new(0, SourceRead.HeadBytes) });
         return result is SourceFetchResult.Part head && !SourceRead.IsLargeVideo(head.Bytes, head.Length)
             ? await fetch(read)
-            : result;
+            : ExplainWholeFile(result, read);
     }
+
+    // A server that ignores a range sends the whole file.
+    private static SourceFetchResult ExplainWholeFile(SourceFetchResult result, SourceRead read) =>
+        result is SourceFetchResult.Failed failed && failed.Problem.Kind == ProblemKinds.TooManyBytes
+            ? TooManyBytes(
+                $"The video has more than {FormatLimit(read)} bytes, and its origin ignores the Range header. "
+                + "Enable range requests at the origin, or use a smaller video.")
+            : result;
 
     private static bool IsNamedLikeVideo(string source) =>
         Extensions.Contains(Path.GetExtension(source.Split('?', '#')[0]), StringComparer.OrdinalIgnoreCase);
@@ -76,11 +115,13 @@ internal static class VideoDownload
             : result;
     }
 
-    private static SourceFetchResult.Failed ExceedsBudget(SourceRead read) => new(
-        Problem.Create(
-            ProblemKinds.TooManyBytes,
-            FormattableString.Invariant($"The frame needs more than {read.Memory.Limits.BytesMax:N0} bytes or ")
-            + $"{VideoExcerpt.PartsMax} ranges of the video. Request a keyframe (video-keyframe or vtk), or an earlier "
-            + "time if the video has no index."),
-        SourceFailure.Rejected);
+    private static SourceFetchResult.Failed ExceedsBudget(SourceRead read) => TooManyBytes(
+        $"The frame needs more than {FormatLimit(read)} bytes or {VideoExcerpt.PartsMax} ranges of the video. "
+        + "Request an earlier time, or use an MP4 without fragments or a WebM with cues.");
+
+    private static SourceFetchResult.Failed TooManyBytes(string detail) =>
+        new(new(ProblemKinds.TooManyBytes, detail), SourceFailure.Rejected);
+
+    private static string FormatLimit(SourceRead read) =>
+        FormattableString.Invariant($"{read.Memory.Limits.BytesMax:N0}");
 }
