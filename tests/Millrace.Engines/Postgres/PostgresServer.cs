@@ -135,6 +135,15 @@ public sealed class PostgresServer : IAsyncDisposable
         foreach (var part in parts) Signals.KillOrphan(part);
     }
 
+    /// <summary>Restarts the server as a read-only standby. <c>SELECT pg_promote()</c> reverses this.</summary>
+    public async Task DemoteAsync(CancellationToken cancellationToken)
+    {
+        await QueryAsync("CHECKPOINT", cancellationToken);
+        await KillAsync();
+        await File.WriteAllTextAsync(Path.Combine(_plan.Store, "standby.signal"), "", cancellationToken);
+        await StartAsync(cancellationToken);
+    }
+
     /// <summary>Restarts the server if it is not running.</summary>
     public async Task RecoverAsync(CancellationToken cancellationToken)
     {

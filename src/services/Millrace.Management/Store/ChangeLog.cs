@@ -31,8 +31,8 @@ internal sealed class ChangeLog(DatabaseConnector database, ChangeSignal signal,
             }
             catch (Exception exception) when (number < AttemptsMax && DatabaseConnector.IsRetryable(exception))
             {
-                // The transaction was rolled back after a lock conflict. Retry without delay, because the database has
-                // already waited.
+                // No delay is needed. After a lock conflict, the database has already waited. After a failover, the
+                // next attempt has a new connection.
             }
             catch (Exception exception) when (DatabaseConnector.IsDatabaseError(exception))
             {

@@ -54,21 +54,25 @@ internal sealed class DatabaseConnector
         _ => false,
     };
 
-    /// <summary>Checks whether an exception indicates that the server is down or still starting.</summary>
+    /// <summary>Checks whether an exception indicates that the server is down, starting or failing over.</summary>
     public static bool IsUnavailable(Exception exception) => exception switch
     {
         PostgresException postgres => postgres.SqlState is PostgresErrorCodes.CannotConnectNow
-            or PostgresErrorCodes.AdminShutdown or PostgresErrorCodes.CrashShutdown,
+            or PostgresErrorCodes.AdminShutdown or PostgresErrorCodes.CrashShutdown
+            or PostgresErrorCodes.ReadOnlySqlTransaction,
+        // With several hosts, Npgsql reports the failure of each, or only this message if all are standbys.
+        NpgsqlException { InnerException: AggregateException hosts } => hosts.InnerExceptions.Any(IsUnavailable),
+        NpgsqlException { Message: "No suitable host was found." } => true,
         NpgsqlException npgsql => npgsql.IsTransient,
         InvalidOperationException { InnerException: { } inner } => IsUnavailable(inner),
         _ => false,
     };
 
-    /// <summary>Checks whether the transaction was rolled back by a conflict and can safely be retried.</summary>
+    /// <summary>Checks whether a conflict or a failover rolled the transaction back, so a retry is safe.</summary>
     public static bool IsRetryable(Exception exception) => exception switch
     {
         PostgresException postgres => postgres.SqlState is PostgresErrorCodes.SerializationFailure
-            or PostgresErrorCodes.DeadlockDetected,
+            or PostgresErrorCodes.DeadlockDetected or PostgresErrorCodes.ReadOnlySqlTransaction,
         SqliteException sqlite => sqlite.SqliteErrorCode is 5 or 6,
         DbUpdateException { InnerException: { } inner } => IsRetryable(inner),
         InvalidOperationException { InnerException: { } inner } => IsRetryable(inner),
@@ -101,6 +105,9 @@ internal sealed class DatabaseConnector
             // No session state needs resetting, and behind a pooler the reset could affect another client's session.
             NoResetOnClose = true,
         };
+        // By default, Npgsql uses the first server that responds, even a standby. It rejects this option for one host.
+        if (connection.Host?.Contains(',', StringComparison.Ordinal) == true)
+            connection.TargetSessionAttributes ??= "primary";
         if (store.PasswordFile.Length > 0) connection.Password = File.ReadLines(store.PasswordFile).First().Trim();
         return connection.ConnectionString;
     }
@@ -108,7 +115,8 @@ internal sealed class DatabaseConnector
     private static Func<ManagementDb> CreatePostgresFactory(StoreOptions store, IInterceptor[] watchers)
     {
         var built = new DbContextOptionsBuilder<PostgresDb>().UseNpgsql(BuildConnectionString(store))
-            .AddInterceptors([new IdleTransactionTimeout(store.StatementTimeout), .. watchers]).Options;
+            .AddInterceptors(new IdleTransactionTimeout(store.StatementTimeout), new ReadOnlyServerInterceptor())
+            .AddInterceptors(watchers).Options;
         return () => new PostgresDb(built);
     }
 

@@ -54,6 +54,8 @@ public sealed class ManagementStoreException : Exception
         SqliteException { SqliteErrorCode: SqliteBusy } => "Check whether another process has locked "
             + "the file specified by Management:Store:File",
         SqliteException => "Check the database file specified by Management:Store:File",
+        PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction } =>
+            "Unless a failover is in progress, set Management:Store:Postgres to the primary server",
         IOException or UnauthorizedAccessException => "Check the Management:Store settings",
         _ => "Check that the server specified by Management:Store:Postgres is reachable",
     };
