@@ -62,7 +62,7 @@ internal sealed class DispatchMetrics
 
     /// <summary>Counts an enqueued ticket.</summary>
     /// <param name="cause">
-    /// For a retry, <c>worker_lost</c> or <c>no_outcome</c>. For a hedge, <c>slow</c> or <c>overtaken</c>. Ignored for
+    /// For a retry, <c>worker_lost</c> or <c>no_outcome</c>. For a hedge, <c>slow</c> or <c>overtaken</c>. Empty for
     /// other tickets.
     /// </param>
     public void Enqueued(Lane lane, TicketCopy copy, string cause)
@@ -70,7 +70,7 @@ internal sealed class DispatchMetrics
         _tickets.Add(1, new KeyValuePair<string, object?>("lane", lane.Name()));
         var tag = new KeyValuePair<string, object?>("cause", cause);
         if (copy.IsHedge) _hedges.Add(1, tag);
-        else if (copy.Attempt > 1) _retries.Add(1, tag);
+        else if (cause.Length > 0) _retries.Add(1, tag);
     }
 
     /// <summary>Counts a hedge that finished before the original ticket.</summary>

@@ -110,12 +110,11 @@ internal sealed partial class OpenConversion : IDisposable
         _services.Trace.Started(Order.Id, worker);
     }
 
-    /// <summary>Records that the worker has released its claim and returned the ticket to the queue.</summary>
-    /// <param name="number">The claim to release, or null to release any claim of the worker.</param>
+    /// <inheritdoc cref="DispatchState.GaveUp"/>
     public void GaveUp(Guid worker, int? number)
     {
         _services.Trace.Ended(nameof(GaveUp), Order.Id, worker);
-        lock (_lock) _state = _state.GaveUp(worker, number);
+        ApplyEffects(Transition(state => state.GaveUp(worker, number)), "no_outcome");
         RestartWait();
         CleanUp();
     }

@@ -12,7 +12,7 @@ public sealed class DispatchHistoryTests
     private const int EventKinds = 13;
 
     [Fact]
-    public void AnyHistory_EndsAtMostOnceWithAtMostThreeTicketsAndOneHedge() =>
+    public void AnyHistory_EndsAtMostOnceWithAtMostThreeAttemptsAndOneHedge() =>
         Gen.Select(Gen.Int[0, EventKinds - 1], Gen.Int[1, 4]).Array[0, 60].Sample(events =>
         {
             var life = new Model();
@@ -41,6 +41,8 @@ public sealed class DispatchHistoryTests
     /// <summary>Applies events to one conversion and checks the invariants after each step.</summary>
     private sealed class Model
     {
+        private int _dropped;
+
         public Model() => ApplyStep(DispatchState.Begin(strikes: 0));
 
         public DispatchState State { get; private set; }
@@ -71,7 +73,7 @@ public sealed class DispatchHistoryTests
             {
                 case 0 or 1: Fetch(worker, isHedge: kind == 1); break;
                 case 2: State = State.Started(worker); break;
-                case 3: State = State.GaveUp(worker, number: null); break;
+                case 3: GiveUp(worker); break;
                 default: Deliver(worker); break;
             }
         }
@@ -92,6 +94,18 @@ public sealed class DispatchHistoryTests
                 default: ApplyStep(State.DeadlinePassed()); break;
             }
         }
+
+        // A ticket is replaced only after another was dropped, so replacements cannot fill the queue.
+        private void GiveUp(Guid worker)
+        {
+            var step = State.GaveUp(worker, number: null);
+            State = step.State;
+            Assert.Null(step.End);
+            if (step.Enqueue is not null) Assert.True(_dropped-- > 0 && State.IsUnclaimed && !State.HasEnded);
+        }
+
+        private bool IsConverting(Guid worker) =>
+            new[] { State.First, State.Second }.Any(claim => claim?.Worker == worker && claim.Value.HasStarted);
 
         private void Hedge() => ApplyStep(State.MayRepeat ? State.Overtaken() : State.HedgeDue());
 
@@ -114,7 +128,10 @@ public sealed class DispatchHistoryTests
             var step = before.Fetch(worker, isHedge);
             State = step.State;
             if (before.HasEnded) Assert.Equal(ClaimStatus.Gone, step.Answer);
-            if (step.Answer != ClaimStatus.Granted) Assert.Equal(before, State);
+            if (step.Answer is ClaimStatus.Gone or ClaimStatus.Later) Assert.Equal(before, State);
+            if (step.Answer == ClaimStatus.Taken)
+                Assert.Equal((before.First, before.Second), (State.First, State.Second));
+            if (step.Answer == ClaimStatus.Taken || IsConverting(worker)) _dropped++;
             if (State is { First: { } first, Second: { } second })
             {
                 Assert.NotEqual(first.Worker, second.Worker);

@@ -30,8 +30,20 @@ public sealed class DispatchStateTests
 
         Assert.Equal(ClaimStatus.Granted, again.Answer);
         Assert.Equal(2, again.Number);
-        Assert.Equal(ClaimStatus.Taken, again.State.GaveUp(Ann, number: 1).Fetch(Bob, isHedge: false).Answer);
-        Assert.Equal(ClaimStatus.Granted, again.State.GaveUp(Ann, number: 2).Fetch(Bob, isHedge: false).Answer);
+        Assert.Equal(ClaimStatus.Taken, again.State.GaveUp(Ann, number: 1).State.Fetch(Bob, isHedge: false).Answer);
+        Assert.Equal(ClaimStatus.Granted, again.State.GaveUp(Ann, number: 2).State.Fetch(Bob, isHedge: false).Answer);
+    }
+
+    [Fact]
+    public void GaveUp_AfterACopyWasDropped_ReplacesTheTicketOnce()
+    {
+        var taken = Claimed(Ann).Fetch(Bob, isHedge: false).State.GaveUp(Ann, number: null);
+        var duplicate = Claimed(Ann).Started(Ann).Fetch(Ann, isHedge: false).State.GaveUp(Ann, number: null);
+
+        Assert.Equal(new TicketCopy(1, 0, IsHedge: false), taken.Enqueue);
+        Assert.Equal(taken.Enqueue, duplicate.Enqueue);
+        Assert.Null(taken.State.Fetch(Bob, isHedge: false).State.GaveUp(Bob, number: null).Enqueue);
+        Assert.Null(Claimed(Ann).GaveUp(Ann, number: null).Enqueue);
     }
 
     [Fact]
@@ -52,7 +64,7 @@ public sealed class DispatchStateTests
     {
         var second = Claimed(Ann).HedgeDue().State.Fetch(Bob, isHedge: true);
 
-        var again = second.State.GaveUp(Ann, number: null).Fetch(Bob, isHedge: true);
+        var again = second.State.GaveUp(Ann, number: null).State.Fetch(Bob, isHedge: true);
 
         Assert.Equal(ClaimStatus.Granted, again.Answer);
         Assert.Equal(second.Number + 1, again.Number);
@@ -85,7 +97,7 @@ public sealed class DispatchStateTests
         var claimed = repeated.Fetch(Ann, isHedge: false).State;
 
         Assert.Equal(ClaimStatus.Taken, claimed.Fetch(Bob, isHedge: true).Answer);
-        Assert.Equal(ClaimStatus.Granted, claimed.GaveUp(Ann, number: null).Fetch(Bob, isHedge: true).Answer);
+        Assert.Equal(ClaimStatus.Granted, claimed.GaveUp(Ann, number: null).State.Fetch(Bob, isHedge: true).Answer);
     }
 
     [Fact]
@@ -97,7 +109,7 @@ public sealed class DispatchStateTests
         Assert.Null(unstored.Overtaken().Enqueue);
         Assert.Null(suspect.Overtaken().Enqueue);
         Assert.Null(Claimed(Ann).Overtaken().Enqueue);
-        Assert.Null(Claimed(Ann).GaveUp(Ann, number: null).ClientDisconnected().Overtaken().Enqueue);
+        Assert.Null(Claimed(Ann).GaveUp(Ann, number: null).State.ClientDisconnected().Overtaken().Enqueue);
     }
 
     [Fact]
@@ -182,7 +194,7 @@ public sealed class DispatchStateTests
     {
         Assert.Null(Claimed(Ann).Unclaimed().End);
         Assert.Equal(
-            ConversionFailure.QueueDeadline, Claimed(Ann).GaveUp(Ann, number: null).Unclaimed().End);
+            ConversionFailure.QueueDeadline, Claimed(Ann).GaveUp(Ann, number: null).State.Unclaimed().End);
     }
 
     [Fact]

@@ -12,7 +12,7 @@ namespace Millrace.Edge.Dispatch.State;
 /// </summary>
 public readonly record struct DispatchState
 {
-    /// <summary>The maximum number of times a conversion is enqueued, excluding hedges.</summary>
+    /// <summary>The maximum number of attempts. Hedges and replacements of lost tickets are not attempts.</summary>
     public const int AttemptsMax = 3;
 
     /// <summary>The attempt number of the latest ticket, starting at 1, or 0 before <see cref="Begin"/>.</summary>
@@ -44,6 +44,12 @@ public readonly record struct DispatchState
 
     /// <summary>Whether the hedge ticket only replaces a delayed ticket, and so grants no second claim.</summary>
     private bool IsRepeated { get; init; }
+
+    /// <summary>
+    /// Whether a worker has dropped a ticket as a duplicate. That ticket may have been the last one: the queue
+    /// redelivers the ticket of a worker that loses its connection, and that worker can then no longer requeue it.
+    /// </summary>
+    private bool HasDroppedTicket { get; init; }
 
     private int Claims { get; init; }
 
@@ -97,12 +103,16 @@ public readonly record struct DispatchState
     public DispatchState Started(Guid worker) =>
         FindClaim(worker) is { } claim ? With(claim with { HasStarted = true }) : this;
 
-    /// <summary>Records that the worker has released its claim and returned the ticket to the queue.</summary>
+    /// <summary>Releases the claim of a worker that requeues its ticket. Replaces a ticket that may be lost.</summary>
     /// <param name="number">
     /// The claim to release after an interrupted fetch response, or null to release any claim of the worker.
     /// </param>
-    public DispatchState GaveUp(Guid worker, int? number) =>
-        FindClaim(worker) is { } claim && (number ?? claim.Number) == claim.Number ? Without(worker) : this;
+    public DispatchStep GaveUp(Guid worker, int? number)
+    {
+        if (FindClaim(worker) is not { } claim || (number ?? claim.Number) != claim.Number) return new(this);
+        var released = Without(worker);
+        return HasDroppedTicket && released.IsIdle ? released.Enqueue(Attempt) : new(released);
+    }
 
     /// <summary>
     /// Handles an outcome from a worker. The first outcome is accepted even if the worker's claim has ended, because
@@ -192,17 +202,23 @@ public readonly record struct DispatchState
     private DispatchStep Retry()
     {
         if (!IsIdle) return new DispatchStep(this);
-        if (Attempt >= AttemptsMax) return End(ConversionFailure.WorkerLost);
-        var next = this with { Attempt = Attempt + 1, IsStored = false };
+        return Attempt >= AttemptsMax ? End(ConversionFailure.WorkerLost) : Enqueue(Attempt + 1);
+    }
+
+    private DispatchStep Enqueue(int attempt)
+    {
+        var next = this with { Attempt = attempt, IsStored = false, HasDroppedTicket = false };
         return new DispatchStep(next) { Enqueue = next.Copy(isHedge: false) };
     }
 
-    private FetchStep Taken() => new(this, ClaimStatus.Taken, 0);
+    private FetchStep Taken() => new(this with { HasDroppedTicket = true }, ClaimStatus.Taken, 0);
 
     private FetchStep Grant(Claim own)
     {
         var renewed = own with { Number = Claims + 1 };
-        return new FetchStep(With(renewed) with { Claims = renewed.Number }, ClaimStatus.Granted, renewed.Number);
+        // A worker drops the copy of a ticket that it is already converting.
+        var next = With(renewed) with { HasDroppedTicket = HasDroppedTicket || own.HasStarted };
+        return new FetchStep(next with { Claims = renewed.Number }, ClaimStatus.Granted, renewed.Number);
     }
 
     private FetchStep Grant(Guid worker, bool isHedge)
