@@ -111,7 +111,7 @@ internal static class JobOperations
         new Response(201, "The image was stored.", typeof(UploadedSource)))
     {
         Body = _ => new() { Required = true, Content = FileContent("application/octet-stream", "image/*") },
-        Problems = ProblemKinds.WithStatus(400, 408, 411, 413, 415, 503),
+        Problems = ProblemKinds.WithStatus(400, 408, 411, 413, 415, 429, 503),
     };
 
     private static Operation WithSource(Operation upload, string name, string summary) => upload with

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
@@ -16,9 +15,8 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// Handles <c>POST /v1/uploads</c>, which stores an image that multiple jobs can reference. A raw body is streamed to
-/// the object store. A multipart file is buffered first, because its length is not known in advance. Interrupted
-/// uploads cannot be resumed.
+/// Handles <c>POST /v1/uploads</c>, which stores an image that multiple jobs can reference. The body is buffered under
+/// admission control, so that the object store can retry the write. Interrupted uploads cannot be resumed.
 /// </summary>
 internal sealed class UploadEndpoint(
     JobErrorHandler errors, IObjectStore store, BodyReader body, AdmissionGate gate, ImageLimits limits,
@@ -33,24 +31,24 @@ internal sealed class UploadEndpoint(
         var caller = AuthenticatedCaller.From(context).Caller;
         var barred = caller.Limits is { } plan ? PlanErrors.CheckLane(plan, Lane.Bulk, isKnown: true) : null;
         if (barred is not null) return barred;
-        var (tenant, bytesMax) = (caller.Tenant, PlanErrors.GetEffectiveLimits(limits, caller.Limits).BytesMax);
+        var bytesMax = PlanErrors.GetEffectiveLimits(limits, caller.Limits).BytesMax;
         var media = MediaKinds.From(context.Request);
-        if (media == MediaKind.Multipart) return await ReadFormAsync(context, caller);
+        if (media == MediaKind.Multipart) return await StoreAsync(context, caller, media);
         if (media != MediaKind.Raw) return RejectAndClose(ProblemKinds.UnsupportedMediaType);
         if (context.Request.ContentLength is not { } length) return RejectAndClose(ProblemKinds.LengthRequired);
         if (length == 0) return Problem.Create(ProblemKinds.EmptyBody);
         if (length > bytesMax) return HashedBuffer.TooManyBytes(bytesMax);
-        return await StoreAsync(context, tenant, length);
+        return await StoreAsync(context, caller, media);
     }
 
-    private async Task<Problem?> ReadFormAsync(HttpContext context, Caller caller)
+    private async Task<Problem?> StoreAsync(HttpContext context, Caller caller, MediaKind media)
     {
         var bytes = context.Request.ContentLength ?? HashedBuffer.InitialBytes;
         using var admitted = gate.Enter(caller, Lane.Bulk, bytes, SubmitEndpoint.UnlimitedWait, out var refusal);
         if (admitted is null) return refusal;
         using var deadline = new RequestDeadline(
             convert.Value.BodyTimeout, time, context.RequestAborted, admitted.Shed);
-        var reading = await body.ReadAsync(context, MediaKind.Multipart, admitted, deadline.Token);
+        var reading = await body.ReadAsync(context, media, admitted, deadline.Token);
         if (reading.Upload is not { } upload) return reading.Problem;
         using (upload)
         {
@@ -74,29 +72,6 @@ internal sealed class UploadEndpoint(
                 context, id, upload.Source.Length, System.Convert.ToHexStringLower(upload.SourceHash));
             return null;
         }
-    }
-
-    private async Task<Problem?> StoreAsync(HttpContext context, string tenant, long length)
-    {
-        var id = Guid.CreateVersion7(time.GetUtcNow());
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        using var deadline = new RequestDeadline(
-            convert.Value.BodyTimeout, time, context.RequestAborted, CancellationToken.None);
-        try
-        {
-            await using var hashed = new HashingStream(context.Request.Body, hash);
-            await store.PutAsync(JobKeys.Upload(tenant, id), hashed, length, PutMode.Create, deadline.Token);
-        }
-        catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
-        {
-            return body.CreateTimeoutProblem();
-        }
-        catch (IOException e) when (e is not ObjectStoreException)
-        {
-            return body.ToProblem(context, e);
-        }
-        await SendAsync(context, id, length, System.Convert.ToHexStringLower(hash.GetHashAndReset()));
-        return null;
     }
 
     private Task SendAsync(HttpContext context, Guid id, long length, string sha256) => ApiJson.SendAsync(
