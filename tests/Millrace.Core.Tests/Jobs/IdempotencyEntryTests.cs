@@ -9,8 +9,8 @@ public sealed class IdempotencyEntryTests
     private static readonly string Payload = new('a', 64);
 
     [Theory]
-    [InlineData(IdempotencyStage.Accepting, 59, IdempotencyVerdict.Wait)]
-    [InlineData(IdempotencyStage.Accepting, 60, IdempotencyVerdict.TakeOver)]
+    [InlineData(IdempotencyStage.Accepting, 1, IdempotencyVerdict.Wait)]
+    [InlineData(IdempotencyStage.Accepting, 2, IdempotencyVerdict.TakeOver)]
     [InlineData(IdempotencyStage.Refused, 0, IdempotencyVerdict.TakeOver)]
     [InlineData(IdempotencyStage.Accepted, 0, IdempotencyVerdict.Same)]
     [InlineData(IdempotencyStage.Accepted, 86_399, IdempotencyVerdict.Same)]

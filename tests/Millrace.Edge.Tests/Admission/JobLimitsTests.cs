@@ -27,6 +27,19 @@ public sealed class JobLimitsTests
     }
 
     [Fact]
+    public async Task Submit_RetriedAtTheOpenJobLimit_ReturnsTheExistingJob()
+    {
+        await using var server = await StartAsync(FakeCallerSource.Ample with { JobsOpen = 1 });
+        var first = await server.SubmitAsync(headers: ("Idempotency-Key", "a"));
+
+        var retry = await server.SubmitAsync(headers: ("Idempotency-Key", "a"));
+        var other = await server.SubmitAsync(headers: ("Idempotency-Key", "b"));
+
+        Assert.Equal(first.Headers.Location, retry.Headers.Location);
+        await other.ProblemAsync(429, "jobs-open-limited");
+    }
+
+    [Fact]
     public async Task Submit_AfterOpenJobFinishes_IsAccepted()
     {
         await using var server = await StartAsync(FakeCallerSource.Ample with { JobsOpen = 2 });

@@ -11,10 +11,10 @@ public sealed record IdempotencyEntry(Guid Id, string PayloadHash, DateTimeOffse
     public static readonly TimeSpan Lifetime = TimeSpan.FromHours(24);
 
     /// <summary>
-    /// How long an unfinished request is assumed to be in flight. After this time its edge is assumed to have crashed,
-    /// and another request with the same key can resume the job submission.
+    /// How long another request with the same key waits for an unfinished request before it resumes the submission.
+    /// Resuming is safe even if the first request is still in flight. The wait only avoids a second ticket.
     /// </summary>
-    public static readonly TimeSpan TakeOverAfter = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan TakeOverAfter = TimeSpan.FromSeconds(2);
 
     /// <summary>Decides how to handle a request that reuses this key.</summary>
     /// <param name="payloadHash">The payload hash of the new request.</param>
@@ -53,7 +53,7 @@ public enum IdempotencyVerdict
     /// <summary>The request is a duplicate. Return the existing job.</summary>
     Same,
 
-    /// <summary>The first request is still in flight. The client should retry later.</summary>
+    /// <summary>The first request is probably still in flight.</summary>
     Wait,
 
     /// <summary>The first request did not complete. Resume submitting its job.</summary>

@@ -81,7 +81,7 @@ public sealed class IdempotencyTests
     }
 
     [Fact]
-    public async Task Post_WhileFirstRequestIsPending_ConflictsThenTakesOver()
+    public async Task Post_AfterAnInterruptedSubmission_FinishesIt()
     {
         var parts = new JobServerParts();
         await using var server = await JobServer.StartAsync(parts);
@@ -92,15 +92,48 @@ public sealed class IdempotencyTests
         parts.Store.Heal();
         var left = parts.Store.Keys;
 
-        var early = await server.SubmitAsync(headers: Key);
-        parts.Time.Shift(IdempotencyEntry.TakeOverAfter);
-        var late = await server.SubmitAsync(headers: Key);
+        var retry = await server.SubmitAsync(headers: Key);
 
-        await early.ProblemAsync(409, "idempotency-pending");
-        Assert.NotNull(early.Headers.RetryAfter);
-        Assert.Equal(HttpStatusCode.Accepted, late.StatusCode);
+        Assert.Equal(HttpStatusCode.Accepted, retry.StatusCode);
         var ticket = await server.Queue.TakeAsync();
         Assert.Contains(JobKeys.Source("open", ticket.Id).ToString(), left);
+    }
+
+    [Fact]
+    public async Task Post_WhenTheInterruptedJobHasStarted_DoesNotEnqueueItAgain()
+    {
+        await using var server = await JobServer.StartAsync();
+        // The last step, which marks the key as accepted, fails.
+        server.Store.Failure = new(4, Happens: false, Lasts: true);
+        var first = await server.SubmitAsync(headers: Key);
+        server.Store.Heal();
+        await server.ClaimAsync(await server.Queue.TakeAsync());
+        server.Parts.Time.Shift(IdempotencyEntry.TakeOverAfter);
+
+        var retry = await server.SubmitAsync(headers: Key);
+
+        Assert.Equal(first.Headers.Location, retry.Headers.Location);
+        Assert.Equal("working", await retry.StateAsync());
+        Assert.True(server.Queue.IsEmpty);
+    }
+
+    [Fact]
+    public async Task Post_WhileTheFirstRequestIsStalled_CreatesOneJobForBoth()
+    {
+        await using var server = await JobServer.StartAsync();
+        var (stalled, resumed) = (new TaskCompletionSource(), new TaskCompletionSource());
+        server.Store.OnPut = key => key.ToString().EndsWith(".job", StringComparison.Ordinal) && stalled.TrySetResult()
+            ? resumed.Task
+            : Task.CompletedTask;
+        var first = server.SubmitAsync(headers: Key);
+        await stalled.Task;
+
+        var retry = await server.SubmitAsync(headers: Key);
+        resumed.SetResult();
+
+        Assert.Equal(HttpStatusCode.Accepted, retry.StatusCode);
+        Assert.Equal(retry.Headers.Location, (await first).Headers.Location);
+        Assert.Single(server.Store.Keys, key => key.EndsWith(".job", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -1,7 +1,9 @@
 using System.Net;
+using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Jobs;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Tests.Api.Jobs;
@@ -141,6 +143,25 @@ public sealed class UrlSourceTests
 
         await response.ProblemAsync(502, "source-failed");
         Assert.Empty(server.Store.Keys);
+    }
+
+    [Fact]
+    public async Task Post_ResumedAfterTheImageChanged_StoresTheImageOfItsRecord()
+    {
+        var width = 40;
+        await using var origin = await Origin.StartAsync(context => SendAsync(context, FakeImages.Png(width++)));
+        await using var server = await StartAsync(origin);
+        server.Store.Failure = new(3, Happens: false, Lasts: true);
+        using var first = await SubmitAsync(server, origin, "/a.png", ("Idempotency-Key", "one"));
+        server.Store.Heal();
+        server.Parts.Time.Shift(IdempotencyEntry.TakeOverAfter);
+
+        using var again = await SubmitAsync(server, origin, "/a.png", ("Idempotency-Key", "one"));
+
+        var ticket = await server.Queue.TakeAsync();
+        var source = (await server.Objects.GetRecordAsync(ticket.Tenant, ticket.Id, Cancel))!.Source;
+        Assert.Equal(
+            source.ContentHash, System.Convert.ToHexStringLower(SHA256.HashData(server.Store.Bytes(source.Key)!)));
     }
 
     [Fact]

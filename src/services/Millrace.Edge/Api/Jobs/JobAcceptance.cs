@@ -22,6 +22,7 @@ internal sealed partial class JobAcceptance(
 {
     private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PendingRetry = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PendingPoll = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan FaultRetry = TimeSpan.FromSeconds(5);
 
     /// <summary>
@@ -41,9 +42,15 @@ internal sealed partial class JobAcceptance(
     public async Task<Problem?> CheckBudgetAsync(Caller caller, string? key, CancellationToken cancellationToken)
     {
         var problem = PlanErrors.CheckBudget(caller, time);
-        if (problem is null || key is null) return problem;
+        return problem is null || await FindStageAsync(caller, key, cancellationToken) is not null ? null : problem;
+    }
+
+    /// <summary>Returns the progress of an earlier submission with the same key, or null if there is none.</summary>
+    public async Task<IdempotencyStage?> FindStageAsync(Caller caller, string? key, CancellationToken cancellationToken)
+    {
+        if (key is null) return null;
         var first = await objects.GetIdempotencyEntryAsync(caller.Tenant, key, cancellationToken);
-        return time.GetUtcNow() - first?.At < IdempotencyEntry.Lifetime ? null : problem;
+        return time.GetUtcNow() - first?.At < IdempotencyEntry.Lifetime ? first?.Stage : null;
     }
 
     private async Task<AcceptanceResult> AcceptUnkeyedAsync(JobDraft draft, CancellationToken cancellationToken)
@@ -88,13 +95,16 @@ internal sealed partial class JobAcceptance(
             return (mine, new(null, Pending()));
         // If the response to the put was lost, the existing entry may be this request's own.
         if (first == mine) return (mine, null);
-        switch (first.Evaluate(mine.PayloadHash, time.GetUtcNow()))
+        (first, var verdict) = await WaitForFirstAsync(draft, key, first, cancellationToken);
+        mine = mine with { At = time.GetUtcNow() };
+        switch (verdict)
         {
             case IdempotencyVerdict.Mismatch:
                 return (first, new(null, Problem.Create(ProblemKinds.IdempotencyMismatch)));
             case IdempotencyVerdict.Wait:
                 return (first, new(null, Pending()));
             case IdempotencyVerdict.Same:
+            case IdempotencyVerdict.TakeOver when await HasStartedAsync(draft.Tenant, first.Id, cancellationToken):
                 var record = await objects.GetRecordAsync(draft.Tenant, first.Id, cancellationToken);
                 var gone = record is null ? Problem.Create(ProblemKinds.JobExpired) : null;
                 return (first, new(record, gone) { IsDuplicate = true });
@@ -106,6 +116,28 @@ internal sealed partial class JobAcceptance(
         return (mine, null);
     }
 
+    // The edge waits instead of the client, whose retries may end first. The verdict remains Wait only if yet another
+    // request has just resumed the submission.
+    private async Task<(IdempotencyEntry Entry, IdempotencyVerdict Verdict)> WaitForFirstAsync(
+        JobDraft draft, string key, IdempotencyEntry first, CancellationToken cancellationToken)
+    {
+        var (entry, start) = (first, time.GetTimestamp());
+        while (true)
+        {
+            var verdict = entry.Evaluate(draft.PayloadHash, time.GetUtcNow());
+            if (verdict != IdempotencyVerdict.Wait) return (entry, verdict);
+
+            // The entry's age is not enough, because the clock of its edge may be ahead.
+            if (time.GetElapsedTime(start) >= IdempotencyEntry.TakeOverAfter)
+                return (entry, entry == first ? IdempotencyVerdict.TakeOver : verdict);
+            await Task.Delay(PendingPoll, time, cancellationToken);
+            entry = await objects.GetIdempotencyEntryAsync(draft.Tenant, key, cancellationToken) ?? entry;
+        }
+    }
+
+    private async Task<bool> HasStartedAsync(string tenant, Guid id, CancellationToken cancellationToken) =>
+        await objects.ClaimAsync(tenant, id, cancellationToken) is { By: JobClaimant.Worker };
+
     private async Task<JobStoreResult> StoreAsync(JobDraft draft, CancellationToken cancellationToken)
     {
         JobRecord? record = null;
@@ -114,13 +146,20 @@ internal sealed partial class JobAcceptance(
             // Existing objects come from an earlier attempt at the same job. The idempotency entry has verified the
             // payload hash.
             var wanted = draft.ToRecord(time.GetUtcNow());
-            await store.PutAsync(wanted.Source.Key, draft.Source.Bytes, PutMode.Create, cancellationToken);
+            var source = await store.PutAsync(wanted.Source.Key, draft.Source.Bytes, PutMode.Create, cancellationToken);
             if (draft.Watermark is { } mark)
                 await store.PutAsync(wanted.Watermark!.Key, mark.Bytes, PutMode.Create, cancellationToken);
             var put = await objects.CreateAsync(wanted, cancellationToken);
             record = put == PutOutcome.Stored
                 ? wanted
                 : await objects.GetRecordAsync(draft.Tenant, draft.Id, cancellationToken) ?? wanted;
+
+            // An earlier attempt may have fetched a different image from the URL than the one in the record.
+            if (source == PutOutcome.Exists && draft.SourceUrl is not null
+                && record.Source.ContentHash == draft.Source.ContentHash)
+            {
+                await store.PutAsync(wanted.Source.Key, draft.Source.Bytes, PutMode.Replace, cancellationToken);
+            }
             return await EnqueueAsync(record, cancellationToken) == EnqueueOutcome.Stored
                 ? new(record, null, true)
                 : new(record, Problem.Create(ProblemKinds.QueueFull) with { RetryAfter = FaultRetry }, false);

@@ -30,12 +30,20 @@ internal sealed class SubmitEndpoint(
             ?? await acceptance.CheckBudgetAsync(caller, key, context.RequestAborted);
         if (problem is not null) return problem;
         (var request, problem) = reader.ReadHead(context);
-        problem ??= await open.CheckAsync(caller, context.RequestAborted);
+        problem ??= await CheckOpenJobsAsync(caller, key, context.RequestAborted);
         if (problem is not null) return problem;
 
         // The slot and the image are released before the response, which may wait for the job to finish.
         (var accepted, problem) = await AcceptAsync(context, caller, request, key);
         return problem ?? await RespondAsync(context, accepted);
+    }
+
+    // A retry is exempt, because its own job may be the one that reached the limit.
+    private async Task<Problem?> CheckOpenJobsAsync(Caller caller, string? key, CancellationToken cancellationToken)
+    {
+        if (await open.CheckAsync(caller, cancellationToken) is not { } problem) return null;
+        var stage = await acceptance.FindStageAsync(caller, key, cancellationToken);
+        return stage is null or IdempotencyStage.Refused ? problem : null;
     }
 
     private async Task<(AcceptanceResult Accepted, Problem? Problem)> AcceptAsync(
