@@ -1,4 +1,5 @@
 using System.Reflection;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -27,7 +28,8 @@ public static class SettingsRegistration
         // Binding twice would append the items of a list twice.
         if (services.Any(service => service.ImplementationType == typeof(SettingsValidator<TOptions>))) return services;
         services.AddSingleton<IValidateOptions<TOptions>, SettingsValidator<TOptions>>();
-        services.AddOptions<TOptions>().BindConfiguration(section).ValidateOnStart();
+        services.AddOptions<TOptions>().ValidateOnStart().Configure<IConfiguration>((options, configuration) =>
+            SettingsBinder.Normalize(configuration.GetSection(section), typeof(TOptions)).Bind(options));
         return services;
     }
 

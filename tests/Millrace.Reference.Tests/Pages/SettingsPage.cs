@@ -15,7 +15,8 @@ internal static class SettingsPage
 
         The setting `Worker:Pool:Kernels` is `Worker__Pool__Kernels` in the environment, and
         `{"Worker": {"Pool": {"Kernels": 4}}}` in `millrace.json` or the file given with `--settings`. Write sizes in
-        bytes and durations as `hh:mm:ss` or `d.hh:mm:ss`. In the tables, `:0` stands for the index of a list item.
+        bytes and durations as `250ms`, `30s`, `90m`, `24h`, `7d`, `hh:mm:ss` or `d.hh:mm:ss`.
+        In the tables, `:0` stands for the index of a list item.
 
         An unknown setting or an invalid value prevents startup. `millrace config check` validates the settings, and
         `millrace config show` prints each value and its origin. See

@@ -143,7 +143,8 @@ public sealed partial class ConfigTests
 
         Assert.Equal(2, exitCode);
         Assert.Equal(
-            $"millrace: Edge:Serving:DrainDelay: '{time}' is not a duration such as 00:00:30 ({file}).\n", errors);
+            $"millrace: Edge:Serving:DrainDelay: '{time}' is not a duration such as 30s, 24h or 00:00:30 ({file}).\n",
+            errors);
     }
 
     [Fact]

@@ -54,12 +54,19 @@ internal static partial class SettingsCheck
         return wrong;
     }
 
+    /// <summary>Returns a warning for each effective duration that has two plausible readings.</summary>
+    public static IEnumerable<string> FindAmbiguous(IEnumerable<ConfiguredSetting> given) =>
+        from setting in given.GroupBy(each => each.Key, StringComparer.OrdinalIgnoreCase).Select(Enumerable.Last)
+        let warning = DescribeAmbiguity(setting)
+        where warning is not null
+        select $"{setting.Key} ({setting.Origin}): {warning}";
+
     /// <summary>Returns the errors from the rules of the configured sections.</summary>
     public static IReadOnlyList<string> FindRuleViolations(IConfiguration configuration)
     {
         var violations =
             from known in KnownSettings.SectionsWithRules
-            let options = (IValidatableObject?)configuration.GetSection(known.Section).Get(known.Options)
+            let options = (IValidatableObject?)configuration.GetSection(known.Section).Read(known.Options)
             from result in options?.Validate(new ValidationContext(options)) ?? []
             select FormatFailure(result.ErrorMessage!, known.Options, known.Section);
         try
@@ -132,12 +139,18 @@ internal static partial class SettingsCheck
         if (setting.Value is null && known.Key.EndsWith(KnownSettings.IndexPlaceholder, StringComparison.Ordinal))
             return $"{setting.Key}: a list item cannot be null. Remove it or give it a value ({setting.Origin}).";
         if (string.IsNullOrEmpty(setting.Value)) return null;
-        if (ConvertValue(known.Type, setting.Value) is not { } value)
+        if (ConvertValue(known, setting.Value) is not { } value)
             return $"{setting.Key}: '{setting.Value}' is not {DescribeType(known.Type)} ({setting.Origin}).";
         return known.Rules.FirstOrDefault(rule => !rule.IsValid(value)) is { } broken
             ? $"{FormatRuleError(broken, setting.Key)}, not '{setting.Value}' ({setting.Origin})."
+                + $" {DescribeAmbiguity(setting)}".TrimEnd()
             : null;
     }
+
+    private static string? DescribeAmbiguity(ConfiguredSetting setting) =>
+        setting.Value is { } text && KnownSettings.Find(setting.Key)?.Type == typeof(TimeSpan)
+            ? Durations.DescribeAmbiguity(setting.Key, text)
+            : null;
 
     private static string FormatRuleError(ValidationAttribute rule, string key)
     {
@@ -145,11 +158,12 @@ internal static partial class SettingsCheck
         return sentence.StartsWith(FieldPrefix, StringComparison.Ordinal) ? sentence[FieldPrefix.Length..] : sentence;
     }
 
-    private static object? ConvertValue(Type type, string text)
+    private static object? ConvertValue(KnownSetting known, string text)
     {
+        if (known.Type == typeof(TimeSpan)) return Durations.Parse(known.Key, text);
         try
         {
-            return TypeDescriptor.GetConverter(type).ConvertFromInvariantString(text);
+            return TypeDescriptor.GetConverter(known.Type).ConvertFromInvariantString(text);
         }
         catch (Exception exception) when (
             exception is ArgumentException or FormatException or NotSupportedException or OverflowException)
@@ -161,7 +175,7 @@ internal static partial class SettingsCheck
     private static string DescribeType(Type type) => type switch
     {
         _ when type == typeof(bool) => "'true' or 'false'",
-        _ when type == typeof(TimeSpan) => "a duration such as 00:00:30",
+        _ when type == typeof(TimeSpan) => "a duration such as 30s, 24h or 00:00:30",
         _ when type.IsEnum => "one of " + string.Join(", ", Enum.GetNames(type)),
         _ when type == typeof(int) || type == typeof(long) => "an integer in the supported range",
         _ => "a number",

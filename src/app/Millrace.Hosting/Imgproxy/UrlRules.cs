@@ -36,7 +36,7 @@ internal static class UrlRules
     /// <exception cref="InvalidDataException">The settings are invalid. The message names the setting.</exception>
     public static ImageUrlRules Read(IConfiguration configuration)
     {
-        var options = configuration.GetSection(UrlOptions.Section).Get<UrlOptions>() ?? new UrlOptions();
+        var options = configuration.GetSection(UrlOptions.Section).Read<UrlOptions>() ?? new UrlOptions();
         return UrlOptionsValidator.FindErrors(options) is { Count: > 0 } errors
             ? throw new InvalidDataException($"{UrlOptions.Section}: {string.Join("; ", errors)}")
             : options.ToRules();

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
@@ -31,7 +32,7 @@ internal sealed class HiddenOriginals : IDisposable
             new(services.GetRequiredService<IObjectStore>(), time, services.GetService<SharedOriginalsStore>());
         _tenants = services.GetService<ITenantDirectory>();
         var files = services.GetRequiredService<IConfiguration>().GetSection(FileObjectStoreOptions.Section)
-            .Get<FileObjectStoreOptions>();
+            .Read<FileObjectStoreOptions>();
         if (services.GetService<S3ObjectStore>() is not null && files is not null && FileObjectStore.Exists(files))
             _files = new(Options.Create(files), time, () => new Guid(RandomNumberGenerator.GetBytes(IdBytes)));
     }

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Millrace.Configuration;
 using Millrace.Edge.Delivery;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Hosting.Configuration;
@@ -44,8 +45,8 @@ internal static class ManagementHost
         var builder = new ConfigurationBuilder().AddConfiguration(own);
         ImgproxyVariables.AddTo(builder);
         var configuration = builder.Build();
-        var serving = configuration.GetSection(ImageServingOptions.Section).Get<ImageServingOptions>() ?? new();
-        var sources = configuration.GetSection(SourceOptions.Section).Get<SourceOptions>() ?? new();
+        var serving = configuration.GetSection(ImageServingOptions.Section).Read<ImageServingOptions>() ?? new();
+        var sources = configuration.GetSection(SourceOptions.Section).Read<SourceOptions>() ?? new();
         var rules = UrlRules.Read(configuration);
         var dialects = ServerDialects.Check(serving) is null ? new ServerDialects(serving, sources, rules).All : [];
         var server = new UrlOwner(

@@ -34,7 +34,7 @@ internal static class SharedOriginals
     }
 
     private static S3ObjectStoreOptions ReadBucket(IConfiguration configuration) =>
-        configuration.GetSection(BucketSection).Get<S3ObjectStoreOptions>() ?? new();
+        configuration.GetSection(BucketSection).Read<S3ObjectStoreOptions>() ?? new();
 
     private sealed class BucketValidator(IConfiguration configuration) : IValidateOptions<SharedOriginalsOptions>
     {

@@ -118,7 +118,9 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
     {
         try
         {
-            return (Compose(), []);
+            var builder = Compose();
+            var warnings = SettingsCheck.FindAmbiguous(ConfiguredSetting.Read(builder.Configuration));
+            return (builder, [.. warnings.Select(warning => Finding.Warning("settings", warning))]);
         }
         catch (SettingsException exception)
         {

@@ -1,3 +1,4 @@
+using Millrace.Configuration;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Hosting.SingleServer;
 
@@ -13,7 +14,7 @@ internal static class ImageCacheDiagnostics
     public static Finding? Run(IConfiguration settings, string? dataDirectory)
     {
         var section = settings.GetSection(ImageCacheOptions.Section);
-        var options = section.Get<ImageCacheOptions>() ?? new();
+        var options = section.Read<ImageCacheOptions>() ?? new();
         var path = section[nameof(options.Folder)]
             ?? (dataDirectory is null ? "" : DataDirectory.GetImageCachePath(dataDirectory));
         if (options.BytesMax == 0 || !Directory.Exists(path)) return null;

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Millrace.Admin;
 using Millrace.Client;
+using Millrace.Configuration;
 using Millrace.Connections;
 using Millrace.Core.Identity;
 using Millrace.Hosting.SingleServer;
@@ -22,7 +23,7 @@ internal static class MountDiagnostics
         IServiceProvider services, string? data, CancellationToken cancellationToken)
     {
         var settings = services.GetRequiredService<IConfiguration>();
-        List<Finding> findings = [.. Check(null, settings.GetSection("Pictures:Dialects").Get<DialectSettings[]>())];
+        List<Finding> findings = [.. Check(null, settings.GetSection("Pictures:Dialects").Read<DialectSettings[]>())];
         try
         {
             if (services.GetService<IIdentityFeed>() is { } feed)

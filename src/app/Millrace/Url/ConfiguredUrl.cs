@@ -1,3 +1,4 @@
+using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Edge.Delivery;
 using Millrace.Edge.Delivery.Sources;
@@ -23,8 +24,8 @@ internal sealed record ConfiguredUrl(UrlLocation Location, UrlOwner Owner)
     {
         CheckTenant(location);
         var rules = UrlRules.Read(configuration);
-        var options = configuration.GetSection(ImageServingOptions.Section).Get<ImageServingOptions>() ?? new();
-        var sources = configuration.GetSection(SourceOptions.Section).Get<SourceOptions>() ?? new();
+        var options = configuration.GetSection(ImageServingOptions.Section).Read<ImageServingOptions>() ?? new();
+        var sources = configuration.GetSection(SourceOptions.Section).Read<SourceOptions>() ?? new();
         if (ServerDialects.Check(options) is { } error) throw new InvalidDataException($"Pictures:{error}");
         var target = location.Target;
         name ??= options is { Dialect: "", Dialects: [] } ? FindByPath(target) : null;
