@@ -98,6 +98,19 @@ install_hevc() {
   install_missing
 }
 
+# MinIO enforces S3 access policies, which Swift does not. Debian has no package of it.
+install_minio() {
+  local folder=/var/cache/millrace/minio
+  [ "$(id -u)" = 0 ] || [ -e "$folder/installed" ] || folder=${XDG_CACHE_HOME:-$HOME/.cache}/millrace/minio
+  [ ! -e "$folder/installed" ] || return 0
+  command -v micromamba >/dev/null || die "micromamba is missing. The tests need it to install MinIO from conda-forge.
+Install it from https://mamba.readthedocs.io. With sudo, pass your PATH on: sudo env \"PATH=\$PATH\" ./dev …"
+  say "installing MinIO in $folder"
+  rm -rf "$folder"
+  micromamba create -y -q -p "$folder" -c conda-forge minio-server minio-client
+  touch "$folder/installed"
+}
+
 # Any version of npm can download the model.
 face_model() { want npm nodejs npm; install_missing; packaging/face-model; }
 optional_face_model() {
@@ -108,7 +121,7 @@ engines() {
   want_python; want_sandbox; want_native; want_valgrind; want_encoders; want_engines; want_postgres; want_swift; want_browser
   want_proxies; want_thumbor; want_clock; want_renderers; want_imagemagick; want curl curl; want openssl openssl; want pgrep procps
   want exiftool libimage-exiftool-perl; want exiv2 exiv2; want ffmpeg ffmpeg; want jq jq; want_linters
-  install_missing; install_hevc; fetch_swift
+  install_missing; install_hevc; fetch_swift; install_minio
 }
 
 # Installs the Node.js packages that the tests use, if their lock file has changed.

@@ -34,6 +34,7 @@ jobs:
         with: { global-json-file: global.json }
       - uses: actions/setup-node@v4
         with: { node-version: 22 }
+      - uses: mamba-org/setup-micromamba@v2
       - run: sudo --preserve-env=DOTNET_ROOT env "PATH=$PATH" sh -c '${{ matrix.command }}'
       - uses: actions/upload-artifact@v4
         if: failure()

@@ -32,7 +32,7 @@ internal static class SwiftPackage
 
     private static string Cache(string folder) => Path.Combine(folder, "millrace", "swift");
 
-    private static string UserCache() => Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { Length: > 0 } set
+    public static string UserCache() => Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { Length: > 0 } set
         ? set
         : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
 

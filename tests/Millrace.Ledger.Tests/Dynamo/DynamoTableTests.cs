@@ -3,6 +3,7 @@ using Amazon.DynamoDBv2;
 using Amazon.DynamoDBv2.Model;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Time.Testing;
 using Millrace.Configuration;
 using Millrace.Contracts.Usage;
 using Millrace.Core.Usage;
@@ -139,6 +140,32 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
 
         await Wait.UntilAsync(() => health.Unready is null, "the ledger is ready");
         await start.StopAsync(CancellationToken.None);
+    }
+
+    [Fact]
+    public async Task Start_WhenTheStoreHangs_ContinuesAfter30Seconds()
+    {
+        var resumed = new TaskCompletionSource();
+        await using var proxy = await DynamoProxy.OpenAsync((await dynalite.ServerAsync()).Endpoint, async call =>
+        {
+            await resumed.Task.WaitAsync(call.Context.RequestAborted);
+            await call.RelayAsync();
+        });
+        var options = await dynalite.OptionsAsync() with { Endpoint = proxy.Endpoint, TriesMax = 20 };
+        using var ledger = SharedDynalite.Open(options);
+        var (health, time) = (new LedgerHealth(), new FakeTimeProvider());
+        using var check = new DynamoStartupCheck(
+            ledger, health, Options.Create(options), time, NullLogger<DynamoStartupCheck>.Instance);
+
+        var starting = check.StartAsync(Cancel);
+        Assert.False(starting.IsCompleted);
+        time.Advance(TimeSpan.FromSeconds(30));
+        await starting.WaitAsync(Wait.DefaultTimeout, Cancel);
+
+        Assert.NotNull(health.Unready);
+        resumed.SetResult();
+        await Wait.UntilAsync(() => health.Unready is null, "the ledger is ready");
+        await check.StopAsync(Cancel);
     }
 
     [Fact]

@@ -37,6 +37,21 @@ public sealed class S3ProbeTests(SharedSwift swift)
     }
 
     [Fact]
+    public async Task Check_WhenMissingObjectsAreForbidden_NamesThePermission()
+    {
+        var options = await swift.OptionsAsync();
+        await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, (context, proxy) =>
+            HttpMethods.IsHead(context.Request.Method)
+                ? RespondAsync(context, StatusCodes.Status403Forbidden)
+                : proxy.PassAsync(context));
+        using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
+
+        var error = await Assert.ThrowsAsync<ObjectStoreException>(() => store.CheckAsync(CancellationToken.None));
+
+        Assert.Contains("s3:ListBucket", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Check_WhenCreatesAreNotAtomic_Throws()
     {
         var options = await swift.OptionsAsync() with { AllowRacingCreates = false };

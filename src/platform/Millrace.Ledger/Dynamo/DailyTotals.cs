@@ -10,7 +10,8 @@ namespace Millrace.Ledger.Dynamo;
 /// watermark before it reads rows, and a writer reads the watermark after it has stored rows. So either the update sees
 /// the row, or the writer resets the index item, which discards the totals and fails the update's conditional write.
 /// </summary>
-internal sealed class DailyTotals(DynamoReader reader, DynamoWriter writer, DynamoLedgerOptions options)
+internal sealed class DailyTotals(
+    DynamoReader reader, DynamoWriter writer, CheckpointArchive archive, DynamoLedgerOptions options)
 {
     private const int HoursPerDay = 24;
     private const int TokenLength = 16;
@@ -31,15 +32,19 @@ internal sealed class DailyTotals(DynamoReader reader, DynamoWriter writer, Dyna
         }
     }
 
-    /// <summary>Runs the current hour's update for each index shard that no other process has claimed.</summary>
+    /// <summary>
+    /// Runs the current hour's update for each index shard that no other process has claimed. The process that claims
+    /// the first shard also archives checkpoints.
+    /// </summary>
     /// <exception cref="UsageLedgerException">A request failed. A later update completes the shard.</exception>
     public async Task UpdateAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
         var hour = UsagePeriods.Floor(now - Delay, TimeSpan.FromHours(1));
         for (var shard = 0; shard < DynamoItems.TenantShards; shard++)
         {
-            if (await TryAdvanceWatermarkAsync(shard, MinuteRange.ToMinuteNumber(hour), cancellationToken))
-                await UpdateShardAsync(shard, hour, cancellationToken);
+            if (!await TryAdvanceWatermarkAsync(shard, MinuteRange.ToMinuteNumber(hour), cancellationToken)) continue;
+            await UpdateShardAsync(shard, hour, cancellationToken);
+            if (shard == 0) await archive.MoveEndedAsync(MinuteRange.ToMinuteNumber(hour), cancellationToken);
         }
     }
 

@@ -14,7 +14,7 @@ internal static partial class DynamoItems
     public const string Partition = "pk";
     public const string Sort = "sk";
 
-    /// <summary>The partition key shared by all epoch checkpoints.</summary>
+    /// <summary>The partition key of the epoch checkpoints that are not archived.</summary>
     public const string Epochs = "e";
 
     /// <summary>

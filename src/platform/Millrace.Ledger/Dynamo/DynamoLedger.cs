@@ -4,6 +4,7 @@ using Amazon.DynamoDBv2;
 using Amazon.DynamoDBv2.Model;
 using Amazon.Runtime;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Objects;
 using Millrace.Core.Retries;
 using Millrace.Core.Usage;
 
@@ -24,6 +25,7 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
     private readonly DynamoTable _table;
     private readonly DynamoWriter _writes;
     private readonly DynamoReader _reads;
+    private readonly CheckpointArchive _archive;
     private volatile bool _isTableVerified;
 
     /// <summary>Creates the ledger without sending any requests.</summary>
@@ -31,19 +33,21 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
     /// <param name="credentials">
     /// The credentials, or null to use the SDK's default chain (environment, credential files, instance role).
     /// </param>
+    /// <param name="findStore">Returns the store whose raw usage shows that a missing table is a mistake.</param>
     public DynamoLedger(
         IOptions<DynamoLedgerOptions> options, LedgerMetrics metrics, TimeProvider time, int seed,
-        AWSCredentials? credentials = null)
+        AWSCredentials? credentials = null, Func<IObjectStore?>? findStore = null)
     {
         _options = options.Value;
         _client = DynamoClientFactory.Create(_options, credentials);
         var retries = new StoreRetryPolicy(
             new RetrySettings(_options.TryTimeout, _options.RetryDelay, _options.TriesMax), DynamoFailure.Classify,
             metrics.RecordRetry, time, new Jitter(new Random(seed)));
-        _table = new DynamoTable(_client, retries, _options, time);
+        _table = new DynamoTable(_client, retries, _options, time, findStore);
         _reads = new DynamoReader(_client, retries, _options);
         _writes = new DynamoWriter(_client, _reads, retries, _options);
-        Totals = new DailyTotals(_reads, _writes, _options);
+        _archive = new CheckpointArchive(_reads, _writes);
+        Totals = new DailyTotals(_reads, _writes, _archive, _options);
     }
 
     internal DailyTotals Totals { get; }
@@ -115,19 +119,13 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
         IsRecorder = true;
     }
 
-    public async IAsyncEnumerable<UsageEpoch> ListEpochsAsync(
-        DateTimeOffset endedAfter, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        await foreach (var item in _reads.ListEpochsAsync(cancellationToken))
-        {
-            var epoch = DynamoItems.ToEpoch(item);
-            if (!epoch.HasEnded || epoch.Reaches >= endedAfter) yield return epoch;
-        }
-    }
+    public IAsyncEnumerable<UsageEpoch> ListEpochsAsync(
+        DateTimeOffset endedAfter, CancellationToken cancellationToken) =>
+        _archive.ListAllAsync(endedAfter, cancellationToken);
 
     public void Dispose() => _client.Dispose();
 
-    private async Task EnsureTableAsync(CancellationToken cancellationToken)
+    internal async Task EnsureTableAsync(CancellationToken cancellationToken)
     {
         if (await CheckAsync(cancellationToken) is { } misfit) throw new UsageLedgerException(misfit);
     }

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
+using Millrace.Core.Objects;
 using Millrace.Core.Usage;
 
 namespace Millrace.Ledger.Dynamo;
@@ -21,7 +22,7 @@ public static class DynamoLedgerServices
         services.AddSingleton(provider => new DynamoLedger(
             provider.GetRequiredService<IOptions<DynamoLedgerOptions>>(),
             provider.GetRequiredService<LedgerMetrics>(), provider.GetRequiredService<TimeProvider>(),
-            RandomNumberGenerator.GetInt32(int.MaxValue)));
+            RandomNumberGenerator.GetInt32(int.MaxValue), findStore: provider.GetService<IObjectStore>));
         services.AddHostedService<DynamoStartupCheck>();
         services.AddHostedService<DailyTotalsUpdater>();
         return services;

@@ -13,6 +13,7 @@ internal sealed class DynamoReader(AmazonDynamoDBClient client, StoreRetryPolicy
 
     private const string All = "pk = :pk";
     private const string One = "pk = :pk AND sk = :sk";
+    private const string From = "pk = :pk AND sk >= :sk";
     private const string Between = "pk = :pk AND sk BETWEEN :from AND :until";
 
     /// <summary>
@@ -83,11 +84,21 @@ internal sealed class DynamoReader(AmazonDynamoDBClient client, StoreRetryPolicy
     }
 
     /// <summary>
-    /// Lists all epoch checkpoints. Uses eventually consistent reads, which is safe because a stale checkpoint only
+    /// Lists the current checkpoints. Uses eventually consistent reads, which is safe because a stale checkpoint only
     /// understates the progress.
     /// </summary>
     public IAsyncEnumerable<Dictionary<string, AttributeValue>> ListEpochsAsync(CancellationToken cancellationToken) =>
         QueryItemsAsync(CreateRequest(DynamoItems.Epochs, All), "list epochs", cancellationToken);
+
+    /// <summary>Lists the archived checkpoints of the epochs that ended in a given minute or later.</summary>
+    public IAsyncEnumerable<Dictionary<string, AttributeValue>> ListArchivedEpochsAsync(
+        DateTimeOffset from, CancellationToken cancellationToken)
+    {
+        var request = CreateRequest(DynamoItems.ArchivedEpochs, From);
+        request.ConsistentRead = true;
+        request.ExpressionAttributeValues[":sk"] = ToAttribute(DynamoItems.GetArchiveSortKeyPrefix(from));
+        return QueryItemsAsync(request, "list epochs", cancellationToken);
+    }
 
     private async IAsyncEnumerable<Dictionary<string, AttributeValue>> QueryItemsAsync(
         QueryRequest request, string what, [EnumeratorCancellation] CancellationToken cancellationToken)

@@ -1,56 +1,31 @@
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Configuration;
 using Millrace.Core.Usage;
 
 namespace Millrace.Ledger.Dynamo;
 
-/// <summary>
-/// Checks the ledger table at startup. A misconfigured table prevents startup. If the database is unreachable, the
-/// check is retried in the background and <see cref="LedgerHealth"/> reports the ledger as not ready.
-/// </summary>
+/// <summary>Checks the table at startup, and reports the result in <see cref="LedgerHealth"/>.</summary>
 internal sealed partial class DynamoStartupCheck(
     DynamoLedger ledger, LedgerHealth health, IOptions<DynamoLedgerOptions> options, TimeProvider time,
-    ILogger<DynamoStartupCheck> logger) : BackgroundService
+    ILogger<DynamoStartupCheck> logger) : StartupCheck<UsageLedgerException>(options.Value.ProbeInterval, time)
 {
-    /// <inheritdoc/>
-    /// <exception cref="UsageLedgerException">
-    /// The table is misconfigured, or the database rejected the request.
-    /// </exception>
-    public override async Task StartAsync(CancellationToken cancellationToken)
+    protected override Task CheckAsync(CancellationToken cancellationToken) =>
+        ledger.EnsureTableAsync(cancellationToken);
+
+    protected override bool IsTransient(UsageLedgerException exception) =>
+        DynamoFailure.IsTransient(exception.InnerException);
+
+    protected override void OnNotReady(string reason)
     {
-        if (!await TryCheckAsync(refuse: true, cancellationToken)) await base.StartAsync(cancellationToken);
+        if (health.Unready != reason) LogUnready(reason);
+        health.Unready = reason;
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override void OnRecovered()
     {
-        try
-        {
-            do await Task.Delay(options.Value.ProbeInterval, time, stoppingToken);
-            while (!await TryCheckAsync(refuse: false, stoppingToken));
-            LogFound(options.Value.Table);
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // The host is stopping.
-        }
-    }
-
-    private async Task<bool> TryCheckAsync(bool refuse, CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (await ledger.CheckAsync(cancellationToken) is { } misfit) throw new UsageLedgerException(misfit);
-            health.Unready = null;
-            return true;
-        }
-        catch (UsageLedgerException exception) when (
-            !refuse || DynamoFailure.IsTransient(exception.InnerException))
-        {
-            if (health.Unready != exception.Message) LogUnready(exception.Message);
-            health.Unready = exception.Message;
-            return false;
-        }
+        health.Unready = null;
+        LogFound(options.Value.Table);
     }
 
     [LoggerMessage(8510, LogLevel.Error, "The usage ledger is not ready; retrying in the background. {Reason}")]

@@ -1,6 +1,8 @@
 using System.Globalization;
 using Amazon.DynamoDBv2;
 using Amazon.DynamoDBv2.Model;
+using Millrace.Configuration;
+using Millrace.Core.Objects;
 using Millrace.Core.Retries;
 using Millrace.Core.Usage;
 
@@ -8,7 +10,8 @@ namespace Millrace.Ledger.Dynamo;
 
 /// <summary>Creates and validates the ledger table.</summary>
 internal sealed class DynamoTable(
-    AmazonDynamoDBClient client, StoreRetryPolicy tries, DynamoLedgerOptions options, TimeProvider time)
+    AmazonDynamoDBClient client, StoreRetryPolicy tries, DynamoLedgerOptions options, TimeProvider time,
+    Func<IObjectStore?>? findStore)
 {
     /// <summary>Validates the table, creates it if it is missing, and waits until it is active.</summary>
     /// <returns>Null if the table is usable; otherwise, a message that describes the configuration error.</returns>
@@ -19,7 +22,8 @@ internal sealed class DynamoTable(
         while (true)
         {
             var table = await DescribeAsync(cancellationToken);
-            if ((table is null ? GetMissingTableError() : ValidateKeySchema(table)) is { } misfit) return misfit;
+            var error = table is null ? await GetMissingTableErrorAsync(cancellationToken) : ValidateKeySchema(table);
+            if (error is not null) return error;
             if (table is null) await CreateAsync(cancellationToken);
             else if (table.TableStatus == TableStatus.ACTIVE || table.TableStatus == TableStatus.UPDATING) return null;
             if (time.GetElapsedTime(began) >= options.CreateTimeout) throw CreateTimeoutException();
@@ -65,10 +69,36 @@ internal sealed class DynamoTable(
         }
     }
 
-    private string? GetMissingTableError() => options.CreateTable
-        ? null
-        : $"The table '{options.Table}' does not exist. Create it with the string keys pk and sk, or set "
-            + "Ledger:Dynamo:CreateTable to true.";
+    private async Task<string?> GetMissingTableErrorAsync(CancellationToken cancellationToken)
+    {
+        // Release 0.3 ignored the environment's region. An empty table would reset the usage history and the budgets.
+        var region = AwsRegions.Resolve(options.Region);
+        if (options.Region is null && region != AwsRegions.Default && await HasUsageAsync(cancellationToken))
+        {
+            return $"The table '{options.Table}' does not exist in {region}, the region from AWS_REGION or "
+                + "AWS_DEFAULT_REGION, but the object store already has usage. Set Ledger:Dynamo:Region to the "
+                + $"table's region (release 0.3 used {AwsRegions.Default}), or to {region} to start an empty ledger.";
+        }
+        return options.CreateTable
+            ? null
+            : $"The table '{options.Table}' does not exist. Create it with the string keys pk and sk, or set "
+                + "Ledger:Dynamo:CreateTable to true.";
+    }
+
+    private async Task<bool> HasUsageAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return findStore?.Invoke() is { } store
+                && await store.ListAsync(UsageKeys.Raw, null, cancellationToken).AnyAsync(cancellationToken);
+        }
+        catch (ObjectStoreException exception)
+        {
+            throw new UsageLedgerException(
+                $"The table '{options.Table}' does not exist. Without Ledger:Dynamo:Region, it is created only after "
+                + $"the object store has been checked for earlier usage. {exception.Message}", exception);
+        }
+    }
 
     // The inner IOException marks the failure as transient.
     private UsageLedgerException CreateTimeoutException() => new(

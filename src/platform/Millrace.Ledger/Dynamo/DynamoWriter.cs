@@ -102,10 +102,15 @@ internal sealed class DynamoWriter(
         return Parallel.ForEachAsync(chunks, parallel, async (chunk, token) => await put(chunk, token));
     }
 
-    private async Task PutAsync(
-        IEnumerable<Dictionary<string, AttributeValue>> items, CancellationToken cancellationToken)
+    /// <summary>Stores up to <see cref="ItemsMax"/> items.</summary>
+    public Task PutAsync(IEnumerable<Dictionary<string, AttributeValue>> items, CancellationToken cancellationToken) =>
+        WriteAsync(items.Select(item => new WriteRequest(new PutRequest(item))), cancellationToken);
+
+    /// <summary>Stores or deletes up to <see cref="ItemsMax"/> items.</summary>
+    public async Task WriteAsync(IEnumerable<WriteRequest> requests, CancellationToken cancellationToken)
     {
-        var left = items.Select(item => new WriteRequest(new PutRequest(item))).ToList();
+        var left = requests.ToList();
+        if (left.Count == 0) return;
         await tries.RunAsync("store a batch", TryAsync, cancellationToken);
 
         async Task<AttemptProgress> TryAsync(InactivityTimeout silence)

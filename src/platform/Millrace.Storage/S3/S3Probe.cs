@@ -26,6 +26,7 @@ internal sealed class S3Probe(
         await tries.RunAsync("access the bucket", FindBucketAsync, cancellationToken);
 
         var name = CreateProbeKey();
+        await tries.RunAsync("look up a test object", silence => ExistsAsync(name, silence), cancellationToken);
         await tries.RunAsync("put a test object", silence => CreateAsync(name, "first", silence), cancellationToken);
         if (await tries.RunAsync(
             "put a test object", silence => CreateAsync(name, "second", silence), cancellationToken))
@@ -56,8 +57,8 @@ internal sealed class S3Probe(
     {
         try
         {
-            await client.ListObjectsV2Async(
-                new ListObjectsV2Request { BucketName = options.Bucket, MaxKeys = 1 }, silence.Token);
+            var list = new ListObjectsV2Request { BucketName = options.Bucket, Prefix = options.Prefix, MaxKeys = 1 };
+            await client.ListObjectsV2Async(list, silence.Token);
             return true;
         }
         catch (AmazonS3Exception exception) when (exception.StatusCode == HttpStatusCode.NotFound)
@@ -68,7 +69,28 @@ internal sealed class S3Probe(
             exception.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized)
         {
             throw CreateBucketException(
-                $"denied access ({exception.ErrorCode}). Check the credentials and their permissions.", exception);
+                $"denied access ({exception.ErrorCode}). Check the credentials and their permissions. Listing the "
+                + $"prefix '{options.Prefix}' needs s3:ListBucket.", exception);
+        }
+    }
+
+    // Without permission to list a key, a store reports a missing object as forbidden, and every job would fail.
+    private async Task<bool> ExistsAsync(string name, InactivityTimeout silence)
+    {
+        try
+        {
+            await client.GetObjectMetadataAsync(options.Bucket, name, silence.Token);
+            return true;
+        }
+        catch (AmazonS3Exception exception) when (S3Failure.IsNotFound(exception))
+        {
+            return false;
+        }
+        catch (AmazonS3Exception exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
+        {
+            throw CreateBucketException(
+                "denied access to a missing object. Allow s3:GetObject, and s3:ListBucket without a condition.",
+                exception);
         }
     }
 

@@ -68,7 +68,10 @@ internal sealed partial class SourceReader(ReportSources sources, TimeSpan timeo
         CancellationToken cancellationToken) => ReadAsync($"The usage ledger of region {region.Region}", async token =>
         {
             var ledger = GetLedger(region);
-            var epochs = await ledger.ListEpochsAsync(from, token).ToListAsync(token);
+
+            // Each restart leaves an ended epoch. They affect the freshness only if no recorder is running.
+            var epochs = await ledger.ListEpochsAsync(time.GetUtcNow(), token).ToListAsync(token);
+            if (epochs.Count == 0) epochs = await ledger.ListEpochsAsync(from, token).ToListAsync(token);
             await foreach (var sum in query(ledger, token)) add(sum);
             return UsageFreshness.Compute(epochs, time.GetUtcNow());
         }, cancellationToken);
