@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 
@@ -29,6 +30,12 @@ public readonly record struct FormatChoices(
     bool ProgressiveJpeg, bool InterlacedPng, Subsampling JpegSubsampling, Subsampling AvifSubsampling,
     WebpCompression Webp)
 {
+    /// <summary>
+    /// Whether <see cref="ProgressiveJpeg"/> is only the dialect's default, so that a smaller baseline source may
+    /// replace the result. Cache keys omit it, so that they match the entries of earlier releases.
+    /// </summary>
+    [JsonIgnore] public bool AllowsBaselineSource { get; init; }
+
     /// <summary>The effort for WebP output, from 0 to 9, or null for the encoder's default.</summary>
     public int? WebpEffort { get; init; }
 

@@ -126,7 +126,9 @@ public sealed record ImageUrl
         var resolved = Layout is null ? this : this with { Transform = Layout.Resolve(Transform, source) };
         var transform = resolved.ResolveFormat(accept, source);
         transform = Bound?.Apply(transform, source) ?? transform;
-        return MayKeepFormat(transform, source.Format) ? UnchangedSource.Allow(transform, source) : transform;
+        return MayKeepFormat(transform, source.Format)
+            ? UnchangedSource.Allow(transform, source, Choices.AllowsBaselineSource)
+            : transform;
     }
 
     /// <summary>Returns an error if the result for a source would exceed <see cref="Bound"/>.</summary>

@@ -13,6 +13,7 @@ public sealed class SourceReuseTests(Kernels kernels)
     [Theory]
     [InlineData(MagickFormat.Jpeg, "")]
     [InlineData(MagickFormat.Jpeg, "width=5000&format=jpeg&quality=90&metadata=copyright")]
+    [InlineData(MagickFormat.Jpeg, "format=jpeg&progressive=true&or-source=true")]
     [InlineData(MagickFormat.Pjpeg, "format=webp&or-source=true")]
     [InlineData(MagickFormat.WebP, "format=webp")]
     [InlineData(MagickFormat.Png8, "format=jpeg&quality=100&or-source=true")]

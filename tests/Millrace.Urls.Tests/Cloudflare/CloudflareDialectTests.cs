@@ -48,8 +48,9 @@ public sealed class CloudflareDialectTests
 
     [Theory]
     [InlineData("f=auto", "image/webp", "format=webp&quality=85&or-source=true")]
-    [InlineData("f=auto", "*/*", "format=jpeg&quality=85&progressive=true")]
-    [InlineData("q=low", "image/webp", "format=jpeg&quality=50&progressive=true")]
+    [InlineData("f=auto", "*/*", "format=jpeg&quality=85&progressive=true&or-source=true")]
+    [InlineData("q=low", "image/webp", "format=jpeg&quality=50&progressive=true&or-source=true")]
+    [InlineData("f=jpeg", "", "format=jpeg&quality=85&progressive=true")]
     [InlineData("f=baseline-jpeg", "", "format=jpeg&quality=85")]
     [InlineData("f=webp,q=100", "", "format=webp&lossless=true")]
     public void Resolve_SelectsTheEncoding(string options, string accept, string query) => Assert.Equal(

@@ -83,6 +83,10 @@ public sealed class ThumborSizeTests
         Assert.Equal("width=300&height=200&fit=fill&format=jpeg&progressive=true",
             Read("300x200").ResolveFor(1_502, 1_000).ToString());
 
+    [Fact]
+    public void FitIn_WithASmallerImage_AllowsTheSource() =>
+        Assert.True(Read("fit-in/1000x1000").ResolveFor(300, 200).OrSource);
+
     // A crop area would disable shrink-on-load and the JPEG fast path.
     [Fact]
     public void Thumbnail_OfAnUprightJpeg_NeedsNoCropArea() =>

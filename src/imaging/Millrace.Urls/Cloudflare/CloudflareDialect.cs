@@ -111,6 +111,7 @@ public sealed class CloudflareDialect : IUrlDialect
             Choices = rules.Choices with
             {
                 ProgressiveJpeg = draft.FormatName != "baseline-jpeg",
+                AllowsBaselineSource = true,
                 Webp = transform.Quality == 100 ? WebpCompression.Lossless : WebpCompression.Lossy,
             },
             IgnoredOptions = draft.Ignored,

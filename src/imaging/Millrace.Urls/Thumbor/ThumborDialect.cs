@@ -121,7 +121,7 @@ public sealed class ThumborDialect : IUrlDialect
             Format = draft.Format,
             Negotiable = negotiable,
             PreferredFormats = rules.PreferredFormats,
-            Choices = rules.Choices with { ProgressiveJpeg = true },
+            Choices = rules.Choices with { ProgressiveJpeg = true, AllowsBaselineSource = true },
             WatermarkSources = watermarks.Count > 0 ? watermarks : null,
             MaxAge = draft.MaxAge,
             ExpiresAt = draft.ExpiresAt,
