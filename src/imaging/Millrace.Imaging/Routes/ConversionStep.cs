@@ -45,7 +45,7 @@ public enum StepTraits
     /// <summary>The chroma can be subsampled while the image is scaled.</summary>
     SubsamplesEarly = 2,
 
-    /// <summary>The step adds no colors, so the palette of a GIF can be used again.</summary>
+    /// <summary>The step at most blends neighboring colors, so a GIF can keep its palette.</summary>
     KeepsPalette = 4,
 
     /// <summary>The step works on 16-bit samples, including PQ and HLG.</summary>

@@ -28,19 +28,22 @@ internal sealed class FilterTaps
     /// <param name="side">The number of samples and coefficients per block on this axis, 1 to 8.</param>
     /// <param name="origin">The start of the first output sample, in source samples.</param>
     /// <param name="step">The number of source samples per output sample. A negative value reverses the axis.</param>
-    /// <param name="length">The number of output samples.</param>
-    public FilterTaps(Range source, int side, double origin, double step, int length)
+    /// <param name="extent">The number of output samples. A fraction is the part of the last one in the image.</param>
+    public FilterTaps(Range source, int side, double origin, double step, double extent)
     {
+        var length = (int)Math.Ceiling(extent);
         var (scale, first, last) = (Math.Max(1, Math.Abs(step)), source.Start.Value, source.End.Value - 1);
         // Without scaling and shifting, every weight except the central one is 0.
         var reach = Math.Abs(step) == 1 && double.IsInteger(origin) ? 0 : Lobes * scale;
+        var lastCenter = reach == 0 ? 0.5 : (extent - (length - 1)) / 2;
         var window = new float[(int)Math.Ceiling(2 * Lobes * scale) + 1];
         IsReversed = step < 0;
         _stride = Math.Min(last - first + 1, window.Length) + (2 * (side - 1));
         (_ranges, _weights) = (new (int, int)[length], new float[(length * _stride) + SideMax]);
         for (var i = 0; i < length; i++)
         {
-            var center = origin + (((IsReversed ? length - 1 - i : i) + 0.5) * step) - 0.5;
+            var index = IsReversed ? length - 1 - i : i;
+            var center = origin + ((index + (index == length - 1 ? lastCenter : 0.5)) * step) - 0.5;
             var (start, end) = ((int)Math.Ceiling(center - reach), (int)Math.Floor(center + reach));
             var samples = window.AsSpan(0, end - start + 1);
             var sum = ComputeWeights(Table, samples, (float)((start - center) / scale), (float)(1 / scale));

@@ -48,10 +48,11 @@ internal readonly record struct ScaleAxis(int From, int Length, bool IsReversed)
     /// <param name="sampling">The number of output pixels per output sample.</param>
     public FilterTaps Taps(int side, double density, int sampling)
     {
+        sampling = Math.Min(sampling, Kept.Length);
         var origin = From + (IsReversed ? Length - (Kept.Start * Ratio) : Kept.Start * Ratio);
         var step = (IsReversed ? -sampling : sampling) * Ratio;
         var samples = (int)(From * density)..(int)Math.Ceiling((From + Length) * density);
-        return new FilterTaps(samples, side, origin * density, step * density, (Kept.Length + sampling - 1) / sampling);
+        return new FilterTaps(samples, side, origin * density, step * density, (double)Kept.Length / sampling);
     }
 
     private static ScaleAxis Locate(int stored, int start, int length, bool isReversed) =>

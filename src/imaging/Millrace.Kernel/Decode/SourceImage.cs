@@ -22,6 +22,7 @@ internal sealed class SourceImage : IDisposable
     private readonly ImageHeader _header;
     private readonly double _scale;
     private readonly DecodeCache? _pixels;
+    private readonly bool _scalesWebp;
     private Image? _opened;
 
     private SourceImage(
@@ -39,6 +40,7 @@ internal sealed class SourceImage : IDisposable
         IsToneMapped = NeedsTransform && Colors.GetHdrCoding(opened) is not null;
         IsHighBitDepth = keepsHdr || HighBitDepth.IsPreserved(opened, header.Format, transform);
         HasAlpha = opened.HasAlpha();
+        _scalesWebp = header.Format == ImageFormat.Webp && CanAverageOnLoad(transform);
         PixelBytes = opened.Bands * GetSampleSize(opened.Format);
         var (width, height) = scale == 1 ? (opened.Width, opened.Height / Frames) : (header.Width, header.Height);
         (Width, Height) = IsTransposed ? (height, width) : (width, height);
@@ -161,12 +163,15 @@ internal sealed class SourceImage : IDisposable
         _encoded.Dispose();
     }
 
-    // The JPEG decoder shrinks by integer factors, and the WebP decoder by any factor. Animated WebP is not scaled on
-    // load because that would blend its frames.
+    // libwebp's scaler would blend the frames of an animation, and mix in the colors of invisible pixels.
+    private bool CanAverageOnLoad(Transform transform) =>
+        Frames == 1 && !HasAlpha && transform.Interpolation != Interpolation.Nearest;
+
+    // The JPEG decoder shrinks by integer factors, and the WebP decoder by any factor.
     private double GetLoadScale(int width, int height)
     {
         if (IsPageSelection) return 1;
-        if (_header.Format != ImageFormat.Webp || Frames > 1)
+        if (!_scalesWebp)
         {
             return _header.Lossless
                 ? 1

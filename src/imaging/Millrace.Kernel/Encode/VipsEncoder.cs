@@ -1,6 +1,5 @@
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Heif;
-using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Decode;
 using Millrace.Kernel.Pixels;
@@ -30,13 +29,9 @@ internal static class VipsEncoder
             ImageFormat.Jpeg => EncodeJpeg(image, transform, quality, effort, keep),
             ImageFormat.Png when picture.Frames > 1 => AnimatedPng.Encode(image, picture.Frames, effort, keep),
             ImageFormat.Png => EncodePng(image, transform, effort, keep),
-            ImageFormat.Webp => image.WebpsaveBuffer(
-                q: quality, lossless: transform.Lossless, nearLossless: transform.NearLossless && !transform.Lossless,
-                effort: EncodingDefaults.WebpEffort(effort), keep: keep),
+            ImageFormat.Webp => EncodeWebp(picture, transform, effort, keep),
             ImageFormat.Avif => EncodeAvif(image, transform, effort, keep),
-            ImageFormat.Gif => image.GifsaveBuffer(
-                effort: EncodingDefaults.GifEffort(effort), interlace: transform.Progressive,
-                reuse: ConversionSteps.AllHave(StepTraits.KeepsPalette, transform, picture.Plan), keep: keep),
+            ImageFormat.Gif => GifEncoder.Encode(picture, transform, effort, keep),
             ImageFormat.Tiff => EncodeTiff(image, keep),
             ImageFormat.Heic => HeicEncoder.Encode(
                 RawImage.From(image, keep), transform.Lossless ? null : quality,
@@ -65,6 +60,18 @@ internal static class VipsEncoder
             compression: Enums.ForeignTiffCompression.Deflate, predictor: Enums.ForeignTiffPredictor.Horizontal,
             keep: keep);
         return keep.HasFlag(Enums.ForeignKeep.Exif) ? SourceMetadata.ReadNotices(image).Exif.AddTo(tiff) : tiff;
+    }
+
+    private static byte[] EncodeWebp(WorkingImage picture, Transform transform, int effort, Enums.ForeignKeep keep)
+    {
+        using var prepared = picture.Frames > 1 && transform is { Lossless: false, NearLossless: false }
+            ? SlowChanges.Accumulate(picture, transform.Quality!.Value)
+            : null;
+        var webp = (prepared ?? picture).Image.WebpsaveBuffer(
+            q: transform.Quality, lossless: transform.Lossless, effort: EncodingDefaults.WebpEffort(effort),
+            nearLossless: transform.NearLossless && !transform.Lossless, keep: keep);
+        if (picture.Frames > 1) WebpWriter.DeclareTransparentBorder(webp);
+        return webp;
     }
 
     private static byte[] EncodeAvif(Image image, Transform transform, int effort, Enums.ForeignKeep keep)

@@ -59,6 +59,23 @@ internal static class WebpWriter
         return Wrap([.. chunks], width, height, Features.Animation, notices);
     }
 
+    /// <summary>
+    /// Sets the alpha flag of an animation whose first frame does not cover the canvas. libwebp crops a transparent
+    /// border without setting the flag, and some decoders then show the border in black.
+    /// </summary>
+    public static void DeclareTransparentBorder(Span<byte> webp)
+    {
+        const int FeaturesAt = 20, CanvasSizeAt = 24, FrameSizeAt = 14, SizeBytes = 6;
+        for (var at = RiffHeader; at < webp.Length;
+            at += 8 + ((BinaryPrimitives.ReadInt32LittleEndian(webp[(at + 4)..]) + 1) & ~1))
+        {
+            if (!webp[at..].StartsWith("ANMF"u8)) continue;
+            if (!webp[(at + FrameSizeAt)..].StartsWith(webp.Slice(CanvasSizeAt, SizeBytes)))
+                webp[FeaturesAt] |= (byte)Features.Alpha;
+            return;
+        }
+    }
+
     // Returns the VP8 chunk.
     private static byte[]? EncodeFrame(PlanarImage image, int quality)
     {

@@ -56,6 +56,9 @@ internal sealed class WorkingImage : IDisposable
     /// <summary>Whether the image has been downscaled.</summary>
     public bool IsDownscaled => Math.Abs(FromSource.GetDeterminant()) < 1;
 
+    /// <summary>Whether a pixel has another size than in the source image, along either axis.</summary>
+    public bool IsScaled => Vector2.Abs(Vector2.TransformNormal(Vector2.One, FromSource)) != Vector2.One;
+
     /// <summary>The dimensions of the source image after orientation is applied.</summary>
     public (int Width, int Height) SourceSize { get; init; }
 
