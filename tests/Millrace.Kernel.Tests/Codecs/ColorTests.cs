@@ -81,7 +81,10 @@ public sealed class ColorTests(Kernels kernels)
 
         using var decoded = new MagickImage(result.Bytes);
         if (decoded.GetColorProfile() is { } profile)
+        {
             Assert.Equal(decoded.ChannelCount < 3 ? "GRAY" : "RGB ", Space(profile));
+            decoded.TransformColorSpace(ColorProfiles.SRGB);
+        }
         var found = Raster.From(decoded);
         if (transform.Contains("ff8000", StringComparison.Ordinal)) ColorAssert.Near(new(255, 128, 0), found[2, 2], 12);
         Assert.InRange(found.Mean(), 40, 200);

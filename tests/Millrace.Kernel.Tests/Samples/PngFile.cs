@@ -91,14 +91,16 @@ internal sealed class PngFile
         return body.ToArray();
     }
 
-    private PngFile AddProfile(byte[]? profile)
+    /// <summary>Returns the body of an iCCP chunk.</summary>
+    public static byte[] CompressProfile(byte[] profile)
     {
-        if (profile is null) return this;
         var body = new MemoryStream();
         body.Write([.. "profile"u8, 0, 0]);
         using (var deflate = new ZLibStream(body, CompressionLevel.Optimal, leaveOpen: true)) deflate.Write(profile);
-        return Add("iCCP", body.ToArray());
+        return body.ToArray();
     }
+
+    private PngFile AddProfile(byte[]? profile) => profile is null ? this : Add("iCCP", CompressProfile(profile));
 
     private PngFile AddPixels(Raster raster, int[] channels, int repeat) =>
         Add("IDAT", Deflated(raster, channels, repeat));

@@ -40,7 +40,7 @@ public readonly record struct Chromaticities(
 /// <param name="Exponent">The exponent for <see cref="TransferCurve.Power"/>; otherwise 1.</param>
 public sealed record ColorDescription(Chromaticities Primaries, TransferCurve Curve, double Exponent = 1)
 {
-    private static readonly ColorDescription Srgb = new(Chromaticities.Srgb, TransferCurve.Srgb);
+    internal static readonly ColorDescription Srgb = new(Chromaticities.Srgb, TransferCurve.Srgb);
 
     // Tolerances for a rounded gamma of 1/2.2 and for chromaticities rounded to two decimal places.
     private const double ExponentTolerance = 0.1;

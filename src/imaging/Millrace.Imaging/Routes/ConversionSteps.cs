@@ -44,6 +44,7 @@ public static class ConversionSteps
         new("crop to the target size", t => t.Gravity != Gravity.Center || t.Centering != Centering.Exact, Neutral),
         new("keep the profile", t => t.Color == ColorPolicy.Keep, Copying & ~ScalesPlanes)
         {
+            Apply = x => x.ConvertRequestedColors(),
             Reason = RouteReason.Metadata,
         },
         new("keep the depth", t => t.KeepsDepth, Copying & ~ScalesPlanes) { Reason = RouteReason.Metadata },

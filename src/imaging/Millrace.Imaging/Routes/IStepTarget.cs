@@ -6,6 +6,8 @@ namespace Millrace.Imaging.Routes;
 /// </summary>
 public interface IStepTarget
 {
+    void ConvertRequestedColors();
+
     void ConvertToGray();
 
     void BlurAreas();

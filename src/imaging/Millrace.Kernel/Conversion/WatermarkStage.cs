@@ -25,7 +25,7 @@ internal static class WatermarkStage
         {
             TiffWarnings.DamageDetected = false;
             var bytes = watermark.IsText ? [] : images[Math.Min(index++, images.Count - 1)];
-            if (Draw(picture, gain, watermark, bytes, request.Transform.Centering, limits) is not { } reason) continue;
+            if (Draw(picture, gain, watermark, bytes, request.Transform, limits) is not { } reason) continue;
             TiffWarnings.DamageDetected = false;
             throw new ImageDecodeException(ConversionFailure.WatermarkUnreadable, reason);
         }
@@ -33,16 +33,16 @@ internal static class WatermarkStage
 
     // Returns the reason for a failure, or null.
     private static string? Draw(
-        WorkingImage picture, GainMapStage? gain, Watermark watermark, byte[] bytes, Centering centering,
+        WorkingImage picture, GainMapStage? gain, Watermark watermark, byte[] bytes, Transform transform,
         ImageLimits limits)
     {
         var check = SourceCheck.Check(bytes, framesUsedMax: 1, limits);
         if (!watermark.IsText && check.Failure is not null) return "Invalid watermark. " + check.Reason;
         try
         {
-            using var overlay = WatermarkLayer.Load(picture, watermark, bytes, check.Header, centering);
+            using var overlay = WatermarkLayer.Load(picture, watermark, bytes, check.Header, transform.Centering);
             if (TiffWarnings.DamageDetected) return DescribeFailure(watermark);
-            WatermarkLayer.Apply(picture, overlay);
+            WatermarkLayer.Apply(picture, overlay, transform.Color);
             gain?.Cover(overlay);
             return null;
         }

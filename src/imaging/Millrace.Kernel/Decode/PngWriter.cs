@@ -83,7 +83,9 @@ internal sealed class PngWriter : IDisposable
 
     private void WriteMetadata(EmbeddedMetadata notes)
     {
-        if (notes.Coding is { } coding) Write("cICP"u8, [coding.Primaries, coding.Transfer, 0, 1]);
+        // Code points below 4 stand for BT.709 or for nothing. An unspecified one would invalidate the whole chunk.
+        if (notes.Coding is var (primaries, transfer))
+            Write("cICP"u8, [primaries < 4 ? (byte)1 : primaries, transfer < 4 ? (byte)1 : transfer, 0, 1]);
         if (notes.Profile is { } profile)
         {
             var at = Begin("iCCP"u8);

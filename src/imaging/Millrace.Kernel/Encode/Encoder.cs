@@ -84,12 +84,12 @@ internal static class Encoder
         EncodedImage EncodeAt(int? level) => EncodeOnce(picture, transform with { Quality = level }, facts);
     }
 
-    // Animations are always written in RGB.
+    // Animations are always written in RGB. Chromium ignores the profile of an animated WebP.
     private static bool CanKeepProfile(WorkingImage picture, Transform transform, ImageFormat format) =>
         transform.Color != ColorPolicy.Keep || !Colors.HasMatchingProfile(picture.Image)
         || (picture.Image.Bands < 3
             ? format.Info().SupportsGrayProfile && picture.Frames == 1
-            : format.Info().SupportsProfile);
+            : format.Info().SupportsProfile && (format != ImageFormat.Webp || picture.Frames == 1));
 
     private static EncodedImage EncodeOnce(WorkingImage picture, Transform transform, RouteFacts facts)
     {

@@ -20,7 +20,7 @@ internal static class Backdrop
     {
         var background = ForFormat(transform.Background ?? Transparent);
         var (area, width, height) = GetCanvas(picture, transform);
-        var fill = GetVisibleFill(picture, transform, width, height);
+        var fill = GetVisibleFill(picture, transform);
         if (fill is { Kind: not FillKind.Color }) picture.Materialize();
         var color = fill is null
             ? background
@@ -42,9 +42,15 @@ internal static class Backdrop
         Color ForFormat(Color each) => format.SupportsAlpha() ? each : CompositeOverWhite(each);
     }
 
-    // An opaque image that covers the canvas hides any fill.
-    private static CanvasFill? GetVisibleFill(WorkingImage picture, Transform transform, int width, int height) =>
-        picture.HasAlpha || (width, height) != (picture.Width, picture.Height) ? transform.Fill : null;
+    /// <summary>Returns false if the image is opaque and covers the canvas.</summary>
+    public static bool IsVisible(WorkingImage picture, Transform transform)
+    {
+        var (_, width, height) = GetCanvas(picture, transform);
+        return picture.HasAlpha || transform.Corners is not null || (width, height) != (picture.Width, picture.Height);
+    }
+
+    private static CanvasFill? GetVisibleFill(WorkingImage picture, Transform transform) =>
+        IsVisible(picture, transform) ? transform.Fill : null;
 
     private static Color CompositeOverWhite(Color color)
     {

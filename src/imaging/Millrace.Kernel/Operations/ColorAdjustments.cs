@@ -22,8 +22,7 @@ internal static class ColorAdjustments
             picture.ApplyToFrames(
                 image => ApplyToColorBands(image, colors => Saturate(colors, (double)tones.Saturation)));
         }
-        // The remaining adjustments need an RGB image. Skip the conversion if none of them is set.
-        if (tones with { Brightness = 0, Contrast = 1, Saturation = 1 } == Tones.None) return;
+        if (!NeedsRgb(tones)) return;
         picture.Apply(Colors.ToRgb);
         ShiftColors(picture, tones);
         if (tones.Monochrome is { } monochrome)
@@ -33,6 +32,10 @@ internal static class ColorAdjustments
         if (tones.Colorize is { } colorize) picture.ApplyToFrames(image => ApplyOverlay(image, colorize));
         if (tones.Gradient is { } gradient) picture.ApplyToFrames(image => ApplyOverlay(image, gradient));
     }
+
+    /// <summary>Returns whether the adjustments convert a gray image to RGB.</summary>
+    public static bool NeedsRgb(Tones tones) =>
+        tones with { Brightness = 0, Contrast = 1, Saturation = 1 } != Tones.None;
 
     private static void ShiftColors(WorkingImage picture, Tones tones)
     {

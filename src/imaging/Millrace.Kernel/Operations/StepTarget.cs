@@ -20,6 +20,8 @@ internal sealed class StepTarget(
         foreach (var step in steps) step.Apply?.Invoke(this);
     }
 
+    public void ConvertRequestedColors() => transform = KeptProfile.Convert(picture, transform);
+
     public void ConvertToGray() => Load().Apply(image => image.Colourspace(Enums.Interpretation.Bw));
 
     public void BlurAreas() => Blurring.Apply(Load(), transform.BlurAreas!);

@@ -15,6 +15,8 @@ internal static class Trimming
     public static PixelRectangle? Find(WorkingImage picture, Transform transform)
     {
         if (picture.Frames > 1 && !transform.TrimAnimations) return null;
+        if (transform is { Color: ColorPolicy.Keep, TrimColor: { } requested })
+            transform = transform with { TrimColor = KeptProfile.Convert(picture, requested) };
         if (transform.TrimColor is { } color) picture.Apply(image => Colors.PromoteForColor(image, color));
         using var seen = PremultiplyIfAlpha(picture.Image);
         // An image without alpha has no transparent border.

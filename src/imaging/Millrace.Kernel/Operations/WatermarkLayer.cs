@@ -37,9 +37,10 @@ internal static class WatermarkLayer
         return Place(picture, watermark, DecodeImage(picture, watermark, source), centering);
     }
 
-    public static void Apply(WorkingImage picture, WatermarkOverlay overlay)
+    public static void Apply(WorkingImage picture, WatermarkOverlay overlay, ColorPolicy color)
     {
         picture.Apply(Colors.ToRgb);
+        if (color == ColorPolicy.Keep) KeptProfile.Convert(picture, overlay.Content);
         picture.ApplyToFrames(image => Compose(image, overlay.Content.Image, overlay.X, overlay.Y));
     }
 

@@ -27,7 +27,7 @@ internal static class Colors
 
         // A color profile no longer applies after conversion to grayscale.
         var keeps = transform is { Color: ColorPolicy.Keep, Grayscale: false };
-        return !keeps && HasMatchingProfile(image) && !ProfileAnalysis.Get(GetProfile(image), image.Bands < 3).IsSrgb;
+        return !keeps && HasOtherProfile(image);
     }
 
     /// <summary>
@@ -108,6 +108,10 @@ internal static class Colors
 
     /// <summary>Returns whether the color space of the embedded profile matches the image's current bands.</summary>
     public static bool HasMatchingProfile(Image image) => Matches(GetProfile(image), image.Bands < 3);
+
+    /// <summary>Returns whether the image has a matching profile that differs from sRGB.</summary>
+    public static bool HasOtherProfile(Image image) =>
+        HasMatchingProfile(image) && !ProfileAnalysis.Get(GetProfile(image), image.Bands < 3).IsSrgb;
 
     /// <summary>Converts a color to the libvips value array for an image with the given number of bands.</summary>
     public static double[] ToBandValues(Color color, int bands) => bands switch

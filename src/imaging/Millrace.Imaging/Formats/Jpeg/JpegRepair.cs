@@ -49,7 +49,7 @@ public static class JpegRepair
     /// <returns>False if the header is incomplete, in which case libjpeg reports the error later.</returns>
     private static bool ReadHeader(byte[] jpeg, List<Range> kept, List<(int At, byte Value)> wrong)
     {
-        var (position, frame, adobe) = (MarkerBytes, default(byte), -1);
+        var (position, frame, components, adobe) = (MarkerBytes, default(byte), default(byte), -1);
         while (JpegHeader.NextMarker(jpeg, ref position) is { } marker and not JpegHeader.EndOfImage)
         {
             var start = position - MarkerBytes;
@@ -58,12 +58,12 @@ public static class JpegRepair
             if (JpegHeader.IsFrameHeader(marker))
             {
                 if (!HasValidFrameLength(jpeg, start, position)) return false;
-                frame = marker;
+                (frame, components) = (marker, jpeg[start + FrameComponents]);
             }
             if (marker == Jfif) CheckJfifVersion(jpeg, start, position, wrong);
             if (marker == Adobe) adobe = FindAdobeTransform(jpeg, start, position) ?? adobe;
             if (marker != JpegHeader.StartOfScan) continue;
-            CheckAdobeTransform(jpeg, adobe, start, wrong);
+            CheckAdobeTransform(jpeg, adobe, components, wrong);
             if (frame is 0xC0 or 0xC1 or 0xC9) CheckSpectralSelection(jpeg, start, wrong);
             return true;
         }
@@ -98,13 +98,12 @@ public static class JpegRepair
 
     private static int FrameBytes(int components) => FrameComponents + 1 + (3 * components);
 
-    // Replaces an unknown color transform with the one libjpeg assumes: YCbCr for three components, YCCK for four.
-    private static void CheckAdobeTransform(byte[] jpeg, int adobe, int scan, List<(int At, byte Value)> wrong)
+    // Replaces a wrong color transform with the one libjpeg assumes: YCbCr for three components, YCCK for four.
+    private static void CheckAdobeTransform(byte[] jpeg, int adobe, int components, List<(int At, byte Value)> wrong)
     {
-        var reader = new ByteReader(jpeg);
-        if (!reader.TryByte(adobe, out var transform) || transform <= 2) return;
-        reader.TryByte(scan + ApplicationBody, out var colors);
-        wrong.Add((adobe, colors == 4 ? (byte)2 : (byte)1));
+        var assumed = components == 4 ? (byte)2 : (byte)1;
+        if (new ByteReader(jpeg).TryByte(adobe, out var transform) && transform != 0 && transform != assumed)
+            wrong.Add((adobe, assumed));
     }
 
     /// <summary>

@@ -29,36 +29,38 @@ internal static class PngHeader
     }
 
     /// <summary>
-    /// Reads the color encoding from the chunks before the pixel data. Returns null if the encoding is sRGB,
-    /// unspecified, or defined by an ICC profile. The order of precedence is cICP, iCCP, sRGB, and then gAMA with cHRM.
+    /// Reads the color encoding from the chunks before the pixel data. Returns null if the ICC profile applies, or
+    /// sRGB in a file without one. The order of precedence is cICP, iCCP, sRGB, and then gAMA with cHRM.
     /// </summary>
     public static ColorDescription? ReadColor(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes);
-        var isTold = false;
-        double gamma = 0;
-        Chromaticities? primaries = null;
+        var hasProfile = !FindChunk(reader, "iCCP"u8).IsEmpty;
+        if (ReadCodePoints(FindChunk(reader, "cICP"u8)) is { } coding)
+            return coding == ColorDescription.Srgb && !hasProfile ? null : coding;
+        return !hasProfile && FindChunk(reader, "sRGB"u8).IsEmpty && ReadGamma(FindChunk(reader, "gAMA"u8)) is { } gamma
+            ? ColorDescription.FromGamma(gamma, ReadChromaticities(FindChunk(reader, "cHRM"u8)))
+            : null;
+    }
+
+    // Returns the body of a chunk before the pixel data, or an empty span.
+    private static ReadOnlySpan<byte> FindChunk(ByteReader reader, ReadOnlySpan<byte> kind)
+    {
         long position = Signature;
         for (var chunk = 0; chunk < ChunksCap && reader.TryUInt32(position, out var size); chunk++)
         {
-            var kind = reader.Slice(position + 4, 4);
-            var body = reader.Slice(position + 8, size);
-            if (kind.SequenceEqual("IDAT"u8)) break;
-            if (kind.SequenceEqual("cICP"u8) && body is [var points, var transfer, ..])
-                return ColorDescription.FromCodePoints(points, transfer);
-            isTold |= OverridesGamma(kind);
-            if (kind.SequenceEqual("gAMA"u8)) gamma = ReadGamma(body) ?? gamma;
-            if (kind.SequenceEqual("cHRM"u8)) primaries = ReadChromaticities(body);
+            if (reader.MatchesAt(position + 4, "IDAT"u8)) break;
+            if (reader.MatchesAt(position + 4, kind)) return reader.Slice(position + 8, size);
             position += ChunkOverhead + (long)size;
         }
-        return isTold ? null : CreateGammaEncoding(gamma, primaries);
+        return [];
     }
 
-    private static ColorDescription? CreateGammaEncoding(double gamma, Chromaticities? primaries) =>
-        gamma == 0 ? null : ColorDescription.FromGamma(gamma, primaries);
-
-    private static bool OverridesGamma(ReadOnlySpan<byte> kind) =>
-        kind.SequenceEqual("iCCP"u8) || kind.SequenceEqual("sRGB"u8);
+    // Browsers ignore a chunk with reserved or unspecified code points, and one that does not declare full-range RGB.
+    private static ColorDescription? ReadCodePoints(ReadOnlySpan<byte> body) =>
+        body is [(1 or (>= 4 and <= 12) or 22) and var primaries, (1 or (>= 4 and <= 18)) and var transfer, 0, 1]
+            ? ColorDescription.FromCodePoints(primaries, transfer) ?? ColorDescription.Srgb
+            : null;
 
     private static double? ReadGamma(ReadOnlySpan<byte> body) =>
         new ByteReader(body).TryUInt32(0, out var raised) ? raised / Scale : null;

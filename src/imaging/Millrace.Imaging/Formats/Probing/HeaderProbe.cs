@@ -51,7 +51,7 @@ public static class HeaderProbe
     };
 
     /// <summary>
-    /// Reads the color encoding declared in the header. Returns null if the image is sRGB or has an ICC profile.
+    /// Reads the color encoding declared in the header. Returns null if the ICC profile applies, or sRGB without one.
     /// </summary>
     /// <param name="format">The format returned by <see cref="Read"/>.</param>
     public static ColorDescription? ReadColor(ReadOnlySpan<byte> bytes, ImageFormat format) => format switch
