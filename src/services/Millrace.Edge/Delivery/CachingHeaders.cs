@@ -32,7 +32,11 @@ internal static class CachingHeaders
         ImageServingOptions options, DateTimeOffset now)
     {
         var remaining = request.Url.ExpiresAt - now;
-        if (request.IsFallback)
+        if (request.IsPrivate)
+        {
+            headers.CacheControl = "private, no-cache";
+        }
+        else if (request.IsFallback)
         {
             SetForFallback(headers, remaining < options.FallbackTtl ? remaining.Value : options.FallbackTtl);
         }

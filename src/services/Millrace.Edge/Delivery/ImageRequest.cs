@@ -26,6 +26,9 @@ internal sealed record ImageRequest(OwnerPolicy Owner, ImageUrl Url, string Acce
     /// <summary>Whether <see cref="Url"/> refers to a fallback image instead of the requested source.</summary>
     public bool IsFallback { get; init; }
 
+    /// <summary>Whether an API key selects the tenant, so that no shared cache may store the response.</summary>
+    public bool IsPrivate { get; init; }
+
     /// <summary>The status of a complete response. Only a fallback image can have a status other than 200.</summary>
     public int Status { get; init; } = 200;
 

@@ -44,7 +44,12 @@ internal sealed class ImageUrlHandler(
         EdgeResponseClassifier.Include(context);
         context.Features.Set(new AuthenticatedCaller(caller, TimeSpan.Zero));
         if (rates.Check(context, caller) is { } limited) return ProblemWriter.WriteAsync(context, limited);
+        return RespondAsync(context, parsed);
+    }
 
+    /// <summary>Serves a request that is authorized and within the rate limit.</summary>
+    public Task RespondAsync(HttpContext context, ParsedRequest parsed)
+    {
         var identity = new RequestIdentity(context.TraceIdentifier, context.Request.Headers.TraceParent.ToString());
         return errors.HandleAsync(
             context, new RequestUsage(parsed.Request.CreateContext(identity), time),

@@ -19,6 +19,7 @@ public sealed class TenantIsolationTests
     private const string AnyJob = "/v1/jobs/{id}";
     private const string AnyOriginal = "/v1/originals/{**path}";
     private const string SignUpload = "/v1/originals:sign-upload";
+    private const string Preview = "/v1/originals:preview";
     private const string Copy = "/v1/originals:copy";
     private const string Move = "/v1/originals:move";
     private const string DeletePrefix = "/v1/originals:delete-prefix";
@@ -60,6 +61,7 @@ public sealed class TenantIsolationTests
         new("HEAD", "/v1/originals", KeyScopes.OriginalsRead, _ => "/v1/originals"),
         new("GET", AnyOriginal, KeyScopes.OriginalsRead, _ => "/v1/originals/" + KeyServer.Original, IsOwned: true),
         new("HEAD", AnyOriginal, KeyScopes.Originals, _ => "/v1/originals/" + KeyServer.Original, IsOwned: true),
+        new("GET", Preview, KeyScopes.OriginalsRead, _ => $"{Preview}?path={KeyServer.Original}", IsOwned: true),
         new("POST", Copy, KeyScopes.OriginalsWrite, _ => Copy, IsOwned: true),
         new("POST", Move, KeyScopes.OriginalsWrite, _ => Move, IsOwned: true),
         new("POST", DeletePrefix, KeyScopes.OriginalsDelete, _ => DeletePrefix),
@@ -168,8 +170,9 @@ public sealed class TenantIsolationTests
         {
             using var answer = await SendAsync(server, call, key);
 
-            Assert.Equal((call, !scope.HasFlag(call.Scope)), (call, answer.StatusCode == HttpStatusCode.Forbidden));
-            if (scope.HasFlag(call.Scope)) continue;
+            var isAllowed = scope.HasFlag(call.Route == Preview ? call.Scope | KeyScopes.Convert : call.Scope);
+            Assert.Equal((call, !isAllowed), (call, answer.StatusCode == HttpStatusCode.Forbidden));
+            if (isAllowed) continue;
             Assert.Contains("insufficient_scope", answer.Headers.WwwAuthenticate.ToString(), StringComparison.Ordinal);
             await AssertNoLeakAsync(server, answer);
         }

@@ -66,6 +66,23 @@ internal static class OriginalOperations
         ],
     };
 
+    public static Operation Preview => new(
+        "previewOriginal", "Get a cached preview of an original",
+        Found(200, "A WebP image.") with { Content = DescribeFile }, Found(304, "The preview matches If-None-Match."))
+    {
+        Description = "Also requires the convert scope. A cache miss counts as a conversion.",
+        Parameters =
+        [
+            Query("path", "The path of the original.", isRequired: true),
+            Query("size", "small (cropped to 400 × 300 pixels, the default) or large (within 1600 × 1200 pixels)."),
+        ],
+        Problems =
+        [
+            .. KeyProblems, OriginalProblems.BadPath, OriginalProblems.NotFound, ProblemKinds.BudgetExceeded,
+            .. CommonProblems,
+        ],
+    };
+
     public static Operation Get => Lookup(
         "getOriginal", "Download an original",
         Found(200, "The file as it was uploaded.") with { Content = DescribeFile },

@@ -24,7 +24,7 @@ public static class OriginalsComposition
         services.AddSingleton<OriginalEndpoint>().AddSingleton<OriginalListEndpoint>().AddSingleton<OriginalWriter>();
         services.AddSingleton<SignUploadEndpoint>().AddSingleton<SignedUploadEndpoint>();
         services.AddSingleton<OriginalActions>().AddSingleton<OriginalActionsEndpoint>();
-        services.AddSingleton<TrashEndpoint>().AddSingleton<RestoreEndpoint>();
+        services.AddSingleton<TrashEndpoint>().AddSingleton<RestoreEndpoint>().AddSingleton<PreviewEndpoint>();
         services.AddSingleton<OriginalPurger>().AddSingleton<OriginalSweepService>();
         services.AddHostedService(provider => provider.GetRequiredService<OriginalPurger>());
         services.AddHostedService(provider => provider.GetRequiredService<OriginalSweepService>());
@@ -52,6 +52,9 @@ public static class OriginalsComposition
         routes.Map("GET HEAD", OriginalRequest.Path, OriginalOperations.ListOriginals, list.HandleAsync)
             .Requires(KeyScopes.OriginalsRead);
         routes.Map("GET", one, OriginalOperations.Get, original.GetAsync).Requires(KeyScopes.OriginalsRead);
+        var preview = services.GetRequiredService<PreviewEndpoint>();
+        routes.Map("GET", OriginalRequest.Path + ":preview", OriginalOperations.Preview, preview.HandleAsync)
+            .Requires(KeyScopes.OriginalsRead);
 
         // Conditional writes and deletions need the ETag.
         routes.Map("HEAD", one, OriginalOperations.Head, original.GetAsync).Requires(KeyScopes.Originals);
