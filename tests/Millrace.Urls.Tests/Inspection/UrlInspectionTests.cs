@@ -21,6 +21,29 @@ public sealed class UrlInspectionTests
     ]);
 
     [Theory]
+    [InlineData("/x/rs:fill:300:0:1/plain", "rs:fill:300:0:1", "fill.*width 300.*height automatic.*enlarge on$")]
+    [InlineData("/x/c:30:20:nowe:5:6/plain", "c:30:20:nowe:5:6", "width 30.*top left.*5, 6")]
+    [InlineData("/x/bg:ff0000/plain", "bg:ff0000", ": ff0000$")]
+    [InlineData("/x/sm:0/plain", "sm:0", "off$")]
+    [InlineData("/x/br:17/w:300/rot:90/plain", "result", "90°.*300 pixels.*brightness.*17")]
+    [InlineData("/th/unsafe/300x200/smart", "result", "300 × 200.*interesting")]
+    public void Explain_UsesTheValuesOfTheUrl(string start, string part, string pattern) => Assert.Matches(
+        pattern, Explain(start + "/https://a.example/a.jpg", null).Parts.Single(each => each.Part == part).Meaning);
+
+    [Fact]
+    public void Explain_AnyOption_PrintsNoPlaceholderOfTheReference()
+    {
+        var parts =
+            from option in UrlOptionCatalogue.All
+            from values in (string[])["", ":", "1", "1:1", "::1"]
+            from part in Explain($"/x/{option.Name}:{values}/plain/https://a.example/a.jpg", null).Parts
+            where !part.Rejected
+            select part.Meaning;
+
+        Assert.All(parts, meaning => Assert.DoesNotMatch("[A-Z_]{5}|Default", meaning));
+    }
+
+    [Theory]
     [InlineData("original:///a b/100%@2x+é?.jpg", "https://a.example", "https://a.example/img/")]
     [InlineData("https://a.example/x/../y.jpg?q=1#z", "https://a.example/img/", "https://a.example/img/")]
     [InlineData("s3://b/k", "http://img/proxy", "http://img/proxy/img/")]

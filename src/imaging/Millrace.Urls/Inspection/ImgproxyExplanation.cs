@@ -47,7 +47,7 @@ internal static class ImgproxyExplanation
         var option = address.Info.Length > 0 ? InfoOptions.Find(name)! : UrlOptionCatalogue.Find(name)!;
         return new(text, option.Name == "preset"
             ? $"{option.Name}: {DescribePresets(text[(name.Length + 1)..], rules)}"
-            : $"{option.Name}: {option.Description}");
+            : OptionText.Describe(option, text.Split(':')[1..]));
     }
 
     private static string DescribePresets(string names, ImageUrlRules rules) =>

@@ -16,7 +16,7 @@ internal static class RequestExplanation
             [
                 ExplainSource(url.Source, context), .. ExplainExpiry(url.ExpiresAt, time),
                 .. url.IgnoredOptions.Select(ExplainIgnored),
-                new("tells", url.Report is null ? $"{url.Parts}" : "the sizes of the source and the result, as JSON"),
+                new("reports", url.Report is null ? $"{url.Parts}" : "the sizes of the source and the result, as JSON"),
             ],
             InvalidUrl invalid => [ExplainError(invalid.Error)],
             _ => [new("path", "rejected: the URL has no source after its signature", Rejected: true)],
@@ -33,6 +33,7 @@ internal static class RequestExplanation
         return
         [
             .. url.IgnoredOptions.Select(ExplainIgnored),
+            new("result", url.IsRaw ? "Returns the source file unchanged." : TransformText.Describe(url)),
             new("format", DescribeFormat(url)),
             .. url.Qualities.Where(_ => url.Transform.Quality is null && transform.Quality is null)
                 .Select(each => new UrlPart("quality", $"{each.Value} for {each.Key.Name()}")),
@@ -60,7 +61,7 @@ internal static class RequestExplanation
         var encoding = route.EncodesPlanes ? "" : $"; libvips encodes because {route.Encoding.Explain()}";
         yield return new(
             "route",
-            $"{route.Name} for an opaque {source.Format.Title()} photo of {source.Width} × {source.Height} pixels"
+            $"{route.Name} for an opaque {source.Format.Title()} photo of a typical size (the source was not read)"
             + scaling + encoding);
     }
 

@@ -41,7 +41,7 @@ internal sealed class TenantUrls(TenantView tenant, TenantExtras extras, EdgeUrl
         if (IsServers(location)) return ExplainServerUrl(location, time);
         var owner = FindMismatch(location) is { } reason
             ? new UrlPart("tenant", "rejected: " + reason, Rejected: true)
-            : new UrlPart("tenant", $"{tenant.Id} ({tenant.Name})");
+            : new UrlPart("tenant", tenant.Name);
         return UrlExplanation.Explain(location, _owner, time, owner);
     }
 
