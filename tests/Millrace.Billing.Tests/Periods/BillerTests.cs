@@ -88,7 +88,7 @@ public sealed class BillerTests : IDisposable
         _office.Time.SetUtcNow(BillingFixture.At("2031-01-02T00:00:00Z"));
         Assert.Contains("next month to bill is 2026-11", await GetRejectionAsync("2026-12"), StringComparison.Ordinal);
         await _office.BillAsync("2026-11");
-        Assert.Contains("hours of 2026-12 are not sealed: 2026-12-03T23Z", await GetRejectionAsync("2026-12"),
+        Assert.Contains("hours of 2026-12 are not finalized: 2026-12-03T23Z", await GetRejectionAsync("2026-12"),
             StringComparison.Ordinal);
         Assert.Contains("has not ended yet", await GetRejectionAsync("2031-01"), StringComparison.Ordinal);
     }

@@ -24,7 +24,7 @@ internal static class PeriodRules
         var named = open.Take(HoursNamedMax).Select(hour => hour.UtcDateTime.ToString(
             "yyyy-MM-dd'T'HH'Z'", System.Globalization.CultureInfo.InvariantCulture));
         return [
-            $"{open.Count} hours of {period} are not sealed: {string.Join(", ", named)}"
+            $"{open.Count} hours of {period} are not finalized: {string.Join(", ", named)}"
             + (open.Count > HoursNamedMax ? ", … " : ". ")
             + "Run 'millrace bill seal' to see why they cannot be finalized.",
         ];

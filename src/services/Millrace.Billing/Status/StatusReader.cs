@@ -39,7 +39,7 @@ internal sealed class StatusReader(
         var month = Period.FromTime(billed is [.., var last] ? last.Until : start);
         var now = time.GetUtcNow();
         List<string> blockers = log.First is null && now >= month.Until
-            ? ["No usage has been sealed. Run 'millrace bill seal'."]
+            ? ["No usage has been finalized. Run 'millrace bill seal'."]
             : [.. PeriodRules.Validate(month, now, log, billed.ToHashSet())];
         if (nextHour < month.Until) blockers.AddRange(problems);
         return new(month.ToString(), blockers.Count == 0, blockers);
