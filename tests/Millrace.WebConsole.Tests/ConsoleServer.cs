@@ -46,7 +46,7 @@ public sealed partial class ConsoleServer : IAsyncDisposable
             ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, .. arguments],
             ("WebConsole__RecheckInterval", "00:00:01"), ("Proxies__Trusted__0", "127.0.0.1"),
             ("Outbound__AllowHttp", "true"), ("Outbound__AllowedNetworks__0", "127.0.0.1/32"),
-            ("Limits__AllowVideo", "true"),
+            ("Limits__AllowVideo", "true"), ("Management__Store__BudgetInterval", "00:00:01"),
             ("Metering__BatchInterval", "00:00:01"), ("Webhooks__Sender__LookInterval", "00:00:00.500"));
         return new ConsoleServer(process, data.Path, data).WaitUntilReadyAsync();
     }

@@ -13,6 +13,7 @@ using Millrace.WebConsole.Access;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Assets;
 using Millrace.WebConsole.Layout;
+using Millrace.WebConsole.Operators;
 using Millrace.WebConsole.Originals;
 using Millrace.WebConsole.Widgets;
 using MudBlazor.Services;
@@ -55,7 +56,7 @@ internal sealed class ConsoleApplication : IAsyncDisposable
         builder.Services.AddSessions(environment, options);
         builder.Services.AddSingleton<ApiTransport>().AddSingleton<ApiGateway>().AddSingleton<ApiForwarder>()
             .AddSingleton<AssetCatalog>().AddSingleton<Thumbnails>().AddScoped<ConsoleSession>()
-            .AddScoped<UndoState>();
+            .AddScoped<UndoState>().AddScoped<LibraryHistory>().AddScoped<TenantNames>();
         var application = new ConsoleApplication(builder.Build(), stopping);
         application.Map(options);
         await application._app.StartAsync(stopping);

@@ -14,7 +14,7 @@ internal sealed class DroppingProxy : IDisposable
     private long _remaining;
     private long _droppedAt;
 
-    public DroppingProxy(Uri target, long bytes)
+    public DroppingProxy(Uri target, long bytes = long.MaxValue)
     {
         _remaining = bytes;
         _listener.Start();
@@ -32,7 +32,7 @@ internal sealed class DroppingProxy : IDisposable
         Drop();
     }
 
-    private void Drop()
+    public void Drop()
     {
         _droppedAt = TimeProvider.System.GetTimestamp();
         while (_clients.TryTake(out var client)) client.Dispose();

@@ -38,6 +38,7 @@ public sealed class OnboardingTests(ConsoleFixture console)
         await tab.ReviewAsync(tab.Page.GetByTestId("region"), "overview-serve");
         await tab.Link("Billing").ClickAsync();
         await tab.ReviewAsync(tab.Page.Locator(".stats"), "billing");
+        Assert.DoesNotContain("sealed", await tab.Page.InnerTextAsync("main"), StringComparison.OrdinalIgnoreCase);
     }
 
     [Fact]

@@ -17,6 +17,7 @@ public sealed class OperatorPagesTests(ConsoleFixture console, SampleInstallatio
         await Expect(tab.Page.GetByTestId("availability-30d")).ToContainTextAsync("99.960%");
         await Expect(tab.Page.Locator(".stat-value").First).ToHaveTextAsync("237");
         await tab.ReviewAsync(tab.Rows(), "overview");
+        await Expect(tab.Rows().Locator("a").First).ToContainTextAsync($" {SampleInstallation.Tenants}");
         await tab.Page.GetByText("us-east").ClickAsync();
         await tab.ReviewAsync(tab.Page.GetByTestId("region-silent"), "overview-silent");
         await Expect(tab.Page.Locator(".stat-value")).ToHaveCountAsync(0);

@@ -135,8 +135,8 @@ public sealed class OriginalsTests(ConsoleFixture console)
         await tab.CheckAsync();
         await tab.ScreenshotAsync("library");
         await page.Button("Move").ClickAsync();
-        await page.Field("Folder").FillAsync("winter");
-        await page.AnswerAsync("Move");
+        await page.Field("New subfolder").FillAsync("winter");
+        await page.AnswerAsync("Move here");
         await Expect(tiles).ToHaveCountAsync(9);
         await page.Button("winter").ClickAsync();
         await Expect(tiles).ToHaveCountAsync(3);

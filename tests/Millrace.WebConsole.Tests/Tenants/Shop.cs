@@ -25,6 +25,8 @@ internal sealed class Shop(ConsoleFixture console, ConsoleServer server, string 
 
     public Task<ConsoleTab> OpenAsync(string page) => console.OpenAsync(server, key, page);
 
+    public HttpClient CreateClient() => server.CreateClient(key);
+
     public async Task UploadAsync(string path, string photo)
     {
         using var content = new MemoryStream(TestFiles.Photo(photo));

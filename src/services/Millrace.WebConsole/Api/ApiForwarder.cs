@@ -48,8 +48,15 @@ internal sealed class ApiForwarder(
     }
 
     /// <summary>Responds with a resource of the image API that never changes, and that the browser may keep.</summary>
-    public Task ForwardImmutableAsync(HttpContext context, string path) =>
-        HandleAsync(context, () => path, FindEdgeAsync, "private, max-age=31536000, immutable");
+    /// <param name="alternative">Where to redirect the browser instead of responding with 403 or 404, or null.</param>
+    public Task ForwardImmutableAsync(HttpContext context, string path, string? alternative) =>
+        HandleAsync(context, () => path, FindEdgeAsync, response =>
+        {
+            if (response.StatusCode == StatusCodes.Status200OK)
+                response.Headers.CacheControl = "private, max-age=31536000, immutable";
+            else if (alternative is not null && response.StatusCode is 403 or 404)
+                response.Redirect(alternative);
+        });
 
     public void Dispose() => _http.Dispose();
 
@@ -64,7 +71,7 @@ internal sealed class ApiForwarder(
 
     private async Task HandleAsync(
         HttpContext context, Func<string> getPath, Func<Visitor, string, CancellationToken, Task<ApiTarget>> findTarget,
-        string? cacheControl = null)
+        Action<HttpResponse>? adjust = null)
     {
         using var deadline = new CancellationTokenSource(TimeLimit, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, context.RequestAborted);
@@ -75,8 +82,7 @@ internal sealed class ApiForwarder(
             using var response = await SendAsync(context, target, path, either.Token);
             if (!IsApiOrImage(path, response)) throw new ApiException(404, null, "The URL did not return an image.");
             CopyHeaders(response, context.Response);
-            if (cacheControl is not null && response.IsSuccessStatusCode)
-                context.Response.Headers.CacheControl = cacheControl;
+            adjust?.Invoke(context.Response);
             await response.Content.CopyToAsync(context.Response.Body, either.Token);
         }
         catch (ApiException exception)

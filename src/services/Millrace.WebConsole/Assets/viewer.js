@@ -1,15 +1,12 @@
 // Handles dragging in the playground, which must not wait for the server.
 /* global AbortController, Element, HTMLElement, HTMLInputElement, devicePixelRatio, document, addEventListener */
-import { report } from "./files.js";
-
-/** @typedef {{ x: number, y: number }} Point */
 
 /**
  * @param {number} value
  * @param {number} least
  * @param {number} most
  */
-const clamp = (value, least, most) => Math.min(Math.max(value, least), most);
+export const clamp = (value, least, most) => Math.min(Math.max(value, least), most);
 
 /**
  * Calls a function for the pressed pointer and for each of its moves, and another one when it is released.
@@ -18,7 +15,7 @@ const clamp = (value, least, most) => Math.min(Math.max(value, least), most);
  * @param {(event: PointerEvent) => void} move
  * @param {() => void} [finish]
  */
-function track(element, down, move, finish) {
+export function track(element, down, move, finish) {
   const listeners = new AbortController();
   down.preventDefault();
   element.setPointerCapture(down.pointerId);
@@ -26,17 +23,6 @@ function track(element, down, move, finish) {
   element.addEventListener("pointerup", () => finish?.(), { signal: listeners.signal });
   element.addEventListener("lostpointercapture", () => listeners.abort(), { signal: listeners.signal });
   move(down);
-}
-
-/**
- * Returns the position of a pointer as fractions of an element's size.
- * @param {Element} element
- * @param {PointerEvent} event
- * @returns {Point}
- */
-function locate(element, event) {
-  const { left, top, width, height } = element.getBoundingClientRect();
-  return { x: clamp((event.clientX - left) / width, 0, 1), y: clamp((event.clientY - top) / height, 0, 1) };
 }
 
 /**
@@ -55,41 +41,10 @@ function pan(viewer, down) {
   });
 }
 
-/**
- * Draws a new crop area, or moves the current one, or moves the focus point.
- * @param {HTMLElement} editor
- * @param {PointerEvent} down
- */
-function edit(editor, down) {
-  const mark = /** @type {HTMLElement} */ (editor.querySelector(".mark"));
-  const [left, top, width, height] = (mark.dataset.area ?? "").split(",").map(Number);
-  const start = locate(editor, down);
-  const isMoving = down.target === mark && width * height < 1;
-  /** @type {(to: Point) => number[]} */
-  const getArea = ({ x, y }) => {
-    if (mark.classList.contains("point")) return [x, y, 0, 0];
-    const [dx, dy] = [x - start.x, y - start.y];
-    if (isMoving) return [clamp(left + dx, 0, 1 - width), clamp(top + dy, 0, 1 - height), width, height];
-    return [Math.min(x, start.x), Math.min(y, start.y), Math.abs(dx), Math.abs(dy)];
-  };
-  const before = mark.style.cssText;
-  let area = getArea(start);
-  const move = (/** @type {PointerEvent} */ event) => {
-    area = getArea(locate(editor, event));
-    const [x, y, w, h] = area.map((fraction) => `${fraction * 100}%`);
-    Object.assign(mark.style, { left: x, top: y, width: w, height: h });
-  };
-  track(editor, down, move, () => {
-    // A click without a drag is not a crop.
-    if (mark.classList.contains("point") || Math.min(area[2], area[3]) > 0.01) report(editor, area.join(","));
-    else mark.style.cssText = before;
-  });
-}
-
 document.addEventListener("pointerdown", (event) => {
   if (event.button !== 0 || !(event.target instanceof Element) || event.target instanceof HTMLInputElement) return;
-  const element = event.target.closest(".viewer, .editor");
-  if (element instanceof HTMLElement) (element.matches(".viewer") ? pan : edit)(element, event);
+  const element = event.target.closest(".viewer");
+  if (element instanceof HTMLElement) pan(element, event);
 });
 
 document.addEventListener("input", ({ target }) => {

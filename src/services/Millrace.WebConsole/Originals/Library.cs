@@ -26,21 +26,16 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
             ?? (await FindSpellingsAsync([OriginalPath.Normalize(path)])).FirstOrDefault();
     }
 
-    /// <summary>Returns one page of a folder, or of the files in and below it whose names contain a text.</summary>
-    public async Task<OriginalPageDto> BrowseAsync(string folder, string search, int limit, string cursor)
-    {
-        if (search.Length == 0)
-            return await ListAsync(OriginalPaths.GetListPath(folder, limit, cursor) + "&delimiter=/");
-        List<OriginalDto> found = [];
-        while (true)
-        {
-            var path = OriginalPaths.GetListPath(folder, limit - found.Count, cursor);
-            var page = await ListAsync($"{path}&search={Uri.EscapeDataString(search)}");
-            found.AddRange(page.Originals);
-            if (page.Next is null || found.Count == limit) return page with { Originals = found };
-            cursor = page.Next;
-        }
-    }
+    /// <summary>Lists a folder, or the files in and below it whose names contain a text.</summary>
+    /// <param name="index">The position of an entry that the listing must contain.</param>
+    public Task<Listing> BrowseAsync(string folder, string search = "", int index = 0) => Listing.ReadAsync(
+        (cursor, limit) => ListAsync(OriginalPaths.GetListPath(folder, Math.Min(limit, PageSize), cursor)
+            + (search.Length == 0 ? "&delimiter=/" : "&search=" + Uri.EscapeDataString(search))),
+        index);
+
+    /// <summary>Counts the originals in and below folders, up to a limit.</summary>
+    public async Task<int> CountAsync(IEnumerable<string> folders, int limit) => await folders.ToAsyncEnumerable()
+        .SelectMany(folder => ListAllAsync(folder)).Take(limit).CountAsync(cancellationToken);
 
     /// <summary>Stores a copy. No original is replaced.</summary>
     /// <param name="source">An original, a temporary upload or a URL.</param>
@@ -53,6 +48,8 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
         List<(string From, string To)> files = [];
         foreach (var (from, to) in moves.Where(move => move.From != move.To))
         {
+            if (OriginalPaths.IsBelow(to, from))
+                throw new ApiException(400, null, $"The folder {from} cannot be moved into itself.");
             var paths = OriginalPaths.IsFolder(from)
                 ? await ListAllAsync(from).Select(original => original.Path).ToListAsync(cancellationToken)
                 : [from];

@@ -12,6 +12,8 @@ public abstract class LibraryComponent : ConsoleComponent
 
     [Inject] private protected UndoState Undo { get; set; } = null!;
 
+    [Inject] private protected LibraryHistory History { get; set; } = null!;
+
     private protected Library Library => new(Session.Edge, Time, Closing);
 
     /// <summary>Deletes originals and folders if the user confirms. Returns whether the user did.</summary>
@@ -51,8 +53,10 @@ public abstract class LibraryComponent : ConsoleComponent
     }
 
     protected static string DescribeSkipped(IReadOnlyList<SkippedEntry> entries) =>
-        string.Join(", ", entries.Take(NamedPathsMax).Select(entry => entry.Path))
-        + (entries.Count > NamedPathsMax ? $" and {Format.Count(entries.Count - NamedPathsMax)} more" : "");
+        Abbreviate([.. entries.Select(entry => entry.Path!)]);
+
+    protected static string Abbreviate(IReadOnlyList<string> names) => string.Join(", ", names.Take(NamedPathsMax))
+        + (names.Count > NamedPathsMax ? $" and {Format.Count(names.Count - NamedPathsMax)} more" : "");
 
     // The period of the deletion is read from the trash, because the console's clock can differ from the edge's.
     private async Task DeleteWithUndoAsync(string subject, IReadOnlyList<string> paths)

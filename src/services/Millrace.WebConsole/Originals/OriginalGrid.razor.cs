@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.Components.Web;
 using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Originals;
@@ -6,17 +7,21 @@ namespace Millrace.WebConsole.Originals;
 /// <summary>Shows one folder of a tenant's originals, or the results of a search, one page at a time.</summary>
 public sealed partial class OriginalGrid
 {
-    private readonly CursorPages _pages = new();
-    private readonly SortedSet<string> _selected = new(StringComparer.Ordinal);
-    private Remote<OriginalPageDto> _page = null!;
-    private string _shown = "";
+    // The searches that have not come back as a view yet. Showing one would undo what the user has typed since.
+    private readonly HashSet<string> _requested = [];
+    private Selection _selection = new();
+    private Remote<Content> _content = null!;
+    private (string Folder, string Search) _listed = ("", "");
+    private Task<Listing>? _listing;
     private string _search = "";
+    private bool _isRange;
 
-    [Parameter] public int PageSize { get; set; } = 40;
+    /// <summary>The number of entries on a page. It must divide <see cref="Listing.EntriesMax"/>.</summary>
+    [Parameter] public int PageSize { get; set; } = 50;
 
-    [Parameter] public string Folder { get; set; } = "";
+    [Parameter, EditorRequired] public LibraryView View { get; set; } = null!;
 
-    [Parameter] public EventCallback<string> FolderChanged { get; set; }
+    [Parameter] public EventCallback<LibraryView> ViewChanged { get; set; }
 
     /// <summary>The buttons for the selected originals and folders, or null if nothing can be selected.</summary>
     [Parameter] public RenderFragment<IReadOnlyList<string>>? SelectionActions { get; set; }
@@ -24,46 +29,70 @@ public sealed partial class OriginalGrid
     /// <summary>Called with the path of the original that the user clicks.</summary>
     [Parameter] public EventCallback<string> OnChoose { get; set; }
 
-    private IEnumerable<string> Ancestors =>
-        Enumerable.Range(0, Folder.Length + 1).Select(end => Folder[..end]).Where(OriginalPaths.IsFolder);
+    public Task ReloadAsync()
+    {
+        _listing = null;
+        return _content.ReloadAsync();
+    }
 
-    public Task ReloadAsync() => _page.ReloadAsync();
-
-    public void ClearSelection() => _selected.Clear();
+    public void ClearSelection() => _selection = new();
 
     protected override void OnParametersSet()
     {
-        if (Folder != _shown) Show(Folder, "");
+        if ((View.Folder, View.Search) == _listed) return;
+        (_listed, _listing) = ((View.Folder, View.Search), null);
+        if (!_requested.Remove(View.Search)) _search = View.Search;
+        ClearSelection();
     }
-
-    private static List<string> GetPaths(OriginalPageDto page) =>
-        [.. page.Folders ?? [], .. page.Originals.Select(original => original.Path)];
 
     private static string Summarize(OriginalPageDto list) =>
         $"{Format.Count(list.StoredCount, "original")} in total, {Format.Bytes(list.StoredBytes)}"
         + (list.StoredBytesMax is { } max ? $" of {Format.Bytes(max)}" : "");
 
-    private void Show(string folder, string search)
+    private string DescribeRange(Content content)
     {
-        (_shown, _search) = (folder, search);
-        _pages.Reset();
-        _selected.Clear();
+        var before = (content.View.Page - 1) * PageSize;
+        return $"{Format.Count(before + 1)}–{Format.Count(before + content.Shown.Count)}"
+            + (content.Listing.Entries.Next is null ? $" of {Format.Count(content.Listing.End)}" : "");
     }
 
-    private Task OpenAsync(string folder)
+    private Task ShowAsync(LibraryView view) => ViewChanged.InvokeAsync(view);
+
+    private Task SearchAsync(string? text)
     {
-        Show(Folder, "");
-        return FolderChanged.InvokeAsync(folder);
+        if ((text ?? "") == _search) return Task.CompletedTask;
+        _search = text ?? "";
+        _requested.Add(_search);
+        return ShowAsync(View with { Search = _search, Page = 1 });
     }
 
-    private void Search(string? text) => Show(Folder, text ?? "");
-
-    private void Select(IEnumerable<string> paths, ChangeEventArgs change)
+    private void Check(Content content, LibraryEntry entry, bool isSelected)
     {
-        if (change.Value is true) _selected.UnionWith(paths);
-        else _selected.ExceptWith(paths);
+        _selection.Set(content.Sorted, entry, isSelected, _isRange);
+        _isRange = false;
     }
 
-    private Task<OriginalPageDto> LoadAsync(CancellationToken token) =>
-        new Library(Session.Edge, Time, token).BrowseAsync(Folder, _search.Trim(), PageSize, _pages.Cursor);
+    private Task ClickAsync(Content content, LibraryEntry entry, MouseEventArgs click)
+    {
+        if (SelectionActions is null || !(click.ShiftKey || click.CtrlKey || click.MetaKey))
+            return entry.Original is null ? ShowAsync(View.Open(entry.Path)) : OnChoose.InvokeAsync(entry.Path);
+        _selection.Set(content.Sorted, entry, !_selection.Contains(entry.Path), click.ShiftKey);
+        return Task.CompletedTask;
+    }
+
+    // Sorting and paging reuse the listing. A deletion can remove the requested page, so the last one is shown instead.
+    private async Task<Content> LoadAsync(LibraryView view)
+    {
+        var index = (view.Page - 1) * PageSize;
+        if (_listing is not { IsCompletedSuccessfully: true } || !(await _listing).Contains(index))
+            _listing = Library.BrowseAsync(view.Folder, view.Search.Trim(), index);
+        var listing = await _listing;
+        var (sorted, skipped) = (listing.Sort(view), Math.Min(index, listing.End - 1) / PageSize);
+        return new(
+            view with { Page = skipped + 1 }, listing, sorted,
+            [.. sorted.Skip((skipped * PageSize) - listing.Offset).Take(PageSize)]);
+    }
+
+    private sealed record Content(
+        LibraryView View, Listing Listing, List<LibraryEntry> Sorted, List<LibraryEntry> Shown);
 }

@@ -23,6 +23,10 @@ internal static class OriginalPaths
 
     public static bool IsFolder(string path) => path.Length == 0 || path.EndsWith('/');
 
+    /// <summary>Returns whether a path is inside a folder, at any depth and in any Unicode form.</summary>
+    public static bool IsBelow(string path, string folder) => IsFolder(folder)
+        && OriginalPath.Normalize(GetParent(path)).StartsWith(OriginalPath.Normalize(folder), StringComparison.Ordinal);
+
     /// <summary>Returns the folder that contains an original or a folder.</summary>
     public static string GetParent(string path) => path[..(path.TrimEnd('/').LastIndexOf('/') + 1)];
 

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Components;
 using Millrace.Core.Originals;
 using Millrace.WebConsole.Widgets;
+using MudBlazor;
 using static Millrace.WebConsole.Originals.OriginalPaths;
 
 namespace Millrace.WebConsole.Originals;
@@ -11,20 +12,38 @@ public sealed partial class OriginalsPage
     /// <summary>The warning before an original gets another path.</summary>
     internal const string MoveWarning = "URLs with the old path will stop working.";
 
+    private const int CountMax = 10_000;
+
     private OriginalGrid _grid = null!;
 
     [SupplyParameterFromQuery(Name = "folder")] public string? RequestedFolder { get; set; }
 
-    private string Folder => ToFolder(RequestedFolder);
+    [SupplyParameterFromQuery(Name = "search")] public string? Search { get; set; }
+
+    [SupplyParameterFromQuery(Name = "sort")] public string? Sort { get; set; }
+
+    [SupplyParameterFromQuery(Name = "page")] public string? Page { get; set; }
+
+    private LibraryView View => LibraryView.Parse(RequestedFolder, Search, Sort, Page);
+
+    private string Folder => View.Folder;
 
     private string ComposedFolder => OriginalPath.Normalize(Folder);
 
-    private void Open(string path) => Navigation.NavigateTo(GetPage(path));
+    private void Open(string path)
+    {
+        History.Last = View;
+        Navigation.NavigateTo(GetPage(path));
+    }
+
+    // Refining a search adds no entry to the browser's history.
+    private void Show(LibraryView view) => Navigation.NavigateTo(
+        view.Address, replace: View.Search.Length > 0 && view.Search.Length > 0 && view.Search != View.Search);
 
     private async Task CreateFolderAsync()
     {
         var name = await PromptAsync("Create folder", "A folder exists as long as it contains an image.", "Name");
-        if (name is not null) Open(OriginalPath.Normalize(ToFolder(Folder + name)));
+        if (name is not null) Show(View.Open(OriginalPath.Normalize(ToFolder(Folder + name))));
     }
 
     private async Task FetchAsync()
@@ -45,16 +64,21 @@ public sealed partial class OriginalsPage
 
     private async Task MoveAsync(IReadOnlyList<string> paths)
     {
-        var text = $"Enter the complete path of a new or existing folder, or nothing for the top. {MoveWarning}";
-        if (await PromptAsync("Move", text, "Folder", Folder) is not { } target) return;
+        var dialog = await Dialogs.ShowAsync<MoveDialog>(
+            $"Move {Describe(paths)}",
+            new DialogParameters<MoveDialog> { { d => d.Paths, paths }, { d => d.Start, Folder } });
+        if ((await dialog.Result)?.Data is not string target) return;
         await ChangeAsync(
-            () => Library.MoveAsync(paths.Select(path => (path, ToFolder(target) + GetName(path)))),
-            $"Moved {Describe(paths)}.");
+            () => Library.MoveAsync(paths.Select(path => (path, target + GetName(path)))), $"Moved {Describe(paths)}.");
     }
 
     private async Task DeleteAsync(IReadOnlyList<string> paths)
     {
-        if (await ConfirmAndDeleteAsync("Delete the selection?", Describe(paths), paths)) await RefreshAsync();
+        var count = 0;
+        if (!await RunAsync(async () => count = await Library.CountAsync(paths.Where(IsFolder), CountMax + 1))) return;
+        var content = (count > CountMax ? "more than " : "") + Format.Count(Math.Min(count, CountMax), "original");
+        var subject = Describe(paths) + (paths.Any(IsFolder) ? $" with {content}" : "");
+        if (await ConfirmAndDeleteAsync("Delete the selection?", subject, paths)) await RefreshAsync();
     }
 
     private Task UndoAsync(Deletion deletion) => ChangeAsync(async () =>
@@ -63,10 +87,13 @@ public sealed partial class OriginalsPage
         Undo.Last = null;
     });
 
-    private static string Describe(IReadOnlyList<string> paths) => string.Join(" and ", paths.CountBy(IsFolder).Select(
-        kind => kind.Key
-            ? Format.Count(kind.Value, "folder") + " with all content"
-            : Format.Count(kind.Value, "original")));
+    private static string Describe(IReadOnlyList<string> paths) => string.Join(" and ", paths.OrderBy(IsFolder)
+        .GroupBy(IsFolder, path => $"“{GetName(path).TrimEnd('/')}”").Select(names => (names.Key, names.Count()) switch
+        {
+            (false, 1) => names.First(),
+            (false, var count) => Format.Count(count, "original"),
+            (true, var count) => $"the {(count == 1 ? "folder" : "folders")} {Abbreviate([.. names])}",
+        }));
 
     // A change that fails can still have affected some of the originals.
     private async Task ChangeAsync(Func<Task> change, string? success = null)

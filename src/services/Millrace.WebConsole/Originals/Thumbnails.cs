@@ -1,5 +1,6 @@
 using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Http;
+using Millrace.Core.Originals;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Layout;
 
@@ -11,8 +12,7 @@ namespace Millrace.WebConsole.Originals;
 /// </summary>
 internal sealed class Thumbnails(ApiForwarder forwarder) : IDisposable
 {
-    private const string Small = "width=400&height=300&fit=cover";
-    private const string Large = "width=1600&height=1200";
+    private static readonly string[] BrowserFormats = ["jpeg", "png", "webp", "avif", "gif", "svg", "bmp", "ico"];
 
     // A page of thumbnails would otherwise exceed the plan's concurrency limit, or take it from the tenant's visitors.
     private readonly PartitionedRateLimiter<string> _limiter = PartitionedRateLimiter.Create<string, string>(
@@ -22,20 +22,24 @@ internal sealed class Thumbnails(ApiForwarder forwarder) : IDisposable
     public static string GetUrl(ConsoleSession session, OriginalDto original, bool isLarge = false) =>
         session.HasScope("convert")
             ? $"{SiteMap.ThumbnailsPath[1..]}/{original.Sha256}?path={Uri.EscapeDataString(original.Path)}"
-                + (isLarge ? "&large" : "")
+                + $"&size={(isLarge ? "large" : "small")}&format={original.Format}"
             : $"_api/{OriginalPaths.GetApiPath(original.Path)}#{original.Sha256}";
 
     public async Task ServeAsync(HttpContext context)
     {
         var (query, tenant) = (context.Request.Query, ((Visitor)context.User).User?.Tenant?.Id ?? "");
-        var source = Uri.EscapeDataString(OriginalPaths.GetSource(query["path"].ToString()));
-        var size = query.ContainsKey("large") ? Large : Small;
-        var target = $"v1/sources:convert?source={source}&{size}&format=webp&frames=1";
+        var (path, size) = (query["path"].ToString(), query["size"].ToString());
+        var target = $"v1/originals:preview?path={Uri.EscapeDataString(path)}&size={Uri.EscapeDataString(size)}";
+
+        // The browser scales the stored file if the budget is used up, or if the edge runs release 0.4.
+        var stored = BrowserFormats.Contains(query["format"].ToString()) && OriginalPath.Check(path) is null
+            ? "../_api/" + OriginalPaths.GetApiPath(path)
+            : null;
         try
         {
             using var lease = await _limiter.AcquireAsync(tenant, 1, context.RequestAborted);
             if (!lease.IsAcquired) context.Response.StatusCode = StatusCodes.Status429TooManyRequests;
-            else await forwarder.ForwardImmutableAsync(context, target);
+            else await forwarder.ForwardImmutableAsync(context, target, stored);
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {

@@ -4,9 +4,13 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.WebConsole.Playground;
 
-/// <summary>Sets the crop area or the focus point by dragging. Areas are X, Y, width and height as fractions.</summary>
+/// <summary>Sets the crop area or the focus point. Areas are X, Y, width and height as fractions.</summary>
 public sealed partial class FrameEditor
 {
+    private static readonly string[] Ratios = ["Free", "1:1", "4:3", "3:2", "16:9", "4:5", "9:16"];
+    private static readonly string[] Handles = ["n", "e", "s", "w", "ne", "se", "sw", "nw"];
+
+    private string _ratio = Ratios[0];
     private TransformQuery? _previewed;
     private Outcome<BrowserImage>? _preview;
 
@@ -22,14 +26,21 @@ public sealed partial class FrameEditor
 
     private string Name => IsFocus ? "gravity" : "crop";
 
-    private string Hint => !IsFocus ? "Drag to select an area, or to move it."
-        : Query.Get("fit").StartsWith("cover", StringComparison.Ordinal) ? "Drag the point that must stay visible."
-        : "The focus applies if you set a width and a height, and the fit is cover.";
+    private string Hint => IsFocus
+        ? "Click the point that must stay visible, or move it with the arrow keys."
+        : "Drag the frame or its handles. Arrow keys move it; Shift resizes.";
+
+    // The ratio of the crop area's sides as fractions of the photo's sides.
+    private double? RelativeRatio => ParseRatio(_ratio) * Photo.Image.Height / Photo.Image.Width;
+
+    private string FrameRatio => Query.HasFrame && Query.Parse().Transform is { } frame
+        ? Ratios.FirstOrDefault(each => (frame.Width / ParseRatio(each)) - frame.Height is > -1 and < 1, "")
+        : "";
 
     protected override async Task OnParametersSetAsync()
     {
         // The focus point refers to the cropped and rotated image.
-        var query = Query.Keep(IsFocus ? ["page", "crop", "rotate", "flip"] : ["page"])
+        var query = Query.Keep(["page", "video-second", .. IsFocus ? ["crop", "rotate", "flip"] : (string[])[]])
             .With("width", "1400").With("height", "1400").With("format", "webp").With("frames", "1");
         if (query == _previewed || query.Parse().Refusal is not null) return;
         _previewed = query;
@@ -40,6 +51,9 @@ public sealed partial class FrameEditor
     }
 
     private static string ToText(double number) => number.ToString("0.#####", CultureInfo.InvariantCulture);
+
+    private static double? ParseRatio(string text) =>
+        Parse(text.Replace(':', ',')) is [var width, var height] ? width / height : null;
 
     private static string ToStyle(double[] area) => string.Concat(
         area.Zip(["left", "top", "width", "height"], (fraction, side) => $"{side}:{ToText(fraction * 100)}%;"));
@@ -64,14 +78,36 @@ public sealed partial class FrameEditor
                 : [0, 0, 1, 1];
     }
 
-    private Task ApplyAsync(ChangeEventArgs change)
+    // The new area has the center and, as far as the photo allows, the size of the current one.
+    private Task ChooseRatioAsync(string text)
     {
-        if (Parse($"{change.Value}") is not [var x, var y, var width, var height]) return Task.CompletedTask;
-        var (across, down) = (Photo.Image.Width, Photo.Image.Height);
-        return QueryChanged.InvokeAsync(Query.With(Name, IsFocus
-            ? string.Create(CultureInfo.InvariantCulture, $"{x * 100:0}%,{y * 100:0}%")
-            : string.Create(
-                CultureInfo.InvariantCulture,
-                $"{x * across:0},{y * down:0},{Math.Max(1, width * across):0},{Math.Max(1, height * down):0}")));
+        if (IsFocus) return QueryChanged.InvokeAsync(Query.WithFrame(ParseRatio(text)));
+        _ratio = text;
+        if (RelativeRatio is not { } ratio || GetArea() is not [var x, var y, var width, var height])
+            return Task.CompletedTask;
+        var across = Math.Min(Math.Sqrt(width * height * ratio), Math.Min(1, ratio));
+        return CropAsync(x + ((width - across) / 2), y + ((height - (across / ratio)) / 2), across, across / ratio);
+    }
+
+    private Task ApplyAsync(string area)
+    {
+        if (Parse(area) is not [var x, var y, var width, var height]) return Task.CompletedTask;
+        var point = FormattableString.Invariant($"{x * 100:0}%,{y * 100:0}%");
+        return IsFocus
+            ? QueryChanged.InvokeAsync(Query.WithFrame().Choose(Name, point))
+            : CropAsync(x, y, width, height);
+    }
+
+    private Task CropAsync(double x, double y, double width, double height)
+    {
+        var (left, across) = ToPixels(x, width, Photo.Image.Width);
+        var (top, down) = ToPixels(y, (across / ParseRatio(_ratio) / Photo.Image.Height) ?? height, Photo.Image.Height);
+        return QueryChanged.InvokeAsync(Query.Choose(Name, string.Join(',', left, top, across, down)));
+    }
+
+    private static (int Start, int Length) ToPixels(double start, double length, int side)
+    {
+        var pixels = Math.Clamp((int)Math.Round(length * side), 1, side);
+        return (Math.Clamp((int)Math.Round(start * side), 0, side - pixels), pixels);
     }
 }

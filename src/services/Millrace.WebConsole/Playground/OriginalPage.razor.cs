@@ -15,7 +15,7 @@ public sealed partial class OriginalPage
 
     [SupplyParameterFromQuery(Name = "path")] public string? Path { get; set; }
 
-    private string Folder => OriginalPaths.GetParent(Path ?? "");
+    private LibraryView Back => History.GetViewWith(Path ?? "");
 
     private string Name => OriginalPaths.GetName(Path ?? "");
 
@@ -43,7 +43,7 @@ public sealed partial class OriginalPage
     private async Task DeleteAsync(OriginalDto original)
     {
         if (await ConfirmAndDeleteAsync("Delete this original?", original.Path, [original.Path]))
-            Navigation.NavigateTo(OriginalPaths.GetPage(OriginalPaths.GetParent(original.Path)));
+            Navigation.NavigateTo(Back.Address);
     }
 
     private async Task ChangeAsync(Func<Task> change, string success, string next)

@@ -8,20 +8,49 @@ namespace Millrace.WebConsole.Playground;
 /// <summary>The image URL of a stored photo, and an <c>img</c> element for it.</summary>
 internal sealed record PhotoLinks(string Source, WrittenUrlOptions Written, SignedUrl Url, string Element)
 {
+    private const int VersionLength = 8;
+
+    /// <summary>Whether the photo is an original, but the tenant's URLs may not contain its version.</summary>
+    public bool IsVersionRejected { get; init; }
+
+    /// <param name="hash">
+    /// The hash of an original, or null for another source. Browsers keep an image for a year, so the URLs must change
+    /// when the original is replaced.
+    /// </param>
     /// <exception cref="ApiException">A URL could not be signed.</exception>
     public static async Task<PhotoLinks> CreateAsync(
-        ConsoleSession session, Photo photo, Transform transform, CancellationToken token)
+        ConsoleSession session, Photo photo, Transform transform, string? hash, CancellationToken token)
+    {
+        if (hash is null) return await BuildAsync(session, photo, transform, [], token);
+        try
+        {
+            return await BuildAsync(session, photo, transform, ["cb:" + hash[..VersionLength]], token);
+        }
+        catch (ApiException error) when (error.Status == 400)
+        {
+            return await BuildAsync(session, photo, transform, [], token) with { IsVersionRejected = true };
+        }
+    }
+
+    private static async Task<PhotoLinks> BuildAsync(
+        ConsoleSession session, Photo photo, Transform transform, string[] extra, CancellationToken token)
     {
         var url = await SignAsync(transform);
         var (width, height) = (Math.Max(1, photo.Image.Width), Math.Max(1, photo.Image.Height));
         var variants = await Task.WhenAll(SrcSet.GetVariants(transform, width, height).Select(
             async variant => ((await SignAsync(variant.Transform)).Url, variant.Width)));
         return new(
-            photo.Source, UrlOptionWriter.Write(transform), url,
+            photo.Source, Write(transform), url,
             SrcSet.Write(url.Url, Geometry.GetResultSize(transform, width, height).Width, variants));
 
         Task<SignedUrl> SignAsync(Transform each) =>
-            PhotoLinks.SignAsync(session, photo.Source, string.Join('/', UrlOptionWriter.Write(each).Options), token);
+            PhotoLinks.SignAsync(session, photo.Source, string.Join('/', Write(each).Options), token);
+
+        WrittenUrlOptions Write(Transform each)
+        {
+            var written = UrlOptionWriter.Write(each);
+            return written with { Options = [.. written.Options, .. extra] };
+        }
     }
 
     /// <summary>Requests a URL from the API, which signs it with the tenant's newest signing pair.</summary>

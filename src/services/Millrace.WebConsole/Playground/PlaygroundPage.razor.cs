@@ -15,7 +15,7 @@ public sealed partial class PlaygroundPage
     private TransformQuery _query = new(DefaultTransform);
     private Address? _address;
     private Photo? _photo;
-    private string _folder = "";
+    private LibraryView _view = new();
     private string? _error;
     private int _opening;
     private bool _isChoosing;

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Components;
+using Millrace.Core.Originals;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Originals;
 
@@ -48,8 +49,14 @@ public sealed partial class SharePanel
         _ => links.Url.Url,
     };
 
-    private Task<PhotoLinks> LoadAsync(CancellationToken token) =>
-        PhotoLinks.CreateAsync(Session, Photo with { Source = _source! }, Query.Parse().Transform!, token);
+    private async Task<PhotoLinks> LoadAsync(CancellationToken token)
+    {
+        var (photo, transform) = (Photo with { Source = _source! }, Query.Parse().Transform!);
+        var original = OriginalPath.FromSource(photo.Source) is { } path
+            ? await new Library(Session.Edge, Time, token).FindAsync(path)
+            : null;
+        return await PhotoLinks.CreateAsync(Session, photo, transform, original?.Sha256, token);
+    }
 
     // An attempt to sign would also tell, but its failure would appear among the errors that operators see.
     private async Task<bool> CanSignAsync() => Session.IsOpen

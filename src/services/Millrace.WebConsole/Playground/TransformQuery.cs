@@ -1,3 +1,4 @@
+using System.Globalization;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.WebConsole.Playground;
@@ -5,6 +6,11 @@ namespace Millrace.WebConsole.Playground;
 /// <summary>The query string that the playground edits. The text may be invalid while the user is typing.</summary>
 public sealed record TransformQuery(string Text)
 {
+    private const int DefaultSide = 800;
+
+    /// <summary>Whether the image is cropped to a width and a height, so that a focus point has an effect.</summary>
+    public bool HasFrame => Parse().Transform?.Fit is Fit.Cover or Fit.CoverDown;
+
     public TransformParseResult Parse() => TransformParser.Parse(Text);
 
     /// <summary>Returns the decoded value of a parameter, or an empty string if the parameter is not set.</summary>
@@ -24,14 +30,27 @@ public sealed record TransformQuery(string Text)
     }
 
     /// <summary>Sets the output format, and removes the parameters that the format does not support.</summary>
-    public TransformQuery WithFormat(string format)
+    public TransformQuery WithFormat(string format) => Choose("format", format);
+
+    /// <summary>
+    /// Sets a parameter from a list or a tool. If the query was valid, adds the size and the fit that the value needs,
+    /// and removes the parameters that conflict with it.
+    /// </summary>
+    public TransformQuery Choose(string name, string? value)
     {
-        var query = With("format", format);
+        var query = With(name, value);
         if (Parse().Refusal is not null) return query;
-        while (query.Parse().Refusal is { Parameter: var name } && query.Get(name).Length > 0)
-            query = query.With(name, null);
+        if (name is "fit" or "gravity" or "extend-ratio" && query.Parse().Refusal?.Parameter == name)
+            query = (name == "gravity" ? WithFrame() : WithBothSides(null)).With(name, value);
+        while (query.Parse().Refusal is { Parameter: var other } && other != name && query.Get(other).Length > 0)
+            query = query.With(other, null);
         return query;
     }
+
+    /// <summary>Crops the result to a shape. Unlike cover, cover-down also gives a small image that shape.</summary>
+    /// <param name="ratio">The width divided by the height, or null for the current shape or else a square.</param>
+    public TransformQuery WithFrame(double? ratio = null) =>
+        HasFrame && ratio is null ? this : WithBothSides(ratio).Choose("fit", "cover-down");
 
     /// <summary>Returns a query with only the given parameters.</summary>
     public TransformQuery Keep(IEnumerable<string> names) =>
@@ -45,6 +64,17 @@ public sealed record TransformQuery(string Text)
 
     private static string Escape(string value) => Uri.EscapeDataString(value)
         .Replace("%2C", ",", StringComparison.Ordinal).Replace("%3A", ":", StringComparison.Ordinal);
+
+    private TransformQuery WithBothSides(double? ratio)
+    {
+        var width = GetSide("width") ?? GetSide("height") ?? DefaultSide;
+        var height = Math.Clamp((width / ratio) ?? GetSide("height") ?? width, 1, Transform.SideMax);
+        return With("width", width.ToString(CultureInfo.InvariantCulture))
+            .With("height", height.ToString("0", CultureInfo.InvariantCulture));
+    }
+
+    private int? GetSide(string name) =>
+        int.TryParse(Get(name), CultureInfo.InvariantCulture, out var side) ? side : null;
 
     private List<string> Split() => [.. Text.TrimStart('?').Split('&', StringSplitOptions.RemoveEmptyEntries)];
 }

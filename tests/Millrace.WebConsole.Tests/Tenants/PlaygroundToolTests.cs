@@ -1,0 +1,114 @@
+using System.Text.RegularExpressions;
+using Millrace.WebConsole.Tests.Access;
+using static Microsoft.Playwright.Assertions;
+
+namespace Millrace.WebConsole.Tests.Tenants;
+
+public sealed class PlaygroundToolTests(ConsoleFixture console)
+{
+    // The photo has 768 × 512 pixels.
+    private const string Playground = "playground?source=local:///p2x-kodak23.jpg";
+
+    [Fact]
+    public async Task FocusGravityAndFit_WorkFromTheDefaultOptions()
+    {
+        await using var tab = await console.OpenAsync(await console.GetOpenServerAsync(), null, Playground);
+        var (page, after, query) = (tab.Page, tab.Page.GetByTestId("after"), tab.Page.Field("Query string"));
+
+        await page.Button("Focus").ClickAsync();
+        await page.GetByTestId("editor").ClickAsync(new() { Position = new() { X = 50, Y = 50 } });
+        await Expect(after).ToContainTextAsync("512 × 512");
+        await page.Button("16:9").ClickAsync();
+        await Expect(after).ToContainTextAsync("768 × 432");
+        await tab.CheckAsync();
+
+        await query.FillAsync("width=200");
+        await page.ChooseAsync("Gravity", "smart");
+        await Expect(after).ToContainTextAsync("200 × 200");
+        await page.ChooseAsync("Fit", "inside");
+        await Expect(after).ToContainTextAsync("200 × 133");
+        await query.FillAsync("width=100");
+        await page.ChooseAsync("Fit", "contain");
+        await Expect(after).ToContainTextAsync("100 × 100");
+    }
+
+    [Fact]
+    public async Task CropFrame_FollowsRatiosKeysAndHandles()
+    {
+        await using var tab = await console.OpenAsync(await console.GetOpenServerAsync(), null, Playground);
+        var (page, mark) = (tab.Page, tab.Page.Locator(".mark"));
+
+        await page.Button("Crop").ClickAsync();
+        await mark.WaitForAsync();
+        await page.Button("1:1").ClickAsync();
+        await ExpectCropAsync("128,0,512,512");
+        await mark.PressAsync("ArrowRight");
+        await ExpectCropAsync("136,0,512,512");
+        await page.Keyboard.PressAsync("Shift+ArrowUp");
+        await ExpectCropAsync("136,0,507,507");
+        await DragAsync("se", -100, -150);
+        await ExpectCropAsync(@"136,0,(3\d\d),\1");
+        await page.Button("Free").ClickAsync();
+        await Expect(page.Button("Free")).ToHaveAttributeAsync("aria-pressed", "true");
+        await DragAsync("w", -200, 40);
+        await ExpectCropAsync(@"0,0,[45]\d\d,3\d\d");
+        await tab.CheckAsync();
+
+        Task ExpectCropAsync(string pattern) =>
+            Expect(page.Field("Query string")).ToHaveValueAsync(new Regex($"crop={pattern}$"));
+
+        async Task DragAsync(string handle, int right, int down)
+        {
+            var box = (await page.Locator($"[data-handle={handle}]").BoundingBoxAsync())!;
+            await page.Mouse.MoveAsync(box.X + 5, box.Y + 5);
+            await page.Mouse.DownAsync();
+            await page.Mouse.MoveAsync(box.X + 5 + right, box.Y + 5 + down);
+            await page.Mouse.UpAsync();
+        }
+    }
+
+    [Fact]
+    public async Task Input_DuringAConnectionReset_IsAppliedAfterIt()
+    {
+        using var proxy = new DroppingProxy(new((await console.GetOpenServerAsync()).Url, "console/"));
+        await using var tab = await console.OpenAsync(proxy.Url, null, Playground);
+        var page = tab.Page;
+        await page.Field("Query string").FillAsync("width=200");
+        await Expect(page.GetByTestId("format-png")).ToContainTextAsync("200 ×");
+
+        proxy.Drop();
+        await page.Field("Width").FillAsync("333");
+
+        await Expect(page.GetByTestId("after")).ToContainTextAsync("333 × 222");
+        await Expect(page.Field("Width")).ToHaveValueAsync("333");
+    }
+
+    [Fact]
+    public async Task Link_DuringAConnectionReset_IsFollowedAfterIt()
+    {
+        using var proxy = new DroppingProxy(new((await console.GetOpenServerAsync()).Url, "console/"));
+        await using var tab = await console.OpenAsync(proxy.Url, null, "usage");
+
+        proxy.Drop();
+        await tab.Page.Locator("#components-reconnect-modal").WaitForAsync();
+        await tab.Page.Locator("nav a[href='jobs']").ClickAsync();
+
+        await Expect(tab.Heading).ToHaveTextAsync("Jobs");
+    }
+
+    [Fact]
+    public async Task Explanation_HasTheValuesOfTheUrlAndTheNameOfTheTenant()
+    {
+        var server = await console.GetServerAsync();
+        var tenant = await server.CreateTenantAsync("Explained");
+        await using var tab = await console.OpenAsync(server, tenant.Key, "playground");
+        var (page, meanings) = (tab.Page, tab.Page.GetByTestId("url-parts").Locator("dd"));
+
+        await page.Field("Image URL").FillAsync($"/t/{tenant.Id}/x/rs:fill:300:200/g:soea/plain/original:///a.jpg");
+        await page.Button("Explain").ClickAsync();
+
+        await Expect(meanings.First).ToHaveTextAsync("Explained");
+        await Expect(page.GetByTestId("url-result")).ToContainTextAsync(new Regex("300 × 200.*bottom right"));
+        Assert.DoesNotMatch("GRAVITY|2000", string.Concat(await meanings.AllTextContentsAsync()));
+    }
+}
