@@ -26,7 +26,7 @@ public sealed class UrlInspectionTests
     [InlineData("/x/bg:ff0000/plain", "bg:ff0000", ": ff0000$")]
     [InlineData("/x/sm:0/plain", "sm:0", "off$")]
     [InlineData("/x/br:17/w:300/rot:90/plain", "result", "90°.*300 pixels.*brightness.*17")]
-    [InlineData("/th/unsafe/300x200/smart", "result", "300 × 200.*interesting")]
+    [InlineData("/th/unsafe/1x2:700x600/300x200/smart", "result", "700, 600.*300 × 200.*faces")]
     public void Explain_UsesTheValuesOfTheUrl(string start, string part, string pattern) => Assert.Matches(
         pattern, Explain(start + "/https://a.example/a.jpg", null).Parts.Single(each => each.Part == part).Meaning);
 

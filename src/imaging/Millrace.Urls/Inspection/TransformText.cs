@@ -1,4 +1,6 @@
 using Millrace.Imaging.Transforms;
+using Millrace.Urls.Cloudflare;
+using Millrace.Urls.Thumbor;
 
 namespace Millrace.Urls.Inspection;
 
@@ -44,8 +46,8 @@ internal static class TransformText
         var values = transform.ToString().Split('&', StringSplitOptions.RemoveEmptyEntries)
             .Select(pair => pair.Split('=', 2)).ExceptBy(Omitted, pair => pair[0])
             .ToDictionary(pair => pair[0], pair => Uri.UnescapeDataString(pair[1]));
-        List<string> sentences = [.. Take(BeforeResizing, values)];
-        if ((transform.Width ?? transform.Height) is not null) sentences.Add(DescribeSize(transform));
+        List<string> sentences = [.. DescribeLayout(url.Layout), .. Take(BeforeResizing, values)];
+        if ((transform.Width ?? transform.Height) is not null) sentences.Add(DescribeSize(transform, url.Layout));
         sentences.AddRange(Take(AfterResizing, values));
         if (values.Count > 0)
             sentences.Add($"Sets {string.Join(", ", values.Select(each => $"{each.Key} to {each.Value}"))}.");
@@ -62,11 +64,23 @@ internal static class TransformText
         }
     }
 
-    private static string DescribeSize(Transform transform)
+    // These options reach the transform only when the size of the source is known.
+    private static IEnumerable<string> DescribeLayout(ISourceLayout? layout)
+    {
+        if (layout is CloudflareLayout cloudflare && cloudflare.Trims()) yield return "Cuts off edges of the source.";
+        if (layout is not ThumborLayout thumbor) yield break;
+        if (thumbor.Crop is { } box)
+            yield return $"Cuts out the area from {box.Left}, {box.Top} to {box.Right}, {box.Bottom}.";
+        if (thumbor.Focals.Boxes.Count > 0) yield return "Keeps the focal areas in view.";
+        if (thumbor.Proportion != 1) yield return $"Multiplies the size by {thumbor.Proportion}.";
+    }
+
+    private static string DescribeSize(Transform transform, ISourceLayout? layout)
     {
         var size = transform.Height is null ? $"a width of {transform.Width} pixels"
             : transform.Width is null ? $"a height of {transform.Height} pixels"
             : $"{transform.Width} × {transform.Height} pixels";
+        if (layout is ThumborLayout { Mode: ThumborFit.Outside }) return $"Scales the image to cover {size}.";
         return transform.Fit switch
         {
             Fit.Cover or Fit.CoverDown => $"Scales and crops the image to fill {size}.",
