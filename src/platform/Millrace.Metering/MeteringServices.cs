@@ -28,9 +28,18 @@ public static class MeteringServices
             provider.GetRequiredService<IOptions<MeteringOptions>>(), provider.GetService<IUsageLedger>(),
             provider.GetService<IObjectStore>(), provider.GetRequiredService<MeteringMetrics>(), new Random(seed),
             provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILoggerFactory>()));
-        services.AddSingleton<IUsageRecorder>(provider => provider.GetRequiredService<MeteringPipeline>().Journal);
+        services.AddSingleton<IUsageRecorder>(
+            provider => new Recorder(provider.GetRequiredService<MeteringPipeline>()));
         services.AddHostedService<MeteringHostedService>();
         return services;
+    }
+
+    // If the journal itself were registered, the container would dispose it before the pipeline has stopped its thread.
+    private sealed class Recorder(MeteringPipeline pipeline) : IUsageRecorder
+    {
+        public string? RejectionReason => pipeline.Journal.RejectionReason;
+
+        public bool Record(UsageRecord record) => pipeline.Journal.Record(record);
     }
 }
 
