@@ -25,6 +25,7 @@ public sealed class VideoTests(VideoKernels kernels, Kernels withoutVideo) : ICl
     [InlineData("mp4", H264 + " -movflags faststart -bf 0")]
     [InlineData("mp4", H264 + " -movflags frag_keyframe+empty_moov -bf 0 -an")]
     [InlineData("mp4", H264 + " -movflags frag_keyframe -bf 0 -an")]
+    [InlineData("ismv", H264 + " -bf 0 -an")]
     [InlineData("mp4", H264 + " -x264-params open-gop=1")]
     [InlineData("mp4", H264 + " -x264-params intra-refresh=1")]
     [InlineData("mkv", H264 + " -x264-params intra-refresh=1 -an")]

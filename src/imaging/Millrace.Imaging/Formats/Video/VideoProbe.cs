@@ -7,7 +7,7 @@ public static class VideoProbe
 
     // Prefixes of brands.
     private static readonly byte[][] VideoBrands =
-        Split("iso mp4 avc1 hvc1 av01 M4V 3g dash cmf msdh mmp4 XAVC MSNV f4v");
+        Split("iso mp4 avc1 hvc1 av01 M4V 3g dash cmf msdh mmp4 XAVC MSNV f4v isml piff");
 
     // Audio, images and camera RAW files, which also declare that they are compatible with a video brand.
     private static readonly byte[][] OtherBrands = Split("M4A M4B M4P F4A F4B crx mif msf");
