@@ -68,6 +68,38 @@ public sealed partial class TenantUrlTests
     }
 
     [Fact]
+    public async Task ServerUrl_OfAnOriginal_IsReportedAsLackingItsTenant()
+    {
+        using var data = new TemporaryDirectory();
+        data.Write(
+            "millrace.json", """{"Pictures": {"SigningPairs": [{"Key": "0a0b", "Salt": "0c0d"}]}}"""u8.ToArray());
+        await using var server = MillraceProcess.Start(
+            ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--kernels", "1"]);
+        await Wait.UntilAsync(() => server.HasExited || ReadyLine().IsMatch(server.OutputText), "it is ready");
+        var ready = ReadyLine().Match(server.OutputText).Groups;
+        using var client = CreateClient(ready["url"].Value, ready["key"].Value);
+        (await client.PostAsync("/v1/account/signing-pairs", null, Cancel)).EnsureSuccessStatusCode();
+        const string Unsigned = "/w:30/plain/original:///a.jpg";
+
+        var (code, output, warning) = await MillraceProcess.RunAsync(["url", "sign", Unsigned, "--data", data.Path]);
+        var url = Encoding.UTF8.GetString(output).Trim();
+        var tenantUrl = await RunAsync(data, 0, "sign", Unsigned, "--tenant", "first");
+
+        Assert.Equal((0, true, true), (code, HasHint(warning), HasHint(await RunAsync(data, 0, "check", url))));
+        Assert.Equal((404, true), await GetAsync(url));
+        Assert.Equal((403, false), await GetAsync("/unsafe" + Unsigned));
+        Assert.Equal((404, false), await GetAsync(tenantUrl));
+
+        static bool HasHint(string text) => text.Contains("--tenant", StringComparison.Ordinal);
+
+        async Task<(int, bool)> GetAsync(string path)
+        {
+            using var response = await client.GetAsync(path, Cancel);
+            return ((int)response.StatusCode, HasHint(await response.Content.ReadAsStringAsync(Cancel)));
+        }
+    }
+
+    [Fact]
     public async Task Check_AfterTheServerHasCrashed_UsesTheSettings()
     {
         using var data = new TemporaryDirectory();

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Millrace.Admin;
+using Millrace.Core.Originals;
 using Millrace.Hosting;
 using Millrace.Hosting.Imgproxy;
 using Millrace.Hosting.Roles;
@@ -15,7 +16,11 @@ namespace Millrace.Url;
 internal static class UrlCommand
 {
     private const string NoKeyMessage = "No signing key is configured. Use --key and --salt, set IMGPROXY_KEY and "
-        + "IMGPROXY_SALT, or load the key from the settings with --data or --settings.";
+        + "IMGPROXY_SALT, or load the key from the settings with --data or --settings. To sign with a tenant's "
+        + "pair, add --tenant.";
+
+    private const string NoTenantMessage = "the URL names no tenant, so it cannot use originals that were stored with "
+        + "an API key; sign it with --tenant NAME";
 
     private static readonly Argument<string> Url = new("url")
     {
@@ -138,6 +143,7 @@ internal static class UrlCommand
         var result = UrlSigner.Sign(url.Location, url.Owner);
         if (result is not SigningResult.Done { Url.IsSigned: true } done)
             return RoleHost.Fail(result is SigningResult.Invalid invalid ? invalid.Reason : NoKeyMessage);
+        if (LacksTenant(url)) Console.Error.WriteLine($"millrace: warning: {NoTenantMessage}.");
         Console.Out.WriteLine(done.Url.Url);
         return ExitCode.Done;
     }
@@ -146,9 +152,13 @@ internal static class UrlCommand
     {
         UrlPart[] tenant = url.Location.Tenant is { } name
             ? [new("tenant", $"{name}; its own keys, presets, sources and dialects were not loaded")]
-            : [];
+            : LacksTenant(url) ? [new("warning", NoTenantMessage)] : [];
         return Print(UrlExplanation.Explain(url.Location, url.Owner, TimeProvider.System, tenant));
     }
+
+    // This is not an error, because such a URL still serves the originals that were stored with --open.
+    private static bool LacksTenant(ConfiguredUrl url) => url.BypassesTenants
+        && OriginalPath.IsSource(UrlExplanation.Explain(url.Location, url.Owner, TimeProvider.System).Source);
 
     private static int Print(ExplainedUrl explained)
     {
@@ -174,7 +184,12 @@ internal static class UrlCommand
 
         // The key on the command line also replaces the dialect's own key.
         var mount = url.Mount.WithoutKey();
-        return url with { Owner = url.Owner with { Signing = signing, Dialects = [dialect with { Mount = mount }] } };
+        return url with
+        {
+            Owner = url.Owner with { Signing = signing, Dialects = [dialect with { Mount = mount }] },
+            BypassesTenants = location.Tenant is null && NamesManagement(parsed)
+                && configuration["Pictures:Tenant"] is null,
+        };
     }
 
     private static IReadOnlyList<UrlSigningPair> GetSigningPairs(ParseResult parsed, ConfiguredUrl url)

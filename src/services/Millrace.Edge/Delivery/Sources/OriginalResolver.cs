@@ -4,6 +4,7 @@ using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 using Millrace.Edge.Http.Problems;
+using Millrace.Identity.Following;
 
 namespace Millrace.Edge.Delivery.Sources;
 
@@ -12,8 +13,10 @@ namespace Millrace.Edge.Delivery.Sources;
 /// deleted original is not served even if a purge is late or lost. Thread-safe.
 /// </summary>
 /// <param name="libraries">The stored originals, or null if the edge has no object store.</param>
+/// <param name="identities">The known tenants, or null in open mode.</param>
 internal sealed partial class OriginalResolver(
-    IOptions<OriginalsOptions> options, ILogger<OriginalResolver> log, OriginalLibraries? libraries = null)
+    IOptions<OriginalsOptions> options, ILogger<OriginalResolver> log, OriginalLibraries? libraries = null,
+    IdentityCache? identities = null)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
@@ -30,7 +33,7 @@ internal sealed partial class OriginalResolver(
         {
             var found = await library.FindRecentAsync(
                 caller.Tenant, path, options.Value.RefreshInterval, cancellationToken);
-            return found is null ? (null, SourceProblems.NotFound()) : (new(library, caller.Tenant, found), null);
+            return found is null ? (null, ExplainMissing(caller)) : (new(library, caller.Tenant, found), null);
         }
         catch (ObjectStoreException exception)
         {
@@ -38,6 +41,15 @@ internal sealed partial class OriginalResolver(
             return (null, Problem.Create(ProblemKinds.StoreUnavailable) with { RetryAfter = RetryDelay });
         }
     }
+
+    // On a server with API keys, only a URL without a tenant has no limits. The message must not depend on whether
+    // another tenant has the path.
+    private Problem ExplainMissing(Caller caller) => new(
+        ProblemKinds.SourceNotFound,
+        identities is not null && caller.Limits is null
+            ? "The original was not found. The URL names no tenant, so it cannot use originals that were stored with "
+                + "an API key. Sign it for their tenant, for example with 'millrace url sign --tenant NAME'."
+            : "The URL's tenant has no original at this path. Check the tenant and the path, which is case-sensitive.");
 
     [LoggerMessage(3160, LogLevel.Warning, "Cannot read the originals of tenant {Tenant}: {Reason}")]
     private partial void LogUnreadable(string tenant, string reason);
