@@ -1,22 +1,25 @@
 using System.Diagnostics;
 using System.Runtime.Versioning;
+using System.Text.RegularExpressions;
+using ImageMagick;
 using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Tests.Manual;
 
 /// <summary>
-/// Runs the <c>sh</c> code blocks of the introductory pages verbatim and in order, in a separate network namespace.
+/// Runs the code blocks of the introductory pages and the guides verbatim, in a separate network namespace.
 /// <c>./dev drill docs</c> runs the commands in docs/operate.
 /// </summary>
 [SupportedOSPlatform("linux")]
-public sealed class CommandsTests
+public sealed partial class CommandsTests
 {
     // The blocks that a test cannot run, by their first characters, with the reason.
     private static readonly Dictionary<string, string> Skipped = new()
     {
         ["./dev demo "] = "The block contains ./dev test, which runs this test.",
         ["sudo systemctl enable --now millrace"] = "The block needs the installed package and systemd.",
+        ["sudo millrace restore "] = "The block needs the installed package and systemd.",
         ["docker compose "] = "The block needs Docker.",
     };
 
@@ -25,8 +28,7 @@ public sealed class CommandsTests
         set -eo pipefail
         exec >output.log 2>&1
         ip link set lo up
-        mkdir -p photos tests/corpus && cp photo.jpg photos/ && cp photo.jpg tests/corpus/p10-wine.jpg
-        echo fail-with-body >.curlrc
+        printf '%s\n' fail-with-body no-progress-meter >.curlrc
         server() {
           stop
           "$@" & server=$!
@@ -34,6 +36,11 @@ public sealed class CommandsTests
         }
         stop() { [ -z "$server" ] || { kill -9 $server; wait $server || true; }; server=; }
         trap stop EXIT
+
+        """;
+
+    private const string SampleFiles = """
+        mkdir -p photos tests/corpus && cp photo.jpg photos/ && cp photo.jpg tests/corpus/p10-wine.jpg
         millrace convert photo.jpg logo.png --width 60
 
         """;
@@ -43,57 +50,111 @@ public sealed class CommandsTests
     [InlineData("docs/guides/examples.md",
         "out.webp square marked.jpg thumbnails/photo.webp made/photo.small.webp photo-640.webp")]
     [InlineData("docs/install.md", "small.webp")]
-    [InlineData("docs/getting-started.md", "card.jpg small.webp signed.jpg index.html")]
-    [InlineData("docs/guides/signing.md", "signed.jpg")]
     public async Task Commands_OnPage_SucceedAndCreateFiles(string page, string expectedFiles)
     {
         using var folder = new TemporaryDirectory();
-        File.Copy(TestFiles.PhotoPath("p10-wine.jpg"), folder["photo.jpg"]);
-        Directory.CreateDirectory(folder["bin"]);
-        File.CreateSymbolicLink(folder["bin/millrace"], TestFiles.Executable);
-        await File.WriteAllTextAsync(
-            folder["dev"], "#!/bin/sh\nshift\nexec millrace \"$@\"\n", TestContext.Current.CancellationToken);
-        File.SetUnixFileMode(folder["dev"], UnixFileMode.UserRead | UnixFileMode.UserExecute);
 
-        var blocks = Blocks(page).Where(block => !Skipped.Keys.Any(prefix => StartsWith(block, prefix)));
-        var text = await File.ReadAllTextAsync(
-            Path.Combine(TestFiles.Root, page), TestContext.Current.CancellationToken);
-        var links = text.Split('<', '>')
-            .Where(part => part.StartsWith("http://127.0.0.1:8080/", StringComparison.Ordinal))
-            .Select((url, index) => $"curl -sSL -o link{index} '{url}'");
-        var exitCode = await RunAsync(
-            folder, Prelude + string.Join('\n', blocks.Select(RunServersInBackground).Concat(links)));
+        await RunAsync(folder, SampleFiles + ReadCommands(page));
 
-        var output = await File.ReadAllTextAsync(folder["output.log"], TestContext.Current.CancellationToken);
-        Assert.True(exitCode == 0, output);
         foreach (var file in expectedFiles.Split(' ')) Assert.True(new FileInfo(folder[file]).Length > 0, file);
+    }
+
+    [Fact]
+    public async Task GettingStarted_FromAFolderOfPhotos_GivesAPageThatWorksInProduction()
+    {
+        using var folder = new TemporaryDirectory();
+
+        await RunAsync(folder, $"""
+            mkdir photos && mv photo.jpg photos/
+            # The reader pastes the key that the server prints.
+            exec < <(until grep -o "mr_[^']*" output.log; do kill -0 $$; sleep 0.1; done)
+            {ReadCommands("docs/getting-started.md")}
+            millrace restore backup --data production
+            server millrace serve --data production
+            curl -H 'Accept: image/webp' "$(grep -oP 'srcset="\K\S+' index.html)" -o shown
+            """);
+
+        var (card, shown) = (new MagickImageInfo(folder["card.jpg"]), new MagickImageInfo(folder["shown"]));
+        Assert.Equal((300u, 200u, 400u, MagickFormat.WebP), (card.Width, card.Height, shown.Width, shown.Format));
+    }
+
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Samples_OfEveryGuide_Succeed()
+    {
+        using var folder = new TemporaryDirectory();
+        var samples = Directory.CreateDirectory(folder["samples"]);
+        var guides = Directory.GetFiles(Path.Combine(TestFiles.Root, "docs", "guides"), "*.md");
+        foreach (var page in guides.Append("docs/faq.md"))
+        {
+            var name = Path.GetFileNameWithoutExtension(page);
+            Save(name, "sh", Blocks(page, "sh|bash|shell").Select(RunServersInBackground));
+            Save(name, "json", Blocks(page, "json").Where(block => SettingsStart().IsMatch(block)));
+        }
+        Save("plan", "json", Blocks("docs/operate/billing.md", "json")
+            .Concat(Blocks("docs/operate/tenants-and-keys.md", "json"))
+            .Where(block => StartsWith(block, "{\n  \"currency\"")));
+
+        await RunAsync(folder, SampleFiles + Read("tests/Millrace.Tests/Manual/guides.sh"));
+
+        Assert.Empty(samples.GetFiles().Select(file => file.Name));
+
+        void Save(string name, string extension, IEnumerable<string> blocks)
+        {
+            foreach (var (index, block) in blocks.Index())
+                File.WriteAllText(folder[$"samples/{name}.{index:D2}.{extension}"], block);
+        }
     }
 
     [Fact]
     public void SkippedBlocks_StillExist()
     {
-        var all = Blocks("README.md").Concat(Blocks("docs/install.md")).ToList();
+        var all = Blocks("README.md").Concat(Blocks("docs/install.md")).Concat(Blocks("docs/getting-started.md"))
+            .ToList();
 
         foreach (var prefix in Skipped.Keys) Assert.Single(all, block => StartsWith(block, prefix));
     }
 
-    private static IEnumerable<string> Blocks(string page) => Documents.Blocks("../" + page, "sh");
+    private static string Read(string path) => File.ReadAllText(Path.Combine(TestFiles.Root, path));
+
+    private static IEnumerable<string> Blocks(string page, string languages = "sh") => Read(page).Split("\n```")
+        .Select(part => part.Split('\n', 2)).Where(part => languages.Split('|').Contains(part[0]))
+        .Select(part => part[1]);
+
+    // Returns the page's commands, followed by a request for each link to the server.
+    private static string ReadCommands(string page)
+    {
+        var blocks = Blocks(page).Where(block => !Skipped.Keys.Any(prefix => StartsWith(block, prefix)));
+        var links = Read(page).Split('<', '>').Where(part => StartsWith(part, "http://127.0.0.1:8080/"))
+            .Select((url, index) => $"curl -sSL -o link{index} '{url}'");
+        return string.Join('\n', blocks.Select(RunServersInBackground).Concat(links));
+    }
 
     private static bool StartsWith(string block, string prefix) => block.StartsWith(prefix, StringComparison.Ordinal);
 
     private static string RunServersInBackground(string block) => string.Join('\n', block.Split('\n').Select(
         line => line.Contains(" serve ", StringComparison.Ordinal) ? "server " + line : line));
 
-    private static async Task<int> RunAsync(TemporaryDirectory folder, string script)
+    private static async Task RunAsync(TemporaryDirectory folder, string script)
     {
+        File.Copy(TestFiles.PhotoPath("p10-wine.jpg"), folder["photo.jpg"]);
+        // The links take the place of ./dev install, which the packaging checks run.
+        Directory.CreateDirectory(folder[".local/bin"]);
+        File.CreateSymbolicLink(folder[".local/bin/millrace"], TestFiles.Executable);
+        File.CreateSymbolicLink(folder["dev"], "/bin/true");
         // Kernels drop root privileges, which is impossible in a user namespace where root is the only user.
         string[] userOptions = Environment.UserName == "root" ? [] : ["--user", "--map-current-user", "--keep-caps"];
-        var start = new ProcessStartInfo("unshare", [.. userOptions, "--net", "bash", "-c", script])
+        var start = new ProcessStartInfo("unshare", [.. userOptions, "--net", "bash", "-c", Prelude + script])
         {
             WorkingDirectory = folder.Path,
         };
-        start.Environment["PATH"] = $"{folder["bin"]}:{start.Environment["PATH"]}";
-        start.Environment["CURL_HOME"] = folder.Path;
-        return (await ChildProcess.RunAsync(start, TimeSpan.FromMinutes(5))).ExitCode;
+        start.Environment["PATH"] = $"{folder[".local/bin"]}:{start.Environment["PATH"]}";
+        start.Environment["HOME"] = start.Environment["CURL_HOME"] = folder.Path;
+        var exitCode = (await ChildProcess.RunAsync(start, TimeSpan.FromMinutes(5))).ExitCode;
+        Assert.True(
+            exitCode == 0, await File.ReadAllTextAsync(folder["output.log"], TestContext.Current.CancellationToken));
     }
+
+    [GeneratedRegex("""^\{\s*"[A-Z]""")]
+    private static partial Regex SettingsStart();
 }
