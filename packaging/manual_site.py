@@ -3,6 +3,7 @@
 
 import argparse
 import hashlib
+import html
 import json
 import posixpath
 import re
@@ -19,6 +20,19 @@ ROOT = Path(__file__).resolve().parents[1]
 CONTENTS = "docs/README.md"
 DECISIONS = "docs/decisions/README.md"
 LOGO = "src/services/Millrace.WebConsole/Assets/logo.svg"
+STYLES = "packaging/manual.css"
+PALETTES = [
+    {"media": f"(prefers-color-scheme: {mode})", "scheme": scheme,
+     "toggle": {"icon": f"material/{icon}", "name": f"Switch to the {other} theme"}}
+    for mode, scheme, icon, other in [("light", "default", "weather-night", "dark"),
+                                      ("dark", "slate", "weather-sunny", "light")]
+]
+
+# The first matching prefix gives a page's weight in the search. Pages for users precede those for maintainers.
+SEARCH_WEIGHTS = {
+    "docs/index": 0.2, "docs/reference/": 0.45, "docs/decisions/": 0.3, "docs/internals/": 0.4,
+    "docs/guides/migrating": 0.7, "docs/": 1, "clients/": 0.8, "index": 0.8, "": 0.3,
+}
 
 # JSON cannot express the function that gives headings the anchors that they have in the repository.
 EXTENSIONS = """
@@ -59,14 +73,14 @@ def read_sections(page: str) -> Iterator[tuple[str, list[dict[str, object]]]]:
 
 
 def build(site: Path, sources: Path) -> None:
-    for path in ("README.md", LOGO):
+    for path in ("README.md", LOGO, STYLES):
         stage(path, sources)
     sections = dict(read_sections(CONTENTS))
     sections["Contributing"] += [{title: pages} for title, pages in read_sections(DECISIONS)]
     settings = {
         "site_name": "Millrace", "docs_dir": str(sources), "site_dir": str(site), "use_directory_urls": False,
-        "theme": {"name": "material", "font": False, "logo": LOGO, "favicon": LOGO, "palette": {"primary": "teal"}},
-        "plugins": [{"search": {"separator": r"[\s\-:]+"}}],
+        "theme": {"name": "material", "font": False, "logo": LOGO, "favicon": LOGO, "palette": PALETTES},
+        "extra_css": [STYLES],
         "nav": [{"Millrace": "README.md"}, {"Contents": CONTENTS}, *({key: value} for key, value in sections.items())],
     }
     file = sources.with_suffix(".yml")
@@ -87,14 +101,33 @@ def move_inline_scripts(site: Path) -> None:
         page.write_text(text)
 
 
+def to_text(markup: str) -> str:
+    return " ".join(html.unescape(re.sub(r'<a class="headerlink".*?</a>|<[^>]*>', "", markup)).split())
+
+
+def index_page(site: Path, page: str) -> Iterator[dict[str, object]]:
+    """Returns a page's sections in the form that manual-search.js reads. The first has no anchor."""
+    article = (site / page).read_text().partition("<article")[2].partition("</article>")[0]
+    sections = re.findall(r'<h\d id="([^"]*)">(.*?)</h\d>(.*?)(?=<h\d id=|\Z)', article, re.DOTALL)
+    weight = next(value for prefix, value in SEARCH_WEIGHTS.items() if page.startswith(prefix))
+    for number, (anchor, title, text) in enumerate(sections):
+        yield {"location": f"{page}#{anchor}" if number else page, "page": to_text(sections[0][1]),
+               "title": to_text(title), "text": to_text(text), "weight": weight}
+
+
 def patch_search(site: Path) -> None:
-    """Adds the search for compound names, and removes the throttle of the theme's version 8.
+    """Replaces the index and the ranking, and removes the throttle of the theme's version 8.
 
     While its worker is busy, the theme keeps only the latest message, so an early query can replace the index.
     """
-    names = (ROOT / "packaging/manual-search.js").read_text()
+    index = site / "search/search_index.json"
+    pages = sorted(str(file.relative_to(site)) for file in site.rglob("*.html"))
+    sections = [section for page in pages for section in index_page(site, page)]
+    index.write_text(json.dumps(json.loads(index.read_text()) | {"docs": sections}))
+    [worker] = site.glob("assets/javascripts/workers/search.*.js")
+    worker.write_text((ROOT / "packaging/manual-search.js").read_text() + worker.read_text())
     for script in site.glob("assets/javascripts/bundle.*.js"):
-        script.write_text(names + re.sub(r"[\w$]+\(\(\)=>\w+,\{leading:!0,trailing:!0\}\),", "", script.read_text()))
+        script.write_text(re.sub(r"[\w$]+\(\(\)=>\w+,\{leading:!0,trailing:!0\}\),", "", script.read_text()))
 
 
 def remove_unused_files(site: Path) -> None:

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using Deque.AxeCore.Playwright;
 using Microsoft.Playwright;
 using Millrace.Testing;
 using Millrace.Tests;
@@ -11,12 +12,12 @@ public sealed class ManualTests(ConsoleFixture console)
 {
     private static readonly PageGetByRoleOptions ManualLink = new() { Name = "Manual", Exact = true };
 
-    // No query finds the page of the next one.
-    private static readonly (string Query, string Page)[] NameSearches =
+    private static readonly (string Query, string Answer)[] Searches =
     [
-        ("Edge:Dispatch:HedgeShare", "advanced-settings.html"), ("rs:fill", "getting-started.html"),
-        ("Edge__Dispatch__HedgeMin", "advanced-settings.html"), ("source-refused", "errors.html"),
-        ("HedgeMultiple", "advanced-settings.html"),
+        ("Edge:Dispatch:HedgeShare", "advanced-settings"), ("rs:fill", "image-urls"),
+        ("Edge__Dispatch__HedgeMin", "advanced-settings"), ("source-refused", "errors|image-urls"),
+        ("HedgeMultiple", "advanced-settings"), ("lost api key", "faq.*lost"), ("max upload size", "faq.*upload-size"),
+        ("convert to webp automatically", "faq.*webp"), ("waterm", "watermarks"), ("wattermark", "watermarks"),
     ];
 
     [Fact]
@@ -53,13 +54,8 @@ public sealed class ManualTests(ConsoleFixture console)
 
         await Expect(manual).ToHaveURLAsync(new Regex("/console/_manual/docs/guides/video.html"));
         await Expect(manual.Locator("h1")).ToContainTextAsync("Video stills");
-        foreach (var (query, page) in NameSearches)
-        {
-            var box = manual.GetByRole(AriaRole.Textbox, new() { Name = "Search" });
-            await box.FillAsync(query);
-            await box.PressAsync("End");
-            await Expect(manual.Locator($".md-search-result__link[href*='{page}']").First).ToBeAttachedAsync();
-        }
+        await AssertAnswersAsync(manual);
+        await AssertContrastAsync(manual, tab.Url + "_manual/docs/");
         Assert.Empty(errors);
     }
 
@@ -70,5 +66,46 @@ public sealed class ManualTests(ConsoleFixture console)
 
         await Expect(tab.Page.GetByRole(AriaRole.Link, new() { Name = "Quarantine" })).ToBeVisibleAsync();
         await Expect(tab.Page.GetByRole(AriaRole.Link, ManualLink)).ToHaveCountAsync(0);
+    }
+
+    private static async Task AssertAnswersAsync(IPage manual)
+    {
+        foreach (var (query, answer) in Searches) Assert.True(await FindsAsync(manual, query, answer), query);
+        var missed = new List<string>();
+        var file = Path.Combine(TestFiles.Root, "tests", "Millrace.WebConsole.Tests", "manual-questions.txt");
+        foreach (var question in File.ReadLines(file).Skip(1).Select(line => line.Split(" => ")))
+        {
+            if (!await FindsAsync(manual, question[0], question[1])) missed.Add(question[0]);
+        }
+        Assert.True(missed.Count <= 4, "The first three hits do not answer: " + string.Join("; ", missed));
+    }
+
+    // A hit is a page with its best section. The collapsed sections do not count.
+    private static async Task<bool> FindsAsync(IPage manual, string query, string answer)
+    {
+        var box = manual.GetByRole(AriaRole.Textbox, new() { Name = "Search" });
+        var hits = manual.Locator(".md-search-result__item:nth-child(-n+3) > a:last-of-type");
+        await box.FillAsync("");
+        await box.PressAsync("End");
+        await Expect(hits).ToHaveCountAsync(0);
+        await box.FillAsync(query);
+        await box.PressAsync("End");
+        await hits.First.WaitForAsync();
+        return await hits.EvaluateAllAsync<bool>("(links, answer) => links.some(a => a.href.match(answer))", answer);
+    }
+
+    private static async Task AssertContrastAsync(IPage manual, string docs)
+    {
+        foreach (var (scheme, other) in new[] { ("default", "dark"), ("slate", "light") })
+        {
+            foreach (var page in new[] { "index.html", "guides/signing.html" })
+            {
+                await manual.GotoAsync(docs + page);
+                await Expect(manual.Locator("body")).ToHaveAttributeAsync("data-md-color-scheme", scheme);
+                var violations = (await manual.RunAxe()).Violations.Where(rule => rule.Id == "color-contrast");
+                Assert.Empty(violations.SelectMany(rule => rule.Nodes).Select(node => node.Html));
+            }
+            await manual.GetByTitle($"Switch to the {other} theme").ClickAsync();
+        }
     }
 }
