@@ -14,8 +14,8 @@ public sealed class ManualTests(ConsoleFixture console)
 
     private static readonly (string Query, string Answer)[] Searches =
     [
-        ("Edge:Dispatch:HedgeShare", "advanced-settings"), ("rs:fill", "image-urls"),
-        ("Edge__Dispatch__HedgeMin", "advanced-settings"), ("source-refused", "errors|image-urls"),
+        ("Edge:Dispatch:HedgeShare", "advanced-settings"), ("rs:fill", "getting-started"),
+        ("Edge__Dispatch__HedgeMin", "advanced-settings"), ("source-refused", "errors.html"),
         ("HedgeMultiple", "advanced-settings"), ("lost api key", "faq.*lost"), ("max upload size", "faq.*upload-size"),
         ("convert to webp automatically", "faq.*webp"), ("waterm", "watermarks"), ("wattermark", "watermarks"),
     ];
