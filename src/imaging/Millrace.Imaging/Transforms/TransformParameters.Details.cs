@@ -1,4 +1,3 @@
-using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Video;
 
 using Values = Millrace.Imaging.Transforms.TransformValues;

@@ -27,14 +27,7 @@ public static class VideoProbe
         {
             return ImageFormat.Mov;
         }
-        if (!head.MatchesAt(4, "ftyp"u8) || MatchesAny(head, 8, OtherBrands)) return null;
-        head.TryUInt32(0, out var size);
-        for (var at = 8; at < Math.Min(size, BrandsEnd); at += 4)
-        {
-            if (MatchesAny(head, at, VideoBrands)) return ImageFormat.Mp4;
-            if (head.MatchesAt(at, "qt  "u8)) return ImageFormat.Mov;
-        }
-        return null;
+        return head.MatchesAt(4, "ftyp"u8) && !MatchesAny(head, 8, OtherBrands) ? FindBrand(head) : null;
     }
 
     /// <summary>Returns the default video track, or null if there is none or the container is damaged.</summary>
@@ -69,6 +62,17 @@ public static class VideoProbe
     private static bool IsMatroska(ref VideoFile file) => file.Read(0, 1) is [0x1A];
 
     private static byte[][] Split(string names) => [.. names.Split(' ').Select(System.Text.Encoding.ASCII.GetBytes)];
+
+    private static ImageFormat? FindBrand(ByteReader head)
+    {
+        head.TryUInt32(0, out var size);
+        for (var at = 8; at < Math.Min(size, BrandsEnd); at += 4)
+        {
+            if (MatchesAny(head, at, VideoBrands)) return ImageFormat.Mp4;
+            if (head.MatchesAt(at, "qt  "u8)) return ImageFormat.Mov;
+        }
+        return null;
+    }
 
     private static bool MatchesAny(ByteReader head, int at, byte[][] names)
     {
