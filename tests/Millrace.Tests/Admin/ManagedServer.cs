@@ -1,41 +1,33 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using Millrace.Testing;
+using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Admin;
 
-/// <summary>A <c>millrace serve</c> process with API keys, shared by the tests of a class.</summary>
-public sealed partial class ManagedServer : IAsyncLifetime, IDisposable
+/// <summary>A server with API keys, shared by the tests of a class.</summary>
+public sealed class ManagedServer : IAsyncLifetime
 {
-    private MillraceProcess? _process;
+    private Service _service = null!;
 
-    internal TemporaryDirectory Data { get; } = new();
+    internal TemporaryDirectory Data => _service.Data;
 
     /// <summary>The public URL.</summary>
-    public string Url { get; private set; } = "";
+    public string Url => _service.Address.GetLeftPart(UriPartial.Authority);
 
     /// <summary>A client for <c>/admin/v1/</c>, with which tests check what the commands did.</summary>
     public HttpClient Admin { get; } = new();
 
     public async ValueTask InitializeAsync()
     {
-        var process = _process = MillraceProcess.Start(
-            ["serve", "--urls", "http://127.0.0.1:0", "--data", Data.Path, "--kernels", "1"],
-            ("Metering__BatchInterval", "00:00:01"));
-        await Wait.UntilAsync(() => process.HasExited || Address().IsMatch(process.OutputText), "the server is ready");
-        Assert.False(process.HasExited, process.Errors);
-        Url = Address().Match(process.OutputText).Groups[1].Value;
+        _service = await Service.StartWithKeysAsync("""{ "Metering": { "BatchInterval": "1s" } }""");
         Admin.BaseAddress = new Uri(File.ReadAllText(Data["management.url"]).Trim() + "/admin/v1/");
         Admin.DefaultRequestHeaders.Authorization = new("Bearer", File.ReadAllText(Data["operator.secret"]).Trim());
     }
 
-    public ValueTask DisposeAsync() => _process?.DisposeAsync() ?? ValueTask.CompletedTask;
-
-    public void Dispose()
+    public ValueTask DisposeAsync()
     {
         Admin.Dispose();
-        Data.Dispose();
+        return _service.DisposeAsync();
     }
 
     /// <summary>Runs a command with <c>--data</c>. The arguments are separated by spaces.</summary>
@@ -57,7 +49,4 @@ public sealed partial class ManagedServer : IAsyncLifetime, IDisposable
 
     public async Task<JsonNode> GetAsync(string path) =>
         JsonNode.Parse(await Admin.GetStringAsync(path, TestContext.Current.CancellationToken))!;
-
-    [GeneratedRegex(@"(http://127\.0\.0\.1:\d+)/v1/")]
-    private static partial Regex Address();
 }

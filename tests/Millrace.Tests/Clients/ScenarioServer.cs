@@ -1,31 +1,27 @@
 using System.Collections.Concurrent;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Millrace.Testing;
+using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Clients;
 
 /// <summary>A server with the tenants that the client scenarios use, and a receiver for its webhooks.</summary>
-internal sealed partial class ScenarioServer : IAsyncDisposable
+internal sealed class ScenarioServer : IAsyncDisposable
 {
     private const string Settings = """{ "Outbound": { "AllowHttp": true, "AllowedNetworks": ["127.0.0.1/32"] } }""";
     private static readonly string[] Scopes = ["convert", "jobs"];
     private static readonly string[] WebhookHeaders = ["webhook-id", "webhook-timestamp", "webhook-signature"];
-    private readonly TemporaryDirectory _data = new();
     private readonly ConcurrentDictionary<string, TaskCompletionSource<Delivery>> _deliveries = new();
     private readonly HttpClient _admin = new();
-    private readonly MillraceProcess _process;
     private readonly WebApplication _receiver;
+    private Service? _service;
 
     public ScenarioServer()
     {
-        File.WriteAllText(_data["millrace.json"], Settings);
-        _process = MillraceProcess.Start(
-            ["serve", "--urls", "http://127.0.0.1:0", "--data", _data.Path, "--kernels", "1"]);
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         _receiver = builder.Build();
@@ -40,11 +36,10 @@ internal sealed partial class ScenarioServer : IAsyncDisposable
     public async Task<Dictionary<string, string>> SetUpAsync()
     {
         await _receiver.StartAsync(Cancel);
-        await Wait.UntilAsync(
-            () => _process.HasExited || Address().IsMatch(_process.OutputText), "the server is ready");
-        Assert.False(_process.HasExited, _process.Errors);
-        _admin.BaseAddress = new Uri(File.ReadAllText(_data["management.url"]).Trim());
-        _admin.DefaultRequestHeaders.Authorization = new("Bearer", File.ReadAllText(_data["operator.secret"]).Trim());
+        _service = await Service.StartWithKeysAsync(Settings);
+        var data = _service.Data;
+        _admin.BaseAddress = new Uri(File.ReadAllText(data["management.url"]).Trim());
+        _admin.DefaultRequestHeaders.Authorization = new("Bearer", File.ReadAllText(data["operator.secret"]).Trim());
 
         var receiver = _receiver.Urls.Single() + "/hook";
         var (tenant, limited) = (await CreateTenantAsync("Acme"), await CreateTenantAsync("Limited"));
@@ -54,7 +49,7 @@ internal sealed partial class ScenarioServer : IAsyncDisposable
         var endpoint = await SendAsync(HttpMethod.Put, $"/{tenant}/endpoints/app", new { url = receiver });
         return new()
         {
-            ["BASE_URL"] = Address().Match(_process.OutputText).Value,
+            ["BASE_URL"] = _service.Address.GetLeftPart(UriPartial.Authority),
             ["TENANT"] = tenant,
             ["SIGNING_KEY"] = (string)pair["key"]!,
             ["SIGNING_SALT"] = (string)pair["salt"]!,
@@ -68,10 +63,9 @@ internal sealed partial class ScenarioServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _process.DisposeAsync();
+        if (_service is not null) await _service.DisposeAsync();
         await _receiver.DisposeAsync();
         _admin.Dispose();
-        _data.Dispose();
     }
 
     private async Task<string> CreateTenantAsync(string name) =>
@@ -110,9 +104,6 @@ internal sealed partial class ScenarioServer : IAsyncDisposable
 
     private TaskCompletionSource<Delivery> GetDelivery(string job) =>
         _deliveries.GetOrAdd(job, _ => new(TaskCreationOptions.RunContinuationsAsynchronously));
-
-    [GeneratedRegex(@"http://127\.0\.0\.1:\d+(?=/v1/images:convert)")]
-    private static partial Regex Address();
 
     private sealed record Delivery(Dictionary<string, string> Headers, string Body);
 }

@@ -92,7 +92,7 @@ public sealed partial class ConfigTests
             """u8.ToArray());
 
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(
-            Serve.Service.Arguments(data), null,
+            Serve.ServiceProcess.Arguments(data), null,
             ("Edge__Dispach__QueueTimeout", "00:00:05"), ("MILLRACE_RABIT_USER", "me"));
 
         Assert.Equal(2, exitCode);
@@ -150,7 +150,7 @@ public sealed partial class ConfigTests
     [Fact]
     public async Task Serve_WhenAVariableOverridesTheFile_WarnsOnlyIfTheValuesDiffer()
     {
-        await using var service = await Serve.Service.StartAsync(
+        await using var service = await Serve.ServiceProcess.LaunchAsync(
             """{"Worker": {"Pool": {"Spares": 0, "QueueMax": 7}}}""",
             ("Worker__Pool__Spares", "1"), ("Worker__Pool__QueueMax", "7"));
 

@@ -31,7 +31,7 @@ public sealed class DoctorTests
         data.Write("millrace.json", """
             {"Pictures": {"Dialects": [{"Name": "cloudflare", "BaseUrl": "original:///", "Sizes": ["9"]}]}}
             """u8.ToArray());
-        await using var server = MillraceProcess.Start(Service.Arguments(data).SkipLast(1));
+        await using var server = MillraceProcess.Start(ServiceProcess.Arguments(data).SkipLast(1));
         using var client = await KeyedClient.ConnectAsync(server);
         using var mount = new StringContent(
             """{"dialects": [{"name": "nextjs", "baseUrl": "original:///", "plainSources": true}]}""", Encoding.UTF8,
@@ -49,7 +49,7 @@ public sealed class DoctorTests
     [Fact]
     public async Task Doctor_WithARunningServer_ReportsNoErrors()
     {
-        await using var service = await Service.StartAsync();
+        await using var service = await ServiceProcess.LaunchAsync();
 
         var (code, said) = await RunAsync(
             "--data", service.Data.Path, "--members", service.Address.GetLeftPart(UriPartial.Authority));

@@ -29,7 +29,7 @@ internal sealed class UntidyHost : IAsyncDisposable
     public async Task StartAsync(string script = "", string flags = Flags)
     {
         Start(script, flags);
-        Client = await Service.ConnectAsync(Process);
+        Client = await ServiceProcess.ConnectAsync(Process);
     }
 
     public async Task<int> GetStatusAsync(string url = Photo)

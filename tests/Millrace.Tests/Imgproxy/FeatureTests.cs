@@ -141,7 +141,7 @@ public sealed class FeatureTests
     {
         using var files = new TemporaryDirectory();
         await using var origin = await Origin.StartAsync(usesTls: true);
-        await using var service = await Service.StartAsync("{}", ImgproxyProcess.Parse($"""
+        await using var service = await ServiceProcess.LaunchAsync("{}", ImgproxyProcess.Parse($"""
             IMGPROXY_WORKERS=1
             IMGPROXY_BIND=127.0.0.1:1
             IMGPROXY_SECRET=open-sesame

@@ -43,7 +43,7 @@ public sealed class HealthTests
         using var supervisor = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         supervisor.Bind(new UnixDomainSocketEndPoint(path));
         await using var process = MillraceProcess.Start(
-            Service.Arguments(data), ("NOTIFY_SOCKET", path), ("WATCHDOG_USEC", "300000"));
+            ServiceProcess.Arguments(data), ("NOTIFY_SOCKET", path), ("WATCHDOG_USEC", "300000"));
         process.GetKernels();
 
         var told = new List<string>();

@@ -35,7 +35,7 @@ public sealed class BucketSourceImageTests
                 },
                 Cancel);
         }
-        await using var service = await Service.StartAsync(
+        await using var service = await ServiceProcess.LaunchAsync(
             "{}", ("IMGPROXY_USE_S3", "true"), ("IMGPROXY_S3_ENDPOINT", swift.Endpoint.AbsoluteUri),
             ("IMGPROXY_S3_ENDPOINT_USE_PATH_STYLE", "true"), ("IMGPROXY_S3_ALLOWED_BUCKETS", Bucket),
             ("AWS_ACCESS_KEY_ID", SwiftCluster.AccessKey), ("AWS_SECRET_ACCESS_KEY", SwiftCluster.SecretKey),

@@ -14,7 +14,7 @@ public sealed class ImgproxyCompatibleService : IAsyncLifetime
 
     internal Service Service { get; private set; } = null!;
 
-    public async ValueTask InitializeAsync() => Service = await Service.StartAsync(
+    public async ValueTask InitializeAsync() => Service = await ServiceProcess.LaunchAsync(
         [], "{}", ("IMGPROXY_KEY", Key), ("IMGPROXY_SALT", Salt), ("IMGPROXY_AUTO_WEBP", "true"),
         ("IMGPROXY_AUTO_AVIF", "true"), ("IMGPROXY_ENABLE_CLIENT_HINTS", "true"),
         // On a busy machine, a disk read can exceed the default timeout and count as a cache miss.

@@ -49,7 +49,7 @@ public sealed class WebIdentityTests : IAsyncLifetime
     [Fact]
     public async Task Get_Twice_AssumesTheRoleAndDownloadsOnce()
     {
-        await using var service = await Service.StartAsync("{}", CreateEnvironment(Token));
+        await using var service = await ServiceProcess.LaunchAsync("{}", CreateEnvironment(Token));
 
         Assert.Equal(HttpStatusCode.OK, await GetImageAsync(service));
         Assert.Equal(HttpStatusCode.OK, await GetImageAsync(service));
@@ -63,7 +63,7 @@ public sealed class WebIdentityTests : IAsyncLifetime
     [Fact]
     public async Task Get_WithRejectedToken_ReturnsBadGateway()
     {
-        await using var service = await Service.StartAsync("{}", CreateEnvironment("wrong"));
+        await using var service = await ServiceProcess.LaunchAsync("{}", CreateEnvironment("wrong"));
 
         Assert.Equal(HttpStatusCode.BadGateway, await GetImageAsync(service));
     }

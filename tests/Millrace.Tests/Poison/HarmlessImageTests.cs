@@ -13,7 +13,7 @@ public sealed class HarmlessImageTests
     [Fact]
     public async Task Photo_WhenServiceAndKernelsGetSigterm_IsServedBeforeAndAfterRestart()
     {
-        await using var service = await Service.StartAsync();
+        await using var service = await ServiceProcess.LaunchAsync();
         var (responses, _) = await StartSrcsetAsync(service);
 
         foreach (var kernel in service.Process.GetKernels())
@@ -32,7 +32,7 @@ public sealed class HarmlessImageTests
     [InlineData(Stop)]
     public async Task Photo_WhenTwoBusyKernelsGetSignal_IsServed(int signal)
     {
-        await using var service = await Service.StartAsync(
+        await using var service = await ServiceProcess.LaunchAsync(
             """{ "Worker": { "Pool": { "ConversionTimeout": "00:00:05" } } }""");
         var (responses, busy) = await StartSrcsetAsync(service);
 
@@ -49,7 +49,7 @@ public sealed class HarmlessImageTests
     [Trait("Length", "long")]
     public async Task LibvipsThreads_WhenIdle_NeverExit()
     {
-        await using var service = await Service.StartAsync();
+        await using var service = await ServiceProcess.LaunchAsync();
         var kernels = await service.WarmKernelsAsync();
         var before = ListThreads();
 
@@ -63,7 +63,7 @@ public sealed class HarmlessImageTests
             .Where(thread => File.ReadAllText($"{thread}/comm").StartsWith("libvips", StringComparison.Ordinal))];
     }
 
-    private static async Task<(Task Responses, int[] BusyKernels)> StartSrcsetAsync(Service service)
+    private static async Task<(Task Responses, int[] BusyKernels)> StartSrcsetAsync(ServiceProcess service)
     {
         var kernels = await service.WarmKernelsAsync();
 

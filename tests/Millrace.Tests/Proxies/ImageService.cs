@@ -16,7 +16,7 @@ public sealed class ImageService : IAsyncLifetime
 
     internal Service Service { get; private set; } = null!;
 
-    public async ValueTask InitializeAsync() => Service = await Service.StartAsync(
+    public async ValueTask InitializeAsync() => Service = await ServiceProcess.LaunchAsync(
         "{}", ("IMGPROXY_KEY", Key), ("IMGPROXY_SALT", Salt), ("IMGPROXY_AUTO_WEBP", "true"),
         ("IMGPROXY_AUTO_AVIF", "true"), ("IMGPROXY_LOCAL_FILESYSTEM_ROOT", Sources.Path),
         ("Pictures__Dialect", "imgproxy"), ("Pictures__Dialects__0__Name", "nextjs"));

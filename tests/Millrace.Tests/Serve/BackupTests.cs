@@ -37,7 +37,7 @@ public sealed class BackupTests : IDisposable
         await Shell.RunAsync(_folder["backup"], "sha256sum --check SHA256SUMS", new Dictionary<string, string>());
         await RunAsync(0, "restore", "restored");
         await using var restored = Serve("restored");
-        using var reader = await Service.ConnectAsync(restored);
+        using var reader = await ServiceProcess.ConnectAsync(restored);
         reader.DefaultRequestHeaders.Authorization = client.DefaultRequestHeaders.Authorization;
 
         // The last original identifies the round in which the snapshot was taken.

@@ -74,7 +74,7 @@ public sealed class BulkOriginalsTests : IDisposable
         const int count = 2_000;
         for (var i = 0; i < count; i++)
             _photos.Write($"{i % 7}/é {i % 3}/{i}.jpg", [.. Photo, .. BitConverter.GetBytes(i)]);
-        await using var service = await Service.StartAsync(["--kernels", "1"]);
+        await using var service = await ServiceProcess.LaunchAsync(["--kernels", "1"]);
 
         await KillAsync(["originals", "import", _photos.Path, "--server", $"{service.Address}"], stored: 300);
         Assert.Matches(@"\d{3,} uploaded .*, \d{3,} unchanged", await RunAsync(service, "import", _photos.Path));

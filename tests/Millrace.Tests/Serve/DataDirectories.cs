@@ -26,7 +26,7 @@ internal sealed class DataDirectories : IDisposable
     public async Task ServeAsync(string data, Func<HttpClient, Task> act, params string[] options)
     {
         await using var server = Start(data, options);
-        using var client = await Service.ConnectAsync(server);
+        using var client = await ServiceProcess.ConnectAsync(server);
         await act(client);
     }
 

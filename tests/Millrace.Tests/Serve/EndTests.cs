@@ -18,7 +18,7 @@ public sealed class EndTests
     [Fact]
     public async Task Sigterm_UnderLoad_RespondsToInFlightRequestsAndExitsCleanly()
     {
-        await using var service = await Service.StartAsync(NoDrainDelay);
+        await using var service = await ServiceProcess.LaunchAsync(NoDrainDelay);
         var kernels = await service.WarmKernelsAsync();
         var working = WaitForBusyKernelAsync(kernels);
         var held = Enumerable.Range(0, 6).Select(_ => service.ConvertAsync(Photo, Slow)).ToList();
@@ -39,7 +39,7 @@ public sealed class EndTests
     [Fact]
     public async Task Sigterm_DuringASlowConversion_StillCompletesIt()
     {
-        await using var service = await Service.StartAsync(NoDrainDelay);
+        await using var service = await ServiceProcess.LaunchAsync(NoDrainDelay);
         var working = WaitForBusyKernelAsync(await service.WarmKernelsAsync());
         var held = service.ConvertToBytesAsync(TestFiles.Photo("p04-picos.jpg"), "width=1200&format=avif&effort=3");
         await working;
@@ -53,7 +53,7 @@ public sealed class EndTests
     [Fact]
     public async Task Sigkill_LeavesNoKernelRunning()
     {
-        await using var service = await Service.StartAsync();
+        await using var service = await ServiceProcess.LaunchAsync();
         var kernels = service.Process.GetKernels();
         Assert.NotEmpty(kernels);
 

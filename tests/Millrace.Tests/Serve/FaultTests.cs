@@ -14,7 +14,7 @@ public sealed class FaultTests
     [Fact]
     public async Task EveryFault_ReturnsItsErrorCodeWhileOtherRequestsSucceed()
     {
-        await using var service = await Service.StartAsync(Settings(), (Switch, "1"));
+        await using var service = await ServiceProcess.LaunchAsync(Settings(), (Switch, "1"));
         (string Fault, string Code)[] faults =
         [
             ("crash", "kernel-crashed"), ("exit", "kernel-crashed"), ("hang", "image-held"),
@@ -40,7 +40,7 @@ public sealed class FaultTests
         using var data = new TemporaryDirectory();
 
         var (exitCode, output, errors) = await MillraceProcess.RunAsync(
-            Service.Arguments(data), environment: (Switch, "1"));
+            ServiceProcess.Arguments(data), environment: (Switch, "1"));
 
         Assert.Equal(2, exitCode);
         Assert.Empty(output);

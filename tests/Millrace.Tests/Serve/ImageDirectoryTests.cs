@@ -16,7 +16,7 @@ public sealed partial class ImageDirectoryTests
         using var images = new TemporaryDirectory();
         images.Write("notes.txt", "not an image"u8.ToArray());
         images.Write("a photo@home.jpg", TestFiles.Photo(TestFiles.Photos[0]));
-        await using var service = await Service.StartAsync(["--images", images.Path]);
+        await using var service = await ServiceProcess.LaunchAsync(["--images", images.Path]);
         using var browser = new HttpClient();
 
         using var answer = await browser.GetAsync(GetExampleUrl(service), Cancel);
@@ -53,7 +53,7 @@ public sealed partial class ImageDirectoryTests
     {
         using var images = new TemporaryDirectory();
         images.Write("photo.jpg", TestFiles.Photo(TestFiles.Photos[0]));
-        await using var service = await Service.StartAsync(["--images", images.Path]);
+        await using var service = await ServiceProcess.LaunchAsync(["--images", images.Path]);
         using var browser = new HttpClient();
         var first = await browser.GetByteArrayAsync(GetExampleUrl(service), Cancel);
         await Wait.UntilAsync(() => CountCachedImages(service) == 1, "the image is cached");
@@ -88,7 +88,7 @@ public sealed partial class ImageDirectoryTests
         service.Data.Files.Count(file => file.StartsWith("pictures/", StringComparison.Ordinal)
             && !file.EndsWith(".new", StringComparison.Ordinal));
 
-    private static string GetExampleUrl(Service service)
+    private static string GetExampleUrl(ServiceProcess service)
     {
         var lines = service.Process.OutputText.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(3, lines.Length);

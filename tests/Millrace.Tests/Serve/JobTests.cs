@@ -44,7 +44,7 @@ public sealed class JobTests
     {
         var settings = JsonSerializer.Serialize(
             new { Worker = new { Pool = new { KernelPath = TestFiles.FaultyKernel } } });
-        await using var service = await Service.StartAsync(settings, ("MILLRACE_KERNEL_FAULTS", "1"));
+        await using var service = await ServiceProcess.LaunchAsync(settings, ("MILLRACE_KERNEL_FAULTS", "1"));
 
         var job = await PostAsync(
             service, "/v1/jobs?width=100", BadImage.Faulty("crash"), "image/jpeg", ("Prefer", "wait=60"));
@@ -62,7 +62,7 @@ public sealed class JobTests
         // With one more round, a job that is running during every crash would reach its attempt limit.
         const int rounds = 4;
         var random = new Random(20_261_125);
-        await using var service = await Service.StartAsync();
+        await using var service = await ServiceProcess.LaunchAsync();
         var photo = TestFiles.Photo("p16-fossa.jpg");
         var expected = Hash(await service.ConvertToBytesAsync(photo));
         var accepted = new ConcurrentBag<string>();

@@ -117,7 +117,7 @@ public sealed partial class KeyTests
         using var data = new TemporaryDirectory();
 
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(
-            Service.Arguments(data), environment: ("DOTNET_DbgEnableMiniDump", "1"));
+            ServiceProcess.Arguments(data), environment: ("DOTNET_DbgEnableMiniDump", "1"));
 
         Assert.True(exitCode == 2, $"exit code {exitCode}: {errors}");
         Assert.Contains("DOTNET_DbgEnableMiniDump is set", errors, StringComparison.Ordinal);

@@ -15,7 +15,7 @@ public sealed class ProxyTests
     [InlineData("10.0.0.1", "", null)]
     public async Task ResponseUrls_FollowOnlyTrustedProxies(string trusted, string root, string? server)
     {
-        await using var service = await Service.StartAsync("{}", ("Proxies__Trusted__0", trusted));
+        await using var service = await Service.StartAsync($$"""{ "Proxies": { "Trusted": ["{{trusted}}"] } }""");
         var headers = service.Client.DefaultRequestHeaders;
         headers.Add("X-Forwarded-Proto", "https");
         headers.Add("X-Forwarded-Host", "pictures.example");
@@ -37,7 +37,7 @@ public sealed class ProxyTests
     [Fact]
     public async Task ResponseUrls_WithAPathBase_IncludeIt()
     {
-        await using var service = await Service.StartAsync("{}", ("Proxies__PathBase", "/images"));
+        await using var service = await Service.StartAsync("""{ "Proxies": { "PathBase": "/images" } }""");
 
         using var accepted = await service.Client.PostAsync(
             "/images/v1/jobs?width=10", new ByteArrayContent(TestFiles.Photo(TestFiles.Photos[0])), Cancel);
@@ -53,7 +53,7 @@ public sealed class ProxyTests
         using var data = new TemporaryDirectory();
 
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(
-            Service.Arguments(data), null, ("Proxies__Trusted__0", "proxy.local"));
+            ServiceProcess.Arguments(data), null, ("Proxies__Trusted__0", "proxy.local"));
 
         Assert.Equal(2, exitCode);
         Assert.Contains("'proxy.local' is not an IP address or network", errors, StringComparison.Ordinal);

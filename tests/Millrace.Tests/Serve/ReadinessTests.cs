@@ -11,7 +11,7 @@ public sealed class ReadinessTests
         const string Settings = """
             {"Storage": {"Kind": "s3", "S3": {"Endpoint": "http://127.0.0.1:9", "Bucket": "none", "TriesMax": 1}}}
             """;
-        await using var service = await Service.StartAsync(
+        await using var service = await ServiceProcess.LaunchAsync(
             Settings, ("AWS_ACCESS_KEY_ID", "nobody"), ("AWS_SECRET_ACCESS_KEY", "nothing"));
 
         using var response = await service.Client.GetAsync(

@@ -45,7 +45,7 @@ public sealed class RemoteStoreTests(RemoteStoreTests.LimitedBucket bucket)
         using var data = new TemporaryDirectory();
 
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(
-            Service.Arguments(data), null, CreateEnvironment(bucket.Minio.Endpoint, "other/"));
+            ServiceProcess.Arguments(data), null, CreateEnvironment(bucket.Minio.Endpoint, "other/"));
 
         Assert.Equal(2, exitCode);
         Assert.Contains("AccessDenied", errors, StringComparison.Ordinal);
@@ -106,7 +106,7 @@ public sealed class RemoteStoreTests(RemoteStoreTests.LimitedBucket bucket)
                 .Single(block => block.Contains("s3:ListBucket", StringComparison.Ordinal));
             await Minio.StartAsync(Bucket, policy);
             _proxy = await S3Proxy.OpenAsync(Minio.Endpoint, HandleAsync);
-            Server = await Service.StartAsync("{}", CreateEnvironment(_proxy.Endpoint, Prefix));
+            Server = await ServiceProcess.LaunchAsync("{}", CreateEnvironment(_proxy.Endpoint, Prefix));
         }
 
         public async ValueTask DisposeAsync()
@@ -146,7 +146,7 @@ public sealed class RemoteStoreStartupTests
         ledger.Start();
 
         await using var server = MillraceProcess.Start(
-            Service.Arguments(data),
+            ServiceProcess.Arguments(data),
             [
                 .. RemoteStoreTests.CreateEnvironment(new($"http://{store.LocalEndpoint}"), ""),
                 ("Ledger__Kind", "dynamo"), ("Ledger__Dynamo__Endpoint", $"http://{ledger.LocalEndpoint}"),

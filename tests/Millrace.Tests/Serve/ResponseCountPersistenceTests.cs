@@ -18,7 +18,7 @@ public sealed class ResponseCountPersistenceTests
     [Fact]
     public async Task Restart_AfterAKill_KeepsTheMonthlyCountsButNotTheHourlyCounts()
     {
-        await using var service = await Service.StartAsync(SaveEverySecond);
+        await using var service = await ServiceProcess.LaunchAsync(SaveEverySecond);
         await service.ConvertToBytesAsync(Photo);
         await service.GetProblemAsync(Photo, "width=none");
         var began = (await WindowsAsync(service))[2].GetProperty("since").GetString();
@@ -39,7 +39,7 @@ public sealed class ResponseCountPersistenceTests
     [Fact]
     public async Task Start_WithACorruptCountsFile_WarnsAndRestartsFromZero()
     {
-        await using var service = await Service.StartAsync(SaveEveryHour);
+        await using var service = await ServiceProcess.LaunchAsync(SaveEveryHour);
         await service.ConvertToBytesAsync(Photo);
         var folder = Directory.CreateDirectory(Path.Combine(service.Data.Path, "answers"));
         await File.WriteAllTextAsync(

@@ -8,12 +8,12 @@ namespace Millrace.Tests.Serve;
 /// <summary>
 /// End-to-end tests of <c>millrace serve</c>: basic use, invalid input, misbehaving clients and kernel crashes.
 /// </summary>
-public sealed class ServeTests(SharedService shared) : IClassFixture<SharedService>
+public sealed class ServeTests(SharedProcess shared) : IClassFixture<SharedProcess>
 {
     private const string ShortRateGrace = """{ "Edge": { "Serving": { "RateGrace": "00:00:01.1" } } }""";
 
     private static readonly byte[] Photo = TestFiles.Photo("exif6-seeding.jpg");
-    private readonly Service _service = shared.Service;
+    private readonly ServiceProcess _service = shared.Service;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -159,7 +159,7 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
     [Fact]
     public async Task SecondServer_OnTheSameDataDirectory_DoesNotStart()
     {
-        var (exitCode, _, errors) = await MillraceProcess.RunAsync(Service.Arguments(_service.Data));
+        var (exitCode, _, errors) = await MillraceProcess.RunAsync(ServiceProcess.Arguments(_service.Data));
 
         Assert.Equal(2, exitCode);
         var line = Assert.Single(errors.Split('\n', StringSplitOptions.RemoveEmptyEntries));
@@ -216,7 +216,7 @@ public sealed class ServeTests(SharedService shared) : IClassFixture<SharedServi
     [Fact]
     public async Task QuarantineKernel_KilledDuringStartup_IsRestarted()
     {
-        await using var service = await Service.StartAsync();
+        await using var service = await ServiceProcess.LaunchAsync();
         var warm = await service.WarmKernelsAsync();
 
         // The quarantine kernel is the last one to start.

@@ -2,53 +2,34 @@ using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
-using System.Text.RegularExpressions;
-using Millrace.Testing;
 
 namespace Millrace.Tests.Serve;
 
-/// <summary>A <c>millrace serve</c> process on a free port, with its own data directory and settings.</summary>
-internal sealed partial class Service : IAsyncDisposable
+/// <summary>
+/// A server on a free port, with its own data directory and settings. It runs in the test's process, unless it is a
+/// <see cref="ServiceProcess"/>.
+/// </summary>
+internal abstract class Service : IAsyncDisposable
 {
-    private readonly TemporaryDirectory _data;
+    protected Service(string settings) => Data.Write("millrace.json", Encoding.UTF8.GetBytes(settings));
 
-    private Service(TemporaryDirectory data, MillraceProcess process) => (_data, Process) = (data, process);
+    public TemporaryDirectory Data { get; } = new();
 
-    public MillraceProcess Process { get; private set; }
-
-    public TemporaryDirectory Data => _data;
-
-    public HttpClient Client { get; private set; } = null!;
+    public HttpClient Client { get; protected set; } = null!;
 
     public Uri Address => Client.BaseAddress!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+    protected static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    public static IReadOnlyList<string> Arguments(TemporaryDirectory data) =>
-        ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--open"];
+    public static Task<Service> StartAsync(string settings = "{}") => StartAsync([], settings);
 
-    public static Task<Service> StartAsync(
-        string settings = "{}", params (string Name, string Value)[] environment) =>
-        StartAsync([], settings, environment);
+    /// <summary>Starts an open server. The arguments can be --images, --dialect and --kernels.</summary>
+    public static Task<Service> StartAsync(IReadOnlyList<string> arguments, string settings = "{}") =>
+        WaitUntilReadyAsync<Service>(new EmbeddedService(arguments, settings, isOpen: true));
 
-    /// <summary>Starts a server with additional command-line arguments.</summary>
-    public static async Task<Service> StartAsync(
-        IReadOnlyList<string> arguments, string settings = "{}", params (string Name, string Value)[] environment)
-    {
-        var data = new TemporaryDirectory();
-        data.Write("millrace.json", Encoding.UTF8.GetBytes(settings));
-        var service = new Service(data, MillraceProcess.Start([.. Arguments(data), .. arguments], environment));
-        try
-        {
-            await service.WaitUntilReadyAsync();
-            return service;
-        }
-        catch
-        {
-            await service.DisposeAsync();
-            throw;
-        }
-    }
+    /// <summary>Starts a server that requires API keys, and has an admin API and one kernel.</summary>
+    public static Task<Service> StartWithKeysAsync(string settings) =>
+        WaitUntilReadyAsync<Service>(new EmbeddedService(["--kernels", "1"], settings, isOpen: false));
 
     public async Task<HttpResponseMessage> ConvertAsync(
         byte[] image, string query = "width=100&format=webp", string tenant = "open")
@@ -84,21 +65,6 @@ internal sealed partial class Service : IAsyncDisposable
         return ((int)response.StatusCode, type["urn:millrace:problem:".Length..]);
     }
 
-    /// <summary>
-    /// Waits until all kernels are warm and returns their process IDs. From then on, kernels use CPU time only for
-    /// conversions, and their number changes only if one crashes.
-    /// </summary>
-    public async Task<IReadOnlyList<int>> WarmKernelsAsync(int? kernels = null)
-    {
-        // By default, the pool has one kernel per CPU plus one. It also has a spare kernel and a quarantine kernel.
-        var count = (kernels ?? (Environment.ProcessorCount + 1)) + 2;
-        var all = $"millrace_worker_kernels{{otel_scope_name=\"Millrace.Worker\"}} {count}";
-        await Wait.UntilAsync(
-            async () => (await Client.GetStringAsync("/metrics", Cancel)).Split('\n').Contains(all),
-            "all kernels are warm");
-        return Process.GetKernels();
-    }
-
     public async Task<TcpClient> ConnectAsync()
     {
         var connection = new TcpClient();
@@ -109,33 +75,26 @@ internal sealed partial class Service : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Client?.Dispose();
-        await Process.DisposeAsync();
-        _data.Dispose();
+        await StopAsync();
+        Data.Dispose();
     }
 
-    /// <summary>Kills the process with SIGKILL and starts a new one on the same data directory.</summary>
-    public async Task KillAndRestartAsync(params (string Name, string Value)[] environment)
+    protected static async Task<T> WaitUntilReadyAsync<T>(T service) where T : Service
     {
-        await Process.DisposeAsync();
-        Client.Dispose();
-        Process = MillraceProcess.Start(Arguments(_data), environment);
-        await WaitUntilReadyAsync();
+        try
+        {
+            service.Client = await service.CreateClientAsync();
+            return service;
+        }
+        catch
+        {
+            await service.DisposeAsync();
+            throw;
+        }
     }
 
-    /// <summary>Waits until a server is ready, and returns a client without an API key.</summary>
-    public static async Task<HttpClient> ConnectAsync(MillraceProcess server)
-    {
-        await Wait.UntilAsync(
-            () => server.HasExited || server.OutputText.EndsWith('\n'),
-            "the server is ready");
-        var match = ReadyLine().Match(server.OutputText);
-        Assert.True(match.Success, $"Unexpected output: {server.OutputText} {server.Errors}");
-        server.GetKernels();
-        return new HttpClient { BaseAddress = new Uri(match.Groups[1].Value), Timeout = Wait.DefaultTimeout };
-    }
+    /// <summary>Waits until the server is ready, and returns a client without an API key.</summary>
+    protected abstract Task<HttpClient> CreateClientAsync();
 
-    private async Task WaitUntilReadyAsync() => Client = await ConnectAsync(Process);
-
-    [GeneratedRegex(@"^millrace is ready: curl .* '(http://127\.0\.0\.1:\d+)/v1/images:convert")]
-    private static partial Regex ReadyLine();
+    protected abstract ValueTask StopAsync();
 }

@@ -69,7 +69,7 @@ public sealed class SharedOriginalsTests
         var doctor = await MillraceProcess.RunAsync(["doctor", "--scan", "--data", data.Path], null, environment);
         var report = await client.GetFromJsonAsync<JsonNode>("/v1/account/usage-report", Cancel);
         var migrate = await MillraceProcess.RunAsync(["originals", "migrate", "--data", data.Path], null, environment);
-        await using var second = await Service.StartAsync(["--kernels", "1"], "{}", environment);
+        await using var second = await ServiceProcess.LaunchAsync(["--kernels", "1"], "{}", environment);
 
         await DataDirectories.AssertOriginalsAsync(client, "a");
         Assert.Equal((2, DataDirectories.GetImage("a").Length), (migrate.ExitCode, (int)report!["storage"]!["bytes"]!));
@@ -95,7 +95,7 @@ public sealed class SharedOriginalsTests
         ];
         await using var server = MillraceProcess.Start(
             ["serve", "--urls", "http://127.0.0.1:0", "--data", all["data"], "--open", "--kernels", "1"], environment);
-        using var client = await Service.ConnectAsync(server);
+        using var client = await ServiceProcess.ConnectAsync(server);
         var run = await MillraceProcess.RunAsync(["originals", "migrate", "--data", all["data"]], null, environment);
 
         Assert.True(run.ExitCode == 0, run.Errors);
@@ -112,8 +112,8 @@ public sealed class SharedOriginalsTests
     }
 
     // Swift's creates are not atomic, so only one server writes at a time.
-    private static Task<Service> StartAsync(Uri endpoint) =>
-        Service.StartAsync(["--kernels", "1"], "{}", GetEnvironment(endpoint));
+    private static Task<ServiceProcess> StartAsync(Uri endpoint) =>
+        ServiceProcess.LaunchAsync(["--kernels", "1"], "{}", GetEnvironment(endpoint));
 
     private static (string, string)[] GetEnvironment(Uri endpoint) =>
     [

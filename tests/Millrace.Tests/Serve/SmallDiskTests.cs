@@ -17,8 +17,9 @@ public sealed class SmallDiskTests
         using var data = new TemporaryDirectory();
         const string mount = "mount -t tmpfs -o size=200m none \"$0\" && exec setpriv --bounding-set -all \"$@\"";
         await using var server = MillraceProcess.Start(
-            "unshare", ["-rm", "sh", "-c", mount, data.Path, TestFiles.Executable, .. Service.Arguments(data)], []);
-        using var client = await Service.ConnectAsync(server);
+            "unshare", ["-rm", "sh", "-c", mount, data.Path, TestFiles.Executable, .. ServiceProcess.Arguments(data)],
+            []);
+        using var client = await ServiceProcess.ConnectAsync(server);
         using var signed = await client.PostAsJsonAsync("/v1/originals:sign-upload", new { path = "avatar" }, Cancel);
         var url = $"{(await signed.Content.ReadFromJsonAsync<JsonNode>(Cancel))!["url"]}";
         client.DefaultRequestHeaders.Add("Millrace-Tenant", "other");

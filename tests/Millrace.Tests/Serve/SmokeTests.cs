@@ -20,7 +20,7 @@ public sealed class SmokeTests
     public async Task Server_ConvertsByUrlByUploadAndAsAJob_AndQuarantinesAPoisonImage()
     {
         var photo = TestFiles.Photo(PhotoName);
-        await using var service = await Service.StartAsync(
+        await using var service = await ServiceProcess.LaunchAsync(
             ["--images", TestFiles.PhotoPath(""), "--kernels", "1"], "{}",
             ("Worker__Pool__KernelPath", TestFiles.FaultyKernel), ("MILLRACE_KERNEL_FAULTS", "1"));
         using var request = new HttpRequestMessage(HttpMethod.Post, "/v1/jobs?width=40&height=30&fit=cover&format=png")
@@ -61,7 +61,7 @@ public sealed class SmokeTests
 
         await using var server = MillraceProcess.Start(
             ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--kernels", "1"]);
-        using var client = await Service.ConnectAsync(server);
+        using var client = await ServiceProcess.ConnectAsync(server);
         client.DefaultRequestHeaders.Authorization =
             new("Bearer", expected.GetProperty("keys").GetProperty("acme").GetString());
 

@@ -63,7 +63,7 @@ public sealed class StartupErrorTests
         using var data = new TemporaryDirectory();
         data.Write("millrace.json", Encoding.UTF8.GetBytes(settings));
 
-        var (exitCode, output, errors) = await MillraceProcess.RunAsync(Service.Arguments(data));
+        var (exitCode, output, errors) = await MillraceProcess.RunAsync(ServiceProcess.Arguments(data));
 
         Assert.True(exitCode == 2, $"exit code {exitCode}: {errors}");
         Assert.Empty(output);

@@ -19,7 +19,8 @@ public sealed class StoredOriginalTests
     [Fact]
     public async Task Uploads_WhenTheServerIsKilled_AreCompleteAndCountedExactly()
     {
-        await using var service = await Service.StartAsync("""{"Storage": {"Files": {"RowBytesMax": 131072}}}""");
+        await using var service = await ServiceProcess.LaunchAsync(
+            """{"Storage": {"Files": {"RowBytesMax": 131072}}}""");
         for (var round = 1; round <= 2; round++)
         {
             var clients = Enumerable.Range(0, 6).Select(writer => UploadAsync(service.Client, writer)).ToList();

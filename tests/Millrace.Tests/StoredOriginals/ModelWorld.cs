@@ -44,7 +44,7 @@ internal sealed class ModelWorld : IAsyncDisposable
         await KillServerAsync();
         _server = MillraceProcess.Start(
             ["serve", "--urls", "http://127.0.0.1:0", "--data", Disk["data"], "--open", "--kernels", "1"], Credentials);
-        _http = await Service.ConnectAsync(_server);
+        _http = await ServiceProcess.ConnectAsync(_server);
         Originals = new MillraceClient(new() { BaseUrl = _http.BaseAddress }, _http).Originals;
     }
 

@@ -11,7 +11,7 @@ public sealed class LogFilterTests
     [Fact]
     public async Task LogLevel_ForAReleasedCategory_AppliesToTheMovedClass()
     {
-        await using var service = await Service.StartAsync(
+        await using var service = await ServiceProcess.LaunchAsync(
             ["--log", "json"], "{}",
             ("Logging__LogLevel__Default", "None"), ($"Logging__LogLevel__{RequestLog}", "Information"));
 

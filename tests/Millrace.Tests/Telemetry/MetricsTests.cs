@@ -47,7 +47,7 @@ public sealed partial class MetricsTests
     {
         using var data = new TemporaryDirectory();
         await using var server = MillraceProcess.Start(
-            [.. Service.Arguments(data), "--metrics-urls", "http://127.0.0.1:0"]);
+            [.. ServiceProcess.Arguments(data), "--metrics-urls", "http://127.0.0.1:0"]);
         using var client = await ClientAsync(server);
 
         using var refused = await client.GetAsync("/metrics", Cancel);

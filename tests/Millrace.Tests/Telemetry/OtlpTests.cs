@@ -16,7 +16,7 @@ public sealed class OtlpTests
     public async Task Request_WithATraceparent_AppearsInTracesLogsAndMetrics()
     {
         await using var receiver = await OtlpReceiver.OpenAsync();
-        await using var service = await Service.StartAsync(
+        await using var service = await ServiceProcess.LaunchAsync(
             "{}", [.. receiver.Environment, ("OTEL_RESOURCE_ATTRIBUTES", "deployment.environment=tests")]);
 
         var job = await ConvertAsync(service);
@@ -41,7 +41,7 @@ public sealed class OtlpTests
     public async Task Job_WithAWebhook_IsOneTraceFromRequestToDelivery()
     {
         await using var receiver = await OtlpReceiver.OpenAsync();
-        await using var service = await Service.StartAsync($$"""
+        await using var service = await ServiceProcess.LaunchAsync($$"""
             {
               "Outbound": { "AllowHttp": true, "AllowedNetworks": ["127.0.0.1/32"] },
               "Webhooks": { "Endpoints": [{

@@ -91,7 +91,7 @@ public sealed class TopTests
     [Fact]
     public async Task Once_WithARunningServer_ShowsItsKernelsAndLanes()
     {
-        await using var service = await Service.StartAsync();
+        await using var service = await ServiceProcess.LaunchAsync();
         await service.WarmKernelsAsync();
 
         var (code, output, errors) = await RunAsync("--once", "--server", service.Address.ToString());

@@ -46,7 +46,7 @@ public sealed class DialectCommandTests
     {
         using var images = new TemporaryDirectory();
         images.Write("a photo.jpg", TestFiles.Photo(TestFiles.Photos[0]));
-        await using var service = await Service.StartAsync(
+        await using var service = await ServiceProcess.LaunchAsync(
             ["--dialect", "nextjs", "--images", images.Path, "--kernels", "1"]);
 
         var url = service.Process.OutputText.Split("example image URL: ")[1].Split('\n')[0];

@@ -26,7 +26,7 @@ public sealed class VideoServer : IAsyncLifetime, IDisposable
         await RunFfmpegAsync("-stream_loop 9 -i short.mov -c copy -metadata location=+46.48+030.68/ clip.mov");
         await RunFfmpegAsync("-i clip.mov -c copy clip.mkv");
         Origin = await VideoOrigin.StartAsync(Files.Path);
-        Service = await Service.StartAsync(
+        Service = await ServiceProcess.LaunchAsync(
             ["--images", Files.Path], Settings, ("IMGPROXY_ENABLE_VIDEO_THUMBNAILS", "true"));
     }
 
