@@ -176,7 +176,7 @@ internal static class UrlCommand
         return configuration;
     }
 
-    private static ConfiguredUrl Configure(ParseResult parsed, UrlLocation location, IConfiguration configuration)
+    private static ConfiguredUrl Configure(ParseResult parsed, UrlLocation location, ConfigurationManager configuration)
     {
         var url = ConfiguredUrl.Create(location, parsed.GetValue(Dialect), configuration);
         var dialect = url.Owner.Dialects[0];

@@ -42,8 +42,7 @@ internal sealed class SourceImage : IDisposable
         HasAlpha = opened.HasAlpha();
         _scalesWebp = header.Format == ImageFormat.Webp && CanAverageOnLoad(transform);
         PixelBytes = opened.Bands * GetSampleSize(opened.Format);
-        var (width, height) = scale == 1 ? (opened.Width, opened.Height / Frames) : (header.Width, header.Height);
-        (Width, Height) = IsTransposed ? (height, width) : (width, height);
+        (Width, Height) = Orient(scale == 1 ? (opened.Width, opened.Height / Frames) : (header.Width, header.Height));
     }
 
     /// <summary>The header from the header probe.</summary>
@@ -219,4 +218,6 @@ internal sealed class SourceImage : IDisposable
 
     private static int GetOrientation(Image image) =>
         image.Contains("orientation") && image.Get("orientation") is int orientation ? orientation : Upright;
+
+    private (int, int) Orient((int Width, int Height) size) => IsTransposed ? (size.Height, size.Width) : size;
 }

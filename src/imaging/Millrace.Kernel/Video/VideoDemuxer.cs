@@ -115,6 +115,11 @@ internal sealed unsafe class VideoDemuxer : IDisposable
         }
         while (result >= 0 && packet->Stream != Index);
         if (packet->Time == long.MinValue) packet->Time = packet->DecodingTime;
+        return CheckWhole(packet, result);
+    }
+
+    private bool CheckWhole(Packet* packet, int result)
+    {
         var present = new VideoFile(_bytes.Span).From(packet->Position, out _).Length;
         // At a gap, the Matroska demuxer reports the end of the file or silently continues in the next part.
         var isWhole = result >= 0 && present >= packet->Size && !(_isMatroska && packet->Position > _partEnd);

@@ -94,7 +94,7 @@ internal sealed class ImagePipeline(
             return ResultFactory.FromSource(work.Request, representation, upload, source.Transfer());
 
         var (image, failure, timing) = await processor.ConvertAsync(work, upload, header!, abandoned);
-        if (failure?.Kind == ProblemKinds.Damaged && !attempt.IsWide && new VideoFile(upload.Source.Span).IsExcerpt)
+        if (NeedsWiderExcerpt(attempt, failure, upload.Source.Span))
         {
             source.Dispose();
             return await FetchAsync(attempt with { IsWide = true }, known: null, abandoned);
@@ -105,6 +105,9 @@ internal sealed class ImagePipeline(
         if (work.Request.UsesCache) cache.Store(attempt.Lease, entry);
         return results.FromConversion(work.Request, entry, attempt.Status, upload.Source, timing);
     }
+
+    private static bool NeedsWiderExcerpt(Attempt attempt, Problem? failure, ReadOnlySpan<byte> source) =>
+        failure?.Kind == ProblemKinds.Damaged && !attempt.IsWide && new VideoFile(source).IsExcerpt;
 
     private ImageResult? TryAvoidConversion(Attempt attempt, KnownSource? source)
     {

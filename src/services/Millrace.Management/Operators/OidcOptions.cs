@@ -102,11 +102,12 @@ internal sealed class OidcIssuerValidator(OidcConsoleClient? console = null) : I
             return ValidateOptionsResult.Fail(
                 "Management:Oidc: Each entry of RequiredClaims must be NAME=VALUE, for example hd=example.org.");
         }
-        var isAddress = Uri.TryCreate(options.Issuer, UriKind.Absolute, out var issuer)
-            && (issuer.Scheme == Uri.UriSchemeHttps || (issuer.Scheme == Uri.UriSchemeHttp && issuer.IsLoopback));
-        return isAddress
+        return IsSecure(options.Issuer)
             ? ValidateOptionsResult.Success
             : ValidateOptionsResult.Fail(
                 $"Management:Oidc: Issuer '{options.Issuer}' must be an HTTPS URL or a loopback HTTP URL.");
     }
+
+    private static bool IsSecure(string address) => Uri.TryCreate(address, UriKind.Absolute, out var url)
+        && (url.Scheme == Uri.UriSchemeHttps || (url.Scheme == Uri.UriSchemeHttp && url.IsLoopback));
 }
