@@ -35,5 +35,7 @@ internal static class DialectInvariants
             throw new InvalidOperationException($"'{transform}' is not a valid API transform. {parsed.Refusal}");
         if (url.Source.Any(char.IsControl) || !url.Source.Contains("://", StringComparison.Ordinal))
             throw new InvalidOperationException($"'{url.Source}' is not a valid source URL.");
+        if (url.Warnings.Any(code => !code.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-')))
+            throw new InvalidOperationException("A warning is not safe to send in a header.");
     }
 }

@@ -17,6 +17,8 @@ internal static class InspectionInvariants
                 new() { Name = "imgproxy" }, new() { Name = "thumbor", PathPrefix = "/th" },
                 new() { Name = "cloudflare", BaseUrl = "https://a.example/" },
                 new() { Name = "nextjs", BaseUrl = "https://a.example/" },
+                new() { Name = "imagesharp", PathPrefix = "/is", BaseUrl = "https://a.example/" },
+                new() { Name = "imgix", PathPrefix = "/ix", BaseUrl = "https://a.example/" },
             ]).Select(mount => new OwnerDialect(mount, mount.Apply(ImageUrlRules.Default), _ => true)),
         ]));
 

@@ -11,6 +11,8 @@ using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
 using Millrace.Urls;
 using Millrace.Urls.Cloudflare;
+using Millrace.Urls.ImageSharp;
+using Millrace.Urls.Imgix;
 using Millrace.Urls.Imgproxy;
 using Millrace.Urls.Mounting;
 using Millrace.Urls.Signing;
@@ -28,6 +30,8 @@ internal static class Targets
     public static IReadOnlyDictionary<string, Action<byte[]>> All { get; } = new Dictionary<string, Action<byte[]>>
     {
         ["cloudflare"] = bytes => DialectInvariants.Check(new CloudflareDialect(), Encoding.UTF8.GetString(bytes)),
+        ["imagesharp"] = bytes => DialectInvariants.Check(new ImageSharpDialect(), Encoding.UTF8.GetString(bytes)),
+        ["imgix"] = bytes => DialectInvariants.Check(new ImgixDialect(), Encoding.UTF8.GetString(bytes)),
         ["inspect"] = bytes => InspectionInvariants.Check(Encoding.UTF8.GetString(bytes)),
         ["jpeg"] = Jpeg,
         ["nextjs"] = bytes => ParseDialect("nextjs", bytes),

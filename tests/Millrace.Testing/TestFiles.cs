@@ -29,6 +29,9 @@ internal static class TestFiles
     /// <summary>The assembly of the process that tests kill. Its first argument selects the component.</summary>
     public static string Victim => Built("Millrace.Victim", "Millrace.Victim.dll");
 
+    /// <summary>The assembly of the sample ASP.NET site.</summary>
+    public static string SampleSite => Built("Millrace.SampleSite", "Millrace.SampleSite.dll");
+
     /// <summary>The file names of the 24 photographs, in ordinal order.</summary>
     public static IReadOnlyList<string> Photos { get; } =
         [.. new DirectoryInfo(Corpus).EnumerateFiles("*.jpg").Select(file => file.Name).Order(StringComparer.Ordinal)];

@@ -14,6 +14,8 @@ public sealed class NegotiationTests
         ["nextjs"] = "/_next/image?url=%2Fa&w=128&q=75",
         ["thumbor"] = "/unsafe/128x0/a",
         ["cloudflare"] = "/cdn-cgi/image/width=128,format=auto/a",
+        ["imagesharp"] = "/a?width=128",
+        ["imgix"] = "/a?w=128&auto=format",
     };
 
     public static TheoryData<string> Dialects => [.. Targets.Keys];

@@ -1,3 +1,4 @@
+using System.Text;
 using Millrace.Imaging.Formats;
 using Millrace.Urls.Signing;
 
@@ -19,6 +20,9 @@ public interface IUrlDialect
     /// its host name and path prefix with other dialects.
     /// </summary>
     string FixedPath => "";
+
+    /// <summary>Whether a path with one segment, such as <c>/photo.jpg</c>, can be an image URL.</summary>
+    bool AllowsSingleSegment => false;
 
     /// <summary>The allowed sizes if the settings list none. An empty list allows all sizes.</summary>
     IReadOnlyList<string> DefaultSizes => [];
@@ -44,6 +48,9 @@ public interface IUrlDialect
     /// </summary>
     /// <param name="signing">A policy with at least one pair. The first pair signs the URL.</param>
     string Sign(string target, SigningPolicy signing) => target;
+
+    /// <summary>Returns the bytes of a key in the settings, or null if it should be Base64 but is not.</summary>
+    byte[]? DecodeKey(string text) => Encoding.UTF8.GetBytes(text);
 
     /// <summary>Returns an error in the dialect's own format, or null to respond with problem details.</summary>
     ErrorResponse? FormatError(UrlFailure failure) => null;

@@ -114,6 +114,9 @@ public sealed record ImageUrl
     /// <summary>The options that have no effect and are accepted only for compatibility, as written.</summary>
     [JsonIgnore] public IReadOnlyList<string> IgnoredOptions { get; init; } = [];
 
+    /// <summary>The codes that the URL adds to the response's warning header. They are safe to send.</summary>
+    [JsonIgnore] public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>
     /// Returns the final transform for a source image. The transform has either the format from
     /// <see cref="ChooseFormat"/> or, for <c>format:best</c>, the list of candidate formats.

@@ -10,6 +10,9 @@ public sealed record ImageUrlRules
     /// <summary>The path prefix before the signature, for example <c>/images</c>. Default: empty.</summary>
     public string PathPrefix { get; init; } = "";
 
+    /// <summary>The mount's path prefix, which has been removed from the target. Default: empty.</summary>
+    public string MountPrefix { get; init; } = "";
+
     /// <summary>Options in URL syntax that apply to every URL before any other options. Default: empty.</summary>
     public string Defaults { get; init; } = "";
 

@@ -1,10 +1,19 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Privacy;
 
 namespace Millrace.Urls;
 
 /// <summary>How a dialect treats source images of certain formats, regardless of the options in the URL.</summary>
 public sealed record SourceFormatRules
 {
+    /// <summary>Returns every source as it is, unless its location cannot be removed.</summary>
+    internal static SourceFormatRules WholeFile { get; } = new()
+    {
+        Unprocessed = [.. ImageFormats.All.Where(LocationEraser.Supports)],
+        Rejected = [ImageFormat.Pdf, .. ImageFormats.Videos],
+        KeepsSvg = true,
+    };
+
     /// <summary>The source formats that are rejected as unsupported.</summary>
     public IReadOnlyList<ImageFormat> Rejected { get; init; } = [];
 

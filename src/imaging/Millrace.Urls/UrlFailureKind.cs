@@ -9,6 +9,7 @@ public enum UrlFailureKind
     /// <summary>The URL is malformed, or has an option or a size that is not allowed.</summary>
     InvalidUrl,
     InvalidSignature,
+    Expired,
     SourceNotAllowed,
     SourceNotFound,
 

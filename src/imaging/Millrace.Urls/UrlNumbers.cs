@@ -24,6 +24,18 @@ internal static class UrlNumbers
             ? value
             : null;
 
+    /// <summary>Parses a finite number with any precision, and with an optional exponent.</summary>
+    public static double? ParseReal(string text) =>
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value) && double.IsFinite(value)
+            ? value
+            : null;
+
+    /// <summary>Parses comma-separated numbers like <see cref="ParseReal"/>.</summary>
+    public static double[]? ParseList(string text) =>
+        text.Split(',').Select(ParseReal).ToList() is var values && !values.Contains(null)
+            ? [.. values.Select(value => value!.Value)]
+            : null;
+
     /// <summary>Returns the nearest sigma that a blur or sharpen filter supports. Zero disables the filter.</summary>
     public static decimal ToSigma(decimal value, decimal max) =>
         value == 0 ? 0 : Math.Clamp(decimal.Round(value, 2), 0.3m, max);

@@ -11,19 +11,20 @@ public sealed class LocationTests(LocationTests.Server server) : IClassFixture<L
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    // One alternative is selected from each part.
+    // One alternative is selected from each part. The file name precedes any options in a query.
     [Theory]
     [InlineData("/_next/image?q=75&w= 64|640 &url=/")]
     [InlineData("/cdn-cgi/image/ w=640|w=300,h=200 |,fit=cover|,fit=pad |,f=auto |||,metadata=keep|,trim.width=4 /")]
     [InlineData("/img/unsafe/ w:640|rs:fill:300:200 |/f:png|/f:webp ||||/sm:0|/raw:1|/skp:jpg|/c:4:0/el:1 /plain/")]
     [InlineData("/th/unsafe/ |||0x0:4x200/ |fit-in/ 640x0/|300x200/ |smart/ |filters:format(webp)/")]
-    public async Task GeneratedUrls_GiveBoundedImagesWithoutALocation(string grammar)
+    [InlineData("/is/", "|?width=640|?width=300&height=200 ||&rmode=min|&format=webp")]
+    [InlineData("/ix/", "|?w=640|?w=300&h=200 ||&fit=max|&auto=format|&cs=origin")]
+    public async Task GeneratedUrls_GiveBoundedImagesWithoutALocation(string grammar, string query = "")
     {
-        var parts = grammar.Split(' ').Select(part => part.Split('|')).ToList();
         var (random, results) = (new Random(46), new Dictionary<string, byte[]>());
         foreach (var name in Enumerable.Repeat(server.Files.Keys, 5).SelectMany(names => names))
         {
-            var url = string.Concat(parts.Select(choices => choices[random.Next(choices.Length)])) + name;
+            var url = Generate(grammar) + name + Generate(query);
             using var response = await server.Service.Client.GetAsync(url, Cancel);
             if ((int)response.StatusCode is 400 or 404) continue;
             var image = new MagickImageInfo(results[url] = await response.Content.ReadAsByteArrayAsync(Cancel));
@@ -32,6 +33,9 @@ public sealed class LocationTests(LocationTests.Server server) : IClassFixture<L
 
         Assert.InRange(results.Count, server.Files.Count, int.MaxValue);
         Assert.Empty(await GeotaggedFiles.FindLocatedAsync(results));
+
+        string Generate(string parts) => string.Concat(
+            parts.Split(' ').Select(part => part.Split('|')).Select(choices => choices[random.Next(choices.Length)]));
     }
 
     [Fact]

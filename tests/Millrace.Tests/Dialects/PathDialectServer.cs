@@ -18,6 +18,8 @@ public sealed class PathDialectServer : IAsyncLifetime, IDisposable
           { "Name": "imgproxy", "PathPrefix": "/imgproxy" },
           { "Name": "imgproxy", "PathPrefix": "/sized", "Sizes": ["100", "60x60"] },
           { "Name": "cloudflare", "PathPrefix": "/sized", "Sizes": ["100", "60x60"] },
+          { "Name": "imagesharp", "PathPrefix": "/is", "Sizes": ["100", "60x60"] },
+          { "Name": "imgix", "PathPrefix": "/ix", "Sizes": ["100", "60x60"] },
           { "Name": "cloudflare", "Sizes": ["*x*"] }
         ] } }
         """;
@@ -60,7 +62,7 @@ public sealed class PathDialectServer : IAsyncLifetime, IDisposable
         foreach (var (url, image) in urls.Zip(expected)) image.AssertMatches(Photo, await GetBytesAsync(url), url);
     }
 
-    private static byte[] CreatePhoto()
+    internal static byte[] CreatePhoto()
     {
         using var photo = new MagickImage(TestFiles.Photo(TestFiles.Photos[0]));
         photo.Resize(new MagickGeometry(600, 400) { IgnoreAspectRatio = true });

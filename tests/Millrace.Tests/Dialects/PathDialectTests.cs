@@ -69,7 +69,10 @@ public sealed class PathDialectTests(PathDialectServer server) : IClassFixture<P
                 new(Whole, 150, 100, image => image.Extent(new MagickGeometry(0, -25, 150, 150), MagickColors.Blue)),
         };
 
-        await server.AssertImagesAsync(await UrlBuilders.UnpicAsync(cases.Keys), cases.Values);
+        var urls = await UrlBuilders.FrameworkAsync(
+            "unpic-cloudflare", cases.Keys.Select(json => ("/photo.png", json)));
+
+        await server.AssertImagesAsync(urls, cases.Values);
     }
 
     [Theory]

@@ -11,15 +11,20 @@ public sealed class ResultSizeTests(PathDialectServer server) : IClassFixture<Pa
     // One alternative is selected from each part.
     [Theory]
     [InlineData("/sized/cdn-cgi/image/ w=100|w=60,h=60 |,fit=contain|,fit=cover|,fit=pad "
-        + "|,trim.width=9|,trim.height=9|,trim=0;290;0;290|,trim=border |,rotate=90 /")]
+        + "|,trim.width=9|,trim.height=9|,trim=0;290;0;290|,trim=border |,rotate=90 / FILE")]
     [InlineData("/sized/unsafe/ w:100|s:60:60 |/el:1 |/rt:force|/rt:fill |/c:9:0|/c:0:9|/t:9 |/rot:90|/ex:1|/pgs:9 "
-        + "/plain/local:///")]
+        + "/plain/local:/// FILE")]
     [InlineData("/upright/unsafe/ |trim/|0x0:9x400/|0x0:600x9/ |fit-in/|full-fit-in/|adaptive-fit-in/ 100x0/|60x60/ "
-        + "|filters:upscale()/|filters:rotate(90)/")]
+        + "|filters:upscale()/|filters:rotate(90)/ FILE")]
+    [InlineData("/is/ FILE ? |cc=0,0,0.98,0&|cc=0,0.9,0,0& width=100|width=60&height=60 "
+        + "|&rmode=max|&rmode=min|&rmode=pad|&rmode=boxpad|&rmode=stretch |&rxy=0,1")]
+    [InlineData("/ix/ FILE ? w=100|w=60&h=60|w=30&h=30&dpr=2 |&fit=crop|&fit=crop&min-h=900|&fit=fillmax|&fit=facearea "
+        + "||&rect=0,0,9,400|&rect=0,0,600,9|&trim=auto|&pad=90 |&orient=90|&crop=focalpoint&fp-z=9")]
     public async Task Options_InAnyCombination_KeepBothSidesWithinBounds(string grammar)
     {
         AddSources();
-        var parts = (grammar + " photo.png|stripe.png|pages.tiff").Split(' ').Select(part => part.Split('|')).ToList();
+        var parts = grammar.Replace("FILE", "photo.png|stripe.png|pages.tiff", StringComparison.Ordinal).Split(' ')
+            .Select(part => part.Split('|')).ToList();
         var (random, sides) = (new Random(46), new Dictionary<string, uint>());
 
         for (var i = 0; i < 80; i++)

@@ -39,7 +39,7 @@ run trash
 
 # These pages start their own servers.
 cp -r photos public
-for page in console dialects migrating-from-cloudflare migrating-from-thumbor; do run $page; done
+for page in console dialects migrating-from-{cloudflare,thumbor,imagesharp,imgix}; do run $page; done
 stop
 
 for sample in samples/*.json; do echo "== $sample"; millrace config check --settings "$sample"; rm "$sample"; done

@@ -31,6 +31,17 @@ public sealed class UrlCommandTests
     }
 
     [Fact]
+    public async Task Sign_AnImageSharpUrl_TakesTheKeyInBase64AndNeedsNoBaseUrl()
+    {
+        var (_, said, errors) = await RunAsync(
+            [], "sign", "--dialect", "imagesharp", "--key", "AQIDBAU=", "/testimage.png?width=50");
+
+        Assert.Equal(
+            "/testimage.png?width=50&hmac=54edff059ad28d0f0ec2494de1dce0e6152e8d26e53e2efb249cdae93e30acbc\n",
+            said + errors);
+    }
+
+    [Fact]
     public async Task Check_WithTheDefaultsOfImgproxy_PredictsItsOutputFormat()
     {
         const string url = "/unsafe/w:100/plain/https://example.com/a.webp";

@@ -17,6 +17,8 @@ public sealed class UrlInspectionTests
             new() { Name = "imgproxy" }, new() { Name = "thumbor", PathPrefix = "/th" },
             new() { Name = "cloudflare", BaseUrl = "https://a.example/" },
             new() { Name = "nextjs", BaseUrl = "https://a.example/" },
+            new() { Name = "imagesharp", PathPrefix = "/is", BaseUrl = "https://a.example/", Key = "AQID" },
+            new() { Name = "imgix", PathPrefix = "/ix", BaseUrl = "https://a.example/" },
         ]).Select(mount => new OwnerDialect(mount, mount.Apply(ImageUrlRules.Default), _ => true)),
     ]);
 
@@ -29,6 +31,17 @@ public sealed class UrlInspectionTests
     [InlineData("/th/unsafe/1x2:700x600/300x200/smart", "result", "700, 600.*300 × 200.*faces")]
     public void Explain_UsesTheValuesOfTheUrl(string start, string part, string pattern) => Assert.Matches(
         pattern, Explain(start + "/https://a.example/a.jpg", null).Parts.Single(each => each.Part == part).Meaning);
+
+    [Theory]
+    [InlineData("/is/a.jpg?cc=0.1,0,0.25,0&width=300&height=200", "result", "10%, 0%, 25%.*source.*300 × 200")]
+    [InlineData("/is/a.jpg?width=300&hmac=00", "signature", "^invalid")]
+    [InlineData("/is/a.jpg?width=300", "signature", "no signature")]
+    [InlineData("/is/a.jpg?v=1", "signature", "^not needed")]
+    [InlineData("/is/a.jpg?v=1", "result", "source file")]
+    [InlineData("/ix/a.jpg?rect=0,0,30,40&w=0.5", "result", "30 × 40.*50%")]
+    [InlineData("/ix/a.jpg?w=5&txt=a", "txt=a", "^ignored")]
+    public void Explain_UsesTheValuesOfTheQuery(string url, string part, string pattern) =>
+        Assert.Matches(pattern, Explain(url, null).Parts.Single(each => each.Part == part).Meaning);
 
     [Fact]
     public void Explain_AnyOption_PrintsNoPlaceholderOfTheReference()
@@ -79,7 +92,7 @@ public sealed class UrlInspectionTests
         [
             "/", "/", "/", "/img", "/t/", "/th/", "/info", "/plain/", "/unsafe", "https://a.example", "w:5", "pr:", ":",
             "/cdn-cgi/image/", "/_next/image?url=", "&w=640&q=75", "width=5", "5x5", "%", "%3A", "@", "#", "?", " ",
-            "é", "https://a\u05D0",
+            "é", "https://a\u05D0", "/is/a", "/ix/a", "&s=", "&hmac=",
         ];
         var random = new Random(7);
         for (var i = 0; i < 5_000; i++)

@@ -28,7 +28,8 @@ public sealed class ThumborDialectTests
     [InlineData("millrace-example", 0, "/unsafe/" + Path, false)]
     public void Parse_WithSignature_AcceptsOnlyTheRightOne(string key, int length, string target, bool isValid)
     {
-        var signing = new SigningPolicy([DialectMount.CreatePair(key)], 32) { SignatureLength = length };
+        var pair = DialectMount.CreatePair(System.Text.Encoding.UTF8.GetBytes(key));
+        var signing = new SigningPolicy([pair], 32) { SignatureLength = length };
 
         var result = Dialect.Parse(target, signing, DialectTesting.Local);
 
@@ -42,7 +43,7 @@ public sealed class ThumborDialectTests
     public void Sign_AddsOrReplacesTheSignature(string start, int length, string signature) => Assert.Equal(
         $"/{signature}/{Path}",
         Dialect.Sign(
-            start + Path, new([DialectMount.CreatePair("millrace-example")], 32) { SignatureLength = length }));
+            start + Path, new([DialectMount.CreatePair([.. "millrace-example"u8])], 32) { SignatureLength = length }));
 
     [Theory]
     [InlineData("local:///", "300x200/a%20b%2520.jpg?v=1", "local:///a b%20.jpg")]

@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Millrace.Admin;
 using Millrace.Connections;
+using Millrace.Urls.Mounting;
 using static Millrace.Admin.AdminCommand;
 
 namespace Millrace.TenantSettings;
@@ -16,7 +17,7 @@ internal static class DialectsCommand
     // A tenant can serve one dialect at several locations, so these fields together identify an entry.
     private static readonly (string Field, Symbol Input)[] Identity =
     [
-        ("name", new Argument<string>("dialect") { Description = "imgproxy, thumbor, cloudflare or nextjs." }),
+        ("name", new Argument<string>("dialect") { Description = $"One of {string.Join(", ", UrlDialects.Names)}." }),
         Define<string?>("pathPrefix", "--path-prefix", "Path that precedes the dialect's URLs, such as /thumbs."),
         Define<string?>("host", "--host", "The only host name on which the dialect is served."),
     ];

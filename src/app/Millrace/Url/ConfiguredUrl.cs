@@ -5,6 +5,7 @@ using Millrace.Edge.Delivery.Sources;
 using Millrace.Hosting.Imgproxy;
 using Millrace.Urls.Inspection;
 using Millrace.Urls.Mounting;
+using Millrace.Urls.Queries;
 
 namespace Millrace.Url;
 
@@ -57,7 +58,7 @@ internal sealed record ConfiguredUrl(UrlLocation Location, UrlOwner Owner)
     // URL may come from the server's command line.
     private static MountedDialect AddPlaceholders(MountedDialect mounted, UrlLocation location)
     {
-        if (mounted is { Dialect.HasSignatures: false, Rules.BaseUrl: "" })
+        if (mounted is { Dialect: { HasSignatures: false } or QueryDialect, Rules.BaseUrl: "" })
             mounted = new(mounted.Mount, mounted.Rules with { BaseUrl = ExampleBaseUrl });
         if (location.Tenant is null) return mounted;
         var presets = location.Target.Split('/').Select(option => option.Split(':'))

@@ -49,8 +49,8 @@ internal static class UrlCommand
 
     private static readonly Option<string?> Key = new("--key")
     {
-        Description = "Signing key in hexadecimal. For thumbor, the key is text unless --salt is given. Default: the "
-            + "key in the settings, or IMGPROXY_KEY.",
+        Description = "Signing key in hexadecimal. Without --salt, it is text for thumbor and imgix, and Base64 for "
+            + "imagesharp. Default: the key in the settings, or IMGPROXY_KEY.",
         Recursive = true,
     };
 
@@ -198,7 +198,8 @@ internal static class UrlCommand
         var pairs = (parsed.GetValue(Key), parsed.GetValue(Salt)) switch
         {
             (null, null) => url.Mount.Apply(url.Owner.Signing).Pairs,
-            ({ } text, null) when !isImgproxy => [DialectMount.CreatePair(text)],
+            ({ } text, null) when !isImgproxy => [DialectMount.CreatePair(url.Mount.Dialect.DecodeKey(text)
+                ?? throw new InvalidDataException("The key must be in Base64, like Umbraco's HMACSecretKey."))],
             var (key, salt) => [new UrlSigningPair("--key", key ?? "", salt ?? "")],
         };
         return pairs.All(pair => IsHexadecimal(pair.Key) && (!isImgproxy || IsHexadecimal(pair.Salt)))

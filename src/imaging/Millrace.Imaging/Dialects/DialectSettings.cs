@@ -7,7 +7,8 @@ namespace Millrace.Imaging.Dialects;
 public sealed record DialectSettings
 {
     /// <summary>
-    /// Name of the dialect: <c>imgproxy</c>, <c>thumbor</c>, <c>cloudflare</c> or <c>nextjs</c>. Required.
+    /// Name of the dialect: <c>imgproxy</c>, <c>thumbor</c>, <c>cloudflare</c>, <c>nextjs</c>, <c>imagesharp</c> or
+    /// <c>imgix</c>. Required.
     /// </summary>
     public string Name { get => field ?? ""; init; }
 
@@ -76,8 +77,9 @@ public sealed record DialectSettings
     public bool AllowSvg { get; init; }
 
     /// <summary>
-    /// Signing key as text, such as thumbor's <c>SECURITY_KEY</c>. Replaces <c>Pictures:SigningPairs</c> for this
-    /// dialect. Not valid for <c>imgproxy</c>, which also needs a salt. Default: none.
+    /// Signing key as text, such as thumbor's <c>SECURITY_KEY</c> or imgix's token, or in Base64 for
+    /// <c>imagesharp</c>. Replaces <c>Pictures:SigningPairs</c> for this dialect. Not valid for <c>imgproxy</c>, which
+    /// also needs a salt. Default: none.
     /// </summary>
     public string? Key { get; init; }
 

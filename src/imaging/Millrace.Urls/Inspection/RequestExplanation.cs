@@ -6,6 +6,8 @@ namespace Millrace.Urls.Inspection;
 /// <summary>Explains the request that an image URL in any dialect makes.</summary>
 internal static class RequestExplanation
 {
+    private const string WholeFileText = "Returns the source file, without the location in its metadata.";
+
     /// <summary>Returns the source, the ignored options and the output, or the error.</summary>
     public static IEnumerable<UrlPart> Explain(UrlContext context, TimeProvider time) =>
         context.ParseAsSigned() switch
@@ -29,6 +31,8 @@ internal static class RequestExplanation
 
     private static IEnumerable<UrlPart> ExplainImage(ImageUrl url)
     {
+        if (url.SourceFormats == SourceFormatRules.WholeFile)
+            return [.. url.IgnoredOptions.Select(ExplainIgnored), new("result", WholeFileText)];
         var transform = url.GetKnownTransform();
         return
         [

@@ -1,5 +1,7 @@
 using Millrace.Imaging.Transforms;
 using Millrace.Urls.Cloudflare;
+using Millrace.Urls.ImageSharp;
+using Millrace.Urls.Imgix;
 using Millrace.Urls.Thumbor;
 
 namespace Millrace.Urls.Inspection;
@@ -65,10 +67,30 @@ internal static class TransformText
     }
 
     // These options reach the transform only when the size of the source is known.
-    private static IEnumerable<string> DescribeLayout(ISourceLayout? layout)
+    private static IEnumerable<string> DescribeLayout(ISourceLayout? layout) => layout switch
     {
-        if (layout is CloudflareLayout cloudflare && cloudflare.Trims()) yield return "Cuts off edges of the source.";
-        if (layout is not ThumborLayout thumbor) yield break;
+        CloudflareLayout cloudflare when cloudflare.Trims() => ["Cuts off edges of the source."],
+        ImageSharpLayout { Crop: { } crop } sharp => [Describe(crop, sharp.CropsLast ? "result" : "source")],
+        ImgixLayout imgix => Describe(imgix),
+        ThumborLayout thumbor => Describe(thumbor),
+        _ => [],
+    };
+
+    private static string Describe(CropMargins crop, string image) =>
+        $"Cuts {crop.Left:0.#%}, {crop.Top:0.#%}, {crop.Right:0.#%} and {crop.Bottom:0.#%} off the left, top, right "
+        + $"and bottom of the {image}.";
+
+    private static IEnumerable<string> Describe(ImgixLayout imgix)
+    {
+        if (imgix.Area is { } area) yield return $"Cuts out an area of {area.Width} × {area.Height}.";
+        if (imgix.Zoom > 1) yield return $"Zooms in on the focal point by {imgix.Zoom}.";
+        if (imgix.Width is > 0 and <= 1) yield return $"Requests {imgix.Width:0.#%} of the source's width.";
+        if (imgix.Height is > 0 and <= 1) yield return $"Requests {imgix.Height:0.#%} of the source's height.";
+        if (imgix.Ratio is { } ratio) yield return $"Gives the result an aspect ratio of {ratio:0.##}.";
+    }
+
+    private static IEnumerable<string> Describe(ThumborLayout thumbor)
+    {
         if (thumbor.Crop is { } box)
             yield return $"Cuts out the area from {box.Left}, {box.Top} to {box.Right}, {box.Bottom}.";
         if (thumbor.Focals.Boxes.Count > 0) yield return "Keeps the focal areas in view.";
@@ -81,6 +103,8 @@ internal static class TransformText
             : transform.Width is null ? $"a height of {transform.Height} pixels"
             : $"{transform.Width} × {transform.Height} pixels";
         if (layout is ThumborLayout { Mode: ThumborFit.Outside }) return $"Scales the image to cover {size}.";
+        if (layout is ImageSharpLayout { Mode: ImageSharpMode.Min })
+            return $"Reduces the image until one side reaches {size}.";
         return transform.Fit switch
         {
             Fit.Cover or Fit.CoverDown => $"Scales and crops the image to fill {size}.",

@@ -38,7 +38,10 @@ public static class UrlExplanation
         var signing = context.Signing;
         if (context.MayLackKeys && signing.Pairs.Count == 0)
             return new("signature", "not checked: no key is configured; use --key");
-        if (IsAccepted(signing with { AllowsUnsigned = false })) return new("signature", "valid");
+        var strict = signing with { AllowsUnsigned = false };
+        if (IsAccepted(strict with { Pairs = [] }))
+            return new("signature", "not needed, because the URL has no commands");
+        if (IsAccepted(strict)) return new("signature", "valid");
         if (!context.MayLackKeys && IsAccepted(signing)) return new("signature", "none; unsigned URLs are allowed");
         return IsAccepted(signing with { AllowsUnsigned = true })
             ? context.ExplainMissingSignature()

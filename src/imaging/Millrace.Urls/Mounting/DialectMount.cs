@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using Millrace.Imaging.Dialects;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Signing;
@@ -22,7 +21,7 @@ public sealed class DialectMount
         _sizeNames = settings.Sizes.Count > 0 ? settings.Sizes : dialect.DefaultSizes;
         _sizes = [.. _sizeNames.Select(text => SizePattern.Parse(text)!.Value)];
         _qualities = settings.Qualities.Count > 0 ? settings.Qualities : dialect.DefaultQualities;
-        _ownPairs = settings.Key is { Length: > 0 } key ? [CreatePair(key)] : null;
+        _ownPairs = settings.Key is { Length: > 0 } key ? [CreatePair(dialect.DecodeKey(key)!)] : null;
     }
 
     /// <summary>The default dialect at the root, without restrictions.</summary>
@@ -64,9 +63,8 @@ public sealed class DialectMount
         if (!Settings.PlainSources) yield return nameof(Settings.PlainSources);
     }
 
-    /// <summary>Creates a pair without a salt, whose key is the UTF-8 encoding of the text.</summary>
-    public static UrlSigningPair CreatePair(string key) =>
-        new("key", Convert.ToHexStringLower(Encoding.UTF8.GetBytes(key)), Salt: "");
+    /// <summary>Creates a pair without a salt from the result of <see cref="IUrlDialect.DecodeKey"/>.</summary>
+    public static UrlSigningPair CreatePair(byte[] key) => new("key", Convert.ToHexStringLower(key), Salt: "");
 
     /// <summary>Returns this mount without its own key, so that the owner's pairs apply.</summary>
     public DialectMount WithoutKey() => new(Settings with { Key = null }, Dialect);
@@ -83,6 +81,7 @@ public sealed class DialectMount
     public ImageUrlRules Apply(ImageUrlRules rules) => rules with
     {
         BaseUrl = Settings.BaseUrl is { Length: > 0 } url ? (url.EndsWith('/') ? url : url + "/") : rules.BaseUrl,
+        MountPrefix = PathPrefix,
         MountOptions = Settings.Options.Count == 0 ? null : new(Settings.Options),
         AllowsSvg = Settings.AllowSvg,
         RespectsOrientation = Settings.RespectOrientation,
@@ -98,6 +97,7 @@ public sealed class DialectMount
         _ownPairs is null && Settings is { AllowUnsigned: false, SignatureLength: 0 } ? signing : signing with
         {
             Pairs = _ownPairs ?? signing.Pairs,
+            HasOwnKey = _ownPairs is not null || signing.HasOwnKey,
             SignatureLength = Settings.SignatureLength,
             // A mount with its own key requires signatures even if the rest of the server does not.
             AllowsUnsigned = Settings.AllowUnsigned || (_ownPairs is null && signing.AllowsUnsigned),

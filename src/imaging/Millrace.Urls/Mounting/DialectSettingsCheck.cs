@@ -89,5 +89,6 @@ public static class DialectSettingsCheck
         string.IsNullOrEmpty(key) ? null
         : !dialect.HasSignatures ? "it has no signatures, so a key would not protect it. Remove the key."
         : dialect == UrlDialects.Default ? "it needs a key and a salt. Use Pictures:SigningPairs instead of Key."
+        : dialect.DecodeKey(key) is not [_, ..] ? "the key must be in Base64, like Umbraco's HMACSecretKey."
         : null;
 }

@@ -1,4 +1,6 @@
 using Millrace.Urls.Cloudflare;
+using Millrace.Urls.ImageSharp;
+using Millrace.Urls.Imgix;
 using Millrace.Urls.Imgproxy;
 using Millrace.Urls.NextJs;
 using Millrace.Urls.Thumbor;
@@ -17,6 +19,8 @@ public static class UrlDialects
         new ThumborDialect(),
         new CloudflareDialect(),
         new NextJsDialect(),
+        new ImageSharpDialect(),
+        new ImgixDialect(),
     ];
 
     public static IReadOnlyList<string> Names { get; } = [.. All.Select(dialect => dialect.Name)];

@@ -3,6 +3,7 @@ using System.Text;
 using Millrace.Imaging.Dialects;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
+using Millrace.Urls.Queries;
 
 namespace Millrace.Urls.NextJs;
 
@@ -37,8 +38,8 @@ internal static class NextJsUrlReader
     {
         if (target.Length > TargetLengthMax) return Reject("path", target, $"at most {TargetLengthMax} characters");
         // A site with the trailingSlash option ends the path with a slash.
-        if (target.Split('?', 2) is not [Path or Path + "/", var text]) return Reject("path", target, Syntax);
-        var query = ParseQuery(text);
+        if (target.Split('?', 2) is not [Path or Path + "/", _]) return Reject("path", target, Syntax);
+        var query = QueryUrl.Split(target).Parameters.ToLookup(each => each.Name, each => each.Value);
         if (Array.Find(Required, name => query[name].Count() != 1) is { } name)
             return Reject(name, string.Join(',', query[name]), $"this parameter exactly once, as in {Syntax}");
         var (url, w, q) = (query["url"].Single(), query["w"].Single(), query["q"].Single());
@@ -105,13 +106,6 @@ internal static class NextJsUrlReader
     private static bool IsRecursive(string source, string baseUrl) =>
         baseUrl.Length > 0 && source.StartsWith(baseUrl, StringComparison.OrdinalIgnoreCase)
         && (Uri.UnescapeDataString(source.Split('?', '#')[0]) + "/").Contains(Path + "/", StringComparison.Ordinal);
-
-    private static ILookup<string, string> ParseQuery(string text) => text
-        .Split('&', StringSplitOptions.RemoveEmptyEntries)
-        .Select(parameter => parameter.Split('=', 2))
-        .ToLookup(pair => Decode(pair[0]), pair => pair.Length > 1 ? Decode(pair[1]) : "", StringComparer.Ordinal);
-
-    private static string Decode(string text) => Uri.UnescapeDataString(text.Replace('+', ' '));
 
     // int.TryParse alone would accept trailing null characters.
     private static int? ParseInteger(string text, int max) =>

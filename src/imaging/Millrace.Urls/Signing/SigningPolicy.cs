@@ -13,6 +13,9 @@ public sealed record SigningPolicy(IReadOnlyList<UrlSigningPair> Pairs, int Sign
     /// <summary>The number of characters to which thumbor signatures are truncated, or 0 for no truncation.</summary>
     public int SignatureLength { get; init; }
 
+    /// <summary>Whether <see cref="Pairs"/> has the mount's own key instead of the owner's pairs.</summary>
+    public bool HasOwnKey { get; init; }
+
     /// <summary>Whether unsigned URLs are accepted.</summary>
     public bool AllowsUnsigned { get; init; }
 }

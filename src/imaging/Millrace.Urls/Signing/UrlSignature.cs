@@ -49,6 +49,13 @@ public static class UrlSignature
         return signature[..Write(path, pair, size, signature)].ToString();
     }
 
+    /// <summary>
+    /// Returns the key for a dialect that has no salt. A pair without a salt is such a key. The key of any other pair
+    /// is binary, and most clients accept only text, so its hex digits are the key.
+    /// </summary>
+    internal static byte[] GetKey(UrlSigningPair pair) =>
+        pair.Salt.Length == 0 ? Convert.FromHexString(pair.Key) : Encoding.UTF8.GetBytes(pair.Key);
+
     private static int Write(string path, UrlSigningPair pair, int size, Span<char> signature)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(size, 1);

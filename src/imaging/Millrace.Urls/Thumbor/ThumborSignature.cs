@@ -54,12 +54,9 @@ internal static class ThumborSignature
     private static int GetLength(int whole, SigningPolicy signing) =>
         signing.SignatureLength > 0 ? Math.Min(whole, signing.SignatureLength) : whole;
 
-    // A pair without a salt is an encoded text key. The key of any other pair is binary, and thumbor's clients accept
-    // only text, so its hex digits are the key.
     private static string Compute(string path, UrlSigningPair pair, HashAlgorithmName hash)
     {
-        var key = pair.Salt.Length == 0 ? Convert.FromHexString(pair.Key) : Encoding.UTF8.GetBytes(pair.Key);
-        var digest = CryptographicOperations.HmacData(hash, key, Encoding.UTF8.GetBytes(path));
+        var digest = CryptographicOperations.HmacData(hash, UrlSignature.GetKey(pair), Encoding.UTF8.GetBytes(path));
         return Convert.ToBase64String(digest).Replace('+', '-').Replace('/', '_');
     }
 }

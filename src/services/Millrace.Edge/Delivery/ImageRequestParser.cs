@@ -25,7 +25,7 @@ internal sealed class ImageRequestParser(
     /// Returns the request target without decoding it, because decoding would change the signed text. Returns null if
     /// the request cannot be for an image URL.
     /// </summary>
-    public static string? GetRawTarget(HttpContext context)
+    public string? GetRawTarget(HttpContext context)
     {
         var method = context.Request.Method;
         if (!HttpMethods.IsGet(method) && !HttpMethods.IsHead(method) && !HttpMethods.IsOptions(method)) return null;
@@ -34,7 +34,7 @@ internal sealed class ImageRequestParser(
         {
             if (target.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)) return null;
         }
-        return target.IndexOf('/', 1) < 0 ? null : target;
+        return target.IndexOf('/', 1) >= 0 || AllowsSingleSegment(context.Request, target) ? target : null;
     }
 
     /// <summary>Returns the request, or null and an error.</summary>
@@ -68,6 +68,9 @@ internal sealed class ImageRequestParser(
         problem = request is null ? ToProblem(result) : null;
         return request;
     }
+
+    private bool AllowsSingleSegment(HttpRequest http, string target) =>
+        owners.Find(http.Host.Host.ToLowerInvariant(), ref target, out _)?.Mount.Dialect.AllowsSingleSegment == true;
 
     // A request to a proxy has the scheme and the host before the path.
     private static string RemoveAuthority(string target)

@@ -44,6 +44,8 @@ internal static class ImageResponseHeaders
         headers.ContentType = body.MediaType;
         if (body.IsDamaged) headers[ConvertEndpoint.DamagedHeader] = "true";
         if (body.Warnings.ToText() is { } warnings) headers[ConvertEndpoint.WarningHeader] = warnings;
+        if (request.Url.Warnings.Count > 0)
+            headers.Append(ConvertEndpoint.WarningHeader, string.Join(", ", request.Url.Warnings));
         if (request.Info is null) headers.ContentDisposition = GetContentDisposition(request, body.Format);
         if (request.Url.IsRaw) headers.AcceptRanges = "bytes";
         if (range is { } part)

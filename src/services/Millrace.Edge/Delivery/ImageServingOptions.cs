@@ -21,8 +21,8 @@ public sealed record ImageServingOptions : IValidatableObject
 
     /// <summary>
     /// URL dialect to serve at the root, in addition to those in <c>Dialects</c>: <c>imgproxy</c>, <c>thumbor</c>,
-    /// <c>cloudflare</c> or <c>nextjs</c>. Can also be set with <c>--dialect</c>. Default: <c>imgproxy</c> if
-    /// <c>Dialects</c> is empty, otherwise none.
+    /// <c>cloudflare</c>, <c>nextjs</c>, <c>imagesharp</c> or <c>imgix</c>. Can also be set with <c>--dialect</c>.
+    /// Default: <c>imgproxy</c> if <c>Dialects</c> is empty, otherwise none.
     /// </summary>
     public string Dialect { get; init; } = "";
 

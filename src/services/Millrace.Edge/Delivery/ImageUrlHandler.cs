@@ -31,7 +31,7 @@ internal sealed class ImageUrlHandler(
     /// <summary>Handles the request if no route has matched it and it has the form of an image URL.</summary>
     public Task HandleAsync(HttpContext context, RequestDelegate next)
     {
-        if (context.GetEndpoint() is not null || ImageRequestParser.GetRawTarget(context) is not { } target)
+        if (context.GetEndpoint() is not null || parser.GetRawTarget(context) is not { } target)
             return next(context);
         context.SetEndpoint(Route);
         if (HttpMethods.IsOptions(context.Request.Method)) return RespondToOptions(context.Response);

@@ -64,8 +64,9 @@ internal static class ImageUrlProblems
         "No URL dialect is served at this host name and path.");
 
     /// <summary>Describes an error to a dialect.</summary>
-    public static UrlFailure ToFailure(Problem problem) =>
-        new(FailureKinds.GetValueOrDefault(problem.Kind.Code), problem.Kind.Status, problem.Detail);
+    public static UrlFailure ToFailure(Problem problem) => new(
+        problem.Kind == Expired ? UrlFailureKind.Expired : FailureKinds.GetValueOrDefault(problem.Kind.Code),
+        problem.Kind.Status, problem.Detail);
 
     /// <summary>Appends the phrases by which clients of imgproxy recognize an unusable source.</summary>
     public static Problem AddImgproxyText(Problem problem) => ImgproxyTexts.TryGetValue(problem.Kind.Code, out var text)

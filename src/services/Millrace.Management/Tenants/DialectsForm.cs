@@ -14,7 +14,7 @@ internal sealed record DialectsForm
 /// <summary>One of a tenant's URL dialects.</summary>
 internal sealed record DialectForm
 {
-    [Description("The dialect: imgproxy, thumbor, cloudflare or nextjs.")]
+    [Description("The dialect: imgproxy, thumbor, cloudflare, nextjs, imagesharp or imgix.")]
     public required string Name { get; init; }
 
     [Description("Path between the tenant's host name or /t/TENANT and the dialect's URLs, such as /thumbs.")]

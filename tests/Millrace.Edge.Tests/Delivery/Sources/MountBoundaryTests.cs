@@ -16,7 +16,7 @@ public sealed class MountBoundaryTests
     private const string Listed = "/t/listed";
     private const string Unlisted = "/t/unlisted";
 
-    private static readonly string[] Dialects = ["imgproxy", "thumbor", "cloudflare", "nextjs"];
+    private static readonly string[] Dialects = ["imgproxy", "thumbor", "cloudflare", "nextjs", "imagesharp", "imgix"];
     private static readonly string[] Owners = ["", Listed, Unlisted];
     private static readonly string[] Dots = [".", ".", ".", "%2e", "%2E", "%252e"];
     private static readonly string[] Slashes = ["/", "%2F", "%2f", "%252F", "//", "/./", "%5C", "\\", ";/", "%09/"];
@@ -33,6 +33,11 @@ public sealed class MountBoundaryTests
         (site, path) => $"/thumbor/unsafe/64x0/filters:watermark({site}{path},0,0,0)/a.png",
         (_, path) => $"/cloudflare/cdn-cgi/image/w=64/{path}",
         (site, path) => $"/cloudflare/cdn-cgi/image/w=64/{site}{path}",
+        (_, path) => $"/imagesharp/{path}?width=64",
+        (_, path) => $"/imgix/{path}?w=64",
+        (site, path) => $"/imgix/{Uri.EscapeDataString(site + path)}?w=64",
+        (_, path) => $"/imgix/a.png?w=64&mark={path}",
+        (site, path) => $"/imgix/a.png?w=64&mark-base={site}&mark64={ToBase64(path)}",
         (_, path) => $"/nextjs/_next/image?w=64&q=75&url=/{path}",
         (site, path) => $"/nextjs/_next/image?w=64&q=75&url={Uri.EscapeDataString(site + path)}",
     ];

@@ -1,0 +1,123 @@
+using System.Security.Cryptography;
+using System.Text;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+using Millrace.Urls.Queries;
+
+namespace Millrace.Urls.Imgix;
+
+/// <summary>The URLs of imgix: <c>/photo.jpg?w=300&amp;h=200&amp;fit=crop&amp;s=SIGNATURE</c>.</summary>
+public sealed class ImgixDialect : QueryDialect
+{
+    private const int DefaultQuality = 75;
+    private const int CompressedQuality = 45;
+    private const int FileNameLengthMax = 200;
+    private const long SecondsMax = 253_402_300_799;
+
+    private static readonly ImageFormat[] Negotiated = [ImageFormat.Avif, ImageFormat.Webp];
+
+    public override string Name => "imgix";
+
+    private protected override string SignatureName => "s";
+
+    private protected override ErrorResponse SignatureError { get; } =
+        new(403, "The s parameter is missing or invalid. Sign the path and the query with the secure URL token.");
+
+    public override string GetExample(string path) => $"/{path}?w=300&h=200&fit=crop";
+
+#pragma warning disable CA5351 // imgix defines its signatures with MD5, and existing URLs must stay valid.
+    private protected override string ComputeSignature(QueryUrl url, byte[] key) =>
+        Convert.ToHexStringLower(MD5.HashData([.. key, .. Encoding.UTF8.GetBytes(url.ToString())]));
+#pragma warning restore CA5351
+
+    // The path of a web proxy source is a whole URL.
+    private protected override string? ResolveSource(string path, string baseUrl) => PathSource.Resolve(path, baseUrl);
+
+    private protected override QueryOptions GetOptions(QueryUrl url) => ImgixParameters.Read(url);
+
+    private protected override UrlParseResult Build(string source, QueryOptions options, ImageUrlRules rules)
+    {
+        if (ImgixParameters.CheckSupported(options) is { } error) return new InvalidUrl(error);
+        var (transform, layout) = ImgixGeometry.Read(options);
+        transform = ImgixEffects.Read(options, transform);
+        string? markSource = null;
+        if (options.Peek("mark") is { Length: > 0 })
+        {
+            var mark = options.ReadText("mark-base") + options.ReadText("mark");
+            markSource = PathSource.Resolve(mark, rules.BaseUrl);
+            if (markSource is null) return Reject("mark", mark, "an http or https URL, or a path without '..'");
+            transform = transform with { Watermark = ImgixEffects.ReadWatermark(options, layout.Dpr) };
+        }
+        var (url, quality) = ReadOutput(source, transform, options, rules);
+        if (!options.UsedNames.Any()) return new ParsedImageUrl(ReadResponse(ForFile(source), options));
+        url = url with
+        {
+            Layout = layout.NeedsSource() ? layout : null,
+            WatermarkSources = markSource is null ? null : [markSource],
+        };
+        return new ParsedImageUrl(ReadResponse(url, options)) { Size = layout.GetRequestedSize(), Quality = quality };
+    }
+
+    private static (ImageUrl Url, int Quality) ReadOutput(
+        string source, Transform transform, QueryOptions options, ImageUrlRules rules)
+    {
+        var auto = ImgixParameters.ReadList(options, "auto", "format", "compress");
+        var name = options.ReadChoice("fm", "jpg", "jpeg", "pjpg", "png", "png8", "png32", "webp", "avif", "gif");
+        var format = name is null ? null : ImageFormats.Parse(name == "pjpg" ? "jpg" : name.TrimEnd('8', '3', '2'));
+        var negotiable = GetNegotiable(auto.Contains("format"), rules);
+        var quality = options.ReadInteger("q", 1, 100)
+            ?? (auto.Contains("compress") ? CompressedQuality : DefaultQuality);
+        var url = new ImageUrl
+        {
+            Source = source,
+            Transform = CanonicalTransform.Normalize(ReadEncoding(transform, name, options) with
+            {
+                Format = ImageUrl.ToOutputFormat(format, negotiable.Count > 0),
+            }),
+            Format = format,
+            Negotiable = negotiable,
+            PreferredFormats = rules.PreferredFormats,
+            Qualities = GetQualities(quality),
+            // An SVG stays a vector image unless the URL names a format or hides something.
+            SkipFormats = transform is { BlurFaces: 0, Blur: 0, Pixelate: 0 } ? [ImageFormat.Svg] : [],
+            Choices = name == "pjpg" ? rules.Choices with { ProgressiveJpeg = true } : rules.Choices,
+        };
+        return (url, quality);
+    }
+
+    private static IReadOnlyList<ImageFormat> GetNegotiable(bool isAuto, ImageUrlRules rules) =>
+        !isAuto ? rules.EnforcedFormats : rules.AutoFormats.Count > 0 ? rules.AutoFormats : Negotiated;
+
+    private static Transform ReadEncoding(Transform transform, string? format, QueryOptions options)
+    {
+        var frame = options.ReadInteger("frame", 1, 100_000);
+        return transform with
+        {
+            Palette = format switch { "png8" => PaletteUse.Always, "png32" => PaletteUse.Never, _ => PaletteUse.Auto },
+            Lossless = ImgixParameters.ReadBoolean(options, "lossless"),
+            Subsampling = options.ReadChoice("chromasub", "420", "444") switch
+            {
+                "420" => Subsampling.On,
+                "444" => Subsampling.Off,
+                _ => Subsampling.Auto,
+            },
+            Page = (frame ?? options.ReadInteger("page", 1, 100_000) ?? 1) - 1,
+            FramesMax = frame is null ? null : 1,
+        };
+    }
+
+    // These parameters also apply to a file that is not converted.
+    private static ImageUrl ReadResponse(ImageUrl url, QueryOptions options)
+    {
+        var download = options.ReadText("dl");
+        var name = Path.GetFileNameWithoutExtension(download);
+        return url with
+        {
+            ExpiresAt = options.ReadNumber("expires", 0, SecondsMax) is { } seconds
+                ? DateTimeOffset.FromUnixTimeSeconds((long)seconds)
+                : null,
+            IsAttachment = download is not null,
+            FileName = name is { Length: > 0 and <= FileNameLengthMax } ? name : null,
+        };
+    }
+}

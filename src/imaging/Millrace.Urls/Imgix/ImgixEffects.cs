@@ -1,0 +1,68 @@
+using Millrace.Imaging.Transforms;
+using Millrace.Urls.Queries;
+
+namespace Millrace.Urls.Imgix;
+
+/// <summary>Reads filters and the watermark. imgix does not publish the scales of its filters.</summary>
+internal static class ImgixEffects
+{
+    private const int DefaultMarkPadding = 5;
+
+    public static Transform Read(QueryOptions options, Transform transform) => transform with
+    {
+        Blur = UrlNumbers.ToSigma(ReadAmount(options, "blur", 0, 2_000) / 5, TransformValues.BlurMax),
+        BlurFaces = UrlNumbers.ToSigma(ReadAmount(options, "face-blur", 0, 100), 100),
+        Sharpen = UrlNumbers.ToSigma(ReadAmount(options, "sharp", 0, 100) / 25, 10),
+        Pixelate = options.ReadInteger("px", 0, 1_000) is > 1 and var side ? side : 0,
+        Tones = new()
+        {
+            Brightness = (int)(ReadAmount(options, "bri", -100, 100) * 255 / 100),
+            Contrast = 1 + (ReadAmount(options, "con", -100, 100) / 100),
+            Saturation = 1 + (ReadAmount(options, "sat", -100, 100) / 100),
+            Hue = (int)Math.IEEERemainder(options.ReadInteger("hue", -360, 360) ?? 0, 360),
+            Invert = ImgixParameters.ReadBoolean(options, "invert"),
+        },
+    };
+
+    public static Watermark ReadWatermark(QueryOptions options, double dpr)
+    {
+        var sides = ImgixParameters.ReadList(
+            options, "mark-align", "left", "center", "right", "top", "middle", "bottom");
+        var padding = options.ReadNumber("mark-pad", 0, ImgixLayout.SideMax) ?? DefaultMarkPadding;
+        var (x, offsetX) = Place("mark-x", "left", "center", "right");
+        var (y, offsetY) = Place("mark-y", "top", "middle", "bottom");
+        return new(Watermark.Upload)
+        {
+            Gravity = new(GravityKind.Point, x, y) { OffsetX = offsetX, OffsetY = offsetY },
+            OpacityPercent = options.ReadInteger("mark-alpha", 1, 100) ?? 100,
+            Size = ReadWatermarkSize(options, dpr),
+        };
+
+        (int Anchor, Extent Offset) Place(string name, string start, string middle, string end)
+        {
+            if (options.ReadNumber(name, 0, ImgixLayout.SideMax) is { } position)
+                return (0, new((int)(position * dpr)));
+            return sides.Contains(middle)
+                ? (Geometry.FullScale / 2, default)
+                : (ImgixParameters.Align(sides, start, end, Geometry.FullScale), new((int)(padding * dpr)));
+        }
+    }
+
+    private static WatermarkSize? ReadWatermarkSize(QueryOptions options, double dpr)
+    {
+        var size = options.ReadInteger("mark-scale", 0, 100) is > 0 and var percent
+            ? new WatermarkSize(new(percent * 100, IsShare: true), default)
+            : new WatermarkSize(Read("mark-w"), Read("mark-h"));
+        return size == default ? null : size;
+
+        Extent Read(string name) => options.ReadNumber(name, 0, ImgixLayout.SideMax) switch
+        {
+            > 1 and var pixels => new(ImgixLayout.ToPixels(pixels * dpr)),
+            > 0 and var fraction => new(ImgixLayout.ToPixels(fraction * Geometry.FullScale), IsShare: true),
+            _ => default,
+        };
+    }
+
+    private static decimal ReadAmount(QueryOptions options, string name, int min, int max) =>
+        decimal.Round((decimal)(options.ReadNumber(name, min, max) ?? 0), 2);
+}
