@@ -174,6 +174,7 @@ public sealed class MiddlewareTests : IAsyncLifetime, IDisposable
         {
             options.ExternalPaths.Add("/external");
             options.Secret = "secret";
+            options.Timeout = Timeout.InfiniteTimeSpan;
         });
         site.UseRouting().UseAuthentication().UseAuthorization().Use(CheckMemberAsync).UseStaticFiles();
         site.MapGet("/page", (HttpRequest request) => "page " + request.QueryString.Value);
