@@ -187,7 +187,7 @@ public sealed class DialectMountingTests
         await Assert.ThrowsAsync<InvalidDataException>(() => ImageUrlServer.StartAsync(("Pictures:Dialect", "nextjs")));
         await Assert.ThrowsAsync<InvalidDataException>(
             () => ImageUrlServer.StartAsync(Mount(0, "imgproxy", ("AllowUnsigned", "true"))));
-        await Assert.ThrowsAsync<OptionsValidationException>(() => ImageUrlServer.StartAsync(Mount(0, "imgix")));
+        await Assert.ThrowsAsync<OptionsValidationException>(() => ImageUrlServer.StartAsync(Mount(0, "unknown")));
     }
 
     private static (string, string)[] Mount(int index, string name, params (string Key, string Value)[] settings) =>

@@ -69,7 +69,7 @@ public sealed class TenantDialectTests : IAsyncLifetime
     {
         string[] lists =
         [
-            "[null]", """[{"name":"imgix"}]""", """[{"name":"imgproxy","sizes":[null]}]""",
+            "[null]", """[{"name":"unknown"}]""", """[{"name":"imgproxy","sizes":[null]}]""",
             """[{"name":"imgproxy","autoFormats":[null]}]""", """[{"name":"imgproxy"},{"name":"imgproxy"}]""",
             """[{"name":"imgproxy","sources":[null]}]""",
             $$"""[{"name":"imgproxy","sources":["https://example.org/{{new string('a', 500)}}"]}]""",
