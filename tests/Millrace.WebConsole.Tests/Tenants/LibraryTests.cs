@@ -84,6 +84,42 @@ public sealed class LibraryTests(ConsoleFixture console)
     }
 
     [Fact]
+    public async Task Move_WithANameInUse_MovesTheOthersAndNamesIt()
+    {
+        string[] names = [.. Enumerable.Range(1, 9).Select(number => $"{number}.jpg")];
+        using var shop = await Shop.CreateAsync(console, "Clash", [.. names.Select(name => "a/" + name), "1.jpg"]);
+        await using var tab = await shop.OpenAsync("originals?folder=a/");
+        var page = tab.Page;
+
+        await page.GetByLabel("Select page").CheckAsync();
+        await page.Button("Move").ClickAsync();
+        await page.GetByRole(AriaRole.Dialog).GetByText("All originals").ClickAsync();
+        await page.AnswerAsync("Move here");
+
+        await Expect(page.Locator(".toast-error")).ToContainTextAsync("a/1.jpg");
+        Assert.Equal(names.Append("a/1.jpg"), await shop.ListAsync());
+        await Expect(page.GetByTitle("a/1.jpg")).ToBeFocusedAsync();
+    }
+
+    [Fact]
+    public async Task DoubleClick_OpensOnlyTheFolder_AndBackCancelsADialog()
+    {
+        using var shop = await Shop.CreateAsync(console, "Hasty", "a/b/c.jpg");
+        await using var tab = await shop.OpenAsync("originals");
+        var page = tab.Page;
+
+        await page.Button("a").ClickAsync();
+        await page.GetByTitle("a/b/").DispatchEventAsync("click", new { detail = 2 });
+        await page.GetByLabel("Select a/b/", new() { Exact = true }).CheckAsync();
+        await page.Button("Delete").ClickAsync();
+        await page.GetByRole(AriaRole.Dialog).WaitForAsync();
+        await page.GoBackAsync();
+
+        await Expect(page.GetByRole(AriaRole.Dialog)).ToHaveCountAsync(0);
+        await Expect(page.Locator(".folder")).ToHaveTextAsync(["a"]);
+    }
+
+    [Fact]
     public async Task Url_IsVisibleWithoutScrolling_AndChangesWithTheOriginal()
     {
         using var shop = await Shop.CreateAsync(console, "Versions", "a.jpg");

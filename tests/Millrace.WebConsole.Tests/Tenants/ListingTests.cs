@@ -7,9 +7,9 @@ namespace Millrace.WebConsole.Tests.Tenants;
 public sealed class ListingTests
 {
     [Fact]
-    public async Task Sort_ByName_ComparesNumbersByValueAndIgnoresCase()
+    public async Task Sort_ByName_ComparesNumbersByValueAndIgnoresCaseAndAccents()
     {
-        string[] names = ["0", "2", "010", "99999999999999999999", "a.jpg", "a copy.jpg", "a9", "A10", "b"];
+        string[] names = ["0", "2", "010", "99999999999999999999", "a.jpg", "a copy.jpg", "a9", "A10", "Äpfel", "b"];
 
         var listing = await ReadAsync([.. names.Order(StringComparer.Ordinal)], 0);
 

@@ -67,6 +67,25 @@ public sealed class PlaygroundToolTests(ConsoleFixture console)
         }
     }
 
+    [Theory]
+    [InlineData("width=160&height=160&fit=cover")]
+    [InlineData("width=160&rotate=90")]
+    public async Task CropRatio_DecidesTheResult_AndTheCropEndsWithThePhoto(string transform)
+    {
+        await using var tab = await console.OpenAsync(
+            await console.GetOpenServerAsync(), null, $"{Playground}&transform={Uri.EscapeDataString(transform)}");
+        var page = tab.Page;
+
+        await page.Button("Crop").ClickAsync();
+        await page.Locator(".mark").WaitForAsync();
+        await page.Button("16:9").ClickAsync();
+        await Expect(page.GetByTestId("after")).ToContainTextAsync("160 × 90");
+
+        await page.Button("Change photo").ClickAsync();
+        await page.Button("Try a sample").ClickAsync();
+        await Expect(page.Field("Query string")).Not.ToHaveValueAsync(new Regex("crop="));
+    }
+
     [Fact]
     public async Task Input_DuringAConnectionReset_IsAppliedAfterIt()
     {

@@ -83,6 +83,8 @@ internal static class UrlCommand
         CancellationToken cancellationToken) => RoleHost.GuardAsync(async () =>
     {
         var (url, configuration) = (parsed.GetRequiredValue(Url), LoadSettings(parsed));
+        if (url.Contains('#', StringComparison.Ordinal))
+            Console.Error.WriteLine("millrace: warning: the URL ends at '#'. In a file name, write %23 instead.");
         var location = UrlLocation.Split(url, UrlRules.Read(configuration).PathPrefix);
         if (!UsesManagement(parsed, location)) return local(Configure(parsed, location, configuration));
         var tenant = GetNamedTenant(parsed, location);

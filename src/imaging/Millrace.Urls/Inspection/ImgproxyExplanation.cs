@@ -35,7 +35,7 @@ internal static class ImgproxyExplanation
         if (ImgproxyDialect.IsSigned(path, signing)) return new(signature, "signature, valid");
         return ImgproxyDialect.IsAuthorized(path, signing)
             ? new(signature, "signature placeholder; unsigned URLs are allowed")
-            : new(signature, "signature, invalid: it does not match any configured key and salt", Rejected: true);
+            : new(signature, "signature, invalid: the URL was edited, or signed with another key", Rejected: true);
     }
 
     private static UrlPart ExplainOption(string text, ImageUrlParts address, ImageUrlRules rules)

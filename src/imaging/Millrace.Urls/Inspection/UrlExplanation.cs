@@ -45,7 +45,7 @@ public static class UrlExplanation
         if (!context.MayLackKeys && IsAccepted(signing)) return new("signature", "none; unsigned URLs are allowed");
         return IsAccepted(signing with { AllowsUnsigned = true })
             ? context.ExplainMissingSignature()
-            : new("signature", "invalid: it does not match any configured key", Rejected: true);
+            : new("signature", "invalid: the URL was edited, or signed with another key", Rejected: true);
 
         bool IsAccepted(SigningPolicy policy) =>
             context.Dialect.Parse(context.Location.Target, policy, context.Rules) is not InvalidSignature;

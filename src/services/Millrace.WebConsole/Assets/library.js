@@ -41,3 +41,9 @@ export function arrive(hasMoved) {
   else if (library.getBoundingClientRect().top < 0) library.scrollIntoView();
   if (next instanceof HTMLElement) next.focus({ preventScroll: true });
 }
+
+/** Moves the focus to Undo or to the entries if a change has removed the focused button. */
+export function recoverFocus() {
+  const next = document.querySelector("[data-testid=undo] button:enabled, .library .folder, .library .tile");
+  if (document.activeElement === document.body && next instanceof HTMLElement) next.focus({ preventScroll: true });
+}

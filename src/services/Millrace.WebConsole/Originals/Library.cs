@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using Millrace.Core.Originals;
 using Millrace.WebConsole.Api;
@@ -43,7 +44,8 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
         "copy", new { source, path = (await FindAsync(path))?.Path ?? OriginalPath.Normalize(path) });
 
     /// <summary>Gives originals and folders new paths. No original is replaced.</summary>
-    public async Task MoveAsync(IEnumerable<(string From, string To)> moves)
+    /// <returns>The number of moved originals, and the paths of those whose destination exists.</returns>
+    public async Task<(int Moved, IReadOnlyList<string> Skipped)> MoveAsync(IEnumerable<(string From, string To)> moves)
     {
         List<(string From, string To)> files = [];
         foreach (var (from, to) in moves.Where(move => move.From != move.To))
@@ -59,13 +61,14 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
         // The API rejects a move to the path of an existing original.
         var existing = (await FindSpellingsAsync(files.Select(file => file.To)))
             .Select(original => original.Path).ToLookup(OriginalPath.Normalize);
-        await _requests.ForEachAsync(
-            files.Where(file => file.From != file.To),
-            file => _requests.PostAsync<OriginalDto>("move", new
-            {
-                source = OriginalPaths.GetSource(file.From),
-                path = existing[file.To].FirstOrDefault(path => path != file.From) ?? file.To,
-            }));
+        var skipped = new ConcurrentBag<string>();
+        files.RemoveAll(file => file.From == file.To);
+        await _requests.ForEachAsync(files, async file =>
+        {
+            var target = existing[file.To].FirstOrDefault(path => path != file.From) ?? file.To;
+            if (!await TryMoveAsync(file.From, target)) skipped.Add(file.From);
+        });
+        return (files.Count - skipped.Count, [.. skipped.Order(StringComparer.Ordinal)]);
     }
 
     public Task DeleteAsync(IEnumerable<string> paths) => _requests.ForEachAsync([.. paths], async path =>
@@ -78,6 +81,19 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
         for (var hasMore = true; hasMore;)
             hasMore = (await _requests.PostAsync<OriginalDeletionDto>("delete-prefix", new { prefix = path })).More;
     });
+
+    private async Task<bool> TryMoveAsync(string from, string path)
+    {
+        try
+        {
+            await _requests.PostAsync<OriginalDto>("move", new { source = OriginalPaths.GetSource(from), path });
+            return true;
+        }
+        catch (ApiException error) when (error.Code == "precondition-failed")
+        {
+            return false;
+        }
+    }
 
     // Returns the originals whose NFC form is one of the paths. The forms of a path have its leading ASCII in common.
     private async Task<List<OriginalDto>> FindSpellingsAsync(IEnumerable<string> composed)

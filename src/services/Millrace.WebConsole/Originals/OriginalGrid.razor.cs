@@ -46,7 +46,7 @@ public sealed partial class OriginalGrid
     }
 
     private static string Summarize(OriginalPageDto list) =>
-        $"{Format.Count(list.StoredCount, "original")} in total, {Format.Bytes(list.StoredBytes)}"
+        $"The library has {Format.Count(list.StoredCount, "original")}, {Format.Bytes(list.StoredBytes)}"
         + (list.StoredBytesMax is { } max ? $" of {Format.Bytes(max)}" : "");
 
     private string DescribeRange(Content content)
@@ -75,10 +75,16 @@ public sealed partial class OriginalGrid
     private Task ClickAsync(Content content, LibraryEntry entry, MouseEventArgs click)
     {
         if (SelectionActions is null || !(click.ShiftKey || click.CtrlKey || click.MetaKey))
-            return entry.Original is null ? ShowAsync(View.Open(entry.Path)) : OnChoose.InvokeAsync(entry.Path);
+        {
+            // The second click of a double click can hit an entry of the folder that the first one has opened.
+            return click.Detail > 1 ? Task.CompletedTask : OpenAsync(entry);
+        }
         _selection.Set(content.Sorted, entry, !_selection.Contains(entry.Path), click.ShiftKey);
         return Task.CompletedTask;
     }
+
+    private Task OpenAsync(LibraryEntry entry) =>
+        entry.Original is null ? ShowAsync(View.Open(entry.Path)) : OnChoose.InvokeAsync(entry.Path);
 
     // Sorting and paging reuse the listing. A deletion can remove the requested page, so the last one is shown instead.
     private async Task<Content> LoadAsync(LibraryView view)

@@ -59,7 +59,7 @@ public sealed partial class OriginalsPage
         if (await PromptAsync("Rename", MoveWarning, "Name", GetName(path).TrimEnd('/')) is not { Length: > 0 } name)
             return;
         var renamed = GetParent(path) + (IsFolder(path) ? ToFolder(name) : name);
-        await ChangeAsync(() => Library.MoveAsync([(path, renamed)]), $"Renamed to {renamed}.");
+        await MoveAndReportAsync([(path, renamed)], $"Renamed to {renamed}.");
     }
 
     private async Task MoveAsync(IReadOnlyList<string> paths)
@@ -67,10 +67,17 @@ public sealed partial class OriginalsPage
         var dialog = await Dialogs.ShowAsync<MoveDialog>(
             $"Move {Describe(paths)}",
             new DialogParameters<MoveDialog> { { d => d.Paths, paths }, { d => d.Start, Folder } });
-        if ((await dialog.Result)?.Data is not string target) return;
-        await ChangeAsync(
-            () => Library.MoveAsync(paths.Select(path => (path, target + GetName(path)))), $"Moved {Describe(paths)}.");
+        if (await GetAnswerAsync(dialog) is not string target) return;
+        await MoveAndReportAsync(paths.Select(path => (path, target + GetName(path))), $"Moved {Describe(paths)}.");
     }
+
+    private Task MoveAndReportAsync(IEnumerable<(string, string)> moves, string success) => ChangeAsync(async () =>
+    {
+        var (moved, skipped) = await Library.MoveAsync(moves);
+        var failure = (moved > 0 ? $"Moved {Format.Count(moved, "original")}. " : "")
+            + $"Did not move {Abbreviate(skipped)}, because the new name is in use. Rename or delete the other image.";
+        Snackbar.Add(skipped.Count == 0 ? success : failure, skipped.Count == 0 ? Severity.Success : Severity.Error);
+    });
 
     private async Task DeleteAsync(IReadOnlyList<string> paths)
     {

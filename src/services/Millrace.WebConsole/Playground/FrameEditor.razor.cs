@@ -31,7 +31,10 @@ public sealed partial class FrameEditor
         : "Drag the frame or its handles. Arrow keys move it; Shift resizes.";
 
     // The ratio of the crop area's sides as fractions of the photo's sides.
-    private double? RelativeRatio => ParseRatio(_ratio) * Photo.Image.Height / Photo.Image.Width;
+    private double? RelativeRatio => CropRatio * Photo.Image.Height / Photo.Image.Width;
+
+    // The chosen ratio is that of the result, but the crop applies before the rotation.
+    private double? CropRatio => Turn(ParseRatio(_ratio));
 
     private string FrameRatio => Query.HasFrame && Query.Parse().Transform is { } frame
         ? Ratios.FirstOrDefault(each => (frame.Width / ParseRatio(each)) - frame.Height is > -1 and < 1, "")
@@ -101,9 +104,13 @@ public sealed partial class FrameEditor
     private Task CropAsync(double x, double y, double width, double height)
     {
         var (left, across) = ToPixels(x, width, Photo.Image.Width);
-        var (top, down) = ToPixels(y, (across / ParseRatio(_ratio) / Photo.Image.Height) ?? height, Photo.Image.Height);
-        return QueryChanged.InvokeAsync(Query.Choose(Name, string.Join(',', left, top, across, down)));
+        var (top, down) = ToPixels(y, (across / CropRatio / Photo.Image.Height) ?? height, Photo.Image.Height);
+        // A size of another shape, such as the one that the focus tool sets, would crop the area again.
+        var query = Query.HasFrame ? Query.WithFrame(Turn((double)across / down)) : Query;
+        return QueryChanged.InvokeAsync(query.Choose(Name, string.Join(',', left, top, across, down)));
     }
+
+    private double? Turn(double? ratio) => Query.Parse().Transform?.Rotate is 90 or 270 ? 1 / ratio : ratio;
 
     private static (int Start, int Length) ToPixels(double start, double length, int side)
     {

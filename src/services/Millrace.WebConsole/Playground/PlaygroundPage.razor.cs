@@ -95,7 +95,9 @@ public sealed partial class PlaygroundPage
 
     private async Task ChooseAsync(string source, string? name)
     {
+        var previous = _photo;
         await OpenAsync(source, name);
+        if (previous is not null && previous.Source != _photo?.Source) _query = _query.With("crop", null);
         Publish();
     }
 

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.Components.Routing;
 using Millrace.WebConsole.Api;
 using MudBlazor;
 
@@ -75,7 +76,7 @@ public abstract class ConsoleComponent : ComponentBase, IDisposable
     {
         var dialog = await Dialogs.ShowAsync<ConfirmDialog>(
             title, new DialogParameters<ConfirmDialog> { { d => d.Text, text }, { d => d.Button, button } });
-        return await dialog.Result is { Canceled: false };
+        return await GetAnswerAsync(dialog) is true;
     }
 
     /// <summary>Asks the user for one line of text. Returns null if the user cancels.</summary>
@@ -86,7 +87,19 @@ public abstract class ConsoleComponent : ComponentBase, IDisposable
         {
             { d => d.Text, text }, { d => d.Label, label }, { d => d.Value, value }, { d => d.Button, button },
         });
-        return (await dialog.Result)?.Data as string;
+        return await GetAnswerAsync(dialog) as string;
+    }
+
+    /// <summary>Returns a dialog's value, or null if the user cancels it or goes back in the browser.</summary>
+    protected async Task<object?> GetAnswerAsync(IDialogReference dialog)
+    {
+        // MudBlazor closes dialogs only if the path changes, but the library's folders differ in the query.
+        Navigation.LocationChanged += Cancel;
+        var result = await dialog.Result;
+        Navigation.LocationChanged -= Cancel;
+        return result?.Data;
+
+        void Cancel(object? sender, LocationChangedEventArgs change) => dialog.Close(DialogResult.Cancel());
     }
 
     /// <summary>Shows secrets that the API will not return again, until the user closes the dialog.</summary>
