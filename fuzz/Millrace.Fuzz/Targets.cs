@@ -2,6 +2,7 @@ using System.Text;
 using Millrace.Billing.Plans;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Heif;
+using Millrace.Imaging.Formats.Png;
 using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.Formats.Tiff;
 using Millrace.Imaging.Formats.Webp;
@@ -128,7 +129,8 @@ internal static class Targets
     private static void ReadMetadata(byte[] bytes, ImageHeader? header)
     {
         LocationEraser.Erase([.. bytes]);
-        var notice = ExifCopyright.Read(bytes).Write();
+        var notice =
+            (header?.Format == ImageFormat.Png ? PngNotices.Read(bytes) : ExifCopyright.Read(bytes)).Write();
         Require(notice is null or { Length: < 65_000 }, "the copyright notice does not fit in a JPEG segment");
         Require(LossyWebp.Read(bytes) is not { Frame.IsEmpty: true }, "a WebP without a frame was accepted");
         Require(HdrProbe.ReadAppleStops(bytes) is null or <= 10, "the gain of an iPhone photo is out of range");

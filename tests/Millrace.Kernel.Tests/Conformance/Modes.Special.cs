@@ -74,7 +74,12 @@ internal static partial class Modes
             var name = format == MagickFormat.Png24 ? "png" : format.ToString().ToLowerInvariant();
             yield return InAdobeRgb(name, picture => Tagged(picture, format));
         }
-        yield return InAdobeRgb("heic", picture => Encoders.Heic(Tagged(picture, MagickFormat.Png24), "-q", "95"));
+        // The encoder's loss alone can exceed the tolerance on a narrow image, so the decoded file is expected.
+        yield return new("heic", "Adobe RGB", picture => Encoders.Heic(Tagged(picture, MagickFormat.Png24), "-q", "95"))
+        {
+            ErrorMax = ProfileTolerance,
+            Expected = (_, file) => DecodeToSrgb(file),
+        };
         yield return InAdobeRgb("jxl", picture => Encoders.Jxl(Tagged(picture, MagickFormat.Png24)));
     }
 
@@ -97,17 +102,19 @@ internal static partial class Modes
     private static Mode InAdobeRgb(string format, Func<Raster, byte[]> encode) => new(format, "Adobe RGB", encode)
     {
         ErrorMax = ProfileTolerance,
-        Expected = (picture, _) =>
-        {
-            using var image = new MagickImage(Tagged(picture, MagickFormat.Png24))
-            {
-                RenderingIntent = RenderingIntent.Relative,
-                BlackPointCompensation = true,
-            };
-            Assert.True(image.TransformColorSpace(ColorProfiles.SRGB), "The source image has no color profile.");
-            return Raster.From(image);
-        },
+        Expected = (picture, _) => DecodeToSrgb(Tagged(picture, MagickFormat.Png24)),
     };
+
+    private static Raster DecodeToSrgb(byte[] file)
+    {
+        using var image = new MagickImage(file)
+        {
+            RenderingIntent = RenderingIntent.Relative,
+            BlackPointCompensation = true,
+        };
+        Assert.True(image.TransformColorSpace(ColorProfiles.SRGB), "The source image has no color profile.");
+        return Raster.From(image);
+    }
 
     private static byte[] Tagged(Raster picture, MagickFormat format)
     {

@@ -73,6 +73,22 @@ public sealed class FaceTests(Kernels kernels)
         Assert.InRange(Locate(upright, 300, 900).X, 25, 75);
     }
 
+    // The blurred figure resembles a large face, but only before the rotation.
+    [Fact]
+    public async Task Convert_WithARotationThatTurnsTheImageUpright_IgnoresFacesOfTheOtherOrientation()
+    {
+        using var image = Raster.From(Portraits.Svg(1_200, 600, (300, 300, 160))).ToMagick();
+        using var decoy = Raster.From(Portraits.Svg(600, 600, (300, 300, 300))).ToMagick();
+        decoy.Rotate(180);
+        decoy.Blur(0, 32);
+        image.Composite(decoy, 600, 0);
+        image.Rotate(180);
+
+        var result = await kernels.RasterAsync(Raster.From(image).Png(), "face-crop=2&rotate=180&format=png");
+
+        Assert.InRange(result.Width, 280, 360);
+    }
+
     // The face is 100 pixels wide. The expected values are fractions of the result.
     [Theory]
     [InlineData("face-crop=2", 0.5, 0.5, 0.5)]

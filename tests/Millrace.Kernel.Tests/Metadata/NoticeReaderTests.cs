@@ -85,6 +85,37 @@ public sealed class NoticeReaderTests(Kernels kernels)
             ExifTool.Print([("a", result.Bytes)], "-T", "-n", "-Copyright", "-Orientation", "-XResolution", "a"));
     }
 
+    [Theory]
+    [InlineData("webp")]
+    [InlineData("avif")]
+    [InlineData("png")]
+    public async Task IptcNotices_InAFormatWithoutIptc_AreWrittenAsXmp(string format)
+    {
+        var source = Tag(
+            Raster.Noise(96, 64).Encode(MagickFormat.Jpeg), "jpg",
+            "-IPTC:CopyrightNotice=© A & B", "-IPTC:By-line=Zoë", "-IPTC:Credit=Old", "-XMP-photoshop:Credit=New");
+
+        var result = await kernels.ConvertAsync(source, $"width=48&metadata=copyright&format={format}");
+
+        Assert.Equal(
+            "© A & B\tZoë\tNew",
+            ExifTool.Print([("a", result.Bytes)], "-T", "-XMP:Rights", "-XMP:Creator", "-XMP:Credit", "a"));
+    }
+
+    [Theory]
+    [InlineData("metadata=copyright&format=jpeg")]
+    [InlineData("metadata=copyright&format=png")]
+    [InlineData("metadata=keep&format=png")]
+    public async Task PngTextNotices_AreWrittenAsExif(string transform)
+    {
+        var source = Tag(Raster.Noise(96, 64).Png(), "png", "-PNG:Author=Zoë", "-PNG:Copyright=© 写真");
+
+        var result = await kernels.ConvertAsync(source, "width=48&" + transform);
+
+        Assert.Equal(
+            "Zoë\t© 写真", ExifTool.Print([("a", result.Bytes)], "-T", "-EXIF:Artist", "-EXIF:Copyright", "a"));
+    }
+
     // Photoshop records the metadata of placed images inside that of the document.
     [Fact]
     public async Task NoticeOfAPlacedImage_IsNotCopied()

@@ -4,7 +4,6 @@ using Millrace.Imaging.Faces;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Jpeg;
 using Millrace.Imaging.Formats.Probing;
-using Millrace.Imaging.Formats.Tiff;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;
@@ -133,9 +132,7 @@ internal sealed class Converter
         var (picture, facts) = source.Scale(zoomed, faces);
         using (picture)
         {
-            // libvips reads no Exif fields from a TIFF.
-            if (header.Format == ImageFormat.Tiff)
-                picture.Apply(pixels => SourceMetadata.WithExif(pixels, ExifCopyright.Read(request.Source.Span)));
+            SourceMetadata.AddUnreadNotices(picture, transform.Metadata, header.Format, request.Source.Span);
             var outcome = Finish(picture, request with { Transform = zoomed }, facts, keepsDamaged);
             if (outcome.Image is not { } image) return outcome;
             image.Warnings |= source.Warnings | FaceSearch.GetWarnings(transform);

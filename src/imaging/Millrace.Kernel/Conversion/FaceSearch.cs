@@ -56,7 +56,12 @@ internal static class FaceSearch
         var faces = Detect(upright);
         // A rotation may be what makes the image upright.
         var turned = Transform.None with { AutoOrient = transform.AutoOrient, Rotate = transform.Rotate };
-        return transform.Rotate == 0 || turned == upright ? faces : FaceDetector.Merge([.. faces, .. Detect(turned)]);
+        if (transform.Rotate == 0 || turned == upright) return faces;
+        List<FaceBox>[] views = [faces, Detect(turned)];
+        // The wrong orientation has false faces, which would move a crop but are harmless to blur.
+        return effort == DetectionEffort.Everyone
+            ? FaceDetector.Merge(views.SelectMany(found => found))
+            : views.MaxBy(found => found.FirstOrDefault().Confidence)!;
 
         List<FaceBox> Detect(Transform view)
         {

@@ -71,9 +71,7 @@ internal static class Encoder
     {
         var format = facts.Format;
         transform = ForContent(transform, facts);
-        if (!CanKeepProfile(picture, transform, format)) picture.Apply(Colors.ToSrgb);
-        // Not all decoders of these formats support grayscale images.
-        if (format is ImageFormat.Heic or ImageFormat.Bmp or ImageFormat.Ico) picture.Apply(Colors.ToRgb);
+        AdaptToFormat(picture, transform, format);
         var quality = transform.Quality ?? format.Encoder().Quality;
         if (quality is null || transform is { BytesMax: null, AutoQuality: null }) return EncodeAt(quality);
         // Decode once, because the quality search encodes several times.
@@ -82,6 +80,14 @@ internal static class Encoder
             picture, transform, EncodingDefaults.QualityRange(format), quality.Value, tried => EncodeAt(tried));
 
         EncodedImage EncodeAt(int? level) => EncodeOnce(picture, transform with { Quality = level }, facts);
+    }
+
+    private static void AdaptToFormat(WorkingImage picture, Transform transform, ImageFormat format)
+    {
+        if (!CanKeepProfile(picture, transform, format)) picture.Apply(Colors.ToSrgb);
+        // Not all decoders of these formats support grayscale images.
+        if (format is ImageFormat.Heic or ImageFormat.Bmp or ImageFormat.Ico) picture.Apply(Colors.ToRgb);
+        if (format is not (ImageFormat.Jpeg or ImageFormat.Tiff)) picture.Notices = picture.Notices?.WithIptcInXmp();
     }
 
     // Animations are always written in RGB. Chromium ignores the profile of an animated WebP.

@@ -91,15 +91,27 @@ internal static class Scaler
             FromSource = Matrix3x2.CreateScale((float)width / source.Width, (float)height / source.Height),
         };
         var (across, down) = source.IsTransposed ? (height, width) : (width, height);
+        var isCmyk = source.Frames == 1 && picture.Image.Interpretation == Enums.Interpretation.Cmyk;
+        if (isCmyk) ConvertInks(picture, source, across, down, interpolation);
         // Frames are stacked vertically and decoded in order. Resize each one separately so that they do not blend.
         if (source.Frames == 1)
             picture.Apply(image => Resampling.Resize(image, across, down, interpolation, OpenRgbaPng(source)));
         else picture.ApplyToFrames(frame => ResizeToMemory(frame, across, down, interpolation));
-        picture.Apply(image => ConvertColors(image, source));
+        if (!isCmyk) picture.Apply(image => ConvertColors(image, source));
         if (!source.IsOriented) return picture;
         picture.Materialize();
         picture.Apply(image => image.Autorot());
         return picture;
+    }
+
+    // The average of two inks does not have their average color, which shows at sharp edges. Converting every pixel is
+    // slow, so a large image is first reduced to twice the size of the result.
+    private static void ConvertInks(
+        WorkingImage picture, SourceImage source, int width, int height, Interpolation interpolation)
+    {
+        if (picture.Width > 3 * width && picture.Height > 3 * height)
+            picture.Apply(image => Resampling.Resize(image, 2 * width, 2 * height, interpolation));
+        picture.Apply(image => ConvertColors(image, source));
     }
 
     private static PngSource? OpenRgbaPng(SourceImage source) =>

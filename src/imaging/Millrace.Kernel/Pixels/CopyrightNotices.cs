@@ -3,6 +3,7 @@ using System.Text;
 using System.Xml;
 using System.Xml.Linq;
 using Millrace.Imaging.Formats.Tiff;
+using Millrace.Imaging.Info;
 
 namespace Millrace.Kernel.Pixels;
 
@@ -42,6 +43,34 @@ internal sealed record CopyrightNotices(ExifCopyright Exif, byte[]? Xmp, byte[]?
     /// <summary>Extracts the notices from blocks of metadata, each of which may be empty or invalid.</summary>
     public static CopyrightNotices Read(ReadOnlySpan<byte> exif, ReadOnlySpan<byte> xmp, ReadOnlySpan<byte> iptc) =>
         new(ExifCopyright.Read(exif), FilterXmp(xmp), FilterIptc(iptc));
+
+    /// <summary>Adds the IPTC notices that the XMP lacks to it, for a format that cannot store IPTC.</summary>
+    public CopyrightNotices WithIptcInXmp()
+    {
+        if (Iptc is null) return this;
+        var fields = IptcBlock.Read(Iptc).Fields;
+        var language = new XAttribute(XNamespace.Xml + "lang", "x-default");
+        XElement?[] copies =
+        [
+            Copy("Copyright Notice", Core + "rights", texts => List("Alt", texts, language)),
+            Copy("Byline", Core + "creator", texts => List("Seq", texts)),
+            Copy("Credit", Photoshop + "Credit", texts => texts),
+            Copy("Source", Photoshop + "Source", texts => texts),
+        ];
+        var own = Xmp is null ? [] : FindNotices(XDocument.Parse(Encoding.UTF8.GetString(Xmp)));
+        return new(Exif, WriteXmp([.. own.Concat(copies.OfType<XElement>()).DistinctBy(each => each.Name)]), Iptc);
+
+        XElement? Copy(string field, XName name, Func<IEnumerable<string>, object> wrap) =>
+            fields.TryGetValue(field, out var value)
+                ? new(name, wrap((value as IEnumerable<string> ?? [(string)value]).Select(RemoveControlCharacters)))
+                : null;
+
+        static XElement List(string kind, IEnumerable<string> texts, XAttribute? language = null) =>
+            new(Rdf + kind, texts.Select(text => new XElement(Rdf + "li", language, text)));
+
+        static string RemoveControlCharacters(string text) =>
+            string.Concat(text.Where(letter => XmlConvert.IsXmlChar(letter) || char.IsSurrogate(letter)));
+    }
 
     /// <summary>Returns the IPTC records as the body of a JPEG segment, or null if there are none.</summary>
     public byte[]? GetPhotoshopBlock() => Iptc is null ? null : ConvertIptc(Iptc, isForTiff: false);

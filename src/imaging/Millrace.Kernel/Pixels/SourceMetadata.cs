@@ -1,6 +1,8 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Png;
 using Millrace.Imaging.Formats.Tiff;
 using Millrace.Imaging.Privacy;
+using Millrace.Imaging.Transforms;
 using NetVips;
 
 namespace Millrace.Kernel.Pixels;
@@ -29,6 +31,22 @@ internal static class SourceMetadata
     public static CopyrightNotices ReadNotices(Image image) =>
         CopyrightNotices.Read(GetBlock(image, Exif), GetBlock(image, Xmp), GetBlock(image, Iptc));
 
+    /// <summary>Adds the Exif notices of a TIFF or the text notices of a PNG, which libvips does not keep.</summary>
+    public static void AddUnreadNotices(
+        WorkingImage picture, MetadataPolicy policy, ImageFormat format, ReadOnlySpan<byte> source)
+    {
+        if (policy == MetadataPolicy.Strip || format is not (ImageFormat.Tiff or ImageFormat.Png)) return;
+        var fields = format == ImageFormat.Tiff ? ExifCopyright.Read(source) : PngNotices.Read(source);
+        if (fields.IsEmpty) return;
+        if (policy == MetadataPolicy.Keep)
+        {
+            picture.Apply(image => image.Contains(Exif) ? image : WithExif(image, fields));
+            return;
+        }
+        var notices = picture.Notices ?? ReadNotices(picture.Image);
+        picture.Notices = notices.Exif.IsEmpty ? notices with { Exif = fields } : notices;
+    }
+
     /// <summary>Returns the image with the notices as its only Exif, XMP and IPTC metadata.</summary>
     public static Image WithOnly(Image image, CopyrightNotices notices)
     {
@@ -39,18 +57,6 @@ internal static class SourceMetadata
             foreach (var field in image.GetFields().Where(IsExif)) mutable.Remove(field);
         });
         return WithExif(filtered, notices.Exif);
-    }
-
-    /// <summary>Adds the fields to an image without Exif data.</summary>
-    /// <remarks>
-    /// libvips reduces a field that is set as text to ASCII, but leaves the fields of a block unchanged. Setting a
-    /// block also replaces the resolution.
-    /// </remarks>
-    public static Image WithExif(Image image, ExifCopyright fields)
-    {
-        if (fields.Write() is not { } block) return image.Copy();
-        using var tagged = image.Mutate(mutable => Replace(mutable, Exif, [.. "Exif\0\0"u8, .. block]));
-        return tagged.Copy(xres: image.Xres, yres: image.Yres);
     }
 
     /// <summary>Converts the IPTC data to the layout of a format, because libvips copies it unchanged.</summary>
@@ -73,6 +79,15 @@ internal static class SourceMetadata
             Replace(mutable, field, block);
         }
     });
+
+    // Adds the fields to an image without Exif data. libvips reduces a field that is set as text to ASCII, but leaves
+    // the fields of a block unchanged. Setting a block also replaces the resolution.
+    private static Image WithExif(Image image, ExifCopyright fields)
+    {
+        if (fields.Write() is not { } block) return image.Copy();
+        using var tagged = image.Mutate(mutable => Replace(mutable, Exif, [.. "Exif\0\0"u8, .. block]));
+        return tagged.Copy(xres: image.Xres, yres: image.Yres);
+    }
 
     private static byte[]? GetBlock(Image image, string field) =>
         image.Contains(field) ? image.Get(field) as byte[] : null;

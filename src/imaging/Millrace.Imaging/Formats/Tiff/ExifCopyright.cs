@@ -15,7 +15,7 @@ public sealed record ExifCopyright(string? Artist, string? Copyright)
     // With this limit, both fields fit in one JPEG segment.
     private const int FieldBytesMax = 10_000;
 
-    private bool IsEmpty => Artist is null && Copyright is null;
+    public bool IsEmpty => Artist is null && Copyright is null;
 
     /// <summary>Reads the fields from the first directory. Malformed data is ignored.</summary>
     /// <param name="tiff">The Exif data, starting at its TIFF header or at the identifier before it.</param>
@@ -76,14 +76,15 @@ public sealed record ExifCopyright(string? Artist, string? Copyright)
         {
             // A value of up to four bytes is stored in place of its offset.
             if (reader.TryUInt16(at, out var tag) && tag == wanted && reader.TryUInt32(at + 4, out var length))
-                return Decode(reader.Slice(length <= 4 ? at + 8 : offset, Math.Min(length, FieldBytesMax)));
+                return Decode(reader.Slice(length <= 4 ? at + 8 : offset, length));
         }
         return null;
     }
 
     // Programs write UTF-8 or Latin-1. If the Copyright field names no photographer, an editor's name follows it.
-    private static string? Decode(ReadOnlySpan<byte> value)
+    internal static string? Decode(ReadOnlySpan<byte> value)
     {
+        value = value[..Math.Min(value.Length, FieldBytesMax)];
         var text = (Utf8.IsValid(value) ? Encoding.UTF8 : Encoding.Latin1).GetString(value);
         return text.Split('\0').Take(2).Select(part => part.Trim()).FirstOrDefault(part => part.Length > 0);
     }

@@ -154,7 +154,7 @@ public static class ProblemKinds
         "The image has too many pixels", "Send an image with smaller dimensions.");
 
     public static ProblemKind TooManyFrames { get; } = new(422, "too-many-frames",
-        "The animation has too many frames",
+        "The source has too many frames",
         "Send an animation with fewer frames, or limit the output with the frames parameter.");
 
     public static ProblemKind TooManyScans { get; } = new(422, "too-many-scans",
