@@ -1,6 +1,7 @@
 """Checks the objects that the Helm chart creates on an API server, without starting their pods."""
 
 import json
+import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -50,6 +51,8 @@ def helm_values(runtime: Runtime) -> Iterator[str]:
         check_options(helm)
         yield "the chart takes a list of brokers, and warns about a single address"
         check_brokers(helm)
+        yield "unquoted numbers work, and mistakes cause warnings"
+        check_mistakes(helm)
         yield "HTTPRoutes replace the Ingress, with the same paths and Services"
         check_routes(helm)
 
@@ -109,6 +112,21 @@ def check_brokers(helm: Helm) -> None:
         notes = helm.apply("brokers", {"mode": "region", "region": {"brokers": brokers}})
         require_equal(helm.get("brokers", "configmaps")["brokers-addresses"]["data"]["BROKERS"], expected)
         require_equal("region.brokers" in notes, ";" not in expected)
+
+
+def check_mistakes(helm: Helm) -> None:
+    require_equal(re.findall("WARNING: .*", helm.apply("correct", {"image": {"tag": "1"}})), [])
+    notes = helm.apply("mistakes", {
+        "image": {"tag": 20270104, "pullSecrets": [{"name": "one"}, "two"]}, "nodeSelector": {"images": True},
+        "extraEnv": [{"name": "DOTNET_PROCESSOR_COUNT", "value": 4}], "storageclass": "fast",
+        "single": {"storage": None, "replicas": 3, "storge": "1Gi"}, "region": {"brokers": "amqp://a"},
+    })
+    pod = helm.get("mistakes")["mistakes-serve"]["spec"]["template"]["spec"]
+    (container,) = pod["containers"]
+    require_equal([container["image"].split(":")[1], container["env"][0]["value"]], ["20270104", "4"])
+    require_equal([each["name"] for each in pod["imagePullSecrets"]], ["one", "two"])
+    for subject in ("storageclass", "single.storge", "no storage", "replica", "under region"):
+        require(subject in notes, f"No warning mentions '{subject}': {notes}")
 
 
 def check_routes(helm: Helm) -> None:

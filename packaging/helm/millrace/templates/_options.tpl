@@ -22,7 +22,16 @@ argument is that of millrace.workload, with the parsed spec and the name of the 
   {{- end }}
 {{- end }}
 {{- if ne $options.podLabels.app .name }}{{ fail "podLabels must not set app, because the chart selects pods by that label" }}{{ end }}
+{{- /* YAML and --set turn an unquoted 4 or true into a value that Kubernetes rejects here. */}}
+{{- range $texts := list $options.podAnnotations $options.podLabels $options.nodeSelector }}
+  {{- range $key, $value := $texts }}{{ $_ := set $texts $key (include "millrace.text" $value) }}{{ end }}
+{{- end }}
 {{- toJson $options }}
+{{- end }}
+
+{{/* A value as text. Helm reads a whole number in a file as a float, and would print 20270104 as 2.0270104e+07. */}}
+{{- define "millrace.text" -}}
+{{- if and (kindIs "float64" .) (eq (float64 (int64 .)) .) }}{{ int64 . }}{{ else }}{{ . }}{{ end }}
 {{- end }}
 
 {{- define "millrace.defaultOptions" -}}
@@ -48,7 +57,7 @@ topologySpreadConstraints: []
 priorityClassName: ""
 podSecurityContext:
   runAsNonRoot: true
-  {{- if not .root.Values.platformAssignsUser }}
+  {{- if ne (toString .root.Values.platformAssignsUser) "true" }}
   runAsUser: 10001
   runAsGroup: 10001
   fsGroup: 10001
@@ -65,7 +74,7 @@ storageClass: ""
 {{- range $index, $variable := . }}{{ $_ := set $last .name $index }}{{ end }}
 {{- range $index, $variable := . }}
 {{- if eq $index (get $last .name) }}
-- {{ toJson . }}
+- {{ toJson (hasKey . "value" | ternary (set (deepCopy .) "value" (include "millrace.text" .value)) .) }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -43,7 +43,9 @@ in --metrics-urls.
 {{- $spec := fromYaml .spec }}
 {{- $name := printf "%s-%s" $root.Release.Name .role }}
 {{- $options := include "millrace.options" (dict "root" $root "values" .values "spec" $spec "name" $name) | fromJson }}
-{{- $kind := ternary "StatefulSet" "Deployment" (hasKey .values "storage") -}}
+{{- $kind := ternary "StatefulSet" "Deployment" (hasKey .values "storage") }}
+{{- if and (eq $kind "StatefulSet") (not .values.storage) }}{{ fail (printf "The storage of %s is empty. Set a size, such as 20Gi." .role) }}{{ end }}
+{{- if and (eq $kind "StatefulSet") (gt (len $name) 52) }}{{ fail (printf "The name %s has more than 52 characters. Use a shorter release name." $name) }}{{ end -}}
 apiVersion: apps/v1
 kind: {{ $kind }}
 metadata: { name: {{ $name }}, labels: { app: {{ $name }} } }
@@ -69,7 +71,7 @@ spec:
       {{- end }}
       {{- end }}
       {{- with $root.Values.image.pullSecrets }}
-      imagePullSecrets: [{{ range . }}{ name: {{ quote . }} }, {{ end }}]
+      imagePullSecrets: [{{ range . }}{ name: {{ if kindIs "map" . }}{{ quote .name }}{{ else }}{{ quote . }}{{ end }} }, {{ end }}]
       {{- end }}
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -82,7 +84,7 @@ spec:
         {{- end }}
       containers:
         - name: {{ .role }}
-          image: {{ $root.Values.image.repository }}:{{ .values.imageTag | default $root.Values.image.tag }}
+          image: {{ $root.Values.image.repository }}:{{ include "millrace.text" (.values.imageTag | default $root.Values.image.tag) }}
           imagePullPolicy: {{ $root.Values.image.pullPolicy }}
           args:
             - {{ .role }}
@@ -178,7 +180,7 @@ metadata: { name: {{ $name }} }
 spec:
   scaleTargetRef: { apiVersion: apps/v1, kind: {{ $kind }}, name: {{ $name }} }
   minReplicas: {{ .values.replicas }}
-  maxReplicas: {{ .values.replicasMax }}
+  maxReplicas: {{ max .values.replicas .values.replicasMax }}
   metrics: [{ type: Resource, resource: { name: cpu, target: { type: Utilization, averageUtilization: {{ .values.utilization | default 70 }} } } }]
 {{- end }}
 {{- end }}
