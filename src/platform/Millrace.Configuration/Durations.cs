@@ -24,6 +24,9 @@ public static partial class Durations
         ? ParseTimeSpan(text) ?? ParseParts(text)
         : ParseParts(text) ?? ParseTimeSpan(text);
 
+    /// <summary>Returns the value of a text with units, such as <c>1h30m</c>, or null for any other text.</summary>
+    public static TimeSpan? ParseUnits(string text) => WithUnits().IsMatch(text) ? ParseParts(text) : null;
+
     /// <summary>Explains how a value is read if its author may have meant something else, or returns null.</summary>
     public static string? DescribeAmbiguity(string key, string text)
     {

@@ -21,6 +21,8 @@ public static class SettingsBinder
     private static IEnumerable<KeyValuePair<string, string?>> Flatten(IConfigurationSection section, Type? type)
     {
         var value = section.Value;
+        // The binder would read null as zero, which for a retention period deletes data.
+        if (value is null && NeedsValue(type)) return [];
         if (value is not null && (type == typeof(TimeSpan) || type == typeof(TimeSpan?)))
             value = Durations.Parse(section.Path, value)?.ToString() ?? value;
         var children = section.GetChildren().SelectMany(child => Flatten(child, FindType(type, child.Key))).ToList();
@@ -28,6 +30,9 @@ public static class SettingsBinder
         // The binder distinguishes an explicit null from a section that only has children.
         return value is null && children.Count > 0 ? children : children.Prepend(new(section.Path, value));
     }
+
+    private static bool NeedsValue(Type? type) =>
+        type is { IsValueType: true } && Nullable.GetUnderlyingType(type) is null;
 
     // Returns the type of a collection's items or of a record's property.
     private static Type? FindType(Type? parent, string name) =>

@@ -201,7 +201,7 @@ public sealed class OidcTokenValidatorTests : IAsyncLifetime
     {
         var options = new OidcOptions { Issuer = _issuer.Address, Audience = "millrace", RequiredClaims = [entry] };
 
-        Assert.Equal(isValid, new OidcIssuerValidator().Validate(null, options).Succeeded);
+        Assert.Equal(isValid, !options.Validate(new(options)).Any());
     }
 
     private static async Task<Operator?> FindAsync(OidcTokenValidator operators, string token) =>

@@ -48,6 +48,10 @@ public sealed class DurationTests
         Assert.Throws<InvalidOperationException>(() => Bind(text));
 
     [Fact]
+    [Trait("Suite", "quick")]
+    public void AddSettings_WithNull_KeepsTheDefault() => Assert.Equal(new SampleOptions().Keep, Bind(null).Keep);
+
+    [Fact]
     public async Task Check_WarnsOnlyAboutAmbiguousDurations()
     {
         using var data = new TemporaryDirectory();
@@ -69,7 +73,7 @@ public sealed class DurationTests
         Assert.DoesNotContain("all are valid", Encoding.UTF8.GetString(output), StringComparison.Ordinal);
     }
 
-    private static SampleOptions Bind(string text)
+    private static SampleOptions Bind(string? text)
     {
         string[] keys = ["Sample:Ttl", "sample:items:0:ttl", "SAMPLE:KEEP", "Sample:Name"];
         var configuration = new ConfigurationBuilder()
@@ -85,7 +89,7 @@ public sealed class DurationTests
 
         public TimeSpan? Ttl { get; init; }
 
-        public TimeSpan Keep { get; init; }
+        public TimeSpan Keep { get; init; } = TimeSpan.FromDays(30);
 
         public string Name { get; init; } = "";
 

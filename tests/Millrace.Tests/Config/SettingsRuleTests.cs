@@ -14,6 +14,7 @@ public sealed class SettingsRuleTests
         ("Proxies__Trusted__0", "nonsense", "Proxies:Trusted"),
         ("Outbound__AllowedNetworks__0", "nonsense", "Outbound:AllowedNetworks"),
         ("Queue__Rabbit__Nodes__0", "http://broker", "Queue:Rabbit:Nodes"),
+        ("Management__Oidc__RequiredClaims__0", "hd = example.org", "Management:Oidc:RequiredClaims"),
         ("Archive__Store__S3__Prefix", "no-slash", "Archive:Store:S3:Prefix"),
     ];
 
@@ -30,6 +31,7 @@ public sealed class SettingsRuleTests
 
     [Theory]
     [InlineData("Pictures:SignatureSize", "\"\"", 2)]
+    [InlineData("Management:Store:DeletionGrace", "\"\"", 2)]
     [InlineData("Pictures:Url:Presets", "[null]", 2)]
     [InlineData("Pictures:Watermark:Data", "null", 0)]
     [InlineData("Pictures:Sources:Azure:ConnectionString", "\"\"", 0)]

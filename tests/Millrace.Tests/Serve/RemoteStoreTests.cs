@@ -137,6 +137,28 @@ public sealed class RemoteStoreTests(RemoteStoreTests.LimitedBucket bucket)
 public sealed class RemoteStoreStartupTests
 {
     [Fact]
+    public async Task Serve_WithAnotherPrefix_StartsOnlyWhenTold()
+    {
+        using var data = new TemporaryDirectory();
+        Assert.Null(await TryStartAsync("one/"));
+        Assert.Contains("cp -a", await DataDirectories.RunAsync(2, ["backup", data["backup"], "--data", data.Path]));
+
+        Assert.Contains("/one/", await TryStartAsync("two/"));
+        Assert.Null(await TryStartAsync("two/", "--accept-store"));
+        Assert.Null(await TryStartAsync("two/"));
+
+        // Returns the errors of a server that exits. A store that is down does not prevent startup.
+        async Task<string?> TryStartAsync(string prefix, params string[] options)
+        {
+            await using var server = MillraceProcess.Start(
+                [.. ServiceProcess.Arguments(data), "--kernels", "1", .. options],
+                RemoteStoreTests.CreateEnvironment(new("http://127.0.0.1:1"), prefix));
+            await Wait.UntilAsync(() => server.HasExited || server.OutputText.Length > 0, "it starts or exits");
+            return server.OutputText.Length > 0 ? null : $"{await server.WaitForExitAsync()} {server.Errors}";
+        }
+    }
+
+    [Fact]
     public async Task Serve_WhenBothStoresHang_ChecksThemConcurrently()
     {
         using var data = new TemporaryDirectory();

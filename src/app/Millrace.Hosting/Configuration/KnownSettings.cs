@@ -116,7 +116,11 @@ internal static class KnownSettings
         var type = Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;
         if (type.IsClass && IsOwn(type)) return Describe(key, type);
         if (type == typeof(string) || !type.IsAssignableTo(typeof(IEnumerable)))
-            return [new(key, type, value, [.. property.GetCustomAttributes<ValidationAttribute>()])];
+        {
+            var needsValue = type.IsValueType && type == property.PropertyType;
+            ValidationAttribute[] rules = [.. property.GetCustomAttributes<ValidationAttribute>()];
+            return [new(key, type, value, rules) { NeedsValue = needsValue }];
+        }
         var item = type.GetGenericArguments()[0];
         return IsOwn(item)
             ? Describe($"{key}:{IndexPlaceholder}", item)
@@ -141,4 +145,7 @@ internal sealed record KnownSetting(
     /// the setting.
     /// </summary>
     public Type? Reader { get; init; }
+
+    /// <summary>Whether an empty string is invalid.</summary>
+    public bool NeedsValue { get; init; }
 }

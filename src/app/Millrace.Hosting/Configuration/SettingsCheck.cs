@@ -133,12 +133,11 @@ internal static partial class SettingsCheck
     private static string GetSuggestion(string key) =>
         KnownSettings.FindNearest(key) is { } near ? $" Did you mean '{near}'?" : "";
 
-    // An empty string is left to the binder, which accepts it for an optional setting.
     private static string? ValidateValue(KnownSetting known, ConfiguredSetting setting)
     {
         if (setting.Value is null && known.Key.EndsWith(KnownSettings.IndexPlaceholder, StringComparison.Ordinal))
             return $"{setting.Key}: a list item cannot be null. Remove it or give it a value ({setting.Origin}).";
-        if (string.IsNullOrEmpty(setting.Value)) return null;
+        if (setting.Value is null || (setting.Value.Length == 0 && !known.NeedsValue)) return null;
         if (ConvertValue(known, setting.Value) is not { } value)
             return $"{setting.Key}: '{setting.Value}' is not {DescribeType(known.Type)} ({setting.Origin}).";
         return known.Rules.FirstOrDefault(rule => !rule.IsValid(value)) is { } broken

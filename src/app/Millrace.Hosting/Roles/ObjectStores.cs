@@ -41,13 +41,13 @@ internal static class ObjectStores
     public static bool IsConfigured(ConfigurationManager settings) => GetKind(settings).Length > 0;
 
     /// <summary>Determines whether the configured object store is in a directory.</summary>
-    public static bool UsesFiles(ConfigurationManager settings) => GetKind(settings) == "files";
+    public static bool UsesFiles(IConfiguration settings) => GetKind(settings) == "files";
 
     // Only S3 needs a readiness check. If the file store is unusable, the process does not start.
     private static void AddReadiness(IServiceCollection services) =>
         services.AddSingleton<IReadinessCheck, StoreReadiness>();
 
-    private static string GetKind(ConfigurationManager settings)
+    private static string GetKind(IConfiguration settings)
     {
         if (settings[KindSetting] is { Length: > 0 } kind) return kind.ToLowerInvariant();
         if (!string.IsNullOrEmpty(settings[BucketSetting])) return "s3";

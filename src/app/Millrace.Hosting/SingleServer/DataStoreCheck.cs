@@ -9,7 +9,8 @@ namespace Millrace.Hosting.SingleServer;
 
 /// <summary>
 /// Keeps a server or command from using a data directory whose object store is missing or is another store. The store's
-/// ID is recorded outside <c>objects</c>, which can be a volume of its own.
+/// ID is recorded outside <c>objects</c>, which can be a volume of its own. For a bucket, which can be down at startup,
+/// its name and prefix are recorded.
 /// </summary>
 internal static class DataStoreCheck
 {
@@ -17,6 +18,7 @@ internal static class DataStoreCheck
     public const string AcceptOption = "--accept-store";
 
     private const string IdName = "objects.id";
+    private const string BucketName = "objects.bucket";
     private const int IdBytes = 16;
 
     // The errno value ENOSPC, which .NET reports in HResult.
@@ -27,18 +29,21 @@ internal static class DataStoreCheck
     public static void Verify(string data, ConfigurationManager settings)
     {
         UnfinishedRestore.Reject(data);
-        if (!ObjectStores.UsesFiles(settings)) return;
-        var (options, expected) = (GetOptions(data), AtomicFile.Read(Path.Combine(data, IdName)));
-        if (!FileObjectStore.Exists(options))
-        {
-            // Release 0.4 and earlier recorded no ID, but their queue shows that a server has run here.
-            if (expected is null && !File.Exists(Path.Combine(data, "queue", "queue.db"))) return;
-            throw CreateException($"'{options.Folder}' has no objects.db, although a server has run in '{data}'.");
-        }
-        if (expected is null) return;
-        using var store = Open(options);
-        if (StoreIdentity.FindAsync(store, CancellationToken.None).GetAwaiter().GetResult() != expected)
-            throw CreateException($"'{options.Folder}' is not the object store that '{IdName}' names.");
+        if (ObjectStores.UsesFiles(settings)) VerifyFiles(data);
+        else if (FindBucket(data) is { } bucket && bucket != GetBucket(settings))
+            throw CreateException($"The server has used the bucket '{bucket}', not '{GetBucket(settings)}'.");
+    }
+
+    /// <summary>Returns the bucket and prefix that a directory's server uses, or null if it uses files.</summary>
+    public static string? FindBucket(string data) => AtomicFile.Read(Path.Combine(data, BucketName));
+
+    /// <summary>Records the bucket after a successful startup, so that a mistyped name is not recorded.</summary>
+    public static void RecordBucket(DataDirectory folder, IConfiguration settings)
+    {
+        var path = Path.Combine(Path.GetDirectoryName(folder.ObjectsPath)!, BucketName);
+        if (ObjectStores.UsesFiles(settings)) File.Delete(path);
+        else if (AtomicFile.Read(path) != GetBucket(settings))
+            AtomicFile.Write(path, GetBucket(settings), AtomicFile.Readable);
     }
 
     /// <summary>Records the directory's store as its own. Creates the store and its ID if necessary.</summary>
@@ -60,6 +65,24 @@ internal static class DataStoreCheck
             // The server must start, because its cleanup frees space.
             Console.Error.WriteLine($"millrace: warning: '{path}' was not written because the disk is full.");
         }
+    }
+
+    private static string GetBucket(IConfiguration settings) =>
+        $"{settings["Storage:S3:Bucket"]}/{settings["Storage:S3:Prefix"]}";
+
+    private static void VerifyFiles(string data)
+    {
+        var (options, expected) = (GetOptions(data), AtomicFile.Read(Path.Combine(data, IdName)));
+        if (!FileObjectStore.Exists(options))
+        {
+            // Release 0.4 and earlier recorded no ID, but their queue shows that a server has run here.
+            if (expected is null && !File.Exists(Path.Combine(data, "queue", "queue.db"))) return;
+            throw CreateException($"'{options.Folder}' has no objects.db, although a server has run in '{data}'.");
+        }
+        if (expected is null) return;
+        using var store = Open(options);
+        if (StoreIdentity.FindAsync(store, CancellationToken.None).GetAwaiter().GetResult() != expected)
+            throw CreateException($"'{options.Folder}' is not the object store that '{IdName}' names.");
     }
 
     // The settings have not been validated yet, and the ID may use the reserved space.

@@ -147,6 +147,7 @@ internal static class Server
         app.MapMillraceTelemetry(isForClients: true);
         app.Lifetime.ApplicationStarted.Register(
             () => folder.WriteOperatorUrl(app.Services.GetRequiredService<InternalAddresses>().All.First()));
+        app.Lifetime.ApplicationStarted.Register(() => DataStoreCheck.RecordBucket(folder, app.Configuration));
         app.Lifetime.ApplicationStarted.Register(() => folder.WritePublicUrl(RoleHost.GetListenUrls(app).First()));
     }
 

@@ -47,18 +47,23 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
     private FileStream Prepare()
     {
         var lockPath = Path.Combine(backup, LockName);
-        UnfinishedRestore.Reject(data);
-        if (new FileInfo(Path.Combine(data, DataSnapshot.Objects)) is not { Exists: true, Length: > 0 })
-        {
-            throw new IOException(
-                $"--data: '{data}' has no readable object store. Use the directory of 'serve', and mount its volumes.");
-        }
+        RequireStore();
         if (!File.Exists(lockPath) && !IsUnused(backup))
             throw new IOException($"'{backup}' contains other files. Use an empty directory or an earlier backup.");
         if (Path.GetRelativePath(data, backup).Split('/')[0] != "..")
             Console.Error.WriteLine("millrace: warning: the backup is inside the data directory. Use another disk.");
         Directory.CreateDirectory(backup);
         return new FileStream(lockPath, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+    }
+
+    private void RequireStore()
+    {
+        UnfinishedRestore.Reject(data);
+        if (new FileInfo(Path.Combine(data, DataSnapshot.Objects)) is { Exists: true, Length: > 0 }) return;
+        throw new IOException(DataStoreCheck.FindBucket(data) is { } bucket
+            ? $"--data: The objects are in the bucket '{bucket}', which this command cannot back up. Stop the server, "
+                + $"copy '{data}' with cp -a, and back up the bucket separately."
+            : $"--data: '{data}' has no readable object store. Use the directory of 'serve', and mount its volumes.");
     }
 
     // A backup whose manifest was lost can still be the only copy.

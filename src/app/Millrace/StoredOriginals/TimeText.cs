@@ -1,5 +1,6 @@
 using System.CommandLine.Parsing;
 using System.Globalization;
+using Millrace.Configuration;
 
 namespace Millrace.StoredOriginals;
 
@@ -45,9 +46,5 @@ internal static class TimeText
     }
 
     private static TimeSpan? ToPeriod(string text) =>
-        Array.Find(Units, unit => text.EndsWith(unit.Suffix)) is { Seconds: > 0 and var seconds }
-        && uint.TryParse(text.AsSpan(..^1), NumberStyles.None, CultureInfo.InvariantCulture, out var count)
-        && (long)count * seconds <= PeriodMax.TotalSeconds
-            ? TimeSpan.FromSeconds((long)count * seconds)
-            : null;
+        Durations.ParseUnits(text) is { Milliseconds: 0 } period && period <= PeriodMax ? period : null;
 }

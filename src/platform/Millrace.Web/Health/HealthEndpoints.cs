@@ -27,7 +27,8 @@ public static class HealthEndpoints
     /// Returns whether a readiness request asks only for the process's own state. Load balancers do so, because an
     /// outage of a shared dependency would otherwise remove all replicas at once.
     /// </summary>
-    public static bool IsLocalScope(HttpRequest request) => request.Query["scope"] == "local";
+    public static bool IsLocalScope(HttpRequest request) =>
+        string.Equals(request.Query["scope"], "local", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
     /// Responds with 200 if the service is ready (the reason is null), or with 503 and the reason as plain text.

@@ -7,7 +7,7 @@ namespace Millrace.Management.Operators;
 /// Settings for authenticating operators with OpenID Connect. Any issuer that signs tokens with asymmetric keys is
 /// supported. Configuration section: <c>Management:Oidc</c>.
 /// </summary>
-public sealed record OidcOptions
+public sealed record OidcOptions : IValidatableObject
 {
     public const string Section = "Management:Oidc";
 
@@ -68,6 +68,12 @@ public sealed record OidcOptions
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:05:00")]
     public TimeSpan ClockSkew { get; init; } = TimeSpan.FromSeconds(30);
+
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext) =>
+        RequiredClaims.Where(entry => !IsClaim(entry)).Select(entry => new ValidationResult(
+            $"RequiredClaims has '{entry}'. Write NAME=VALUE without spaces around '=', such as hd=example.org."));
+
+    private static bool IsClaim(string? entry) => entry?.Split('=', 2) is [[.., not ' '], [not ' ', ..]];
 }
 
 /// <summary>The users and groups that have a role.</summary>
@@ -86,7 +92,7 @@ public sealed record OidcMembers
 /// <summary>The web console's client at the issuer. Its ID is the audience of its ID tokens, or empty.</summary>
 public sealed record OidcConsoleClient(string Id);
 
-/// <summary>Validates the issuer URL, the audience and the required claims at startup.</summary>
+/// <summary>Validates the issuer URL and the audience at startup.</summary>
 internal sealed class OidcIssuerValidator(OidcConsoleClient? console = null) : IValidateOptions<OidcOptions>
 {
     public ValidateOptionsResult Validate(string? name, OidcOptions options)
@@ -96,11 +102,6 @@ internal sealed class OidcIssuerValidator(OidcConsoleClient? console = null) : I
         {
             return ValidateOptionsResult.Fail(
                 "Management:Oidc: Audience is required. Without it, tokens for other applications would be accepted.");
-        }
-        if (options.RequiredClaims.Any(entry => entry?.Split('=', 2) is not [{ Length: > 0 }, { Length: > 0 }]))
-        {
-            return ValidateOptionsResult.Fail(
-                "Management:Oidc: Each entry of RequiredClaims must be NAME=VALUE, for example hd=example.org.");
         }
         return IsSecure(options.Issuer)
             ? ValidateOptionsResult.Success
