@@ -1,5 +1,4 @@
 using ImageMagick;
-using Millrace.Tests.Clients;
 
 namespace Millrace.Tests.Dialects;
 

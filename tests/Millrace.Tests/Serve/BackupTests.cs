@@ -3,7 +3,6 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
 using Millrace.Testing;
-using Millrace.Tests.Clients;
 
 namespace Millrace.Tests.Serve;
 

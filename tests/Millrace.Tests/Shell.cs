@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Millrace.Engines;
 
-namespace Millrace.Tests.Clients;
+namespace Millrace.Tests;
 
 /// <summary>Runs bash scripts that use the .NET SDK and npm.</summary>
 internal static class Shell
