@@ -1,12 +1,14 @@
 using System.Globalization;
 using Millrace.Simulation;
 using Millrace.Simulation.Bugs;
+using Millrace.Simulation.Load;
 
 if (SimulationArguments.Parse(args) is not { } requested)
 {
     await Console.Error.WriteLineAsync(SimulationArguments.Usage);
     return 2;
 }
+if (requested.Load is { } load) return LoadReport.Run(load, Console.Out) ? 0 : 1;
 if (requested.Seed is { } seed)
 {
     await Console.Out.WriteLineAsync(SeedReport.Create(seed, requested.Bug, int.MaxValue));
@@ -25,6 +27,9 @@ internal sealed record SimulationArguments
 {
     /// <summary>The usage text.</summary>
     public static string Usage { get; } = """
+        ./dev simulate --load target         Run a region at 10,000 requests per second, with three faults.
+        ./dev simulate --load cost           Compare the CPU time per request at 100 and 10,000 requests per second.
+        ./dev simulate --load mechanisms     Switch off each mechanism for late tickets and slow workers.
         ./dev simulate                       Run seeds 1 to 10,000.
         ./dev simulate --seed N              Run one seed and print its full trace.
         ./dev simulate --first N --seeds N   Run a different range of seeds.
@@ -39,6 +44,8 @@ internal sealed record SimulationArguments
 
     public PlantedBug Bug { get; init; }
 
+    public LoadKind? Load { get; init; }
+
     /// <summary>Parses the arguments, or returns null if they are invalid.</summary>
     public static SimulationArguments? Parse(string[] words)
     {
@@ -51,10 +58,19 @@ internal sealed record SimulationArguments
         return requested;
     }
 
-    private SimulationArguments? With(string option, string value)
+    private static T? ParseName<T>(string name)
+        where T : struct, Enum =>
+        Enum.TryParse<T>(name, ignoreCase: true, out var value) && Enum.IsDefined(value) ? value : null;
+
+    private SimulationArguments? With(string option, string value) => option switch
     {
-        if (option == "--bug")
-            return Enum.TryParse<PlantedBug>(value, ignoreCase: true, out var bug) ? this with { Bug = bug } : null;
+        "--bug" => ParseName<PlantedBug>(value) is { } bug ? this with { Bug = bug } : null,
+        "--load" => ParseName<LoadKind>(value) is { } load ? this with { Load = load } : null,
+        _ => WithNumber(option, value),
+    };
+
+    private SimulationArguments? WithNumber(string option, string value)
+    {
         if (!int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number)) return null;
         return option switch
         {

@@ -20,8 +20,8 @@ public sealed record LeaseOptions
     [Range(1, 100)] public int DeliveriesMax { get; init; } = 5;
 
     /// <summary>
-    /// Redelivery delay for a ticket whose edge prefers a faster worker, with ±50% jitter. Range: 10 ms to 1 minute.
-    /// Default: 300 ms.
+    /// Redelivery delay for a ticket whose edge is recording a crash or prefers another worker, with ±50% jitter.
+    /// Range: 10 ms to 1 minute. Default: 300 ms.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:01:00")]
     public TimeSpan LaterDelay { get; init; } = TimeSpan.FromMilliseconds(300);

@@ -138,23 +138,6 @@ public sealed class OpenConversionTests
         Assert.Equal(hedges, queue.Tickets.Count(ticket => ticket.Hedge));
     }
 
-    [Theory]
-    [InlineData(900, ClaimStatus.Later)]
-    [InlineData(1000, ClaimStatus.Granted)]
-    public async Task Fetch_BySkippedWorker_IsDeferredForAtMostOneSecond(int waitedMs, ClaimStatus expected)
-    {
-        var time = new ManualTimeProvider();
-        var all = CreateDispatcher(time, new CellQueue());
-        foreach (var worker in new[] { Ann, Bob, Guid.AllBitsSet })
-            all.Fleet.Join(new WorkerIdentity("worker", worker, "build", 1), () => { });
-        for (var failure = 0; failure < 3; failure++) all.Fleet.RecordFailure(Ann);
-        await RunAsync(all, 1);
-
-        time.Now = TimeSpan.FromMilliseconds(waitedMs).Ticks;
-
-        Assert.Equal(expected, all.Fetch(Order().Id, Ann, isHedge: false).Status);
-    }
-
     [Fact]
     public async Task Deliver_AnimationsAndStills_RatesWorkersByTotalPixels()
     {

@@ -5,6 +5,8 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Options;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using Millrace.Core.Poison;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Tests.Dispatch;
@@ -152,35 +154,28 @@ public sealed class InternalTests
         Assert.Equal(2, again.Attempt);
     }
 
-    [Fact]
-    public async Task Fetch_ByFailingWorker_IsDeferredWhileOthersAreAvailable()
+    [Theory]
+    [InlineData(true, HttpStatusCode.TooManyRequests)]
+    [InlineData(false, HttpStatusCode.OK)]
+    public async Task Fetch_AfterInvalidResult_IsDeferredIfAnotherWorkerIsConnected(
+        bool hasOther, HttpStatusCode expected)
     {
-        await using var edge = await DispatchServer.StartAsync();
-        using var limping = await FakeWorker.JoinAsync(edge, 1);
-        using var second = await FakeWorker.JoinAsync(edge, 2);
-        using var third = await FakeWorker.JoinAsync(edge, 3);
-        var pictures = Enumerable.Range(0, 10).Select(i => FakeImages.Png(width: 50 + i)).ToArray();
-        var posting = pictures.Select(picture => edge.ConvertAsync(picture)).ToArray();
+        await using var edge = await DispatchServer.StartAsync(
+            services => services.AddSingleton<TimeProvider>(new FakeTimeProvider()));
+        using var broken = await FakeWorker.JoinAsync(edge, 1);
+        using var other = hasOther ? await FakeWorker.JoinAsync(edge, 2) : null;
+        var posting = edge.ConvertAsync();
+        var ticket = await edge.Queue.TakeAsync();
+        await broken.ClaimAsync(ticket);
+        (await broken.PostAsync(ticket, "garbage"u8.ToArray())).Dispose();
+        var again = await edge.Queue.TakeAsync();
 
-        var statuses = new List<HttpStatusCode>();
-        for (var i = 0; i < pictures.Length; i++)
-        {
-            var ticket = await edge.Queue.TakeAsync();
-            using var fetched = await limping.FetchAsync(ticket);
-            statuses.Add(fetched.StatusCode);
-            if (fetched.IsSuccessStatusCode)
-            {
-                (await limping.PostAsync(ticket, "garbage"u8.ToArray())).Dispose();
-                ticket = await edge.Queue.TakeAsync();
-            }
-            await second.ClaimAsync(ticket);
-            (await second.DeliverAsync(ticket)).Dispose();
-        }
+        using var fetched = await broken.FetchAsync(again);
 
-        // After three failures, the worker may get one more attempt and is then told to wait.
-        Assert.Equal([HttpStatusCode.OK, HttpStatusCode.OK, HttpStatusCode.OK], statuses[..3]);
-        Assert.Contains(HttpStatusCode.TooManyRequests, statuses);
-        Assert.All(await Task.WhenAll(posting), answer => Assert.Equal(HttpStatusCode.OK, answer.StatusCode));
+        Assert.Equal(expected, fetched.StatusCode);
+        await (other ?? broken).ClaimAsync(again);
+        (await (other ?? broken).DeliverAsync(again)).Dispose();
+        Assert.Equal(HttpStatusCode.OK, (await posting).StatusCode);
     }
 
     [Fact]

@@ -13,7 +13,7 @@ internal static class DispatchFaults
         PlantedBug.RetryForgotten => static (before, step) =>
             step.Enqueue is { Attempt: > 1, IsHedge: false } ? new DispatchStep(before) : step,
         PlantedBug.LossNotCounted => static (_, step) =>
-            step.IsStrike ? step.State.StrikeCounted(PoisonVerdict.Clear) : step,
+            step.Strike is not null ? step.State.StrikeCounted(PoisonVerdict.Clear) : step,
         _ => static (_, step) => step,
     };
 }

@@ -10,7 +10,7 @@ namespace Millrace.Simulation.Checkers;
 internal sealed class OrderChecker(InvariantChecker checker)
 {
     private readonly Dictionary<Guid, TicketState> _tickets = [];
-    private readonly Dictionary<(string, Lane), List<TicketState>> _lanes = [];
+    private readonly Dictionary<(string, Lane), LinkedList<TicketState>> _lanes = [];
     private int _moment;
 
     /// <summary>Records that a ticket is being enqueued. Retries and hedges are ignored.</summary>
@@ -21,7 +21,7 @@ internal sealed class OrderChecker(InvariantChecker checker)
         _tickets.Add(ticket.Id, way);
         var key = (ticket.Tenant, ticket.Lane);
         if (!_lanes.TryGetValue(key, out var lane)) _lanes.Add(key, lane = []);
-        lane.Add(way);
+        lane.AddLast(way);
     }
 
     /// <summary>Records that the producer received the confirmation.</summary>
@@ -39,7 +39,8 @@ internal sealed class OrderChecker(InvariantChecker checker)
         if (!_tickets.TryGetValue(ticket.Id, out var way) || way.IsDelivered) return;
         way.IsDelivered = true;
         if (!_lanes.TryGetValue((ticket.Tenant, ticket.Lane), out var lane)) return;
-        foreach (var other in lane)
+        while (lane.First?.Value is { IsDelivered: true } or { IsOver: true }) lane.RemoveFirst();
+        foreach (var other in lane.TakeWhile(other => other.SentAt < way.SentAt))
         {
             if (IsOvertaken(other, way))
             {

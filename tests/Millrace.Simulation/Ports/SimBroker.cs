@@ -38,6 +38,12 @@ internal sealed class SimBroker
     /// <summary>The number of waiting and leased tickets.</summary>
     public int Depth => Cells.Sum(cell => cell.Depth);
 
+    /// <summary>Delivers waiting tickets after a worker's credit has changed.</summary>
+    public void Match()
+    {
+        foreach (var cell in Cells) cell.Dispatcher.Match();
+    }
+
     public void Join(SimQueue member) => _members.Add(member);
 
     public void Leave(SimQueue member) => _members.Remove(member);

@@ -13,7 +13,6 @@ internal sealed class SimConnection : IDisposable
     private readonly SimCell _cell;
     private readonly SimQueue _member;
     private readonly LeaseSubscriber _subscriber;
-    private readonly IDisposable _watching;
     private readonly CancellationTokenSource _closing = new();
     private readonly Dictionary<long, WaitingTicket> _held = [];
     private readonly Queue<WaitingTicket> _deferred = new();
@@ -26,7 +25,6 @@ internal sealed class SimConnection : IDisposable
     {
         (_cell, _member, _subscriber) = (cell, member, new LeaseSubscriber(lanes, credit));
         _credit = credit;
-        _watching = credit.Watch(() => Broker.After(TimeSpan.Zero, cell.Dispatcher.Match));
         cell.Add(this);
         member.Process.Died += OnWorkerCrashed;
         Broker.Watch(DeliverAsync());
@@ -64,7 +62,6 @@ internal sealed class SimConnection : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        _watching.Dispose();
         _closing.Cancel();
         _closing.Dispose();
     }

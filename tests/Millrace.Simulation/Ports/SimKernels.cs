@@ -10,12 +10,19 @@ namespace Millrace.Simulation.Ports;
 /// <summary>
 /// A worker's simulated kernels. Conversions take virtual time, and poison images or injected faults crash them.
 /// </summary>
+/// <param name="conversionMs">The range of a conversion's duration.</param>
 internal sealed class SimKernels(
-    SimProcess process, FaultModel faults, SimImageCatalog images, PoisonChecker checker, double slowness)
-    : IKernelProvider
+    SimProcess process, FaultModel faults, SimImageCatalog images, PoisonChecker checker,
+    (double From, double To) conversionMs) : IKernelProvider
 {
     private const int SignalSegfault = 11;
     private static readonly TimeSpan HangsFor = TimeSpan.FromSeconds(5);
+
+    /// <summary>The factor by which conversions take longer than usual.</summary>
+    public double Slowness { get; set; } = 1;
+
+    /// <summary>The number of following conversions that occupy their kernel for its whole time limit.</summary>
+    public int StallsLeft { get; set; }
 
     public Task<KernelCallResult> ConvertOnceAsync(ConversionRequest request) =>
         ConvertAsync(request, new TaskCompletionSource().Task);
@@ -32,7 +39,12 @@ internal sealed class SimKernels(
         process.Log($"a kernel starts {image.Hash[..6]} ({image.Kind})");
         image.Attempts++;
         var isSecond = image.Attempts % 2 == 0;
-        await Task.Delay(process.Line.Between(15, 120) * slowness, process.Time);
+        if (StallsLeft > 0)
+        {
+            StallsLeft--;
+            await Task.Delay(new KernelPoolOptions().ConversionTimeout, process.Time);
+        }
+        await Task.Delay(process.Line.Between(conversionMs.From, conversionMs.To) * Slowness, process.Time);
         switch (image.Kind)
         {
             case SimImageKind.Crashes:

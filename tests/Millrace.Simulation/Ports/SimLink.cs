@@ -26,14 +26,28 @@ internal sealed class SimLink(
 
     private readonly Dictionary<string, SimSession> _sessions = [];
 
+    /// <summary>The time that a source image needs to reach this worker, in addition to the network delay.</summary>
+    public TimeSpan TransferTime { get; set; }
+
+    /// <summary>Whether edges cannot parse this worker's results.</summary>
+    public bool CorruptsResults { get; set; }
+
+    /// <summary>Receives the speeds that edges report, or null if the reports are dropped.</summary>
+    public EdgePaces? Paces { get; init; }
+
+    /// <summary>Whether an edge defers this worker after an invalid result, or only retries the conversion.</summary>
+    public bool Defers { get; init; } = true;
+
     public async Task<ClaimResult> FetchAsync(Ticket ticket, CancellationToken cancellationToken)
     {
         if (Listener(ticket) is not { } listener) return new ClaimResult(ClaimStatus.Gone);
         try
         {
-            return await InSessionAsync(ticket, listener, token => network.CallAsync(
+            var claim = await InSessionAsync(ticket, listener, token => network.CallAsync(
                 process, listener.Process, "fetch", () => Task.FromResult(Fetch(listener, ticket)), CallTimeout, token),
                 cancellationToken);
+            if (claim.Status == ClaimStatus.Granted) await Task.Delay(TransferTime, process.Time, cancellationToken);
+            return claim;
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
@@ -106,7 +120,7 @@ internal sealed class SimLink(
         if (_sessions.TryGetValue(source, out var known) && known.IsOpen && known.Listener == listener) return known;
         var opened = await network.CallAsync(process, listener.Process, "open a session", () =>
         {
-            var session = new SimSession(process, network, listener, identity, bug);
+            var session = new SimSession(process, network, listener, identity, bug) { Paces = Paces };
             return Task.FromResult((session, listener.Process.Time.GetUtcNow()));
         }, CallTimeout, cancellationToken);
         clocks.Update(source, opened.Item2);
@@ -126,7 +140,12 @@ internal sealed class SimLink(
     private Taken Deliver(EdgeListener listener, Ticket ticket, ConversionOutcome outcome)
     {
         if (listener.Fleet.Find(identity.Instance) is null) throw new NoSessionException();
-        return listener.Open.Deliver(ticket.Id, identity.Instance, outcome) ? Taken.Yes : Taken.No;
+        if (!listener.Open.Contains(ticket.Id)) return Taken.No;
+        if (!CorruptsResults)
+            return listener.Open.Deliver(ticket.Id, identity.Instance, outcome) ? Taken.Yes : Taken.No;
+        if (Defers) listener.Open.InvalidResult(ticket.Id, identity.Instance);
+        else listener.Open.Left(ticket.Id, identity.Instance);
+        throw new IOException("The edge rejected the result as invalid.");
     }
 
     private enum Taken

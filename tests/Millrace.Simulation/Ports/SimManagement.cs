@@ -11,7 +11,6 @@ namespace Millrace.Simulation.Ports;
 /// </summary>
 internal sealed class SimManagement
 {
-    private const int PageEntries = 3;
     private static readonly TimeSpan ReaderTimeout = TimeSpan.FromSeconds(12);
 
     private readonly Dictionary<string, IdentityEntry> _entries = [];
@@ -19,6 +18,7 @@ internal sealed class SimManagement
     private readonly PlantedBug _bug;
     private TaskCompletionSource _changed = new();
     private long _forgottenBelow;
+    private IdentityDigest? _digest;
 
     public SimManagement(Timeline line, InvariantChecker checker, PlantedBug bug)
     {
@@ -33,12 +33,15 @@ internal sealed class SimManagement
     /// <summary>Whether the service is unavailable.</summary>
     public bool IsDown { get; set; }
 
+    /// <summary>The maximum number of entries in a page.</summary>
+    public int PageEntries { get; init; } = 3;
+
     public long Revision { get; private set; }
 
     /// <summary>All entries that are not removed.</summary>
     public IEnumerable<IdentityEntry> Live => _entries.Values.Where(entry => !entry.IsRemoved);
 
-    public IdentityDigest Digest => new(
+    public IdentityDigest Digest => _digest ??= new(
         Revision, Live.LongCount(), Live.Aggregate(0UL, (sum, entry) => sum + IdentityDigest.ComputeHash(entry)));
 
     /// <summary>Stores entries, each under a new revision.</summary>
@@ -49,6 +52,7 @@ internal sealed class SimManagement
             _entries[GetName(entry)] = entry with { Revision = ++Revision };
             Process.Log($"revision {Revision}: {GetName(entry)}{(entry.IsRemoved ? " is removed" : "")}");
         }
+        _digest = null;
         SynchronizationContext.SetSynchronizationContext(Process.Context);
         _changed.TrySetResult();
         _changed = new TaskCompletionSource();
@@ -80,6 +84,7 @@ internal sealed class SimManagement
         RecordReader(reader);
         if (after < _forgottenBelow || after > Revision)
             return CreatePage(reader, [], Math.Min(after, Revision)) with { NeedsSnapshot = true };
+        if (after == Revision) return CreatePage(reader, [], Revision);
         var entries = _entries.Values.Where(entry => entry.Revision > after).OrderBy(entry => entry.Revision).ToArray();
         if (entries.Length <= PageEntries) return CreatePage(reader, entries, Revision);
         var page = entries[..PageEntries];

@@ -69,6 +69,7 @@ internal sealed class SimQueue : ITicketQueue
         IReadOnlyList<Lane> lanes, LeaseCredit credit, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         (_lanes, _credit) = (lanes, credit);
+        using var watching = credit.Watch(() => _broker.Process.After(TimeSpan.Zero, _broker.Match));
         foreach (var cell in _broker.Cells) Connect(cell);
         while (true)
         {

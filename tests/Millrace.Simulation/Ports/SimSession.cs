@@ -2,6 +2,7 @@ using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
 using Millrace.Simulation.Bugs;
 using Millrace.Simulation.VirtualTime;
+using Millrace.Worker.Edges;
 
 namespace Millrace.Simulation.Ports;
 
@@ -13,6 +14,7 @@ internal sealed class SimSession
 {
     private static readonly TimeSpan Ping = TimeSpan.FromSeconds(1);
     private const int SilentPings = 3;
+    private const int PingsPerPace = 2;
     private static readonly TimeSpan RetransmitDelay = TimeSpan.FromMilliseconds(200);
 
     private readonly SimProcess _worker;
@@ -22,6 +24,7 @@ internal sealed class SimSession
     private readonly WorkerIdentity _identity;
     private TimeSpan _lastArrival;
     private int _silent;
+    private int _pings;
 
     /// <summary>Opens a session. Runs in the edge process.</summary>
     public SimSession(
@@ -37,6 +40,9 @@ internal sealed class SimSession
     public EdgeListener Listener { get; }
 
     public bool IsOpen { get; private set; } = true;
+
+    /// <inheritdoc cref="SimLink.Paces"/>
+    public EdgePaces? Paces { get; init; }
 
     /// <summary>Closes the session from the worker side.</summary>
     public void End() => IsOpen = false;
@@ -66,9 +72,17 @@ internal sealed class SimSession
     // Pings stop after recovery, because no more partitions occur and crashes are detected directly.
     private void CheckPing()
     {
-        _silent = _network.Faults.IsPartitioned(_worker, Listener.Process) || !_worker.IsAlive ? _silent + 1 : 0;
+        var isSilent = _network.Faults.IsPartitioned(_worker, Listener.Process) || !_worker.IsAlive || _worker.IsPaused;
+        _silent = isSilent ? _silent + 1 : 0;
+        if (++_pings % PingsPerPace == 0) ReportPace();
         if (_silent >= SilentPings) Lose("pings timed out");
         else if (IsOpen && (_silent > 0 || !_network.Faults.IsSettled)) Listener.Process.After(Ping, CheckPing);
+    }
+
+    private void ReportPace()
+    {
+        if (Listener.Fleet.GetReportedRatio(_identity.Instance) is { } ratio)
+            _network.Send(Listener.Process, _worker, () => Paces?.Update(Listener.Process.Name, ratio));
     }
 
     private void Lose(string why)

@@ -3,14 +3,20 @@ using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 using Millrace.Core.Retries;
 using Millrace.Core.Tickets;
+using Millrace.Core.Usage;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Api.Jobs.Cleanup;
+using Millrace.Edge.Conversion;
 using Millrace.Edge.Dispatch;
+using Millrace.Edge.Dispatch.State;
+using Millrace.Edge.Http.Serving;
 using Millrace.Identity.Following;
 using Millrace.Imaging.Formats;
+using Millrace.Metering;
 using Millrace.Simulation.Bugs;
 using Millrace.Simulation.Ports;
+using Millrace.Simulation.Usage;
 using Millrace.Simulation.VirtualTime;
 
 namespace Millrace.Simulation.Processes;
@@ -18,13 +24,9 @@ namespace Millrace.Simulation.Processes;
 /// <summary>A simulated machine that runs an edge and restarts it after a crash.</summary>
 internal sealed class EdgeHost(Region region, int number)
 {
+    private const long MemoryBytes = 16L << 30;
+
     private static readonly ImageLimits Limits = new();
-    private static readonly IOptions<IdentityOptions> Identity = Options.Create(
-        new IdentityOptions { DigestInterval = TimeSpan.FromSeconds(5), Wait = TimeSpan.FromSeconds(3) });
-
-    private static readonly IOptions<AdmissionOptions> Admission = Options.Create(
-        new AdmissionOptions { RequestsMax = 10_000, BytesMax = 1L << 40, Lanes = 10_000 });
-
     private static readonly IOptions<JobsOptions> Jobs = Options.Create(new JobsOptions
     {
         OrphanAge = TimeSpan.FromMinutes(5),
@@ -32,6 +34,14 @@ internal sealed class EdgeHost(Region region, int number)
     });
 
     private int _starts;
+
+    /// <summary>The usage journal on the machine's disk, or null if usage is not shipped.</summary>
+    public SimJournal? Journal { get; set; }
+
+    /// <summary>How long the edge stays down after a crash, or null for a random time.</summary>
+    public TimeSpan? Downtime { get; set; }
+
+    private IOptions<IdentityOptions> Identity { get; } = Options.Create(region.Setup.Identity);
 
     /// <summary>The running edge, or null while the edge is down.</summary>
     public EdgeProcess? Current { get; private set; }
@@ -46,7 +56,7 @@ internal sealed class EdgeHost(Region region, int number)
         process.Died += () =>
         {
             Current = null;
-            region.Line.After(region.Line.Between(200, 3000), null, Start);
+            region.Line.After(Downtime ?? region.Line.Between(200, 3000), null, Start);
         };
         SynchronizationContext.SetSynchronizationContext(process.Context);
         Current = Compose(process);
@@ -57,12 +67,12 @@ internal sealed class EdgeHost(Region region, int number)
     {
         var known = new IdentityCache(Identity, process.Time);
         var inquiry = Follow(process, known);
+        var fleet = new Fleet(process.Time);
         var capacity = new EdgeCapacity(
-            Admission.Value, connectionsMax: 10_000, () => null,
-            () => region.Bug == PlantedBug.RateNotShared ? 1 : known.LiveEdges);
+            region.Setup.Admission, new ServingOptions().ConnectionsMax, () => fleet.SettledKernels,
+            () => region.Bug == PlantedBug.RateNotShared ? 1 : known.LiveEdges, MemoryBytes);
         var gate = new AdmissionGate(capacity, Limits, new AdmissionMetrics(region), process.Time);
         var queue = new SimQueue(region.Broker, region.Network, process, region.Bug);
-        var fleet = new Fleet(process.Time);
         var ledger = new SimLedger(region.PoisonLog, region.Network, process, region.Bug);
         var (dispatcher, sight) = Dispatch(process, queue, ledger, fleet);
         var store = new SimStore(region.Bucket, region.Network, process);
@@ -72,7 +82,9 @@ internal sealed class EdgeHost(Region region, int number)
         var expiry = new JobExpiry(
             store, objects, queue, new JobMetrics(region), Jobs, process.Time, new SimLog<JobExpiry>(process));
         var sweep = new JobSweep(store, expiry, Jobs, process.Time, new SimLog<JobSweep>(process));
-        var parts = new EdgeParts(known, inquiry, gate, dispatcher, acceptance, sweep, sight, ledger);
+        Journal?.Start(process, new MeteringOptions());
+        var metering = new RequestMetering(Journal ?? (IUsageRecorder)region.Usage, process.Time);
+        var parts = new EdgeParts(known, inquiry, gate, dispatcher, acceptance, sweep, sight, ledger, metering);
         return new EdgeProcess(region, process, new EdgeListener(process, dispatcher, fleet), parts);
     }
 
@@ -89,16 +101,16 @@ internal sealed class EdgeHost(Region region, int number)
         return new KeyLookup(feed, reader, known, metrics, Identity, process.Time);
     }
 
-    private static SnapshotLoader Snapshots(SimProcess process, SimFeed feed, IdentityCache known) =>
+    private SnapshotLoader Snapshots(SimProcess process, SimFeed feed, IdentityCache known) =>
         new(feed, known, Identity, process.Time, new SimLog<SnapshotLoader>(process));
 
     private (Dispatcher Dispatcher, FirstSightGate Sight) Dispatch(
         SimProcess process, SimQueue queue, SimLedger ledger, Fleet fleet)
     {
-        var options = Options.Create(new DispatchOptions { Name = process.Name });
+        var options = Options.Create(region.Setup.Dispatch with { Name = process.Name });
         var sight = new FirstSightGate(options);
         var metrics = new DispatchMetrics(region, fleet, sight);
-        var hedges = WarmUp(new HedgingPolicy(options));
+        var hedges = WarmUp(new HedgingPolicy(options.Value));
         var poison = new PoisonCheck(ledger, fleet, options, process.Time, new SimLog<PoisonCheck>(process));
         var tickets = new TicketWriter(queue, new EdgeAddress { Source = process.Name }, process.Time);
         var services = new DispatchServices(
@@ -115,7 +127,7 @@ internal sealed class EdgeHost(Region region, int number)
     {
         for (var conversion = 0; conversion < 100; conversion++)
         {
-            hedges.RecordSent();
+            hedges.RecordTicket(TicketCause.First);
             hedges.RecordLatency(Lane.Interactive, TimeSpan.FromMilliseconds(150));
         }
         return hedges;
@@ -125,4 +137,4 @@ internal sealed class EdgeHost(Region region, int number)
 /// <summary>The product components of a simulated edge.</summary>
 internal sealed record EdgeParts(
     IdentityCache Known, KeyLookup Inquiry, AdmissionGate Gate, Dispatcher Dispatcher, JobAcceptance Acceptance,
-    JobSweep Sweep, FirstSightGate Sight, SimLedger Ledger);
+    JobSweep Sweep, FirstSightGate Sight, SimLedger Ledger, RequestMetering Metering);

@@ -2,7 +2,9 @@ using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
+using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Conversion;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Transforms;
 using Millrace.Simulation.Bugs;
@@ -14,10 +16,13 @@ namespace Millrace.Simulation.Processes;
 
 /// <summary>
 /// A running edge. It calls the product components in the same order as the real endpoints: authenticate, apply the
-/// rate limit, acquire a slot, do the work, and release the slot.
+/// rate limit, acquire a slot, do the work, record the usage, and release the slot.
 /// </summary>
 internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListener listener, EdgeParts parts)
 {
+    /// <summary>The size with which every upload is admitted and metered.</summary>
+    public const int UploadBytes = 256_000;
+
     private static readonly Transform Small = TransformParser.Parse("width=300&format=webp").Transform!;
     private static readonly TimeSpan ConvertDeadline = TimeSpan.FromSeconds(30);
 
@@ -38,12 +43,12 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
         var step = parts.Gate.TakeToken(caller);
         region.Rates.RecordRequest(process, caller.Tenant, step.IsTaken, parts.Known.LiveEdges);
         if (!step.IsTaken) return SimResponse.Reject("rate");
-        var place = parts.Gate.Enter(caller, Lane.Interactive, request.Picture.Bytes.Length, ConvertDeadline, out _);
+        var place = parts.Gate.Enter(caller, Lane.Interactive, UploadBytes, ConvertDeadline, out _);
         if (place is null) return SimResponse.Reject("slot");
         HeldSlots++;
         try
         {
-            return request.IsJob ? await AcceptAsync(request) : await ConvertAsync(request, aborted);
+            return request.IsJob ? await AcceptAsync(request) : await ConvertAsync(request, place, aborted);
         }
         finally
         {
@@ -71,8 +76,15 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
         return finding;
     }
 
-    private async Task<SimResponse> ConvertAsync(SimRequest request, CancellationToken aborted)
+    private async Task<SimResponse> ConvertAsync(SimRequest request, AdmissionPermit permit, CancellationToken aborted)
     {
+        var call = new ConversionContext(request.Id.ToString(), "", request.Tenant, permit.Limits)
+        {
+            Transform = Small,
+            Header = SimImage.Header,
+            BytesIn = UploadBytes,
+        };
+        var usage = new RequestUsage(call, process.Time);
         var order = new ConversionOrder
         {
             Id = request.Id,
@@ -84,7 +96,12 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
         };
         if (region.Bug == PlantedBug.GateOpen) await OpenGateAsync(request);
         var outcome = await parts.Dispatcher.ConvertAsync(order, aborted);
-        return new SimResponse(outcome.Failure?.ToString() ?? "converted", outcome.Image?.Bytes.ToArray());
+        if (outcome.Timing.Attempts == 1) permit.Converted = outcome.Timing.Converted;
+        if (permit.Pin() is not null) return SimResponse.Reject("shed");
+        if (outcome.Image is not { } image) return new SimResponse(outcome.Failure.ToString()!, null);
+        return parts.Metering.RecordConversion(usage, image.Format, image.Bytes.Length) is { } unrecorded
+            ? SimResponse.Reject(unrecorded.Kind.Code)
+            : new SimResponse("converted", image.Bytes.ToArray());
     }
 
     private async Task<SimResponse> AcceptAsync(SimRequest request)

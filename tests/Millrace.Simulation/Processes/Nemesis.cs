@@ -15,7 +15,7 @@ internal sealed class Nemesis(Region region, Traffic traffic)
             () => Worker?.Process.Kill("killed"),
             () => Busiest?.Process.Kill("killed while busy"),
             () => Edge?.Process.Kill("killed"),
-            () => region.Broker.RemoveLeader(_line.Chance.Next(Region.CellCount), _line.Between(200, 4000)),
+            () => region.Broker.RemoveLeader(_line.Chance.Next(region.Setup.Cells), _line.Between(200, 4000)),
             () => Partition(Worker, Edge),
             () => Worker?.Queue.BreakAll("the connection is reset"),
             () => StartOutage("the ledger is", away => region.PoisonLog.IsDown = away),

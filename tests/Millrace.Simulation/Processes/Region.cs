@@ -14,34 +14,34 @@ namespace Millrace.Simulation.Processes;
 internal sealed class Region : IMeterFactory
 {
     public const int EdgeCount = 3;
-    public const int WorkerCount = 3;
-    public const int Kernels = 2;
-    public const int CellCount = 2;
 
     private readonly List<Meter> _meters = [];
     private readonly Dictionary<SimImage, HashSet<SimProcess>> _started = [];
     private readonly HashSet<(Guid Ticket, SimProcess Worker)> _begun = [];
 
-    public Region(Timeline line, PlantedBug bug)
+    public Region(Timeline line, PlantedBug bug, RegionSetup? setup = null)
     {
+        Setup = setup ?? new RegionSetup();
         (Line, Bug, Checker) = (line, bug, new InvariantChecker(line));
         Faults = new FaultModel(line);
         Network = new SimNetwork(line, Faults);
-        Poison = new PoisonChecker(Checker, line, Faults, EdgeCount, Kernels);
+        Poison = new PoisonChecker(Checker, line, Faults, EdgeCount, Setup.Kernels);
         Order = new OrderChecker(Checker);
         Usage = new UsageChecker(Checker);
-        Broker = new SimBroker(line, CellCount, Checker, Order, bug);
+        Broker = new SimBroker(line, Setup.Cells, Checker, Order, bug);
         Acquittals = new AcquittalChecker(Checker, line, Faults);
         PoisonLog = new SimPoisonLog(Broker.Process, RecordPoisonEvent);
         Bucket = new SimBucket(line, Checker, bug);
-        Management = new SimManagement(line, Checker, bug);
+        Management = new SimManagement(line, Checker, bug) { PageEntries = Setup.PageEntries };
         Keys = new KeyChecker(Checker, Management);
         Rates = new RateChecker(Checker, line, Traffic.PerSecond, Traffic.Burst, EdgeCount);
         Edges = [.. Enumerable.Range(0, EdgeCount).Select(number => new EdgeHost(this, number))];
-        Workers = [.. Enumerable.Range(0, WorkerCount).Select(number => new WorkerHost(this, number))];
+        Workers = [.. Enumerable.Range(0, Setup.Workers).Select(number => new WorkerHost(this, number))];
     }
 
     public Timeline Line { get; }
+
+    public RegionSetup Setup { get; }
 
     public PlantedBug Bug { get; }
 

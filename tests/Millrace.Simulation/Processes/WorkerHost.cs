@@ -18,11 +18,11 @@ namespace Millrace.Simulation.Processes;
 /// <summary>A simulated machine that runs a worker and restarts it after a crash.</summary>
 internal sealed class WorkerHost(Region region, int number)
 {
-    private static readonly IOptions<KernelPoolOptions> Pool = Options.Create(
-        new KernelPoolOptions { Kernels = Region.Kernels });
-
     private static readonly IOptions<JobOptions> Jobs = Options.Create(new JobOptions { HeldMax = 4 });
     private static readonly ImageLimits Limits = new();
+
+    private readonly IOptions<KernelPoolOptions> _pool = Options.Create(
+        new KernelPoolOptions { Kernels = region.Setup.Kernels });
 
     private int _starts;
 
@@ -45,21 +45,27 @@ internal sealed class WorkerHost(Region region, int number)
     private WorkerProcess Compose(SimProcess process)
     {
         var (time, network, bug) = (process.Time, region.Network, region.Bug);
-        var leases = Options.Create(new LeaseOptions { Name = process.Name });
+        var leases = Options.Create(region.Setup.Leases with { Name = process.Name });
         var workerMetrics = new WorkerMetrics(region);
         var metrics = new LeaseMetrics(region, new ResponseCounters(time));
-        var pool = new KernelPool(Pool, Limits, workerMetrics, time, new SimLog<KernelPool>(process));
+        var pool = new KernelPool(_pool, Limits, workerMetrics, time, new SimLog<KernelPool>(process));
         var self = new LocalWorker(pool, leases, process.NewId);
         var clocks = new EdgeClocks(time);
         var paces = new EdgePaces();
         var jitter = new Jitter(new Random(region.Line.Chance.Next()));
         var ledger = new SimLedger(region.PoisonLog, network, process, bug);
         var queue = new SimQueue(region.Broker, network, process, bug);
-        var link = new SimLink(process, network, region.Find, self.Identity, clocks, bug, region.Started);
-        var slowness = region.Line.Hits(0.1) ? 4 : 1;
-        var kernels = new SimKernels(process, region.Faults, region.Images, region.Poison, slowness);
+        var link = new SimLink(process, network, region.Find, self.Identity, clocks, bug, region.Started)
+        {
+            Paces = region.Setup.ReportsSpeeds ? paces : null,
+            Defers = region.Setup.Defers,
+        };
+        var kernels = new SimKernels(process, region.Faults, region.Images, region.Poison, region.Setup.ConversionMs)
+        {
+            Slowness = region.Line.Hits(region.Setup.SlowWorkerShare) ? 4 : 1,
+        };
 
-        var places = new KernelSlots(Pool, paces, workerMetrics, time, new SimLog<KernelSlots>(process));
+        var places = new KernelSlots(_pool, paces, workerMetrics, time, new SimLog<KernelSlots>(process));
         var health = new LeaseHealth(pool, queue, leases, time);
         var pending = new PendingStrikes(ledger, jitter, leases, time, new SimLog<PendingStrikes>(process));
         var witness = new PoisonDetector(
@@ -78,9 +84,10 @@ internal sealed class WorkerHost(Region region, int number)
             queue, handler, places, health, pool, jitter, time, new SimLog<LeaseLoop>(process));
         process.Watch(pending.RunAsync(CancellationToken.None));
         process.Watch(loop.StartAsync(CancellationToken.None));
-        return new WorkerProcess(process, health, queue);
+        return new WorkerProcess(process, health, queue, kernels, link);
     }
 }
 
 /// <summary>A running worker.</summary>
-internal sealed record WorkerProcess(SimProcess Process, LeaseHealth Health, SimQueue Queue);
+internal sealed record WorkerProcess(
+    SimProcess Process, LeaseHealth Health, SimQueue Queue, SimKernels Kernels, SimLink Link);

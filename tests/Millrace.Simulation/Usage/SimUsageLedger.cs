@@ -33,6 +33,9 @@ internal sealed class SimUsageRows
     /// <summary>Whether the ledger is unavailable.</summary>
     public bool IsDown { get; set; }
 
+    /// <summary>The number of rows that one call writes.</summary>
+    public int RowsPerCall { get; init; } = 2;
+
     /// <summary>The sums that a reader eventually sees, including jobs.</summary>
     public IEnumerable<UsageSum> Sums => _rows.Values.Concat(_jobs.Values.Select(ToSum));
 
@@ -85,13 +88,12 @@ internal readonly record struct RowKey(
 /// </summary>
 internal sealed class SimUsageLedger(SimUsageRows rows, SimNetwork network, SimProcess process) : IUsageLedger
 {
-    private const int PieceRows = 2;
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
 
     public async Task PutAsync(UsageBatch batch, CancellationToken cancellationToken)
     {
         process.Log($"batch {batch.First}-{batch.Last} of {batch.Epoch}");
-        foreach (var sums in batch.Sums.Chunk(PieceRows))
+        foreach (var sums in batch.Sums.Chunk(rows.RowsPerCall))
         {
             await CallAsync("put rows", () =>
             {
@@ -99,7 +101,7 @@ internal sealed class SimUsageLedger(SimUsageRows rows, SimNetwork network, SimP
                 return true;
             }, cancellationToken);
         }
-        foreach (var jobs in batch.Jobs.Chunk(PieceRows))
+        foreach (var jobs in batch.Jobs.Chunk(rows.RowsPerCall))
         {
             await CallAsync("put jobs", () =>
             {

@@ -72,15 +72,6 @@ internal sealed class UsageRegion : IMeterFactory
         };
     }
 
-    /// <summary>Runs a disk write. The process may crash before or after the write.</summary>
-    public void Effect(SimProcess process, string what, Action act)
-    {
-        if (Faults.Crashes(process, $"before {what}")) throw new SimCrashException();
-        process.Log($"{what}");
-        act();
-        if (Faults.Crashes(process, $"after {what}")) throw new SimCrashException();
-    }
-
     /// <inheritdoc/>
     public Meter Create(MeterOptions options)
     {

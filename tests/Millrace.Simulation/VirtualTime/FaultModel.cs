@@ -5,6 +5,8 @@ namespace Millrace.Simulation.VirtualTime;
 /// </summary>
 internal sealed class FaultModel
 {
+    private static readonly TimeSpan RetransmissionTimeout = TimeSpan.FromMilliseconds(200);
+
     private readonly Timeline _line;
     private readonly HashSet<(string, string)> _partitions = [];
     private bool _isStopped;
@@ -69,9 +71,16 @@ internal sealed class FaultModel
         _line.After(time, null, () => _partitions.Remove(pair));
     }
 
+    /// <summary>The fraction of messages that TCP must send again. Not affected by <see cref="Clear"/>.</summary>
+    public double PacketLoss { get; set; }
+
     /// <summary>Returns a random one-way network delay.</summary>
-    public TimeSpan Delay() =>
-        !_isStopped && _line.Hits(SlowProbability) ? _line.Between(20, 800) : _line.Between(0.1, 3);
+    public TimeSpan Delay()
+    {
+        var delay = !_isStopped && _line.Hits(SlowProbability) ? _line.Between(20, 800) : _line.Between(0.1, 3);
+        for (var timeout = RetransmissionTimeout; _line.Hits(PacketLoss); timeout *= 2) delay += timeout;
+        return delay;
+    }
 
     public bool Loses() => !_isStopped && _line.Hits(LossProbability);
 

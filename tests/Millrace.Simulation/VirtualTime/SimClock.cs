@@ -27,18 +27,24 @@ internal sealed class SimClock(SimProcess process, TimeSpan skew) : TimeProvider
         // Like a real timer, a simulated timer always fires slightly late.
         private static readonly TimeSpan MinimumDelay = TimeSpan.FromMicroseconds(20);
 
-        private int _generation;
+        private SimEvent? _next;
         private TimeSpan _period;
+        private bool _isDisposed;
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
-            if (_generation < 0) return false;
+            if (_isDisposed) return false;
             _period = period;
-            Set(++_generation, dueTime);
+            process.Line.Cancel(_next);
+            if (dueTime != Timeout.InfiniteTimeSpan) _next = process.Line.After(dueTime + MinimumDelay, process, Fire);
             return true;
         }
 
-        public void Dispose() => _generation = -1;
+        public void Dispose()
+        {
+            _isDisposed = true;
+            process.Line.Cancel(_next);
+        }
 
         public ValueTask DisposeAsync()
         {
@@ -46,15 +52,9 @@ internal sealed class SimClock(SimProcess process, TimeSpan skew) : TimeProvider
             return default;
         }
 
-        private void Set(int setting, TimeSpan due)
+        private void Fire()
         {
-            if (due != Timeout.InfiniteTimeSpan) process.After(due + MinimumDelay, () => Fire(setting));
-        }
-
-        private void Fire(int setting)
-        {
-            if (setting != _generation) return;
-            if (_period > TimeSpan.Zero) Set(setting, _period);
+            if (_period > TimeSpan.Zero) Change(_period, _period);
             callback(state);
         }
     }

@@ -24,6 +24,11 @@ internal sealed class SimProcess
 
     public bool IsAlive { get; private set; } = true;
 
+    /// <summary>Pauses the process until this time, like SIGSTOP. Its events then run in their order.</summary>
+    public TimeSpan ResumesAt { get; set; }
+
+    public bool IsPaused => Line.Now < ResumesAt;
+
     public SynchronizationContext Context { get; }
 
     public SimClock Time { get; }

@@ -12,9 +12,12 @@ internal sealed class Timeline(int seed)
     // Posted continuations get a small random delay, so that they run in random order, as on a multi-core machine.
     private const int PostTicksMax = 200;
 
-    private readonly PriorityQueue<SimEvent, (long At, long Turn)> _events = new();
+    private const int CanceledKeptMin = 1000;
+
     private readonly int _thread = Environment.CurrentManagedThreadId;
+    private PriorityQueue<SimEvent, (long At, long Turn)> _events = new();
     private long _turn;
+    private int _canceled;
     private volatile bool _hasCrossThreadCall;
 
     /// <summary>The source of all random choices.</summary>
@@ -42,15 +45,22 @@ internal sealed class Timeline(int seed)
     /// <param name="process">
     /// The process that runs the action, or null for none. Actions of a killed process are skipped.
     /// </param>
-    public void After(TimeSpan delay, SimProcess? process, Action act)
+    public SimEvent After(TimeSpan delay, SimProcess? process, Action act)
     {
-        if (Environment.CurrentManagedThreadId != _thread)
-        {
-            _hasCrossThreadCall = true;
-            return;
-        }
-        var at = Now.Ticks + Math.Max(0, delay.Ticks);
-        _events.Enqueue(new SimEvent(process, act), (at, _turn++));
+        var scheduled = new SimEvent(process) { Act = act };
+        if (Environment.CurrentManagedThreadId != _thread) _hasCrossThreadCall = true;
+        else _events.Enqueue(scheduled, (Now.Ticks + Math.Max(0, delay.Ticks), _turn++));
+        return scheduled;
+    }
+
+    /// <summary>Cancels an event that has not run. Canceled events are removed once they are the majority.</summary>
+    public void Cancel(SimEvent? scheduled)
+    {
+        if (scheduled?.Act is null) return;
+        scheduled.Act = null;
+        if (++_canceled < Math.Max(CanceledKeptMin, _events.Count / 2)) return;
+        _events = new(_events.UnorderedItems.Where(item => item.Element.Act is not null));
+        _canceled = 0;
     }
 
     /// <summary>Schedules an action to run as soon as possible.</summary>
@@ -69,11 +79,10 @@ internal sealed class Timeline(int seed)
         }
         var happens = _events.Dequeue();
         Now = TimeSpan.FromTicks(due.At);
-        if (happens.Process is { IsAlive: false }) return true;
-        Events++;
-        EventHash = ((((EventHash ^ (ulong)due.At) * FnvPrime) ^ (ulong)due.Turn) * FnvPrime);
-        SynchronizationContext.SetSynchronizationContext(happens.Process?.Context);
-        happens.Act();
+        if (happens.Act is null) _canceled--;
+        else if (happens.Process is { IsPaused: true } paused)
+            _events.Enqueue(happens, (paused.ResumesAt.Ticks, _turn++));
+        else if (happens.Process is not { IsAlive: false }) Run(happens, due.Turn);
         return true;
     }
 
@@ -84,5 +93,22 @@ internal sealed class Timeline(int seed)
     public TimeSpan Between(double fromMs, double toMs) =>
         TimeSpan.FromTicks((long)((fromMs + (Chance.NextDouble() * (toMs - fromMs))) * TimeSpan.TicksPerMillisecond));
 
-    private readonly record struct SimEvent(SimProcess? Process, Action Act);
+    private void Run(SimEvent happens, long turn)
+    {
+        Events++;
+        EventHash = (((EventHash ^ (ulong)Now.Ticks) * FnvPrime) ^ (ulong)turn) * FnvPrime;
+        SynchronizationContext.SetSynchronizationContext(happens.Process?.Context);
+        var act = happens.Act!;
+        happens.Act = null;
+        act();
+    }
+}
+
+/// <summary>An action on a <see cref="Timeline"/>.</summary>
+internal sealed class SimEvent(SimProcess? process)
+{
+    public SimProcess? Process => process;
+
+    /// <summary>The action, or null after it has run or was canceled.</summary>
+    public Action? Act { get; set; }
 }

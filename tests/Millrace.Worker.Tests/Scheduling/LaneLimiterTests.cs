@@ -10,6 +10,19 @@ public sealed class LaneLimiterTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
+    public void TryEnter_RespectsReservedSlotAndLimit()
+    {
+        var limiter = new LaneLimiter(2);
+        using var heavy = limiter.TryEnter(Lane.Heavy);
+
+        Assert.NotNull(heavy);
+        Assert.Null(limiter.TryEnter(Lane.Heavy));
+        using var interactive = limiter.TryEnter(Lane.Interactive);
+        Assert.NotNull(interactive);
+        Assert.Null(limiter.TryEnter(Lane.Interactive));
+    }
+
+    [Fact]
     public async Task Enter_InOneLane_IsFirstComeFirstServed()
     {
         var gate = new LaneLimiter(1);

@@ -37,7 +37,7 @@ public sealed record LaneReport(string Lane, long Depth, double OldestSeconds)
 }
 
 /// <summary>A worker that is connected to the edge.</summary>
-/// <param name="IsSlow">Whether the edge skips the worker in favor of faster ones.</param>
+/// <param name="IsSlow">Whether the edge reports the worker as slow, so that it leases fewer tickets.</param>
 public sealed record WorkerReport(Guid Instance, string Name, int Kernels, bool IsSlow);
 
 /// <summary>A quarantined image. See <see cref="Poison.PoisonEntry"/>.</summary>

@@ -57,7 +57,7 @@ public enum ClaimStatus
     Taken,
 
     /// <summary>
-    /// The edge has deferred the fetch, for example because this worker is slow. The worker should return the ticket to
+    /// The edge has deferred the fetch, for example while it records a crash. The worker should return the ticket to
     /// the queue with a delay.
     /// </summary>
     Later,

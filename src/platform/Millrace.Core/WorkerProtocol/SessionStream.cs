@@ -2,7 +2,7 @@ namespace Millrace.Core.WorkerProtocol;
 
 /// <summary>
 /// The connection under a session's WebSocket. It reports all received data, including the pings and pongs that the
-/// WebSocket hides, so that a <see cref="PeerTimeout"/> can replace the WebSocket's own ping timeout.
+/// WebSocket hides, so that a <see cref="Retries.PeerTimeout"/> can replace the WebSocket's own ping timeout.
 /// </summary>
 public sealed class SessionStream(Stream connection, Action onReceived) : Stream
 {

@@ -190,7 +190,7 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
     private void MatchAll()
     {
         if (_isClosed) return;
-        for (var node = _waitingSubscribers.First; node is not null;)
+        for (var node = _waitingSubscribers.First; node is not null && Array.Exists(_lanes, lane => lane.HasNext);)
         {
             var (subscriber, next) = (node.Value, node.Next);
             if (subscriber.TryTake(_lanes) is { } ticket)

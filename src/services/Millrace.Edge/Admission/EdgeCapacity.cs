@@ -3,11 +3,12 @@ using Millrace.Edge.Admission.State;
 namespace Millrace.Edge.Admission;
 
 /// <summary>Provides the current inputs of <see cref="AdmissionSizing"/>. Thread-safe.</summary>
+/// <param name="memoryBytes">The edge's memory, or null for the memory that is available to this process.</param>
 internal sealed class EdgeCapacity(
-    AdmissionOptions options, int connectionsMax, AnnouncedKernels kernels, LiveEdges edges)
+    AdmissionOptions options, int connectionsMax, AnnouncedKernels kernels, LiveEdges edges, long? memoryBytes = null)
 {
     private readonly AdmissionSizing _sizing =
-        new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, connectionsMax)
+        new(memoryBytes ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, connectionsMax)
         {
             RequestsMax = options.RequestsMax,
             BytesMax = options.BytesMax,

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Core.Objects;
 using Millrace.Core.Poison;
@@ -31,7 +32,8 @@ public static class DispatchComposition
             var fleet = provider.GetRequiredService<Fleet>();
             return () => fleet.SettledKernels;
         });
-        services.TryAddSingleton<IHedgingPolicy, HedgingPolicy>();
+        services.TryAddSingleton(
+            provider => new HedgingPolicy(provider.GetRequiredService<IOptions<DispatchOptions>>().Value));
         services.AddSingleton<DispatchMetrics>();
         services.AddSingleton<TicketWriter>();
         services.AddSingleton<TicketTrace>();
@@ -65,7 +67,7 @@ public static class DispatchComposition
     public static IServiceCollection AddInProcessLink(
         this IServiceCollection services, Func<IServiceProvider, WorkerIdentity> worker)
     {
-        services.AddSingleton<IHedgingPolicy, NoHedging>();
+        services.AddSingleton(new HedgingPolicy(new DispatchOptions { HedgeShare = 0, RepeatShare = 0 }));
         services.AddSingleton<AnnouncedKernels>(provider =>
         {
             var fleet = provider.GetRequiredService<Fleet>();

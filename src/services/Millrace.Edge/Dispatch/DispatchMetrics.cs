@@ -61,16 +61,18 @@ internal sealed class DispatchMetrics
         "millrace.dispatch.open", open, "{request}", "Conversions in flight.");
 
     /// <summary>Counts an enqueued ticket.</summary>
-    /// <param name="cause">
-    /// For a retry, <c>worker_lost</c> or <c>no_outcome</c>. For a hedge, <c>slow</c> or <c>overtaken</c>. Empty for
-    /// other tickets.
-    /// </param>
-    public void Enqueued(Lane lane, TicketCopy copy, string cause)
+    public void Enqueued(Lane lane, TicketCause cause)
     {
         _tickets.Add(1, new KeyValuePair<string, object?>("lane", lane.Name()));
-        var tag = new KeyValuePair<string, object?>("cause", cause);
-        if (copy.IsHedge) _hedges.Add(1, tag);
-        else if (cause.Length > 0) _retries.Add(1, tag);
+        var (counter, tag) = cause switch
+        {
+            TicketCause.WorkerLost => (_retries, "worker_lost"),
+            TicketCause.NoOutcome => (_retries, "no_outcome"),
+            TicketCause.Slow => (_hedges, "slow"),
+            TicketCause.Overtaken => (_hedges, "overtaken"),
+            _ => (null, null),
+        };
+        counter?.Add(1, new KeyValuePair<string, object?>("cause", tag));
     }
 
     /// <summary>Counts a hedge that finished before the original ticket.</summary>

@@ -6,10 +6,11 @@ namespace Millrace.Edge.Dispatch;
 
 /// <summary>The services that the dispatcher and all of its open conversions use.</summary>
 internal sealed record DispatchServices(
-    ITicketQueue Queue, TicketWriter Tickets, IHedgingPolicy Hedging, Fleet Fleet, PoisonCheck Poison,
+    ITicketQueue Queue, TicketWriter Tickets, HedgingPolicy Hedging, Fleet Fleet, PoisonCheck Poison,
     DispatchMetrics Metrics, TicketTrace Trace, IOptions<DispatchOptions> Settings, TimeProvider Time)
 {
-    public DispatchOptions Options => Settings.Value;
+    public DispatchTimeouts Timeouts { get; } =
+        new(Settings.Value.QueueTimeout, Settings.Value.HedgeMin, Settings.Value.AftermathMax);
 
     /// <summary>
     /// A hook that the simulation uses to inject bugs. It receives the previous state and the computed step, and

@@ -18,10 +18,12 @@ internal sealed partial class Dispatcher : IConverter
     private readonly FirstSightGate _gate;
     private readonly ILogger _log;
     private readonly DispatchServices _services;
+    private readonly Action<OpenConversion> _remove;
 
     public Dispatcher(DispatchServices services, FirstSightGate gate, ILogger<Dispatcher> log)
     {
         (_services, _gate, _log) = (services, gate, log);
+        _remove = over => _all.TryRemove(KeyValuePair.Create(over.Order.Id, over));
         Metrics.Observe(() => Count);
     }
 
@@ -39,13 +41,15 @@ internal sealed partial class Dispatcher : IConverter
 
     public async Task<ConversionOutcome> ConvertAsync(ConversionOrder order, CancellationToken cancellationToken)
     {
-        if (RejectIfBlocked(order, Poison.GetVerdict(order)) is { } blocked) return blocked;
+        var verdict = Poison.GetVerdict(order);
+        if (RejectIfBlocked(order, verdict) is { } blocked) return blocked;
         var arrivedAt = _services.Time.GetTimestamp();
         var entering = _gate.EnterAsync(order.ContentHash, order.Id, cancellationToken);
         if (!entering.IsCompleted) Metrics.WaitedAtGate();
         if (await entering is not { } permit) return DispatchFailures.Create(ConversionFailure.QueueFull);
         var waited = _services.Time.GetElapsedTime(arrivedAt);
-        var verdict = Poison.GetVerdict(order);
+        // The previous request for a new image may have added strikes since the first check.
+        if (permit.IsFirst || permit.Waited) verdict = Poison.GetVerdict(order);
         if (RejectIfBlocked(order, verdict) is { } rejection)
         {
             // No ticket was sent. Let the next request that waits for this image proceed to the same check.
@@ -62,7 +66,7 @@ internal sealed partial class Dispatcher : IConverter
     /// <exception cref="ArgumentException">A conversion with the same ID is already open.</exception>
     public OpenConversion Open(ConversionOrder order, FirstSightPermit permit)
     {
-        var conversion = new OpenConversion(order, permit, _services, () => _all.TryRemove(order.Id, out _));
+        var conversion = new OpenConversion(order, permit, _services, _remove);
         return _all.TryAdd(order.Id, conversion)
             ? conversion
             : throw new ArgumentException("A conversion with the same ID is already in progress.");
@@ -71,12 +75,8 @@ internal sealed partial class Dispatcher : IConverter
     /// <summary>Handles a worker's request for a ticket's source image.</summary>
     /// <param name="worker">The instance ID of a worker that has an open session.</param>
     /// <param name="isHedge">Whether the worker leased the hedge ticket.</param>
-    public FetchReply Fetch(Guid id, Guid worker, bool isHedge)
-    {
-        if (Find(id) is not { } conversion) return new FetchReply(ClaimStatus.Gone);
-        if (conversion.MayDefer && !Fleet.TryAdmit(worker)) return new FetchReply(ClaimStatus.Later);
-        return conversion.Fetch(worker, isHedge);
-    }
+    public FetchReply Fetch(Guid id, Guid worker, bool isHedge) =>
+        Find(id)?.Fetch(worker, isHedge) ?? new FetchReply(ClaimStatus.Gone);
 
     /// <summary>
     /// Returns whether a client is waiting for the ticket's outcome or a worker still holds a claim on it.
@@ -99,11 +99,11 @@ internal sealed partial class Dispatcher : IConverter
     public bool Deliver(Guid id, Guid worker, ConversionOutcome outcome) =>
         Find(id)?.Deliver(worker, outcome) ?? false;
 
-    /// <summary>Handles an invalid outcome from a worker.</summary>
-    public void Abandoned(Guid id, Guid worker)
+    /// <inheritdoc cref="OpenConversion.InvalidResult"/>
+    public void InvalidResult(Guid id, Guid worker)
     {
-        Fleet.RecordFailure(worker);
-        Find(id)?.Abandoned(worker);
+        if (Fleet.Count > 1) Find(id)?.InvalidResult(worker);
+        else Find(id)?.Abandoned(worker);
         LogInvalidOutcome(id, Fleet.Find(worker)?.Name ?? "");
     }
 
@@ -122,7 +122,7 @@ internal sealed partial class Dispatcher : IConverter
             foreach (var conversion in _all.Values) conversion.Abandoned(worker.Instance);
             return Task.CompletedTask;
         }
-        Fleet.RecordLoss(worker.Instance);
+        Fleet.RecordLoss();
         Metrics.LostWorker();
         return Task.WhenAll(_all.Values.Select(conversion => conversion.WorkerLostAsync(worker)));
     }
@@ -131,7 +131,6 @@ internal sealed partial class Dispatcher : IConverter
         ConversionOrder order, FirstSightPermit permit, TimeSpan waited, PoisonVerdict verdict,
         CancellationToken cancellationToken)
     {
-        // The conversion disposes itself, because it can outlive this call while a worker still holds a claim.
         var conversion = Open(order with { Remaining = order.Remaining - waited }, permit);
         var outcome = await conversion.RunAsync(verdict == PoisonVerdict.Clear ? 0 : 1, cancellationToken);
         if (outcome.Failure == ConversionFailure.QueueUnavailable) LogUnavailable(order.Id, DescribeUnhealthyCells());

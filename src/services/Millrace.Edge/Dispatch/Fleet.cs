@@ -103,12 +103,6 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
         lock (_lock) return _members.GetValueOrDefault(instance)?.Worker;
     }
 
-    /// <summary>Returns whether to serve a worker's fetch now or to defer it in favor of faster workers.</summary>
-    public bool TryAdmit(Guid instance)
-    {
-        lock (_lock) return _pace.TryAdmit(instance, Now());
-    }
-
     /// <summary>Records the duration of a worker's successful conversion.</summary>
     public void RecordConversion(Guid instance, ImageFormat result, TimeSpan converted, long pixels)
     {
@@ -116,9 +110,8 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
     }
 
     /// <summary>Records that a worker's session ended unexpectedly.</summary>
-    public void RecordLoss(Guid instance)
+    public void RecordLoss()
     {
-        RecordFailure(instance);
         lock (_lock) _lostAt = Now();
     }
 
@@ -126,12 +119,6 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
     public bool LostWorkerWithin(TimeSpan span)
     {
         lock (_lock) return Now() - _lostAt <= span;
-    }
-
-    /// <summary>Records that a worker was lost or returned an invalid outcome.</summary>
-    public void RecordFailure(Guid instance)
-    {
-        lock (_lock) _pace.RecordFailure(instance, Now());
     }
 
     /// <summary>Returns the speed ratio to report to a worker, or null if it is not known yet.</summary>
@@ -146,7 +133,7 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
         lock (_lock)
         {
             return [.. _members.Values.Select(member => new FleetMember(member.Worker,
-                _pace.GetRatio(member.Worker.Instance, Now()), _pace.IsSkipped(member.Worker.Instance, Now())))];
+                _pace.GetRatio(member.Worker.Instance, Now()), _pace.IsThrottled(member.Worker.Instance, Now())))];
         }
     }
 
@@ -173,5 +160,5 @@ internal sealed class Membership(WorkerIdentity worker, Action replaced)
 /// <param name="Pace">
 /// The worker's time per megapixel as a multiple of the fleet median, or null if it is not known yet.
 /// </param>
-/// <param name="IsPassedOver">Whether the worker is skipped in favor of other workers.</param>
-internal sealed record FleetMember(WorkerIdentity Worker, double? Pace, bool IsPassedOver);
+/// <param name="IsThrottled">Whether this edge reports the worker as slow, so that it leases fewer tickets.</param>
+internal sealed record FleetMember(WorkerIdentity Worker, double? Pace, bool IsThrottled);

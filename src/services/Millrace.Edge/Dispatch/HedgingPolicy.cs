@@ -1,86 +1,72 @@
-using Microsoft.Extensions.Options;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Dispatch.State;
 
 namespace Millrace.Edge.Dispatch;
 
-/// <summary>Decides when a conversion gets a second ticket. Thread-safe.</summary>
-internal interface IHedgingPolicy
+/// <summary>
+/// Tracks what all conversions of an edge share when they send a second ticket: the latency and the progress of each
+/// lane, and the budgets that limit hedges and repeats to a fraction of the traffic. Thread-safe.
+/// </summary>
+internal sealed class HedgingPolicy(DispatchOptions options)
 {
-    /// <summary>Whether delayed tickets can be duplicated.</summary>
-    bool MayRepeat => false;
-
-    /// <inheritdoc cref="HedgeTimer.GetDelay"/>
-    TimeSpan? GetDelay(Lane lane) => null;
-
-    /// <inheritdoc cref="HedgeTimer.TryTake"/>
-    bool TryTake() => false;
-
-    /// <summary>
-    /// Returns whether to send a duplicate of a waiting ticket, which requires that a later ticket has already been
-    /// claimed and that the budget is not exhausted. If so, deducts the duplicate from the budget.
-    /// </summary>
-    bool TryRepeat(Lane lane, int cell, long storedAt) => false;
-
-    /// <inheritdoc cref="HedgeTimer.RecordSent"/>
-    void RecordSent() { }
-
-    /// <inheritdoc cref="HedgeTimer.RecordLatency"/>
-    void RecordLatency(Lane lane, TimeSpan took) { }
-
-    /// <inheritdoc cref="LaneProgress.RecordClaim"/>
-    void RecordClaim(Lane lane, int cell, long enqueuedAt) { }
-}
-
-/// <summary>Disables hedging, for an edge whose only worker runs in the same process.</summary>
-internal sealed class NoHedging : IHedgingPolicy;
-
-/// <summary>Hedges slow conversions and duplicates delayed tickets, each within its own budget.</summary>
-internal sealed class HedgingPolicy(IOptions<DispatchOptions> options) : IHedgingPolicy
-{
-    // The budget starts full, because tickets are just as likely to be delayed right after startup.
-    private const int RepeatsSavedMax = 10;
+    private const int SavedMax = 10;
 
     private readonly Lock _lock = new();
-    private readonly HedgeTimer _clock = new(new HedgeRules(
-        options.Value.HedgeShare, options.Value.HedgeMultiple, options.Value.HedgeMin));
-
+    private readonly LatencyWindow[] _latencies = [new(), new()];
     private readonly LaneProgress _progress = new();
-    private readonly RetryBudget _repeats = new(options.Value.RepeatShare, RepeatsSavedMax, RepeatsSavedMax);
+    private readonly RetryBudget _hedges = new(options.HedgeShare, SavedMax);
 
-    public bool MayRepeat { get; } = options.Value.RepeatShare > 0;
+    // This budget starts full, because tickets are just as likely to be delayed right after startup.
+    private readonly RetryBudget _repeats = new(options.RepeatShare, SavedMax, SavedMax);
 
-    public void RecordSent()
+    /// <summary>Whether the budget allows a hedge.</summary>
+    public bool MayHedge
+    {
+        get
+        {
+            lock (_lock) return _hedges.HasCredit;
+        }
+    }
+
+    /// <summary>Returns whether a waiting ticket has been overtaken and the budget allows a repeat.</summary>
+    public bool MayRepeat(Lane lane, int cell, long storedAt)
+    {
+        lock (_lock) return _repeats.HasCredit && _progress.IsOvertaken(lane, cell, storedAt);
+    }
+
+    /// <summary>
+    /// Returns the time from the start of a conversion to its hedge, or null if there are too few samples.
+    /// </summary>
+    public TimeSpan? GetDelay(Lane lane)
+    {
+        lock (_lock) return _latencies[(int)lane].Percentile95 * options.HedgeMultiple;
+    }
+
+    /// <summary>Charges a hedge or a repeat to its budget. Any other ticket adds to both budgets.</summary>
+    public void RecordTicket(TicketCause cause)
     {
         lock (_lock)
         {
-            _clock.RecordSent();
+            if (cause is TicketCause.Slow or TicketCause.Overtaken)
+            {
+                (cause == TicketCause.Slow ? _hedges : _repeats).Spend();
+                return;
+            }
+            _hedges.Earn();
             _repeats.Earn();
         }
     }
 
+    /// <summary>Records the time from enqueue to result of a conversion in the interactive or heavy lane.</summary>
     public void RecordLatency(Lane lane, TimeSpan took)
     {
-        lock (_lock) _clock.RecordLatency(lane, took);
+        if (options.HedgeShare <= 0) return;
+        lock (_lock) _latencies[(int)lane].Add(took);
     }
 
-    public TimeSpan? GetDelay(Lane lane)
-    {
-        lock (_lock) return _clock.GetDelay(lane);
-    }
-
-    public bool TryTake()
-    {
-        lock (_lock) return _clock.TryTake();
-    }
-
+    /// <inheritdoc cref="LaneProgress.RecordClaim"/>
     public void RecordClaim(Lane lane, int cell, long enqueuedAt)
     {
         lock (_lock) _progress.RecordClaim(lane, cell, enqueuedAt);
-    }
-
-    public bool TryRepeat(Lane lane, int cell, long storedAt)
-    {
-        lock (_lock) return MayRepeat && _progress.IsOvertaken(lane, cell, storedAt) && _repeats.TryTake();
     }
 }

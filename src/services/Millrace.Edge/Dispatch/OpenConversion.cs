@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Core.WorkerProtocol;
@@ -7,47 +8,41 @@ using Millrace.Imaging.Conversions;
 namespace Millrace.Edge.Dispatch;
 
 /// <summary>
-/// One conversion in flight. Drives a <see cref="DispatchState"/>, performs its effects, and manages its timers and
-/// source image. Thread-safe. Effects run outside the lock.
+/// One conversion in flight. Passes events and timer ticks to a <see cref="DispatchState"/>, and performs the resulting
+/// effects outside the lock. Thread-safe.
 /// </summary>
-internal sealed partial class OpenConversion : IDisposable
+internal sealed class OpenConversion
 {
     private readonly DispatchServices _services;
-    private readonly Action _onEnded;
+    private readonly Action<OpenConversion> _onOver;
     private readonly FirstSightPermit _permit;
+    private readonly Lane _lane;
+    private readonly long _startedAt;
+    private readonly ITimer _timer;
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource<ConversionOutcome> _completion =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private readonly CancellationTokenSource _stop = new();
-    private readonly CancellationToken _stopped;
-    private readonly List<Task> _enqueues = [];
-    private readonly Dictionary<Guid, StrikeAttempt> _attempts = [];
     private DispatchState _state;
-    private FirstSightOutcome _sightEnd = FirstSightOutcome.Unknown;
-    private int _strikesBefore;
-    private int _readers;
-    private bool _hasOutcome;
-    private bool _closed;
+    private TimeSpan _armedFor = TimeSpan.MaxValue;
+    private CancellationToken _ended;
+    private volatile SentTicket _ticket = SentTicket.None;
 
     /// <summary>Creates the conversion. Call <see cref="RunAsync"/> to start it.</summary>
-    /// <param name="onEnded">Called when workers no longer need to reach the conversion.</param>
-    public OpenConversion(ConversionOrder order, FirstSightPermit permit, DispatchServices services, Action onEnded)
+    /// <param name="onOver">Called at least once when workers no longer need to reach the conversion.</param>
+    public OpenConversion(
+        ConversionOrder order, FirstSightPermit permit, DispatchServices services, Action<OpenConversion> onOver)
     {
-        (Order, _permit, _services, _onEnded) = (order, permit, services, onEnded);
-        _stopped = _stop.Token;
-        Lane = LaneSelector.SelectLane(order.Header, order.Request.Workload);
+        (Order, _permit, _services, _onOver) = (order, permit, services, onOver);
+        _lane = LaneSelector.SelectLane(order.Header, order.Request.Workload);
         _startedAt = services.Time.GetTimestamp();
-        _deadline = order.Remaining - GetResponseReserve(order.Remaining);
+        _state = new DispatchState(services.Timeouts, order.Remaining);
         _timer = services.Time.CreateTimer(
             static open => ((OpenConversion)open!).OnTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>The requested conversion.</summary>
     public ConversionOrder Order { get; }
-
-    /// <summary>The lane in which the tickets are enqueued.</summary>
-    public Lane Lane { get; }
 
     /// <summary>Whether a worker holds a claim.</summary>
     public bool IsClaimed
@@ -58,55 +53,50 @@ internal sealed partial class OpenConversion : IDisposable
         }
     }
 
+    private TimeSpan Now => _services.Time.GetElapsedTime(_startedAt);
+
     /// <summary>Enqueues the conversion and waits for its outcome.</summary>
     /// <param name="strikes">The number of earlier crashes attributed to the image.</param>
     /// <param name="cancellationToken">Signals that the client has disconnected. Later fetches are then denied.</param>
     public async Task<ConversionOutcome> RunAsync(int strikes, CancellationToken cancellationToken)
     {
-        _strikesBefore = strikes;
+        using var ended = new CancellationTokenSource();
+        _ended = ended.Token;
         try
         {
-            ArmTimer();
-            ApplyEffects(Transition(_ => DispatchState.Begin(strikes)), "");
+            Apply(state => state.Begin(strikes));
             await using var hangingUp = cancellationToken.UnsafeRegister(
                 static (open, gone) => ((OpenConversion)open!).OnClientDisconnected(gone), this);
             return await _completion.Task;
         }
         finally
         {
-            await CloseAsync();
+            if (Apply(state => state.Closed(Now)).State.Readers > 0) Order.KeepSource?.Invoke();
+            // Canceling synchronously is safe, because it only ends enqueue operations.
+            ended.Cancel();
         }
     }
 
-    /// <summary>Handles a worker's request for the source image.</summary>
+    /// <inheritdoc cref="DispatchState.Fetch"/>
     public FetchReply Fetch(Guid worker, bool isHedge)
     {
-        FetchStep step;
-        lock (_lock)
-        {
-            step = _state.Fetch(worker, isHedge);
-            if (_state.IsUnclaimed) _claimedAt = Now();
-            _state = step.State;
-            if (step.Answer == ClaimStatus.Granted)
-            {
-                _readers++;
-                if (!_state.IsHedged) _services.Hedging.RecordClaim(Lane, _cell, _enqueuedAt);
-            }
-        }
-        _services.Trace.Fetched(Order.Id, worker, step.Answer);
-        if (step.Answer != ClaimStatus.Granted) return new FetchReply(step.Answer);
-        ScheduleHedge();
-        return new FetchReply(this, worker, step.Number, Remaining());
+        // A new image may be slow because it spins or hangs, in which case a hedge would cost another kernel.
+        var hedgeAt = _permit.IsFirst ? null : _services.Hedging.GetDelay(_lane);
+        var step = Apply(state => state.Fetch(worker, isHedge, Now, hedgeAt));
+        _services.Trace.Fetched(Order.Id, worker, step.Answer!.Value);
+        if (step.Claim is not { } claim) return new FetchReply(step.Answer.Value);
+        var ticket = _ticket;
+        if (!step.State.IsHedged) _services.Hedging.RecordClaim(_lane, ticket.Cell, ticket.EnqueuedAt);
+        return new FetchReply(this, worker, claim.Number, step.State.GetRemaining(Now));
     }
 
-    /// <summary>Records that the worker has passed the image to a kernel.</summary>
+    /// <inheritdoc cref="DispatchState.SourceRead"/>
+    public void EndReading() => Apply(static state => state.SourceRead());
+
+    /// <inheritdoc cref="DispatchState.Started"/>
     public void Started(Guid worker)
     {
-        lock (_lock)
-        {
-            _state = _state.Started(worker);
-            _attempts[worker] = _services.Poison.DescribeAttempt(Order, worker, _state.Strikes > 0);
-        }
+        Apply(state => state.Started(worker, _services.Poison.DescribeAttempt(Order, worker, state.Strikes > 0)));
         _services.Trace.Started(Order.Id, worker);
     }
 
@@ -114,179 +104,125 @@ internal sealed partial class OpenConversion : IDisposable
     public void GaveUp(Guid worker, int? number)
     {
         _services.Trace.Ended(nameof(GaveUp), Order.Id, worker);
-        ApplyEffects(Transition(state => state.GaveUp(worker, number)), "no_outcome");
-        RestartWait();
-        CleanUp();
+        Apply(state => state.GaveUp(worker, number, Now));
     }
 
-    /// <summary>Handles an outcome from a worker.</summary>
+    /// <inheritdoc cref="DispatchState.Delivered"/>
     /// <returns>False if no client is waiting, in which case the caller keeps ownership of the image.</returns>
     public bool Deliver(Guid worker, ConversionOutcome outcome)
     {
-        bool isTaken, isHedge;
-        lock (_lock)
-        {
-            isHedge = _state.HoldsHedge(worker);
-            (_state, isTaken) = _state.Delivered(worker);
-            (_hasOutcome, _sightEnd) = (true, GetFirstSightResult(outcome));
-        }
-        _services.Trace.Ended(isTaken ? "Delivered" : "DeliveredLate", Order.Id, worker);
-        RecordTimings(worker, outcome);
-        if (isTaken)
-        {
-            if (isHedge) _services.Metrics.HedgeWon();
-            _completion.TrySetResult(outcome with { Timing = WithQueueTime(outcome.Timing) });
-        }
-        CleanUp();
-        return isTaken;
+        var step = Apply(state => state.Delivered(worker, outcome));
+        _services.Trace.Ended(step.IsTaken ? "Delivered" : "DeliveredLate", Order.Id, worker);
+        if (outcome.Image is { } image) RecordTimings(worker, image, outcome.Timing);
+        if (!step.IsTaken) return false;
+        if (step.Claim is { IsHedge: true }) _services.Metrics.HedgeWon();
+        return _completion.TrySetResult(outcome with { Timing = step.State.GetTiming(Now, outcome.Timing) });
     }
 
-    /// <summary>Ends the claim of a worker that returned an invalid outcome, gave up or shut down.</summary>
-    public void Abandoned(Guid worker)
-    {
-        ApplyEffects(Transition(state => state.Abandoned(worker)), "no_outcome");
-        CleanUp();
-    }
+    /// <inheritdoc cref="DispatchState.Abandoned"/>
+    public void Abandoned(Guid worker) => Apply(state => state.Abandoned(worker));
 
-    /// <summary>
-    /// Handles a lost worker. Records a crash against the image if one of the worker's kernels was processing it.
-    /// </summary>
+    /// <inheritdoc cref="DispatchState.InvalidResult"/>
+    public void InvalidResult(Guid worker) => Apply(state => state.InvalidResult(worker, Now));
+
+    /// <inheritdoc cref="DispatchState.WorkerLost"/>
     public async Task WorkerLostAsync(WorkerIdentity worker)
     {
         _services.Trace.Ended("WorkerLost", Order.Id, worker.Instance);
-        var step = Transition(state => state.WorkerLost(worker.Instance));
-        if (step.IsStrike)
-        {
-            StrikeAttempt attempt;
-            lock (_lock) (_sightEnd, attempt) = (FirstSightOutcome.Death, _attempts[worker.Instance]);
-            var verdict = await _services.Poison.StrikeAsync(Order, worker, attempt);
-            step = Transition(state => state.StrikeCounted(verdict));
-        }
-        ApplyEffects(step, "worker_lost");
-        CleanUp();
+        if (Apply(state => state.WorkerLost(worker.Instance)).Strike is not { } attempt) return;
+        var verdict = await _services.Poison.StrikeAsync(Order, worker, attempt);
+        Apply(state => state.StrikeCounted(verdict));
     }
 
-    /// <summary>Records that a worker has finished reading the source image.</summary>
-    internal void EndReading()
-    {
-        lock (_lock) _readers--;
-    }
-
-    public void Dispose()
-    {
-        _timer.Dispose();
-        _stop.Dispose();
-    }
-
-    private DispatchStep Transition(Func<DispatchState, DispatchStep> happen)
-    {
-        lock (_lock)
-        {
-            var step = _services.FaultHook(_state, happen(_state));
-            _state = step.State;
-            return step;
-        }
-    }
-
-    // Handles a client disconnect. An outcome that arrives at the same time takes precedence over the cancellation.
+    // An outcome that arrives at the same time takes precedence over the cancellation.
     private void OnClientDisconnected(CancellationToken gone)
     {
-        if (TryMarkDisconnected()) _completion.TrySetCanceled(gone);
+        if (Apply(state => state.Closed(Now)).IsTaken) _completion.TrySetCanceled(gone);
     }
 
-    private bool TryMarkDisconnected()
+    private void OnTimer() => Apply(state => state.Tick(Now, ReadConditions(state)), hasTimerFired: true);
+
+    private DispatchConditions ReadConditions(DispatchState state)
     {
+        var (ticket, hedging) = (_ticket, _services.Hedging);
+        return new(
+            IsCellDown: !_services.Tickets.IsHealthy(ticket.Cell),
+            SawOutage: _services.Tickets.SawOutageSince(_startedAt),
+            LostWorker: _services.Fleet.LostWorkerWithin(_services.Timeouts.QueueTimeout * 2),
+            MayRepeat: hedging.MayRepeat(_lane, ticket.Cell, ticket.StoredAt),
+            MayHedge: !state.IsUnclaimed && hedging.MayHedge
+                && _services.Poison.GetVerdict(Order) == PoisonVerdict.Clear);
+    }
+
+    private DispatchStep Apply(Func<DispatchState, DispatchStep> happen, bool hasTimerFired = false)
+    {
+        DispatchStep step;
         lock (_lock)
         {
-            if (_state.HasEnded) return false;
-            _state = _state.ClientDisconnected();
-            return true;
+            step = _services.FaultHook(_state, happen(_state));
+            _state = step.State;
+            if (hasTimerFired) _armedFor = TimeSpan.MaxValue;
+            if (_state.NextTick < _armedFor) ArmTimer(_state.NextTick);
         }
+        if (step.Enqueue is { } copy) _ = EnqueueAsync(copy, step.State.GetRemaining(Now));
+        if (step.End is { } failure) Fail(failure, step.State.GetTiming(Now));
+        if (step.State.IsOver)
+        {
+            _onOver(this);
+            _timer.Dispose();
+        }
+        if (step.State.Sight is { } sight) _permit.End(sight);
+        return step;
     }
 
-    private void ApplyEffects(DispatchStep step, string cause)
+    // The timer is never postponed, so a conversion that ends within HedgeMin sets it only once.
+    private void ArmTimer(TimeSpan due)
     {
-        if (step.End is { } failure) Fail(failure);
-        if (step.Enqueue is not { } copy) return;
-        if (!copy.IsHedge) _services.Hedging.RecordSent();
-        _services.Metrics.Enqueued(Lane, copy, cause);
-        var enqueue = EnqueueAsync(copy);
-        lock (_lock) _enqueues.Add(enqueue);
+        _armedFor = due;
+        _timer.Change(TimeSpan.FromTicks(Math.Max(0, (due - Now).Ticks)), Timeout.InfiniteTimeSpan);
     }
 
-    private async Task EnqueueAsync(TicketCopy copy)
+    [SuppressMessage("Design", "CA1031", Justification = "The waiting request throws the exception.")]
+    private async Task EnqueueAsync(TicketCopy copy, TimeSpan remaining)
     {
+        _services.Hedging.RecordTicket(copy.Cause);
+        _services.Metrics.Enqueued(_lane, copy.Cause);
         try
         {
-            var ticket = _services.Tickets.Write(Order, Lane, copy, Remaining());
-            lock (_lock) (_cell, _enqueuedAt) = (ticket.Cell, _services.Time.GetTimestamp());
+            var ticket = _services.Tickets.Write(Order, _lane, copy, remaining);
+            var sent = _ticket = new SentTicket(ticket.Cell, _services.Time.GetTimestamp());
             _services.Trace.Enqueueing(ticket);
-            var outcome = await _services.Queue.EnqueueAsync(ticket, _stopped);
-            if (outcome == EnqueueOutcome.Stored) _services.Trace.Stored(ticket);
-            lock (_lock) _storedAt = _services.Time.GetTimestamp();
-            ApplyEffects(Transition(state => GetStepAfterEnqueue(state, copy, outcome)), "");
-            RestartWait();
+            var isStored = await _services.Queue.EnqueueAsync(ticket, _ended) == EnqueueOutcome.Stored;
+            if (isStored) _services.Trace.Stored(ticket);
+            if (_ticket == sent) _ticket = sent with { StoredAt = _services.Time.GetTimestamp() };
+            Apply(state => isStored ? state.Stored(copy, Now) : state.Rejected(copy));
         }
-        catch (OperationCanceledException) when (_stopped.IsCancellationRequested)
+        catch (Exception exception)
         {
-            // The request has already completed or been canceled. A worker that leases the ticket is told that the
-            // conversion no longer exists.
-        }
-        catch (Exception exception) when (!_completion.TrySetException(exception))
-        {
-            // The exception filter passes queue errors to the waiting request. This block runs only if the request has
-            // already completed, so the error is ignored.
+            // An error after the end of the request, such as the cancellation, is ignored.
+            _completion.TrySetException(exception);
         }
     }
 
-    private static DispatchStep GetStepAfterEnqueue(DispatchState state, TicketCopy copy, EnqueueOutcome outcome) =>
-        outcome == EnqueueOutcome.Full ? state.Rejected(copy) : new DispatchStep(state.Stored(copy));
-
-    private void Fail(ConversionFailure failure)
+    private void Fail(ConversionFailure failure, ConversionTiming timing)
     {
         if (failure is ConversionFailure.QueueDeadline or ConversionFailure.QueueUnavailable)
             _services.Metrics.Expired();
         if (failure is ConversionFailure.Quarantined) _services.Metrics.RejectedQuarantined();
-
-        // No worker has reported its timing, so the time since the claim counts as conversion time.
-        var timing = WithQueueTime(new(default, IsClaimed ? Now() - _claimedAt : TimeSpan.Zero, Attempts: 0));
         _completion.TrySetResult(DispatchFailures.Create(failure, timing));
     }
 
-    private async Task CloseAsync()
+    private void RecordTimings(Guid worker, ConvertedImage image, ConversionTiming timing)
     {
-        TryMarkDisconnected();
-        // Canceling synchronously is safe, because it only ends enqueue operations, which have no further work to do.
-        _stop.Cancel();
-        Task[] enqueues;
-        bool isRead;
-        lock (_lock) (enqueues, isRead) = ([.. _enqueues], _readers > 0);
-        await Task.WhenAll(enqueues);
-        if (isRead) Order.KeepSource?.Invoke();
-        lock (_lock) _closed = true;
-        _timer.Change(_services.Options.AftermathMax, Timeout.InfiniteTimeSpan);
-        CleanUp();
+        _services.Hedging.RecordLatency(_lane, Now);
+        if (timing.Attempts != 1) return;
+        var frames = Math.Min(Order.Header.Frames, Order.Request.Workload.GetMaxDecodedFrames(Order.Header.Format));
+        _services.Fleet.RecordConversion(worker, image.Format, timing.Converted, Order.Header.GetPixelCount(frames));
     }
 
-    /// <summary>
-    /// Releases requests that wait for this image's first conversion once a kernel has produced an outcome. Removes the
-    /// conversion once no client is waiting and no worker holds a claim.
-    /// </summary>
-    private void CleanUp()
+    /// <summary>The latest ticket, with the timestamps that show whether a later ticket has overtaken it.</summary>
+    private sealed record SentTicket(int Cell, long EnqueuedAt, long StoredAt = long.MaxValue)
     {
-        bool isOver;
-        FirstSightOutcome end;
-        lock (_lock)
-        {
-            isOver = _closed && _state.IsUnclaimed && _state.PendingStrikes == 0;
-            if (!isOver && !_hasOutcome) return;
-            end = _sightEnd;
-        }
-        if (isOver)
-        {
-            _onEnded();
-            Dispose();
-        }
-        _permit.End(end);
+        public static SentTicket None { get; } = new(0, 0);
     }
 }

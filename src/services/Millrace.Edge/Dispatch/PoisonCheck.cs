@@ -57,7 +57,7 @@ internal sealed partial class PoisonCheck
     /// <param name="hasStrikes">Whether the ticket tells the worker to isolate the image.</param>
     public StrikeAttempt DescribeAttempt(ConversionOrder order, Guid worker, bool hasStrikes)
     {
-        var history = _ledger.GetHistory(GetLossFingerprints(order, _fleet.Find(worker)?.Build ?? "").Subject);
+        var history = _ledger.GetHistory(GetLossSubject(order, _fleet.Find(worker)?.Build ?? ""));
         return new(history.NextRound, IsIsolated: hasStrikes || history.Active.Count > 0);
     }
 
@@ -120,11 +120,13 @@ internal sealed partial class PoisonCheck
     /// recorded only against the request and cannot be withdrawn, because the request text does not identify the
     /// watermark.
     /// </summary>
-    public static (Fingerprint Subject, Fingerprint? Request) GetLossFingerprints(ConversionOrder order, string build)
-    {
-        var (image, request) = GetFingerprints(order, build);
-        return order.Request.Watermark.IsEmpty ? (image, request) : (request, null);
-    }
+    public static (Fingerprint Subject, Fingerprint? Request) GetLossFingerprints(
+        ConversionOrder order, string build) =>
+        (GetLossSubject(order, build), order.Request.Watermark.IsEmpty ? GetFingerprints(order, build).Request : null);
+
+    private static Fingerprint GetLossSubject(ConversionOrder order, string build) => order.Request.Watermark.IsEmpty
+        ? Fingerprint.ForImage(order.ContentHash, build)
+        : GetFingerprints(order, build).Request;
 
     private static (Fingerprint Image, Fingerprint Request) GetFingerprints(ConversionOrder order, string build) => (
         Fingerprint.ForImage(order.ContentHash, build),

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Millrace.Core.Cells;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Dispatch.State;
@@ -8,6 +9,13 @@ namespace Millrace.Edge.Dispatch;
 /// <summary>Creates the queue tickets for conversions.</summary>
 internal sealed class TicketWriter(ITicketQueue queue, EdgeAddress address, TimeProvider time)
 {
+    private const int TenantsMax = 200_000;
+    private static readonly TimeSpan HealthAgeMax = TimeSpan.FromMilliseconds(10);
+
+    // Reading the health and ranking a tenant's cells both visit every cell, and a busier region has more cells.
+    private readonly ConcurrentDictionary<string, CellPair> _cells = new(StringComparer.Ordinal);
+    private volatile HealthSnapshot? _health;
+    private long _misses;
     private long _outageSeenAt = long.MinValue;
 
     /// <summary>
@@ -34,32 +42,34 @@ internal sealed class TicketWriter(ITicketQueue queue, EdgeAddress address, Time
     };
 
     /// <summary>Returns whether a cell can accept and deliver tickets.</summary>
-    public bool IsHealthy(int cell) => IsHealthy(ReadHealth(), cell);
+    public bool IsHealthy(int cell) => ReadHealth().IsHealthy(cell);
 
     /// <summary>Returns whether any cell has been observed as unhealthy since the given timestamp.</summary>
     public bool SawOutageSince(long timestamp) => Volatile.Read(ref _outageSeenAt) >= timestamp;
 
-    private IReadOnlyList<CellHealth> ReadHealth()
+    private HealthSnapshot ReadHealth()
     {
-        var health = queue.Health;
-        if (health.Any(cell => !cell.IsHealthy)) Volatile.Write(ref _outageSeenAt, time.GetTimestamp());
+        if (_health is { } recent && time.GetElapsedTime(recent.ReadAt) < HealthAgeMax) return recent;
+        var health = _health = new([.. queue.Health.Select(cell => cell.IsHealthy)], time.GetTimestamp());
+        if (health.Cells.Contains(false)) Volatile.Write(ref _outageSeenAt, health.ReadAt);
         return health;
     }
 
     private int SelectCell(string tenant)
     {
         var health = ReadHealth();
-        return CellSelector.SelectCell(
-            CellSelector.GetCells(tenant, Math.Max(1, health.Count)), cell => IsHealthy(health, cell));
+        if (health.Cells.Length <= 1) return 0;
+        if (!_cells.TryGetValue(tenant, out var cells))
+        {
+            if (Interlocked.Increment(ref _misses) % TenantsMax == 0) _cells.Clear();
+            _cells[tenant] = cells = CellSelector.GetCells(tenant, health.Cells.Length);
+        }
+        return CellSelector.SelectCell(cells, health.IsHealthy);
     }
 
-    private static bool IsHealthy(IReadOnlyList<CellHealth> health, int cell)
+    private sealed record HealthSnapshot(bool[] Cells, long ReadAt)
     {
-        foreach (var known in health)
-        {
-            if (known.Cell == cell) return known.IsHealthy;
-        }
-        return false;
+        public bool IsHealthy(int cell) => cell < Cells.Length && Cells[cell];
     }
 }
 

@@ -88,7 +88,7 @@ internal sealed partial class OperatorEndpoints(
 
     private static WorkerStatusResponse ToResponse(FleetMember member) => new(
         member.Worker.Name, member.Worker.Instance, member.Worker.Build, member.Worker.Kernels, member.Pace,
-        member.IsPassedOver);
+        member.IsThrottled);
 
     private static CellStatusResponse ToResponse(CellHealth cell) => new(
         cell.Cell, cell.IsHealthy, cell.Reason,

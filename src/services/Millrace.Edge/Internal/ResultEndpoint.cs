@@ -32,16 +32,15 @@ internal sealed class ResultEndpoint(Dispatcher open, Fleet fleet, IOptions<Inte
         }
         catch (BadHttpRequestException exception)
         {
-            open.Abandoned(id, worker);
+            open.InvalidResult(id, worker);
             return exception.StatusCode;
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
             // The connection failed. The worker either delivers the result again or is detected as lost.
-            fleet.RecordFailure(worker);
             return StatusCodes.Status408RequestTimeout;
         }
-        open.Abandoned(id, worker);
+        open.InvalidResult(id, worker);
         return StatusCodes.Status400BadRequest;
     }
 

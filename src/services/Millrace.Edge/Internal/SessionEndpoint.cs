@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Retries;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
 using Millrace.Edge.Http.Health;
@@ -39,16 +40,15 @@ internal sealed partial class SessionEndpoint(
     private async Task<WorkerIdentity?> ReceiveHelloAsync(WorkerSession session, HttpContext context)
     {
         var peer = context.Connection.RemoteIpAddress?.ToString() ?? "";
-        using var timeout = new PeerTimeout(options.Value.HelloTimeout, time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.RequestAborted);
+        using var timeout = new PeerTimeout(options.Value.HelloTimeout, time, context.RequestAborted);
         try
         {
-            if (await session.ReceiveHelloAsync(linked.Token) is { } worker) return worker;
+            if (await session.ReceiveHelloAsync(timeout.Token) is { } worker) return worker;
             LogNoHello(peer);
         }
         catch (Exception exception) when (exception is OperationCanceledException or WebSocketException or IOException)
         {
-            if (timeout.Token.IsCancellationRequested) LogHelloTimeout(peer, options.Value.HelloTimeout.TotalSeconds);
+            if (timeout.HasExpired) LogHelloTimeout(peer, options.Value.HelloTimeout.TotalSeconds);
             else LogHelloAbandoned(peer);
         }
         return null;

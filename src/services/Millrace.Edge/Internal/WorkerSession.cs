@@ -1,5 +1,6 @@
 using System.Net.WebSockets;
 using System.Text;
+using Millrace.Core.Retries;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
 

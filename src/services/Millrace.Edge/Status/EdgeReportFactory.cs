@@ -50,7 +50,7 @@ internal sealed class EdgeReportFactory(
     }
 
     private static WorkerReport ToReport(FleetMember member) =>
-        new(member.Worker.Instance, member.Worker.Name, member.Worker.Kernels, member.IsPassedOver);
+        new(member.Worker.Instance, member.Worker.Name, member.Worker.Kernels, member.IsThrottled);
 
     private static QuarantineReport ToReport(PoisonEntry entry) => new(
         entry.Fingerprint.Text, entry.Strikes, entry.Tenant, entry.Cause.ToString().ToLowerInvariant(), entry.LastAt,

@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Http;
+using Millrace.Core.Retries;
 using Millrace.Core.WorkerProtocol;
 
 namespace Millrace.Worker.Edges;
@@ -105,18 +106,17 @@ internal sealed class EdgeConnector : IDisposable
     private async ValueTask<Stream> ConnectAsync(
         SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
-        using var timeout = new PeerTimeout(_options.ConnectTimeout, _time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var timeout = new PeerTimeout(_options.ConnectTimeout, _time, cancellationToken);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(context.DnsEndPoint, linked.Token);
+            await socket.ConnectAsync(context.DnsEndPoint, timeout.Token);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch
         {
             socket.Dispose();
-            if (timeout.Token.IsCancellationRequested) throw new SocketException((int)SocketError.TimedOut);
+            if (timeout.HasExpired) throw new SocketException((int)SocketError.TimedOut);
             throw;
         }
     }

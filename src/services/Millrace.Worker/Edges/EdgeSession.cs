@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.WebSockets;
 using System.Text;
+using Millrace.Core.Retries;
 using Millrace.Core.WorkerProtocol;
 
 namespace Millrace.Worker.Edges;
@@ -94,10 +95,10 @@ internal sealed class EdgeSession : IAsyncDisposable
     /// </summary>
     public async ValueTask SendAsync(string message)
     {
-        using var timeout = new PeerTimeout(_options.PingTimeout, _time);
         try
         {
-            await SendAsync(message, timeout.Token);
+            var sending = SendAsync(message, CancellationToken.None);
+            if (!await PeerTimeout.TryWaitAsync(sending, _options.PingTimeout, _time)) Abort();
         }
         catch (Exception exception) when (IsConnectionFailure(exception))
         {

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Retries;
 using Millrace.Core.Tickets;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Imaging.Conversions;
@@ -120,14 +121,13 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         where T : class
     {
         using var use = _connections.Acquire(ticket.Source, address);
-        using var timeout = new PeerTimeout(_options.RequestTimeout, _time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var timeout = new PeerTimeout(_options.RequestTimeout, _time, cancellationToken);
         try
         {
             for (var tries = 0; tries < SessionAttemptsMax; tries++)
             {
-                var session = await WaitForSessionAsync(use.Connection.GetSessionAsync(linked.Token));
-                if (await call(session, linked.Token) is { } answer) return answer;
+                var session = await WaitForSessionAsync(use.Connection.GetSessionAsync(timeout.Token));
+                if (await call(session, timeout.Token) is { } answer) return answer;
                 await use.Connection.DiscardSessionAsync(session);
             }
         }
@@ -195,19 +195,10 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
     }
 
     // A call gives up early, because it occupies a kernel that other edges could use.
-    private async Task<EdgeSession> WaitForSessionAsync(Task<EdgeSession> session)
-    {
-        if (session.IsCompleted) return await session;
-        using var timeout = new PeerTimeout(_options.ConnectTimeout * 2, _time);
-        try
-        {
-            return await session.WaitAsync(timeout.Token);
-        }
-        catch (OperationCanceledException exception) when (exception.CancellationToken == timeout.Token)
-        {
-            throw new IOException("The edge has not yet accepted this worker's session.");
-        }
-    }
+    private async Task<EdgeSession> WaitForSessionAsync(Task<EdgeSession> session) =>
+        await PeerTimeout.TryWaitAsync(session, _options.ConnectTimeout * 2, _time)
+            ? await session
+            : throw new IOException("The edge has not yet accepted this worker's session.");
 
     // The handshake outlasts the calls that wait for it. The edge may have registered the session already, and would
     // count this worker as lost if it were closed.

@@ -27,7 +27,7 @@ internal enum LeaseOutcome
     /// <summary>Another copy of the ticket has been claimed or is already finished.</summary>
     Taken,
 
-    /// <summary>The ticket was requeued because its edge prefers a faster worker.</summary>
+    /// <summary>The ticket was requeued because its edge is recording a crash or prefers another worker.</summary>
     Later,
 
     /// <summary>The ticket's deadline passed or its job expired.</summary>

@@ -29,13 +29,9 @@ internal sealed record PoisonStatus(
         ? Math.Max(2, Request.NextRound)
         : Request.NextRound;
 
-    /// <summary>Returns the outcome for an image that must not reach a kernel, or null for any other image.</summary>
-    public ConversionOutcome? GetRejection() => Verdict switch
-    {
-        PoisonVerdict.Quarantined => ConversionOutcome.From(
-            ConversionFailure.Quarantined, "The image is quarantined because it previously crashed a kernel."),
-        PoisonVerdict.Held or PoisonVerdict.Unconfirmed =>
-            ConversionOutcome.FromHold(new[] { Image.RemainingHold, Request.RemainingHold }.Max()),
-        _ => null,
-    };
+    /// <summary>Returns the outcome for an image that must not reach a kernel.</summary>
+    public ConversionOutcome GetRejection() => Verdict == PoisonVerdict.Quarantined
+        ? ConversionOutcome.From(
+            ConversionFailure.Quarantined, "The image is quarantined because it previously crashed a kernel.")
+        : ConversionOutcome.FromHold(new[] { Image.RemainingHold, Request.RemainingHold }.Max());
 }

@@ -37,7 +37,7 @@ internal sealed class KernelSlot(
     /// <summary>
     /// Waits until the worker has capacity to hold another source image in memory. Call this before fetching the image.
     /// </summary>
-    public async Task AcquireMemorySlotAsync() => _bytes = await WaitAsync(token => all.Bytes.EnterAsync(lane, token));
+    public async Task AcquireMemorySlotAsync() => _bytes = await EnterAsync(all.Bytes, false, false);
 
     /// <summary>Waits for a regular kernel slot.</summary>
     /// <param name="isBrief">
@@ -48,7 +48,7 @@ internal sealed class KernelSlot(
     /// </param>
     /// <returns>A permit that releases the slot when it is disposed.</returns>
     public Task<LanePermit> AcquireKernelSlotAsync(bool isBrief, bool isBegun) =>
-        WaitAsync(token => all.Kernels.EnterAsync(lane, token, isBrief, isBegun));
+        EnterAsync(all.Kernels, isBrief, isBegun);
 
     /// <summary>Releases the memory slot immediately and waits for a quarantine slot.</summary>
     /// <param name="stopping">If set, only this token cancels the wait.</param>
@@ -99,6 +99,13 @@ internal sealed class KernelSlot(
         _ = EndQuarantineAsync();
         if (_isExcluded) all.EndExclusion();
         _isExcluded = false;
+    }
+
+    private async Task<LanePermit> EnterAsync(LaneLimiter limiter, bool isBrief, bool isBegun)
+    {
+        wait.ThrowIfCancellationRequested();
+        return limiter.TryEnter(lane, isBrief)
+            ?? await WaitAsync(token => limiter.EnterAsync(lane, token, isBrief, isBegun));
     }
 
     private async Task<T> WaitAsync<T>(Func<CancellationToken, Task<T>> enter)

@@ -15,6 +15,18 @@ internal sealed class LaneLimiter(int places)
     private int _held;
     private int _slowHeld;
 
+    /// <summary>Takes a slot if one is free and nobody is waiting. Otherwise, returns null.</summary>
+    public LanePermit? TryEnter(Lane lane, bool isBrief = false)
+    {
+        var isSlow = lane.IsSlow() && !isBrief;
+        lock (_lock)
+        {
+            if (_held >= places || !MayEnter(isSlow) || Array.Exists(_waiting, line => line.Count > 0)) return null;
+            AdjustCounts(isSlow, 1);
+        }
+        return new LanePermit(this, isSlow);
+    }
+
     /// <summary>Waits for a slot.</summary>
     /// <param name="lane">One of <see cref="Lanes.Images"/>.</param>
     /// <param name="isBrief">
@@ -70,7 +82,8 @@ internal sealed class LaneLimiter(int places)
         Span<bool> waits = stackalloc bool[3];
         while (_held < places)
         {
-            for (var lane = 0; lane < waits.Length; lane++) waits[lane] = MayEnter(_waiting[lane].First?.Value);
+            for (var lane = 0; lane < waits.Length; lane++)
+                waits[lane] = _waiting[lane].First is { } head && MayEnter(head.Value.IsSlow);
             var (chosen, next) = _scheduler.Choose(waits, slowHeld: 0, places);
             if (chosen is not { } taken) return;
             _scheduler = next;
@@ -81,8 +94,7 @@ internal sealed class LaneLimiter(int places)
         }
     }
 
-    private bool MayEnter(Waiter? first) =>
-        first is not null && (!first.IsSlow || _slowHeld < LaneScheduler.GetSlowSlotLimit(places));
+    private bool MayEnter(bool isSlow) => !isSlow || _slowHeld < LaneScheduler.GetSlowSlotLimit(places);
 
     private void AdjustCounts(bool isSlow, int change)
     {

@@ -25,6 +25,8 @@ internal sealed class ScheduledConversion(
     private readonly KernelAttempts _attempts = new(time);
     private bool _isConfirming = work.IsConfirming;
 
+    private bool IsConfirmed => detector.GetStatus(work.Suspect).IsConfirmed;
+
     public async Task<KernelWorkResult> RunAsync()
     {
         var result = await _attempts.RunAsync(AttemptAsync);
@@ -41,23 +43,32 @@ internal sealed class ScheduledConversion(
     {
         for (var restart = 0; restart < RestartsMax; restart++)
         {
-            var status = await WaitForConfirmationAsync();
-            if (status.GetRejection() is { } rejection)
+            var (step, start) = (Advance(), time.GetTimestamp());
+            for (; step.Action == PoisonAction.Wait && time.GetElapsedTime(start) < ConfirmationWait; step = Advance())
+                await slot.DelayAsync(ConfirmationPoll);
+            var call = await (step.Action switch
             {
-                await detector.ReportAsync(status);
-                return KernelCallResult.From(rejection);
-            }
-            var call = status.Verdict == PoisonVerdict.Clear
-                ? await CallRegularKernelAsync()
-                : await CallQuarantineKernelAsync();
+                PoisonAction.RunRegular => CallRegularKernelAsync(),
+                PoisonAction.RunIsolated => CallQuarantineKernelAsync(),
+                _ => RejectAsync(step.Status),
+            });
             if (call is not null && !MustRestart(call.Result)) return await FinishAsync(call);
         }
         return Reject(ConversionFailure.NoKernel).Result;
     }
 
+    /// <summary>Takes the next step. Call this after every wait, because the ledger may have changed.</summary>
+    private PoisonStep Advance()
+    {
+        var step = PoisonStep.Decide(
+            detector.GetStatus(work.Suspect), _isConfirming, _attempts.IsRetry, stopping.IsCancellationRequested);
+        _isConfirming = step.IsConfirming;
+        return step;
+    }
+
     private bool MustRestart(KernelCallResult result) => result switch
     {
-        { Outcome: null, Death.Cause: KernelTerminationCause.Retired } => GetStatus().IsConfirmed,
+        { Outcome: null, Death.Cause: KernelTerminationCause.Retired } => IsConfirmed,
 
         // A requeued ticket would not confirm the strike. The image would stay unconfirmed, and then run once per edge.
         { Held: false, Death.IsExternalKill: true } or { Outcome.Failure: ConversionFailure.NoKernel } =>
@@ -65,27 +76,10 @@ internal sealed class ScheduledConversion(
         _ => false,
     };
 
-    private PoisonStatus GetStatus()
+    private async Task<KernelCall?> RejectAsync(PoisonStatus status)
     {
-        var status = detector.GetStatus(work.Suspect);
-        _isConfirming |= status.IsHandedOver && !stopping.IsCancellationRequested;
-        var isIsolated = (status.Verdict == PoisonVerdict.Clear && _attempts.IsRetry)
-            || (status.Verdict == PoisonVerdict.Unconfirmed && _isConfirming);
-        return isIsolated ? status with { Verdict = PoisonVerdict.Suspect } : status;
-    }
-
-    // A stopping worker rejects the request at once. A requeued ticket would take over the confirmation of its own
-    // strike, although another conversion is already confirming an earlier one.
-    private async ValueTask<PoisonStatus> WaitForConfirmationAsync()
-    {
-        var (status, start) = (GetStatus(), time.GetTimestamp());
-        while (status.Verdict == PoisonVerdict.Unconfirmed && time.GetElapsedTime(start) < ConfirmationWait
-            && !stopping.IsCancellationRequested)
-        {
-            await slot.DelayAsync(ConfirmationPoll);
-            status = GetStatus();
-        }
-        return status;
+        await detector.ReportAsync(status);
+        return new(KernelCallResult.From(status.GetRejection()), null);
     }
 
     /// <returns>Null if the verdict changed during the wait.</returns>
@@ -94,7 +88,7 @@ internal sealed class ScheduledConversion(
         var start = time.GetTimestamp();
         if (slot.IsQuarantined) slot.LeaveQuarantine();
         using var permit = await slot.AcquireKernelSlotAsync(work.IsBrief, work.IsJobStarted);
-        return GetStatus() is { Verdict: PoisonVerdict.Clear } status
+        return Advance() is { Action: PoisonAction.RunRegular, Status: var status }
             ? await CallAsync(kernels.ConvertOnceAsync, work.Request, status, start)
             : null;
     }
@@ -107,10 +101,10 @@ internal sealed class ScheduledConversion(
         // Other requests wait for the confirmation, so it continues after the client's deadline.
         if (!await slot.TryEnterQuarantineAsync(_isConfirming ? stopping : null))
             return Reject(ConversionFailure.QueueFull);
-        if (GetStatus().Verdict != PoisonVerdict.Suspect) return null;
+        if (Advance().Action != PoisonAction.RunIsolated) return null;
         await using var kernel = await kernels.TakeQuarantineKernelAsync(stopping);
         if (kernel is null) return Reject(ConversionFailure.NoKernel);
-        if (GetStatus() is not { Verdict: PoisonVerdict.Suspect } status) return null;
+        if (Advance() is not { Action: PoisonAction.RunIsolated, Status: var status }) return null;
 
         // Run only one transform, so that a crash can be attributed to it.
         var call = await CallAsync(
@@ -129,7 +123,7 @@ internal sealed class ScheduledConversion(
         var converting = kernel.ConvertAsync(request);
         while (await Task.WhenAny(converting, Task.Delay(ConfirmationPoll, time, CancellationToken.None)) != converting)
         {
-            if (GetStatus().IsConfirmed) kernel.Stop();
+            if (IsConfirmed) kernel.Stop();
         }
         return await converting;
     }

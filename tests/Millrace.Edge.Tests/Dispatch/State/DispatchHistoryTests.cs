@@ -9,7 +9,7 @@ namespace Millrace.Edge.Tests.Dispatch.State;
 /// <summary>Checks the invariants of the dispatch state machine against random event sequences.</summary>
 public sealed class DispatchHistoryTests
 {
-    private const int EventKinds = 13;
+    private const int EventKinds = 14;
 
     [Fact]
     public void AnyHistory_EndsAtMostOnceWithAtMostThreeAttemptsAndOneHedge() =>
@@ -42,8 +42,9 @@ public sealed class DispatchHistoryTests
     private sealed class Model
     {
         private int _dropped;
+        private TimeSpan _now;
 
-        public Model() => ApplyStep(DispatchState.Begin(strikes: 0));
+        public Model() => ApplyStep(DispatchStates.Begin());
 
         public DispatchState State { get; private set; }
 
@@ -53,10 +54,13 @@ public sealed class DispatchHistoryTests
 
         public int Ends { get; private set; }
 
+        private TicketCopy Latest => new(State.Attempt, State.Strikes, TicketCause.First);
+
         public void Apply(int kind, Guid worker)
         {
             if (kind < 5) ApplyWorkerEvent(kind, worker);
-            else if (kind < 11 || IsRare(worker)) ApplyEdgeEvent(kind, worker);
+            else if (kind < 12) ApplyEdgeEvent(kind, worker);
+            else if (IsRare(worker)) ApplyFinalEvent(kind);
         }
 
         public void Lose(Guid worker)
@@ -79,35 +83,49 @@ public sealed class DispatchHistoryTests
         }
 
         // Events that end a conversion are rare, so that most histories are long.
+        private void ApplyFinalEvent(int kind)
+        {
+            if (kind == 12) ApplyStep(State.Rejected(Latest));
+            else Tick(TimeSpan.FromSeconds(30));
+        }
+
         private void ApplyEdgeEvent(int kind, Guid worker)
         {
-            var latest = new TicketCopy(State.Attempt, State.Strikes, IsHedge: false);
             switch (kind)
             {
                 case 5: ApplyStep(State.WorkerLost(worker)); break;
                 case 6: ApplyStep(State.Abandoned(worker)); break;
                 case 7: Strike(IsRare(worker) ? PoisonVerdict.Quarantined : PoisonVerdict.Suspect); break;
-                case 8: Hedge(); break;
-                case 9: State = State.Stored(latest); break;
-                case 10: ApplyStep(State.Unclaimed()); break;
-                case 11: ApplyStep(State.Rejected(latest)); break;
-                default: ApplyStep(State.DeadlinePassed()); break;
+                case 8: Tick(State.NextTick); break;
+                case 9: ApplyStep(State.Stored(Latest, _now)); break;
+                case 10: Tick(_now + TimeSpan.FromSeconds(10)); break;
+                default: ApplyStep(State.InvalidResult(worker, _now)); break;
             }
         }
 
         // A ticket is replaced only after another was dropped, so replacements cannot fill the queue.
         private void GiveUp(Guid worker)
         {
-            var step = State.GaveUp(worker, number: null);
+            var step = State.GaveUp(worker, number: null, _now);
             State = step.State;
             Assert.Null(step.End);
             if (step.Enqueue is not null) Assert.True(_dropped-- > 0 && State.IsUnclaimed && !State.HasEnded);
         }
 
         private bool IsConverting(Guid worker) =>
-            new[] { State.First, State.Second }.Any(claim => claim?.Worker == worker && claim.Value.HasStarted);
+            new[] { State.First, State.Second }.Any(claim => claim is { Started: not null } c && c.Worker == worker);
 
-        private void Hedge() => ApplyStep(State.MayRepeat ? State.Overtaken() : State.HedgeDue());
+        // A few ticks handle everything that is due, so the timer cannot spin.
+        private void Tick(TimeSpan at)
+        {
+            if (State.HasEnded) return;
+            if (at > _now) _now = at;
+            for (var ticks = 0; State.NextTick <= _now; ticks++)
+            {
+                Assert.InRange(ticks, 0, 2);
+                ApplyStep(State.Tick(_now, new(SawOutage: true, MayRepeat: true, MayHedge: true)));
+            }
+        }
 
         private void Strike(PoisonVerdict verdict)
         {
@@ -117,15 +135,16 @@ public sealed class DispatchHistoryTests
         private void Deliver(Guid worker)
         {
             var hadEnded = State.HasEnded;
-            (State, var isTaken) = State.Delivered(worker);
-            Assert.Equal(!hadEnded, isTaken);
-            if (isTaken) Ends++;
+            var step = State.Delivered(worker);
+            State = step.State;
+            Assert.Equal(!hadEnded, step.IsTaken);
+            if (step.IsTaken) Ends++;
         }
 
         private void Fetch(Guid worker, bool isHedge)
         {
             var before = State;
-            var step = before.Fetch(worker, isHedge);
+            var step = before.Fetch(worker, isHedge, _now, hedgeAt: TimeSpan.Zero);
             State = step.State;
             if (before.HasEnded) Assert.Equal(ClaimStatus.Gone, step.Answer);
             if (step.Answer is ClaimStatus.Gone or ClaimStatus.Later) Assert.Equal(before, State);

@@ -2,21 +2,18 @@ using Millrace.Core.Poison;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch.State;
 using Millrace.Imaging.Conversions;
+using static Millrace.Edge.Tests.Dispatch.State.DispatchStates;
 
 namespace Millrace.Edge.Tests.Dispatch.State;
 
 public sealed class DispatchStateTests
 {
-    private static readonly Guid Ann = new(1, 0, 0, new byte[8]);
-    private static readonly Guid Bob = new(2, 0, 0, new byte[8]);
-    private static readonly Guid Cid = new(3, 0, 0, new byte[8]);
-
     [Fact]
     public void Begin_EnqueuesFirstTicketWithStrikes()
     {
-        var step = DispatchState.Begin(strikes: 1);
+        var step = Begin(strikes: 1);
 
-        Assert.Equal(new TicketCopy(1, 1, IsHedge: false), step.Enqueue);
+        Assert.Equal(new TicketCopy(1, 1, TicketCause.First), step.Enqueue);
     }
 
     [Fact]
@@ -29,7 +26,7 @@ public sealed class DispatchStateTests
         var again = Claimed(Ann).Fetch(Ann, isHedge: false);
 
         Assert.Equal(ClaimStatus.Granted, again.Answer);
-        Assert.Equal(2, again.Number);
+        Assert.Equal(2, again.Claim?.Number);
         Assert.Equal(ClaimStatus.Taken, again.State.GaveUp(Ann, number: 1).State.Fetch(Bob, isHedge: false).Answer);
         Assert.Equal(ClaimStatus.Granted, again.State.GaveUp(Ann, number: 2).State.Fetch(Bob, isHedge: false).Answer);
     }
@@ -37,13 +34,13 @@ public sealed class DispatchStateTests
     [Fact]
     public void GaveUp_AfterACopyWasDropped_ReplacesTheTicketOnce()
     {
-        var taken = Claimed(Ann).Fetch(Bob, isHedge: false).State.GaveUp(Ann, number: null);
-        var duplicate = Claimed(Ann).Started(Ann).Fetch(Ann, isHedge: false).State.GaveUp(Ann, number: null);
+        var taken = Claimed(Ann).Fetch(Bob, isHedge: false).State.GaveUp(Ann);
+        var duplicate = Claimed(Ann).Started(Ann).Fetch(Ann, isHedge: false).State.GaveUp(Ann);
 
-        Assert.Equal(new TicketCopy(1, 0, IsHedge: false), taken.Enqueue);
+        Assert.Equal(new TicketCopy(1, 0, TicketCause.NoOutcome), taken.Enqueue);
         Assert.Equal(taken.Enqueue, duplicate.Enqueue);
-        Assert.Null(taken.State.Fetch(Bob, isHedge: false).State.GaveUp(Bob, number: null).Enqueue);
-        Assert.Null(Claimed(Ann).GaveUp(Ann, number: null).Enqueue);
+        Assert.Null(taken.State.Fetch(Bob, isHedge: false).State.GaveUp(Bob).Enqueue);
+        Assert.Null(Claimed(Ann).GaveUp(Ann).Enqueue);
     }
 
     [Fact]
@@ -51,7 +48,7 @@ public sealed class DispatchStateTests
     {
         var hedged = Claimed(Ann).HedgeDue();
 
-        Assert.Equal(new TicketCopy(1, 0, IsHedge: true), hedged.Enqueue);
+        Assert.Equal(new TicketCopy(1, 0, TicketCause.Slow), hedged.Enqueue);
         Assert.Equal(ClaimStatus.Taken, hedged.State.Fetch(Ann, isHedge: true).Answer);
         var second = hedged.State.Fetch(Bob, isHedge: true);
         Assert.Equal(ClaimStatus.Granted, second.Answer);
@@ -64,20 +61,20 @@ public sealed class DispatchStateTests
     {
         var second = Claimed(Ann).HedgeDue().State.Fetch(Bob, isHedge: true);
 
-        var again = second.State.GaveUp(Ann, number: null).State.Fetch(Bob, isHedge: true);
+        var again = second.State.GaveUp(Ann).State.Fetch(Bob, isHedge: true);
 
         Assert.Equal(ClaimStatus.Granted, again.Answer);
-        Assert.Equal(second.Number + 1, again.Number);
+        Assert.Equal(second.Claim!.Value.Number + 1, again.Claim?.Number);
     }
 
     [Fact]
     public void Overtaken_WhileUnclaimed_EnqueuesOneHedgeAndGrantsOneClaim()
     {
-        var waiting = DispatchState.Begin(strikes: 0).State.Stored(new TicketCopy(1, 0, IsHedge: false));
+        var waiting = Waiting();
 
         var step = waiting.Overtaken();
 
-        Assert.Equal(new TicketCopy(1, 0, IsHedge: true), step.Enqueue);
+        Assert.Equal(new TicketCopy(1, 0, TicketCause.Overtaken), step.Enqueue);
         Assert.Null(step.State.Overtaken().Enqueue);
         var claimed = step.State.Fetch(Bob, isHedge: true);
         Assert.Equal(ClaimStatus.Granted, claimed.Answer);
@@ -91,25 +88,24 @@ public sealed class DispatchStateTests
     [Fact]
     public void Overtaken_WhenOriginalIsClaimedFirst_GrantsNoSecondClaim()
     {
-        var repeated = DispatchState.Begin(strikes: 0).State.Stored(new TicketCopy(1, 0, IsHedge: false))
-            .Overtaken().State;
+        var repeated = Waiting().Overtaken().State;
 
         var claimed = repeated.Fetch(Ann, isHedge: false).State;
 
         Assert.Equal(ClaimStatus.Taken, claimed.Fetch(Bob, isHedge: true).Answer);
-        Assert.Equal(ClaimStatus.Granted, claimed.GaveUp(Ann, number: null).State.Fetch(Bob, isHedge: true).Answer);
+        Assert.Equal(ClaimStatus.Granted, claimed.GaveUp(Ann).State.Fetch(Bob, isHedge: true).Answer);
     }
 
     [Fact]
     public void Overtaken_WhenUnstoredClaimedEndedOrSuspect_EnqueuesNothing()
     {
-        var unstored = DispatchState.Begin(strikes: 0).State;
-        var suspect = DispatchState.Begin(strikes: 1).State.Stored(new TicketCopy(1, 1, IsHedge: false));
+        var unstored = Begin(strikes: 0).State;
+        var suspect = Waiting(strikes: 1);
 
         Assert.Null(unstored.Overtaken().Enqueue);
         Assert.Null(suspect.Overtaken().Enqueue);
         Assert.Null(Claimed(Ann).Overtaken().Enqueue);
-        Assert.Null(Claimed(Ann).GaveUp(Ann, number: null).State.ClientDisconnected().Overtaken().Enqueue);
+        Assert.Null(Claimed(Ann).GaveUp(Ann).State.Closed(At(0)).State.Overtaken().Enqueue);
     }
 
     [Fact]
@@ -117,12 +113,13 @@ public sealed class DispatchStateTests
     {
         var both = Claimed(Ann).HedgeDue().State.Fetch(Bob, isHedge: true).State;
 
-        var (won, first) = both.Delivered(Bob);
-        var (over, late) = won.Delivered(Ann);
+        var won = both.Delivered(Bob);
+        var late = won.State.Delivered(Ann);
+        var over = late.State;
 
-        Assert.True(first);
-        Assert.False(late);
-        Assert.True(over.IsUnclaimed);
+        Assert.True(won is { IsTaken: true, Claim.IsHedge: true, State.IsOver: false });
+        Assert.False(late.IsTaken);
+        Assert.True(over.IsOver);
         Assert.Equal(ClaimStatus.Gone, over.Fetch(Cid, isHedge: false).Answer);
     }
 
@@ -131,8 +128,8 @@ public sealed class DispatchStateTests
     {
         var step = Claimed(Ann).WorkerLost(Ann);
 
-        Assert.Equal(new TicketCopy(2, 0, IsHedge: false), step.Enqueue);
-        Assert.False(step.IsStrike);
+        Assert.Equal(new TicketCopy(2, 0, TicketCause.WorkerLost), step.Enqueue);
+        Assert.Null(step.Strike);
     }
 
     [Fact]
@@ -140,10 +137,11 @@ public sealed class DispatchStateTests
     {
         var lost = Claimed(Ann).Started(Ann).WorkerLost(Ann);
 
-        Assert.True(lost.IsStrike);
+        Assert.Equal(new StrikeAttempt(1, IsIsolated: false), lost.Strike);
         Assert.Null(lost.Enqueue);
         Assert.Equal(ClaimStatus.Later, lost.State.Fetch(Bob, isHedge: false).Answer);
-        Assert.Equal(new TicketCopy(2, 1, IsHedge: false), lost.State.StrikeCounted(PoisonVerdict.Suspect).Enqueue);
+        Assert.Equal(
+            new TicketCopy(2, 1, TicketCause.WorkerLost), lost.State.StrikeCounted(PoisonVerdict.Suspect).Enqueue);
         Assert.Equal(
             ConversionFailure.Quarantined, lost.State.StrikeCounted(PoisonVerdict.Quarantined).End);
     }
@@ -157,7 +155,7 @@ public sealed class DispatchStateTests
 
         Assert.Null(lost.Enqueue);
         Assert.Null(lost.End);
-        Assert.True(lost.State.HoldsHedge(Bob));
+        Assert.True(lost.State.First is { IsHedge: true } claim && claim.Worker == Bob);
     }
 
     [Fact]
@@ -172,29 +170,28 @@ public sealed class DispatchStateTests
     [Fact]
     public void Rejected_WhenAlreadyClaimed_DoesNotFail()
     {
-        var copy = new TicketCopy(1, 0, IsHedge: false);
+        var copy = Begin().Enqueue!.Value;
 
         Assert.Null(Claimed(Ann).Rejected(copy).End);
-        Assert.Equal(ConversionFailure.QueueFull, DispatchState.Begin(0).State.Rejected(copy).End);
+        Assert.Equal(ConversionFailure.QueueFull, Begin(0).State.Rejected(copy).End);
     }
 
     [Fact]
-    public void DeadlinePassed_DistinguishesSlowQueueFromSlowWorkers()
+    public void Tick_AtDeadline_DistinguishesSlowQueueFromSlowWorkers()
     {
-        var fresh = DispatchState.Begin(0).State;
+        var fresh = Begin(0).State;
 
-        Assert.Equal(ConversionFailure.QueueUnavailable, fresh.DeadlinePassed().End);
-        Assert.Equal(
-            ConversionFailure.QueueDeadline, fresh.Stored(new TicketCopy(1, 0, IsHedge: false)).DeadlinePassed().End);
-        Assert.Equal(ConversionFailure.QueueDeadline, Claimed(Ann).DeadlinePassed().End);
+        Assert.Equal(ConversionFailure.QueueUnavailable, fresh.Tick(At(30), default).End);
+        Assert.Equal(ConversionFailure.QueueDeadline, Waiting().Tick(At(30), default).End);
+        Assert.Equal(ConversionFailure.QueueDeadline, Claimed(Ann).Tick(At(30), default).End);
     }
 
     [Fact]
-    public void Unclaimed_WhenClaimed_DoesNotFail()
+    public void Tick_AtQueueTimeout_FailsOnlyWhileUnclaimed()
     {
-        Assert.Null(Claimed(Ann).Unclaimed().End);
+        Assert.Null(Claimed(Ann).Tick(At(10), default).End);
         Assert.Equal(
-            ConversionFailure.QueueDeadline, Claimed(Ann).GaveUp(Ann, number: null).State.Unclaimed().End);
+            ConversionFailure.QueueDeadline, Claimed(Ann).GaveUp(Ann).State.Tick(At(10), default).End);
     }
 
     [Fact]
@@ -205,6 +202,62 @@ public sealed class DispatchStateTests
         Assert.True(lost.Delivered(Ann).IsTaken);
     }
 
-    private static DispatchState Claimed(Guid worker) =>
-        DispatchState.Begin(strikes: 0).State.Fetch(worker, isHedge: false).State;
+    [Fact]
+    public void InvalidResult_DefersOnlyThatWorkerForOneSecond()
+    {
+        var retry = Claimed(Ann).InvalidResult(Ann, At(5));
+
+        Assert.Equal(new TicketCopy(2, 0, TicketCause.NoOutcome), retry.Enqueue);
+        Assert.Equal(ClaimStatus.Later, retry.State.Fetch(Ann, isHedge: false, At(5.9)).Answer);
+        Assert.Equal(ClaimStatus.Granted, retry.State.Fetch(Ann, isHedge: false, At(6)).Answer);
+        Assert.Equal(ClaimStatus.Granted, retry.State.Fetch(Bob, isHedge: false, At(5)).Answer);
+    }
+
+    [Theory]
+    [InlineData(false, false, false, 10)]
+    [InlineData(false, true, false, 15)]
+    [InlineData(false, true, true, 20)]
+    [InlineData(true, true, false, 29.95)]
+    public void Tick_WithoutClaim_FailsAfterExtendedWait(bool isCellDown, bool sawOutage, bool lostWorker, double at)
+    {
+        var (step, now) = (new DispatchStep(Waiting()), TimeSpan.Zero);
+
+        for (var ticks = 0; step.End is null && ticks < 200; ticks++)
+        {
+            now = step.State.NextTick;
+            step = step.State.Tick(now, new(isCellDown, sawOutage, lostWorker));
+        }
+
+        Assert.Equal((ConversionFailure.QueueDeadline, At(at)), (step.End, now));
+    }
+
+    [Theory]
+    [InlineData(0, 0.1, 0.5)]
+    [InlineData(0, 2, 2)]
+    [InlineData(3, 2, 3.5)]
+    public void Fetch_SchedulesHedgeAtLeastMinimumAfterClaim(double claimedAt, double slowAt, double expected) =>
+        Assert.Equal(At(expected), Waiting().Fetch(Ann, isHedge: false, At(claimedAt), At(slowAt)).State.NextTick);
+
+    [Fact]
+    public void Closed_WhileClaimed_KeepsConversionForLimitedTime()
+    {
+        var closed = Claimed(Ann).Closed(At(2));
+
+        Assert.True(closed is { IsTaken: true, State: { Readers: 1, IsOver: false, Sight: null } });
+        Assert.Equal(At(62), closed.State.NextTick);
+        Assert.False(closed.State.Tick(At(61), default).State.IsOver);
+        Assert.Equal(FirstSightOutcome.Unknown, closed.State.Tick(At(62), default).State.Sight);
+        Assert.False(Claimed(Ann).Delivered(Ann).State.Closed(At(2)).IsTaken);
+    }
+
+    [Fact]
+    public void Sight_AfterAnyCrash_IsNotHarmless()
+    {
+        var retried = Claimed(Ann).Started(Ann).WorkerLost(Ann).State.StrikeCounted(PoisonVerdict.Suspect).State;
+
+        Assert.Equal(FirstSightOutcome.Harmless, Claimed(Ann).Delivered(Ann).State.Sight);
+        Assert.Equal(FirstSightOutcome.Unknown, Claimed(Ann).Delivered(Ann, attempts: 0).State.Sight);
+        Assert.Equal(FirstSightOutcome.Death, Claimed(Ann).Delivered(Ann, attempts: 2).State.Sight);
+        Assert.Equal(FirstSightOutcome.Death, retried.Fetch(Bob).State.Delivered(Bob).State.Sight);
+    }
 }

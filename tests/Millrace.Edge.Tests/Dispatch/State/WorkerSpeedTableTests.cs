@@ -16,7 +16,7 @@ public sealed class WorkerSpeedTableTests
 
         AssertNear(3, table.GetRatio(Worker(0), Now));
         AssertNear(1, table.GetRatio(Worker(1), Now));
-        Assert.True(table.IsSkipped(Worker(0), Now));
+        Assert.True(table.IsThrottled(Worker(0), Now));
     }
 
     [Fact]
@@ -36,22 +36,22 @@ public sealed class WorkerSpeedTableTests
         RecordSamples(table, ImageFormat.Jpeg, 30);
 
         Assert.Null(table.GetRatio(Worker(0), Now));
-        Assert.True(table.TryAdmit(Worker(0), Now));
+        Assert.False(table.IsThrottled(Worker(0), Now));
     }
 
     [Fact]
-    public void IsSkipped_WithTwoWorkers_IsFalse()
+    public void IsThrottled_WithTwoWorkers_IsFalse()
     {
         var table = Fleet(2);
         RecordSamples(table, ImageFormat.Jpeg, 90, 10);
 
         AssertNear(9, table.GetRatio(Worker(0), Now));
-        Assert.False(table.IsSkipped(Worker(0), Now));
+        Assert.False(table.IsThrottled(Worker(0), Now));
         Assert.Equal(WorkerSpeedTable.SlowAbove, table.GetReportedRatio(Worker(0), Now));
     }
 
     [Fact]
-    public void GetReportedRatio_ForSkippedWorker_IsNotCapped()
+    public void GetReportedRatio_ForThrottledWorker_IsNotCapped()
     {
         var table = Fleet(3);
         RecordSamples(table, ImageFormat.Jpeg, 90, 10, 10);
@@ -62,7 +62,7 @@ public sealed class WorkerSpeedTableTests
     [Theory]
     [InlineData(200, 10, 1)]
     [InlineData(10, 200, 2)]
-    public void IsSkipped_WhenAllWorkersChangeSpeedTogether_IsFalse(double before, double after, int quietWorkers)
+    public void IsThrottled_WhenAllWorkersChangeSpeedTogether_IsFalse(double before, double after, int quietWorkers)
     {
         var table = Fleet(3);
         RecordSamples(table, ImageFormat.Jpeg, before, before, before);
@@ -73,28 +73,28 @@ public sealed class WorkerSpeedTableTests
             for (var worker = round % 4 == 0 ? 0 : quietWorkers; worker < 3; worker++)
                 Record(table, worker, ImageFormat.Jpeg, after);
             var now = Now + TimeSpan.FromSeconds(round);
-            Assert.DoesNotContain(Enumerable.Range(0, 3), worker => table.IsSkipped(Worker(worker), now));
+            Assert.DoesNotContain(Enumerable.Range(0, 3), worker => table.IsThrottled(Worker(worker), now));
         }
     }
 
     [Theory]
     [InlineData(10, false)]
     [InlineData(100, true)]
-    public void IsSkipped_AfterFifteenRechecks_FollowsCurrentSpeed(double msPerMegapixel, bool isSkipped)
+    public void IsThrottled_AfterFifteenSamples_FollowsCurrentSpeed(double msPerMegapixel, bool isThrottled)
     {
         var table = Fleet(3);
         RecordSamples(table, ImageFormat.Jpeg, 100, 10, 10);
         var now = Now;
-        Assert.True(table.IsSkipped(Worker(0), now));
+        Assert.True(table.IsThrottled(Worker(0), now));
 
-        for (var recheck = 0; recheck < 15; recheck++)
+        for (var sample = 0; sample < 15; sample++)
         {
             for (var i = 0; i < 40; i++) Record(table, 1 + (i % 2), ImageFormat.Jpeg, 10);
             Record(table, 0, ImageFormat.Jpeg, msPerMegapixel);
-            now += WorkerSpeedTable.RecheckEvery;
+            now += TimeSpan.FromSeconds(2);
         }
 
-        Assert.Equal(isSkipped, table.IsSkipped(Worker(0), now));
+        Assert.Equal(isThrottled, table.IsThrottled(Worker(0), now));
     }
 
     [Fact]
@@ -112,41 +112,8 @@ public sealed class WorkerSpeedTableTests
     }
 
     [Fact]
-    public void TryAdmit_ForSkippedWorker_SucceedsPeriodically()
-    {
-        var table = Fleet(3);
-        for (var i = 0; i < 3; i++) table.RecordFailure(Worker(0), Now);
-
-        Assert.True(table.TryAdmit(Worker(0), Now));
-        Assert.False(table.TryAdmit(Worker(0), Now + TimeSpan.FromSeconds(1)));
-        Assert.True(table.TryAdmit(Worker(0), Now + WorkerSpeedTable.RecheckEvery));
-        Assert.True(table.TryAdmit(Worker(1), Now));
-    }
-
-    [Fact]
-    public void IsSkipped_AfterFailuresDecay_IsFalse()
-    {
-        var table = Fleet(3);
-        for (var i = 0; i < 3; i++) table.RecordFailure(Worker(0), Now);
-
-        Assert.True(table.IsSkipped(Worker(0), Now));
-        Assert.False(table.IsSkipped(Worker(0), Now + WorkerSpeedTable.FailureHalfLife));
-    }
-
-    [Fact]
-    public void Join_AfterLeaving_RetainsFailures()
-    {
-        var table = Fleet(3);
-        for (var i = 0; i < 3; i++) table.RecordFailure(Worker(0), Now);
-        table.Leave(Worker(0));
-        table.Join(Worker(0));
-
-        Assert.True(table.IsSkipped(Worker(0), Now + TimeSpan.FromSeconds(1)));
-    }
-
-    [Fact]
-    public void IsSkipped_InAnyHistory_AffectsAtMostOneThirdOfWorkers() =>
-        Gen.Select(Gen.Int[0, 3], Gen.Int[0, 8], Gen.Int[1, 1000]).Array[0, 200].Sample(events =>
+    public void IsThrottled_InAnyHistory_AffectsAtMostOneThirdOfWorkers() =>
+        Gen.Select(Gen.Int[0, 2], Gen.Int[0, 8], Gen.Int[1, 1000]).Array[0, 200].Sample(events =>
         {
             var table = new WorkerSpeedTable();
             var living = new HashSet<Guid>();
@@ -157,13 +124,12 @@ public sealed class WorkerSpeedTableTests
                 now += TimeSpan.FromMilliseconds(amount);
                 if (kind == 0 && living.Add(worker)) table.Join(worker);
                 if (kind == 1 && amount > 900 && living.Remove(worker)) table.Leave(worker);
-                if (kind == 2) table.RecordFailure(worker, now);
-                if (kind == 3)
+                if (kind == 2)
                 {
                     RecordSamples(
                         table, ImageFormat.Webp, [.. Enumerable.Range(0, 9).Select(i => i < number ? amount : 1)]);
                 }
-                Assert.True(living.Count(member => table.IsSkipped(member, now)) <= living.Count / 3);
+                Assert.True(living.Count(member => table.IsThrottled(member, now)) <= living.Count / 3);
             }
         });
 

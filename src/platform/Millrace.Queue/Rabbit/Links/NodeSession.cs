@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Millrace.Core.Retries;
 using RabbitMQ.Client;
 
 namespace Millrace.Queue.Rabbit.Links;
@@ -9,6 +10,7 @@ namespace Millrace.Queue.Rabbit.Links;
 /// </summary>
 internal sealed class NodeSession : IAsyncDisposable
 {
+    private const int ProbesPerTimeout = 5;
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
 
     private readonly TimeProvider _time;
@@ -93,14 +95,19 @@ internal sealed class NodeSession : IAsyncDisposable
         await Task.WhenAll(CloseAsync(_publishing, _time), CloseAsync(_consuming, _time), _probing);
     }
 
+    // The client library needs two to four heartbeat timeouts to detect a hung node, which is longer than a conversion
+    // waits. The probe is a request that the node can answer without its disk, its peers or a queue leader.
     private async Task ProbeAsync()
     {
         try
         {
             var channel = await OpenChannelAsync(Ended);
             channel.ContinuationTimeout = Timeout.InfiniteTimeSpan;
-            await LivenessProbe.WaitForHangAsync(
-                () => channel.BasicQosAsync(0, 0, global: false, Ended), _options.Heartbeat, _time, Ended);
+            while (await PeerTimeout.TryWaitAsync(
+                channel.BasicQosAsync(0, 0, global: false, Ended), _options.Heartbeat, _time, Ended))
+            {
+                await Task.Delay(_options.Heartbeat / ProbesPerTimeout, _time, Ended);
+            }
             await MarkLostAsync($"the node did not respond for {_options.Heartbeat.TotalSeconds:0} seconds");
         }
         catch (Exception exception) when (BrokerNode.IsExpected(exception))

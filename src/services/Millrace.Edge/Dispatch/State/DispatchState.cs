@@ -8,32 +8,42 @@ namespace Millrace.Edge.Dispatch.State;
 /// The immutable state machine of one conversion at its edge, which decides which worker processes the conversion. Each
 /// method handles one event and returns the new state and its effects. A worker claims the conversion by fetching the
 /// source. At most one worker holds a claim, or two while the conversion is hedged. After the conversion has ended,
-/// events only update the claims.
+/// events only update the claims. Times are measured from the start of the conversion.
 /// </summary>
-public readonly record struct DispatchState
+internal readonly record struct DispatchState
 {
     /// <summary>The maximum number of attempts. Hedges and replacements of lost tickets are not attempts.</summary>
     public const int AttemptsMax = 3;
 
-    /// <summary>The attempt number of the latest ticket, starting at 1, or 0 before <see cref="Begin"/>.</summary>
+    private static readonly TimeSpan Never = TimeSpan.MaxValue;
+    private static readonly TimeSpan ResponseReserveMax = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan UnhealthyRecheck = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan DeferralMax = TimeSpan.FromSeconds(1);
+
+    private readonly DispatchTimeouts _timeouts;
+
+    /// <summary>Creates the state before <see cref="Begin"/>.</summary>
+    /// <param name="remaining">The client's timeout, of which a part is reserved for sending the response.</param>
+    public DispatchState(DispatchTimeouts timeouts, TimeSpan remaining)
+    {
+        _timeouts = timeouts;
+        Deadline = remaining - Min(remaining / 10, ResponseReserveMax);
+        (CheckAt, WaitEndsAt, HedgeAt, ForgetAt) = (timeouts.HedgeMin, Never, Never, Never);
+    }
+
+    /// <summary>The attempt number of the latest ticket, starting at 1.</summary>
     public int Attempt { get; private init; }
 
     /// <summary>The number of crashes attributed to the image that this edge knows about.</summary>
     public int Strikes { get; private init; }
 
-    /// <summary>Whether a hedge ticket has been sent.</summary>
+    /// <summary>Whether a hedge or a repeat has been sent.</summary>
     public bool IsHedged { get; private init; }
-
-    /// <summary>Whether the queue has stored the latest ticket.</summary>
-    public bool IsStored { get; private init; }
 
     /// <summary>Whether the client has received a response or disconnected.</summary>
     public bool HasEnded { get; private init; }
 
-    /// <summary>
-    /// The number of crash records being written to the poison ledger. No worker can fetch the image until the writes
-    /// finish.
-    /// </summary>
+    /// <summary>The number of strikes being written to the ledger. No worker can fetch the image meanwhile.</summary>
     public int PendingStrikes { get; private init; }
 
     /// <summary>The first claim, or null if no worker holds a claim.</summary>
@@ -42,111 +52,155 @@ public readonly record struct DispatchState
     /// <summary>The second claim, or null unless the conversion is hedged.</summary>
     public Claim? Second { get; private init; }
 
-    /// <summary>Whether the hedge ticket only replaces a delayed ticket, and so grants no second claim.</summary>
+    /// <summary>The number of granted fetches that are still reading the source image.</summary>
+    public int Readers { get; private init; }
+
+    public bool IsUnclaimed => First is null;
+
+    /// <summary>Whether workers no longer need to reach the conversion.</summary>
+    public bool IsOver => IsForgotten || (HasEnded && IsUnclaimed && PendingStrikes == 0);
+
+    /// <summary>Whether the image is safe to decode, or null while a worker may still show that.</summary>
+    public FirstSightOutcome? Sight => HasOutcome || IsOver ? Evidence : null;
+
+    /// <summary>When <see cref="Tick"/> is due, or <see cref="TimeSpan.MaxValue"/>. Early ticks are harmless.</summary>
+    public TimeSpan NextTick => IsOver ? Never
+        : HasEnded ? ForgetAt
+        : Min(Deadline, IsIdle ? Min(CheckAt, WaitEndsAt) : HedgeAt);
+
+    private TimeSpan Deadline { get; }
+
+    // An unclaimed ticket is checked repeatedly, to notice outages and later tickets that overtake it.
+    private TimeSpan CheckAt { get; init; }
+
+    private TimeSpan WaitEndsAt { get; init; }
+
+    private TimeSpan HedgeAt { get; init; }
+
+    private TimeSpan ForgetAt { get; init; }
+
+    private TimeSpan ClaimedAt { get; init; }
+
+    // The worker whose result was invalid. It would probably fail again, so its fetches are deferred.
+    private (Guid Worker, TimeSpan Until) Deferred { get; init; }
+
+    // Whether the queue has stored the latest ticket.
+    private bool IsStored { get; init; }
+
+    // Whether the hedge ticket only replaces a delayed ticket, and so grants no second claim.
     private bool IsRepeated { get; init; }
 
-    /// <summary>
-    /// Whether a worker has dropped a ticket as a duplicate. That ticket may have been the last one: the queue
-    /// redelivers the ticket of a worker that loses its connection, and that worker can then no longer requeue it.
-    /// </summary>
+    // Whether a worker has dropped a ticket as a duplicate. That ticket may have been the last one: the queue
+    // redelivers the ticket of a worker that loses its connection, and that worker can then no longer requeue it.
     private bool HasDroppedTicket { get; init; }
+
+    private bool IsWaitExtended { get; init; }
+
+    private bool IsForgotten { get; init; }
+
+    private bool HasOutcome { get; init; }
+
+    private FirstSightOutcome Evidence { get; init; }
 
     private int Claims { get; init; }
 
-    /// <summary>Whether no worker holds a claim.</summary>
-    public bool IsUnclaimed => First is null && Second is null;
+    private bool IsIdle => !HasEnded && IsUnclaimed && PendingStrikes == 0;
 
-    /// <summary>
-    /// Whether the conversion can be hedged: exactly one worker holds a claim and no hedge has been sent.
-    /// </summary>
-    public bool MayHedge => !HasEnded && !IsHedged && PendingStrikes == 0 && First is not null && Second is null;
+    private bool MayClaimTwice => !IsRepeated && First is { IsHedge: false } && Second is null;
 
-    /// <summary>
-    /// Whether a stored but unclaimed ticket can be duplicated. This requires that no duplicate has been sent yet and
-    /// that the image has no recorded crashes. For an image with crashes, a delay is normal, because the worker waits
-    /// for a quarantine kernel before claiming the ticket.
-    /// </summary>
-    public bool MayRepeat => IsStored && IsIdle && !IsHedged && Strikes == 0;
+    /// <summary>Returns the time until the deadline, at least zero.</summary>
+    public TimeSpan GetRemaining(TimeSpan now) => Max(Deadline - now, TimeSpan.Zero);
 
-    /// <summary>Returns whether the worker claimed the conversion through the hedge ticket.</summary>
-    public bool HoldsHedge(Guid worker) => FindClaim(worker)?.IsHedge ?? false;
-
-    /// <summary>Starts a conversion and enqueues its first ticket.</summary>
-    /// <param name="strikes">The number of earlier crashes attributed to the image.</param>
-    public static DispatchStep Begin(int strikes)
+    /// <summary>Returns the timing of a request that ends now. Any time outside a kernel counts as queued.</summary>
+    /// <param name="reported">The worker's timing. If null, the time since the claim counts as conversion time.</param>
+    public ConversionTiming GetTiming(TimeSpan now, ConversionTiming? reported = null)
     {
-        var state = new DispatchState { Attempt = 1, Strikes = strikes };
-        return new DispatchStep(state) { Enqueue = state.Copy(isHedge: false) };
+        var timing = reported ?? new(default, IsUnclaimed ? TimeSpan.Zero : now - ClaimedAt, Attempts: 0);
+        return timing with { Queued = Max(now - timing.Converted, TimeSpan.Zero) };
     }
 
+    /// <summary>Enqueues the first ticket.</summary>
+    /// <param name="strikes">The number of earlier crashes attributed to the image.</param>
+    public DispatchStep Begin(int strikes) => (this with { Strikes = strikes }).Enqueue(1, TicketCause.First);
+
     /// <summary>Records that the queue has stored a ticket.</summary>
-    public DispatchState Stored(TicketCopy copy) => IsLatest(copy) ? this with { IsStored = true } : this;
+    public DispatchStep Stored(TicketCopy copy, TimeSpan now) =>
+        new((this with { IsStored = IsStored || IsLatest(copy) }).RestartWait(now));
 
     /// <summary>Handles a ticket that was rejected because the queue is full.</summary>
     public DispatchStep Rejected(TicketCopy copy) =>
-        IsLatest(copy) && IsIdle ? End(ConversionFailure.QueueFull) : new DispatchStep(this);
+        IsLatest(copy) && IsIdle ? End(ConversionFailure.QueueFull) : new(this);
 
     /// <summary>Handles a worker's request for the source image.</summary>
-    /// <param name="worker">The instance ID of a worker that has an open session.</param>
     /// <param name="isHedge">Whether the worker leased the hedge ticket.</param>
-    public FetchStep Fetch(Guid worker, bool isHedge)
+    /// <param name="hedgeAt">When the conversion counts as slow, or null if it must not be hedged.</param>
+    public DispatchStep Fetch(Guid worker, bool isHedge, TimeSpan now, TimeSpan? hedgeAt = null)
     {
-        if (HasEnded) return new FetchStep(this, ClaimStatus.Gone, 0);
-        if (PendingStrikes > 0) return new FetchStep(this, ClaimStatus.Later, 0);
-        // A worker that already holds a claim has no use for the other ticket. If it fetches the same ticket again, the
-        // response to its earlier fetch was lost.
-        if (FindClaim(worker) is { } own) return isHedge == own.IsHedge ? Grant(own) : Taken();
-        return First is null || (isHedge && MayClaimTwice) ? Grant(worker, isHedge) : Taken();
+        if (HasEnded) return new(this) { Answer = ClaimStatus.Gone };
+        if (MustWait(worker, now)) return new(this) { Answer = ClaimStatus.Later };
+        if (FindClaim(worker) is { } own) return Renew(own, isHedge);
+        var claim = new Claim(worker, Claims + 1, isHedge);
+        if (!IsUnclaimed) return isHedge && MayClaimTwice ? (this with { Second = claim }).Grant(claim) : Taken();
+
+        // A conversion that waited a long time in the queue still gets the minimum delay with its worker.
+        var due = Max(hedgeAt ?? Never, now + _timeouts.HedgeMin);
+        return (this with { First = claim, ClaimedAt = now, HedgeAt = due }).Grant(claim);
     }
 
+    /// <summary>Records that a granted fetch has finished reading the source image.</summary>
+    public DispatchStep SourceRead() => new(this with { Readers = Readers - 1 });
+
     /// <summary>Records that the worker has passed the image to a kernel.</summary>
-    public DispatchState Started(Guid worker) =>
-        FindClaim(worker) is { } claim ? With(claim with { HasStarted = true }) : this;
+    public DispatchStep Started(Guid worker, StrikeAttempt attempt) =>
+        new(FindClaim(worker) is { } claim ? With(claim with { Started = attempt }) : this);
 
     /// <summary>Releases the claim of a worker that requeues its ticket. Replaces a ticket that may be lost.</summary>
     /// <param name="number">
     /// The claim to release after an interrupted fetch response, or null to release any claim of the worker.
     /// </param>
-    public DispatchStep GaveUp(Guid worker, int? number)
+    public DispatchStep GaveUp(Guid worker, int? number, TimeSpan now)
     {
-        if (FindClaim(worker) is not { } claim || (number ?? claim.Number) != claim.Number) return new(this);
-        var released = Without(worker);
-        return HasDroppedTicket && released.IsIdle ? released.Enqueue(Attempt) : new(released);
+        if (FindClaim(worker) is not { } claim || (number ?? claim.Number) != claim.Number)
+            return new(RestartWait(now));
+        var released = Without(worker).RestartWait(now);
+        return HasDroppedTicket && released.IsIdle ? released.Enqueue(Attempt, TicketCause.NoOutcome) : new(released);
     }
 
     /// <summary>
     /// Handles an outcome from a worker. The first outcome is accepted even if the worker's claim has ended, because
     /// the client is still waiting.
     /// </summary>
-    /// <returns>The new state, and whether the outcome becomes the response to the client.</returns>
-    public (DispatchState State, bool IsTaken) Delivered(Guid worker)
-    {
-        var without = Without(worker);
-        return HasEnded ? (without, false) : (without with { HasEnded = true }, true);
-    }
+    public DispatchStep Delivered(Guid worker, ConversionOutcome outcome) =>
+        new(Without(worker) with { HasEnded = true, HasOutcome = true, Evidence = Judge(outcome) })
+        {
+            IsTaken = !HasEnded,
+            Claim = FindClaim(worker),
+        };
 
     /// <summary>
     /// Handles the loss of a worker's session. If the worker had started the conversion, a crash is recorded against
     /// the image before the conversion is retried.
     /// </summary>
-    public DispatchStep WorkerLost(Guid worker)
+    public DispatchStep WorkerLost(Guid worker) => FindClaim(worker) switch
     {
-        if (FindClaim(worker) is not { } claim) return new DispatchStep(this);
-        var without = Without(worker);
-        return claim.HasStarted
-            ? new DispatchStep(without with { PendingStrikes = PendingStrikes + 1 }) { IsStrike = true }
-            : without.Retry();
-    }
+        null => new(this),
+        { Started: null } => Without(worker).Retry(TicketCause.WorkerLost),
+        { Started: var attempt } =>
+            new(Without(worker) with { PendingStrikes = PendingStrikes + 1, Evidence = FirstSightOutcome.Death })
+            {
+                Strike = attempt,
+            },
+    };
 
-    /// <summary>
-    /// Ends the claim of a worker that returned an invalid outcome, gave up or shut down, and retries the conversion.
-    /// </summary>
+    /// <summary>Ends the claim of a worker that gave up or shut down, and retries the conversion.</summary>
     public DispatchStep Abandoned(Guid worker) =>
-        FindClaim(worker) is null ? new DispatchStep(this) : Without(worker).Retry();
+        FindClaim(worker) is null ? new(this) : Without(worker).Retry(TicketCause.NoOutcome);
 
-    /// <summary>
-    /// Counts a crash against the image, whether or not the crash could be written to the poison ledger.
-    /// </summary>
+    /// <summary>Ends the claim of a worker whose result is invalid, and retries on another worker.</summary>
+    public DispatchStep InvalidResult(Guid worker, TimeSpan now) =>
+        (this with { Deferred = (worker, now + DeferralMax) }).Abandoned(worker);
+
+    /// <summary>Counts a crash against the image, whether or not it could be written to the poison ledger.</summary>
     /// <param name="verdict">The image's current status in the poison ledger.</param>
     public DispatchStep StrikeCounted(PoisonVerdict verdict)
     {
@@ -155,80 +209,94 @@ public readonly record struct DispatchState
         {
             PoisonVerdict.Quarantined when !HasEnded => counted.End(ConversionFailure.Quarantined),
             PoisonVerdict.Held when counted.IsIdle => counted.End(ConversionFailure.WorkerLost),
-            _ => counted.Retry(),
+            _ => counted.Retry(TicketCause.WorkerLost),
         };
     }
 
-    /// <summary>Sends a hedge ticket because the hedge delay has elapsed without a result.</summary>
-    public DispatchStep HedgeDue() => Hedge(MayHedge);
+    /// <summary>Records that the client no longer waits, and limits how long the remaining claims are kept.</summary>
+    public DispatchStep Closed(TimeSpan now) =>
+        new(this with { HasEnded = true, ForgetAt = now + _timeouts.AftermathMax }) { IsTaken = !HasEnded };
 
-    /// <summary>
-    /// Sends a hedge ticket because the stored ticket is delayed: later tickets have been claimed but this one has not.
-    /// The first worker to claim either ticket gets the conversion.
-    /// </summary>
-    public DispatchStep Overtaken() =>
-        MayRepeat ? (this with { IsRepeated = true }).Hedge(mayBe: true) : new DispatchStep(this);
-
-    /// <summary>Fails the conversion if its stored ticket was not claimed within the maximum wait time.</summary>
-    public DispatchStep Unclaimed() =>
-        IsStored && IsIdle ? End(ConversionFailure.QueueDeadline) : new DispatchStep(this);
-
-    /// <summary>Fails the conversion because the client's deadline has passed.</summary>
-    public DispatchStep DeadlinePassed()
+    /// <summary>Handles the timeouts that have expired.</summary>
+    public DispatchStep Tick(TimeSpan now, DispatchConditions region)
     {
-        if (HasEnded) return new DispatchStep(this);
-        var neverStored = !IsStored && IsUnclaimed && PendingStrikes == 0;
-        return End(neverStored ? ConversionFailure.QueueUnavailable : ConversionFailure.QueueDeadline);
+        if (HasEnded) return new(this with { IsForgotten = now >= ForgetAt });
+        if (now >= Deadline)
+            return End(IsIdle && !IsStored ? ConversionFailure.QueueUnavailable : ConversionFailure.QueueDeadline);
+        if (!IsIdle) return now >= HedgeAt ? (this with { HedgeAt = Never }).Hedge(region) : new(this);
+        if (now >= WaitEndsAt) return ExtendWait(now, region);
+        return now >= CheckAt ? (this with { CheckAt = now + _timeouts.HedgeMin }).Repeat(region) : new(this);
     }
 
-    /// <summary>Records that the client has disconnected.</summary>
-    public DispatchState ClientDisconnected() => this with { HasEnded = true };
+    private DispatchStep Hedge(DispatchConditions region) =>
+        region.MayHedge && !IsHedged && !IsUnclaimed && PendingStrikes == 0 ? Duplicate(TicketCause.Slow) : new(this);
 
-    private bool IsIdle => !HasEnded && IsUnclaimed && PendingStrikes == 0;
+    // An image with strikes is expected to be late, because its worker waits for a quarantine kernel before the fetch.
+    private DispatchStep Repeat(DispatchConditions region) => region.MayRepeat && IsStored && !IsHedged && Strikes == 0
+        ? (this with { IsRepeated = true }).Duplicate(TicketCause.Overtaken)
+        : new(this);
 
-    private bool MayClaimTwice => !IsRepeated && First is { IsHedge: false } && Second is null;
+    private DispatchStep ExtendWait(TimeSpan now, DispatchConditions region)
+    {
+        if (region.IsCellDown) return new(this with { WaitEndsAt = now + UnhealthyRecheck });
+        if (IsWaitExtended || !(region.LostWorker || region.SawOutage)) return End(ConversionFailure.QueueDeadline);
+
+        // A hung worker holds its tickets for up to three heartbeat intervals of the broker. A hung broker node delays
+        // even healthy cells for two intervals, if their consumers are connected to that node.
+        var extension = region.LostWorker ? _timeouts.QueueTimeout : _timeouts.QueueTimeout / 2;
+        return new(this with { IsWaitExtended = true, WaitEndsAt = now + extension });
+    }
+
+    private DispatchState RestartWait(TimeSpan now) =>
+        IsStored ? this with { WaitEndsAt = now + _timeouts.QueueTimeout, CheckAt = now + _timeouts.HedgeMin } : this;
+
+    // A success that follows a crash does not prove that the image is safe.
+    private FirstSightOutcome Judge(ConversionOutcome outcome)
+    {
+        var isDeath = outcome.Failure?.Kind() is FailureKind.Death or FailureKind.Quarantine
+            || outcome.Failure == ConversionFailure.WorkerLost || outcome.Timing.Attempts > 1;
+        if (isDeath || Evidence == FirstSightOutcome.Death) return FirstSightOutcome.Death;
+        return outcome.Timing.Attempts == 1 ? FirstSightOutcome.Harmless : FirstSightOutcome.Unknown;
+    }
+
+    private bool MustWait(Guid worker, TimeSpan now) =>
+        PendingStrikes > 0 || (worker == Deferred.Worker && now < Deferred.Until);
 
     private bool IsLatest(TicketCopy copy) => !copy.IsHedge && copy.Attempt == Attempt;
 
-    private TicketCopy Copy(bool isHedge) => new(Attempt, Strikes, isHedge);
+    private DispatchStep End(ConversionFailure failure) => new(this with { HasEnded = true }) { End = failure };
 
-    private DispatchStep Hedge(bool mayBe) => mayBe
-        ? new DispatchStep(this with { IsHedged = true }) { Enqueue = Copy(isHedge: true) }
-        : new DispatchStep(this);
+    private DispatchStep Retry(TicketCause cause) => !IsIdle ? new(this)
+        : Attempt >= AttemptsMax ? End(ConversionFailure.WorkerLost)
+        : Enqueue(Attempt + 1, cause);
 
-    private DispatchStep End(ConversionFailure failure) =>
-        new(this with { HasEnded = true }) { End = failure };
+    private DispatchStep Enqueue(int attempt, TicketCause cause) =>
+        new(this with { Attempt = attempt, IsStored = false, HasDroppedTicket = false, WaitEndsAt = Never })
+        {
+            Enqueue = new(attempt, Strikes, cause),
+        };
 
-    private DispatchStep Retry()
+    private DispatchStep Duplicate(TicketCause cause) =>
+        new(this with { IsHedged = true }) { Enqueue = new(Attempt, Strikes, cause) };
+
+    private DispatchStep Taken() => new(this with { HasDroppedTicket = true }) { Answer = ClaimStatus.Taken };
+
+    // A worker that already holds a claim has no use for the other ticket. If it fetches the same ticket again, either
+    // the earlier response was lost, or it drops the copy of a ticket that it is already converting.
+    private DispatchStep Renew(Claim own, bool isHedge)
     {
-        if (!IsIdle) return new DispatchStep(this);
-        return Attempt >= AttemptsMax ? End(ConversionFailure.WorkerLost) : Enqueue(Attempt + 1);
-    }
-
-    private DispatchStep Enqueue(int attempt)
-    {
-        var next = this with { Attempt = attempt, IsStored = false, HasDroppedTicket = false };
-        return new DispatchStep(next) { Enqueue = next.Copy(isHedge: false) };
-    }
-
-    private FetchStep Taken() => new(this with { HasDroppedTicket = true }, ClaimStatus.Taken, 0);
-
-    private FetchStep Grant(Claim own)
-    {
+        if (isHedge != own.IsHedge) return Taken();
         var renewed = own with { Number = Claims + 1 };
-        // A worker drops the copy of a ticket that it is already converting.
-        var next = With(renewed) with { HasDroppedTicket = HasDroppedTicket || own.HasStarted };
-        return new FetchStep(next with { Claims = renewed.Number }, ClaimStatus.Granted, renewed.Number);
+        return (With(renewed) with { HasDroppedTicket = HasDroppedTicket || own.Started is not null }).Grant(renewed);
     }
 
-    private FetchStep Grant(Guid worker, bool isHedge)
-    {
-        var claim = new Claim(worker, Claims + 1, isHedge, HasStarted: false);
-        var claimed = First is null ? this with { First = claim } : this with { Second = claim };
-        // A ticket that was fetched must have been stored, even if the queue has not confirmed it yet.
-        return new FetchStep(
-            claimed with { Claims = claim.Number, IsStored = true }, ClaimStatus.Granted, claim.Number);
-    }
+    // A ticket that was fetched must have been stored, even if the queue has not confirmed it yet.
+    private DispatchStep Grant(Claim claim) =>
+        new(this with { Claims = claim.Number, IsStored = true, Readers = Readers + 1 })
+        {
+            Answer = ClaimStatus.Granted,
+            Claim = claim,
+        };
 
     private Claim? FindClaim(Guid worker) =>
         First?.Worker == worker ? First : Second?.Worker == worker ? Second : null;
@@ -241,4 +309,8 @@ public readonly record struct DispatchState
         if (First?.Worker == worker) return this with { First = Second, Second = null };
         return Second?.Worker == worker ? this with { Second = null } : this;
     }
+
+    private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
+
+    private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
 }

@@ -10,15 +10,11 @@ public sealed class RetryBudget(double share, double max, double saved = 0)
 {
     private double _saved = saved;
 
+    public bool HasCredit => share > 0 && _saved >= 1;
+
     /// <summary>Adds the credit for one request.</summary>
     public void Earn() => _saved = Math.Min(max, _saved + share);
 
-    /// <summary>Takes one retry from the budget.</summary>
-    /// <returns>False if the budget is exhausted.</returns>
-    public bool TryTake()
-    {
-        if (share <= 0 || _saved < 1) return false;
-        _saved--;
-        return true;
-    }
+    /// <summary>Deducts one retry. Concurrent retries can leave a debt, which later requests pay off.</summary>
+    public void Spend() => _saved--;
 }

@@ -2,7 +2,7 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Dispatch.State;
 
-/// <summary>The speed and failure statistics of one worker in a <see cref="WorkerSpeedTable"/>.</summary>
+/// <summary>The speed of one worker in a <see cref="WorkerSpeedTable"/>.</summary>
 internal sealed class WorkerSpeed
 {
     /// <summary>
@@ -15,56 +15,35 @@ internal sealed class WorkerSpeed
     private const int SmoothingDivisor = 64;
 
     /// <summary>
-    /// The divisor while the worker is skipped. It then yields one sample per recheck, and would otherwise stay skipped
-    /// for minutes after it has recovered.
+    /// The divisor while the worker is throttled. It then yields few samples, and would otherwise stay throttled long
+    /// after it has recovered.
     /// </summary>
-    private const int SkippedDivisor = 8;
+    private const int ThrottledDivisor = 8;
 
     // The means are logarithmic, so an image that takes ten times as long has no more influence than one that takes a
     // tenth of the time.
     private readonly Dictionary<ImageFormat, (double Mean, int Count)> _formats = [];
-    private double _failures;
-    private TimeSpan _failedAt;
 
-    public bool IsConnected { get; set; } = true;
-
-    public bool IsSkipped { get; set; }
-
-    public TimeSpan AdmittedAt { get; set; }
-
-    /// <summary>The number of failures, with older failures weighted less, as of the last update.</summary>
-    public double Failures { get; private set; }
+    public bool IsThrottled { get; set; }
 
     public double? Ratio { get; private set; }
-
-    public bool IsSlow => Ratio > WorkerSpeedTable.SlowAbove;
 
     /// <summary>Records the logarithm of a conversion's time relative to the fleet's recent times.</summary>
     public void RecordSample(ImageFormat format, double logRatio)
     {
         var (mean, count) = _formats.GetValueOrDefault(format);
-        var over = Math.Min(count + 1, IsSkipped ? SkippedDivisor : SmoothingDivisor);
+        var over = Math.Min(count + 1, IsThrottled ? ThrottledDivisor : SmoothingDivisor);
         _formats[format] = (mean + ((logRatio - mean) / over), count + 1);
-    }
-
-    public void RecordFailure(TimeSpan now)
-    {
-        _failures = GetDecayedFailures(now) + 1;
-        _failedAt = now;
     }
 
     /// <summary>Returns the worker's geometric mean for a format, or null if there are too few samples.</summary>
     public double? GetMean(ImageFormat format) =>
         _formats.TryGetValue(format, out var known) && known.Count >= MinSamples ? Math.Exp(known.Mean) : null;
 
-    public void Compute(Dictionary<ImageFormat, double?> medians, TimeSpan now)
+    public void Compute(Dictionary<ImageFormat, double?> medians)
     {
-        Failures = GetDecayedFailures(now);
         var logs = medians.Where(median => median.Value > 0 && GetMean(median.Key) > 0)
             .Select(median => Math.Log(GetMean(median.Key)!.Value / median.Value!.Value)).ToArray();
         Ratio = logs.Length == 0 ? null : Math.Exp(logs.Average());
     }
-
-    private double GetDecayedFailures(TimeSpan now) =>
-        _failures * Math.Pow(0.5, (now - _failedAt) / WorkerSpeedTable.FailureHalfLife);
 }

@@ -1,4 +1,4 @@
-namespace Millrace.Core.WorkerProtocol;
+namespace Millrace.Core.Retries;
 
 /// <summary>
 /// A timeout that counts only the time in which this process could have received a peer's response. The timeout passes
@@ -16,21 +16,26 @@ public sealed class PeerTimeout : IDisposable
     private readonly TimeSpan _step;
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
+    private readonly CancellationTokenRegistration _link;
     private TimeSpan _elapsed;
     private TimeSpan _recentDelay;
     private long _stepStart;
     private bool _isDisposed;
 
     /// <summary>Starts the timeout.</summary>
-    public PeerTimeout(TimeSpan limit, TimeProvider time)
+    /// <param name="linked">Also cancels <see cref="Token"/>.</param>
+    public PeerTimeout(TimeSpan limit, TimeProvider time, CancellationToken linked = default)
     {
+        _link = linked.UnsafeRegister(static source => ((CancellationTokenSource)source!).Cancel(), _expired);
         (_limit, _time, _stepStart) = (limit, time, time.GetTimestamp());
         _step = limit / StepsMin < StepMax ? limit / StepsMin : StepMax;
         lock (_lock) _timer = time.CreateTimer(QueueStep, this, _step, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Canceled when the timeout expires.</summary>
+    /// <summary>Canceled when the timeout expires or the linked token is canceled.</summary>
     public CancellationToken Token => _expired.Token;
+
+    public bool HasExpired { get; private set; }
 
     /// <summary>The time that has been counted since the latest start, to within one step.</summary>
     public TimeSpan Elapsed
@@ -50,6 +55,23 @@ public sealed class PeerTimeout : IDisposable
         }
     }
 
+    /// <summary>Waits for a response. Starts no timer if the response has already arrived.</summary>
+    /// <returns>False if the timeout expired first.</returns>
+    public static async Task<bool> TryWaitAsync(
+        Task response, TimeSpan limit, TimeProvider time, CancellationToken cancellationToken = default)
+    {
+        using var timeout = response.IsCompleted ? null : new PeerTimeout(limit, time, cancellationToken);
+        try
+        {
+            await response.WaitAsync(timeout?.Token ?? default);
+            return true;
+        }
+        catch (OperationCanceledException) when (timeout is { HasExpired: true })
+        {
+            return false;
+        }
+    }
+
     /// <summary>Starts counting from zero. Does not revoke an expiration.</summary>
     public void Restart()
     {
@@ -61,6 +83,7 @@ public sealed class PeerTimeout : IDisposable
     {
         lock (_lock) _isDisposed = true;
         _timer.Dispose();
+        _link.Unregister();
     }
 
     // Timers have priority in the thread pool. A step waits behind the queued work, as the peer's response does.
@@ -77,8 +100,9 @@ public sealed class PeerTimeout : IDisposable
             _recentDelay = TimeSpan.FromTicks(Math.Clamp(delay.Ticks, 0, _limit.Ticks));
             _stepStart = _time.GetTimestamp();
             _elapsed += _step;
-            if (_elapsed < _limit) _timer.Change(_step, Timeout.InfiniteTimeSpan);
-            else _ = _expired.CancelAsync();
+            HasExpired = _elapsed >= _limit;
+            if (HasExpired) _ = _expired.CancelAsync();
+            else _timer.Change(_step, Timeout.InfiniteTimeSpan);
         }
     }
 

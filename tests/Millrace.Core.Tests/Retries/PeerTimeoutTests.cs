@@ -1,7 +1,7 @@
 using System.Threading.Channels;
-using Millrace.Core.WorkerProtocol;
+using Millrace.Core.Retries;
 
-namespace Millrace.Core.Tests.WorkerProtocol;
+namespace Millrace.Core.Tests.Retries;
 
 public sealed class PeerTimeoutTests : IDisposable
 {
@@ -15,6 +15,8 @@ public sealed class PeerTimeoutTests : IDisposable
         _timeout = new PeerTimeout(Limit, _clock);
         _timeout.Token.Register(_clock.Dispose);
     }
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(0)]
@@ -55,6 +57,35 @@ public sealed class PeerTimeoutTests : IDisposable
         await _clock.RunAsync(Limit * 0.75, TimeSpan.FromMilliseconds(delayMs));
 
         Assert.Equal(expected, _timeout.WasStalled);
+    }
+
+    [Fact]
+    public async Task TryWait_WithoutResponse_ReturnsFalseAfterRunningForLimit()
+    {
+        using var clock = new ManualTimer();
+        var waiting = PeerTimeout.TryWaitAsync(new TaskCompletionSource().Task, Limit, clock, Cancel);
+
+        Assert.Equal(Limit, await clock.RunAsync(2 * Limit, delay: TimeSpan.FromMinutes(1)));
+        Assert.False(await waiting);
+    }
+
+    [Fact]
+    public async Task TryWait_BeforeLimit_PassesOnResponseFailureAndCancellation()
+    {
+        using var clock = new ManualTimer();
+        using var stop = new CancellationTokenSource();
+        TaskCompletionSource response = new(), failure = new(), silence = new();
+        var waiting = Array.ConvertAll(
+            [response, failure, silence], each => PeerTimeout.TryWaitAsync(each.Task, Limit, clock, stop.Token));
+
+        response.SetResult();
+        failure.SetException(new IOException());
+        await stop.CancelAsync();
+
+        Assert.True(await waiting[0]);
+        await Assert.ThrowsAsync<IOException>(() => waiting[1]);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => waiting[2].WaitAsync(TimeSpan.FromMinutes(1), TimeProvider.System, Cancel));
     }
 
     public void Dispose()
