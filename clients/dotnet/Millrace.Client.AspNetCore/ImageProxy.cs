@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -46,8 +47,7 @@ internal sealed partial class ImageProxy(HttpClient http, Uri server, ILogger<Im
             using var request = CreateRequest(context.Request);
             using var result = await http.SendAsync(
                 request, HttpCompletionOption.ResponseHeadersRead, context.RequestAborted);
-            if ((int)result.StatusCode is StatusCodes.Status200OK or StatusCodes.Status304NotModified)
-                await CopyAsync(result, context, privateCaching);
+            if (IsImage(result)) await CopyAsync(result, context, privateCaching);
             else await ReportAsync(result, context);
         }
         catch (Exception exception)
@@ -56,6 +56,11 @@ internal sealed partial class ImageProxy(HttpClient http, Uri server, ILogger<Im
             HandleFailure(context, exception);
         }
     }
+
+    // A path such as /docs/ reaches a page of Millrace itself, which must not be served under the site's origin.
+    private static bool IsImage(HttpResponseMessage result) => result.StatusCode == HttpStatusCode.NotModified
+        || (result.StatusCode == HttpStatusCode.OK
+            && result.Content.Headers.ContentType?.MediaType?.StartsWith("image/", StringComparison.Ordinal) == true);
 
     // A shared cache must not store an image that may have been served because of who the visitor is.
     private static string? GetPrivateCaching(HttpContext context)
@@ -104,8 +109,8 @@ internal sealed partial class ImageProxy(HttpClient http, Uri server, ILogger<Im
         var length = await body.ReadAtLeastAsync(
             bytes, bytes.Length, throwOnEndOfStream: false, context.RequestAborted);
         var text = string.Concat(Encoding.UTF8.GetString(bytes, 0, length).Where(letter => !char.IsControl(letter)));
-        LogRejected(log, (int)result.StatusCode, context.Request.Path, text);
-        Fail(context.Response, (int)result.StatusCode);
+        LogRejected(log, (int)result.StatusCode, result.RequestMessage?.RequestUri?.AbsolutePath, text);
+        Fail(context.Response, result.IsSuccessStatusCode ? StatusCodes.Status502BadGateway : (int)result.StatusCode);
         context.Response.Headers.RetryAfter = new StringValues(result.Headers.RetryAfter?.ToString());
     }
 
@@ -129,8 +134,8 @@ internal sealed partial class ImageProxy(HttpClient http, Uri server, ILogger<Im
         "Millrace at {Server} is unavailable, so {Path} was not served. Check that it is running. {Reason}")]
     private static partial void LogUnavailable(ILogger log, string server, PathString path, string reason);
 
-    [LoggerMessage(2, LogLevel.Warning, "Millrace responded with {Status} for {Path}: {Reason}")]
-    private static partial void LogRejected(ILogger log, int status, PathString path, string reason);
+    [LoggerMessage(2, LogLevel.Warning, "Millrace responded with {Status} and no image for {Path}: {Reason}")]
+    private static partial void LogRejected(ILogger log, int status, string? path, string reason);
 
     [LoggerMessage(3, LogLevel.Error,
         "Millrace requested {Path} with image commands, which would cause a loop. Exclude its requests from the "

@@ -107,6 +107,11 @@ public sealed record ImageUrl
     public string? CacheBuster { get; init; }
 
     /// <summary>
+    /// An unsigned cache buster, or null. A new value revalidates the source, but cannot force a conversion.
+    /// </summary>
+    public string? SourceStamp { get; init; }
+
+    /// <summary>
     /// Whether presets or default options were applied, so that a change of settings can change the result.
     /// </summary>
     public bool DependsOnSettings { get; init; }

@@ -130,14 +130,16 @@ public sealed class MiddlewareTests : IAsyncLifetime, IDisposable
     public async Task Failures_AreLoggedButNotShownOrCached()
     {
         using var rejected = await SendAsync("/bad.jpg?width=5");
+        using var page = await SendAsync("/external/docs.jpg?width=5");
         await Assert.ThrowsAsync<HttpRequestException>(() => SendAsync("/cut.jpg?width=5"));
         await _millrace.StopAsync(Cancel);
         using var down = await SendAsync("/a.jpg?width=5");
 
         Assert.Equal((HttpStatusCode.BadRequest, HttpStatusCode.BadGateway), (rejected.StatusCode, down.StatusCode));
+        Assert.Equal(HttpStatusCode.BadGateway, page.StatusCode);
         Assert.All([rejected, down], response => Assert.True(response.Headers.CacheControl!.NoStore));
         Assert.Equal("error page", await rejected.Content.ReadAsStringAsync(Cancel));
-        Assert.Contains(_log.All, line => line.Text.Contains("/bad.jpg: internalhost", StringComparison.Ordinal));
+        Assert.Contains(_log.All, line => line.Text.Contains("acme/bad.jpg: internalhost", StringComparison.Ordinal));
         Assert.Contains(
             _log.All, line => line.Level == LogLevel.Error && line.Text.Contains("/a.jpg", StringComparison.Ordinal));
     }
@@ -210,6 +212,9 @@ public sealed class MiddlewareTests : IAsyncLifetime, IDisposable
             case "bad.jpg":
                 response.StatusCode = StatusCodes.Status400BadRequest;
                 await response.WriteAsync("internal\r\nhost");
+                break;
+            case "docs.jpg":
+                response.ContentType = "text/html";
                 break;
             case "cut.jpg":
                 response.ContentLength = 100;

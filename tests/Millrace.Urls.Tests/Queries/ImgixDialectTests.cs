@@ -94,6 +94,7 @@ public sealed class ImgixDialectTests
     [InlineData("w=9&crop=top&ar=1:1&fp-x=0&mark-w=9", "ignored-crop ignored-ar ignored-fp-x ignored-mark-w")]
     [InlineData("w=9&h=9&fit=clamp&auto=format,enhance", "ignored-auto ignored-fit")]
     [InlineData("w=wide&dpr=2&rect=0,0,5,5&trim=auto", "ignored-w ignored-dpr ignored-trim")]
+    [InlineData("w=9&mark=/~text%3Ftxt%3Dhi", "ignored-mark")]
     [InlineData("a%0D%0Ab:%C3%A9=1", "ignored-a--b--")]
     public void Parse_ReportsEachIgnoredParameter(string query, string warnings) =>
         Assert.Equal(warnings.Split(' ', StringSplitOptions.RemoveEmptyEntries).Order(),

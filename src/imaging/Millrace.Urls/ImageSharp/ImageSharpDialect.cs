@@ -52,6 +52,8 @@ public sealed partial class ImageSharpDialect : QueryDialect
         signing.HasOwnKey && !GetCommands(GetOptions(url)).Any();
 
     // Umbraco's cache busters are not signed, so they must not create cache entries.
+    private protected override string? FindStamp(QueryUrl url) => url.Find("v") ?? url.Find("rnd");
+
     private protected override QueryOptions GetOptions(QueryUrl url)
     {
         var options = new QueryOptions();

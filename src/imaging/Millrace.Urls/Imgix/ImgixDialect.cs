@@ -41,7 +41,8 @@ public sealed class ImgixDialect : QueryDialect
         var (transform, layout) = ImgixGeometry.Read(options);
         transform = ImgixEffects.Read(options, transform);
         string? markSource = null;
-        if (options.Peek("mark") is { Length: > 0 })
+        // imgix renders text at the path ~text, which is not a file.
+        if (options.Peek("mark") is { Length: > 0 } named && !named.Contains("~text?", StringComparison.Ordinal))
         {
             var mark = options.ReadText("mark-base") + options.ReadText("mark");
             markSource = PathSource.Resolve(mark, rules.BaseUrl);

@@ -34,6 +34,6 @@ internal sealed record UrlContext(UrlLocation Location, UrlOwner Owner, OwnerDia
         $"{Owner.PathPrefix}{(Location.Tenant is { } tenant ? "/t/" + tenant : "")}{Mounted.Mount.PathPrefix}{target}";
 
     public UrlPart ExplainMissingSignature() => MayLackKeys
-        ? new("signature", "none; add one with 'millrace url sign'")
+        ? new("signature", "none; unless unsigned URLs are allowed, add one with 'millrace url sign'")
         : new("signature", "rejected: the URL has no signature; sign it first", Rejected: true);
 }

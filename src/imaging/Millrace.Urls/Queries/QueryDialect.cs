@@ -50,11 +50,12 @@ public abstract class QueryDialect : IUrlDialect
                 ? "the percent-encoded path of a file, without '..'"
                 : "a path only after you configure a base URL for the dialect");
         }
-        var options = GetOptions(url);
+        var (options, stamp) = (GetOptions(url), FindStamp(url));
         var result = Build(source, options, rules);
         return options.CheckAllowed(rules.MountOptions) is { } error ? new InvalidUrl(error)
-            : result is ParsedImageUrl image ? image with { Url = options.Report(image.Url) }
-            : result;
+            : result is ParsedImageUrl image
+                ? image with { Url = options.Report(image.Url) with { SourceStamp = stamp } }
+                : result;
     }
 
     public ErrorResponse? FormatError(UrlFailure failure) => failure.Kind switch
@@ -85,6 +86,9 @@ public abstract class QueryDialect : IUrlDialect
     private protected abstract QueryOptions GetOptions(QueryUrl url);
 
     private protected abstract UrlParseResult Build(string source, QueryOptions options, ImageUrlRules rules);
+
+    /// <inheritdoc cref="ImageUrl.SourceStamp"/>
+    private protected virtual string? FindStamp(QueryUrl url) => null;
 
     /// <param name="path">The percent-encoded path, without its leading slash.</param>
     private protected virtual string? ResolveSource(string path, string baseUrl) =>

@@ -18,12 +18,13 @@ internal static class CacheKey
 
     public static UInt128 Compute(ImageRequest request)
     {
-        // These properties affect only the response headers and error handling.
+        // These properties affect only the response headers, revalidation and error handling.
         var url = request.Url with
         {
             FileName = null,
             IsAttachment = false,
             ExpiresAt = null,
+            SourceStamp = null,
             FallbackSource = null,
             ErrorRedirect = null,
             DependsOnSettings = false,

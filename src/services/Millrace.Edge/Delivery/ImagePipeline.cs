@@ -129,8 +129,9 @@ internal sealed class ImagePipeline(
     // If the source is no longer an image or may no longer be cached, its cached variants must not be served again.
     private async Task RecordAsync(Attempt attempt, KnownSource? source)
     {
+        var request = attempt.Work.Request;
         if (source is not null && CacheDirectives.Parse(source.Version.CacheControl).IsStorable)
-            cache.Sources.Set(attempt.Work.Request.Source, source, attempt.Lease);
+            cache.Sources.Set(request.Source, source with { Stamp = request.Url.SourceStamp }, attempt.Lease);
         else if (WasCached(attempt) || (IsNormalized(attempt) && cache.Contains(attempt.Lease.Labels)))
             await cache.InvalidateAsync(attempt.Lease.Labels);
     }
@@ -166,8 +167,9 @@ internal sealed class ImagePipeline(
             return null;
         }
         var latest = cache.Sources.Find(request.Source);
-        return new(entry,
-            CacheDecision.Make(entry.Source, entry.Build == results.Build, latest, options.Value, time.GetUtcNow()));
+        var decision =
+            CacheDecision.Make(entry.Source, entry.Build == results.Build, latest, options.Value, time.GetUtcNow());
+        return new(entry, decision.ForStamp(request.Url.SourceStamp, latest));
     }
 
     private ImageResult.Ready? TryServe(ImageRequest request, Cached cached)

@@ -131,8 +131,11 @@ internal sealed partial class WatermarkResolver(
             when old is not null
                 && Freshness.Evaluate(old.Version, caching.Value, time.GetUtcNow()).AllowsStaleIfError =>
             new(old with { CheckedAt = time.GetTimestamp() }, null),
-        _ => new(null, ((SourceFetchResult.Failed)result).Problem),
+        _ => new(null, NameWatermark(((SourceFetchResult.Failed)result).Problem)),
     };
+
+    private static Problem NameWatermark(Problem problem) =>
+        problem with { Detail = "The watermark could not be loaded. " + problem.Detail };
 
     private readonly record struct Outcome(CachedWatermark? Watermark, Problem? Problem);
 

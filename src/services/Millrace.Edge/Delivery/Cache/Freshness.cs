@@ -78,4 +78,10 @@ internal readonly record struct CacheDecision(
         };
         return new(action, source, isCurrent, freshness.AllowsStaleIfError);
     }
+
+    /// <summary>Requires a revalidation, unless the source was last checked for this stamp or is down.</summary>
+    public CacheDecision ForStamp(string? stamp, KnownSource? latest) =>
+        stamp is null || latest is { IsUnavailable: true } || (IsCurrent && latest?.Stamp == stamp)
+            ? this
+            : this with { Action = CacheAction.Revalidate };
 }

@@ -23,7 +23,7 @@ internal sealed class KnownSources(PurgeLog purges)
     public void Set(SourceRequest request, KnownSource source, CacheLease lease)
     {
         var bytes = RecordBytes + (sizeof(char) * (request.Source.Length + (source.Version.Tag?.Length ?? 0)
-            + (source.Version.CacheControl?.Length ?? 0)));
+            + (source.Version.CacheControl?.Length ?? 0) + (source.Stamp?.Length ?? 0)));
         // The record is shared by variants with different tags, so a purge by any tag must remove it.
         var labels = lease.Labels with { Tags = [CacheLabels.AnyTag] };
         purges.TryCommit(lease, () => _index.Set(GetKey(request), source, labels, bytes));
@@ -44,6 +44,9 @@ internal sealed record KnownSource(SourceVersion Version, byte[] Hash, ImageHead
 {
     /// <summary>Whether the last attempt to revalidate the source failed.</summary>
     [JsonIgnore] public bool IsUnavailable { get; init; }
+
+    /// <summary>The <see cref="Urls.ImageUrl.SourceStamp"/> of the request that caused the last check.</summary>
+    [JsonIgnore] public string? Stamp { get; init; }
 
     public bool HasSameContent(KnownSource other) => Hash.AsSpan().SequenceEqual(other.Hash);
 }
