@@ -12,7 +12,8 @@ public sealed class RouteTests
     [InlineData("jpeg", "crop=1,1,900,900&sharpen=1&padding=3&rotate=90&format=webp", "fast", "none")]
     [InlineData("webp", "width=300&height=300&fit=cover&gravity=smart", "fast", "none")]
     [InlineData("jpeg", "width=300&format=png", "fast_scaler", "output_format")]
-    [InlineData("jpeg", "width=300&effort=9", "fast_scaler", "encoder_option")]
+    [InlineData("jpeg", "width=300&effort=9", "fast", "none")]
+    [InlineData("jpeg", "width=300&trellis=true", "fast_scaler", "encoder_option")]
     [InlineData("jpeg", "width=3000&enlarge=true&height=100", "fast", "none")]
     [InlineData("jpeg", "width=2100&enlarge=true", "fast_encoder", "not_reduced")]
     [InlineData("jpeg", "width=4000&enlarge=true", "general", "not_reduced")]
@@ -44,6 +45,23 @@ public sealed class RouteTests
             new(RouteReason.SourceFile, RouteReason.Transparency),
             Route.Choose(
                 transform, facts with { Rejection = RouteReason.SourceFile, Result = new(81) { HasAlpha = true } }));
+    }
+
+    [Theory]
+    [InlineData(0, false, false, true)]
+    [InlineData(1, false, false, false)]
+    [InlineData(1, false, true, true)]
+    [InlineData(1, true, false, true)]
+    public void Choose_LeavesAPhotoWithMoreEffortToLibvips_IfLibaomIsUntuned(
+        int effort, bool hasTuning, bool isGraphic, bool encodesPlanes)
+    {
+        var facts = new RouteFacts(new(ImageFormat.Png, 90, 90), ImageFormat.Avif)
+        {
+            HasAvifTuning = hasTuning,
+            IsGraphic = isGraphic,
+        };
+
+        Assert.Equal(encodesPlanes, Route.Choose(new() { Effort = effort }, facts).EncodesPlanes);
     }
 
     [Fact]

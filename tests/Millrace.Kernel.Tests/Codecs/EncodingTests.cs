@@ -66,6 +66,16 @@ public sealed class EncodingTests(Kernels kernels)
     }
 
     [Fact]
+    public async Task Effort_AboveTheDefault_GivesASmallerJpegWithTheSamePixels()
+    {
+        var usual = await kernels.ConvertAsync(Photo, "width=800&format=jpeg");
+        var slow = await kernels.ConvertAsync(Photo, "width=800&format=jpeg&effort=9");
+
+        Assert.InRange(slow.Bytes.Length, 1, usual.Bytes.Length - 1);
+        Assert.Equal(0, Raster.From(slow.Bytes).Error(Raster.From(usual.Bytes)));
+    }
+
+    [Fact]
     public async Task Effort_ForGif_IsAccepted()
     {
         var fast = await kernels.RasterAsync(Photo, "width=100&effort=0&format=gif");

@@ -46,9 +46,9 @@ public sealed class ProgressiveTests(Kernels kernels)
     [Theory]
     [InlineData("effort=0")]
     [InlineData("effort=3")]
-    [InlineData("effort=9")]
-    [InlineData("effort=9&quality=100")]
-    [InlineData("effort=9&grayscale=true")]
+    [InlineData("effort=9&trellis=true")]
+    [InlineData("effort=9&trellis=true&quality=100")]
+    [InlineData("effort=9&trellis=true&grayscale=true")]
     public async Task Rewrite_WithKernelOutput_PreservesPixels(string how)
     {
         var written = await kernels.ConvertAsync(Photo, "width=333&progressive=true&format=jpeg&" + how);

@@ -26,6 +26,9 @@ public sealed record RouteFacts(ImageHeader Source, ImageFormat Format)
     /// <summary>Whether libaom is available.</summary>
     public bool HasAvifEncoder { get; init; } = true;
 
+    /// <summary>Whether the installed libaom has the tuning for still images.</summary>
+    public bool HasAvifTuning { get; init; } = true;
+
     /// <summary>The highest quality that the installed libaom encodes well.</summary>
     public int AvifQualityMax { get; init; } = 100;
 }

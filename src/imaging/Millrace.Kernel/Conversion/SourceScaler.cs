@@ -39,6 +39,7 @@ internal sealed class SourceScaler(
         Frames = Math.Min(header.Frames, transform.GetMaxOutputFrames(header.Format)),
         HasDecoder = OptionalCodecs.Accelerators.Any(codec => !codec.IsEncoder && codec.Format == header.Format),
         HasAvifEncoder = OptionalCodecs.IsWorking(OptionalCodec.FastAvifOutput),
+        HasAvifTuning = AomEncoder.HasTuning,
         AvifQualityMax = AomEncoder.QualityMax,
     };
 

@@ -55,8 +55,11 @@ internal static unsafe class AomEncoder
         SystemLibrary.CheckVersion(Version, new(3, 3), new(4, 0));
     }
 
+    /// <summary>Whether the installed version has the tuning for still images.</summary>
+    public static bool HasTuning => Version >= ImageTuningSince;
+
     /// <summary>The highest quality that the installed version encodes well.</summary>
-    public static int QualityMax => (Version >= ImageTuningSince ? TunedLevels : UntunedLevels)[^1].Quality;
+    public static int QualityMax => (HasTuning ? TunedLevels : UntunedLevels)[^1].Quality;
 
     /// <summary>Returns the AV1 data, or null if the library fails.</summary>
     /// <param name="isGraphic">Whether the image consists of text and flat colors.</param>
@@ -90,8 +93,7 @@ internal static unsafe class AomEncoder
             ("transfer-characteristics", AvifWriter.Transfer), ("matrix-coefficients", AvifWriter.Matrix),
             .. isGraphic ? [("tune-content", "screen"), ("enable-palette", 1)] : Array.Empty<(string, object)>(),
         ];
-        if (Version >= ImageTuningSince)
-            return [("tune", "iq"), .. common, ("cq-level", GetLevel(TunedLevels, quality))];
+        if (HasTuning) return [("tune", "iq"), .. common, ("cq-level", GetLevel(TunedLevels, quality))];
         // Steep matrices save bytes at a low quality. At a higher one, they only add blocks and blur.
         var flatness = Math.Clamp((quality - 30) / 5, 0, 4);
         return

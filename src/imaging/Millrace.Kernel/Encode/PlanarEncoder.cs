@@ -38,17 +38,23 @@ internal static class PlanarEncoder
             : planes.Sampling < sampling && !planes.IsGray ? planes.Subsample()
             : null;
         var (image, effort) = (converted ?? picture.Planes!, transform.Effort ?? facts.Format.Encoder().Effort!.Value);
-        var isOptimised = EncodingDefaults.JpegCoding(effort) == JpegCoding.Optimised;
         return facts.Format switch
         {
-            ImageFormat.Jpeg => (
-                JpegNotices.Add(PlanesEncoder.Encode(image, quality, isOptimised, transform.Progressive), notices),
-                RouteReason.None),
+            ImageFormat.Jpeg =>
+                (JpegNotices.Add(EncodeJpeg(image, transform, quality, effort), notices), RouteReason.None),
             ImageFormat.Webp => FromWebp(WebpWriter.Write(image, quality, notices)),
             _ => AomEncoder.Encode(image, quality, effort, facts.IsGraphic) is { } data
                 ? (AvifWriter.Write(data, image, notices), RouteReason.None)
                 : (null, RouteReason.MissingLibrary),
         };
+    }
+
+    // The highest efforts add progressive coding. The trellis search of libvips needs more bytes at an equal score.
+    private static byte[] EncodeJpeg(PlanarImage image, Transform transform, int quality, int effort)
+    {
+        var coding = EncodingDefaults.JpegCoding(effort);
+        return PlanesEncoder.Encode(
+            image, quality, coding != JpegCoding.Plain, transform.Progressive || coding == JpegCoding.Trellis);
     }
 
     private static (byte[]? File, RouteReason Reason) FromWebp(byte[]? file) =>
