@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text;
 using Millrace.Core.Originals;
 using Millrace.WebConsole.Api;
+using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Originals;
 
@@ -43,9 +44,8 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
     public async Task<OriginalDto> CopyAsync(string source, string path) => await _requests.PostAsync<OriginalDto>(
         "copy", new { source, path = (await FindAsync(path))?.Path ?? OriginalPath.Normalize(path) });
 
-    /// <summary>Gives originals and folders new paths. No original is replaced.</summary>
-    /// <returns>The number of moved originals, and the paths of those whose destination exists.</returns>
-    public async Task<(int Moved, IReadOnlyList<string> Skipped)> MoveAsync(IEnumerable<(string From, string To)> moves)
+    /// <summary>Gives originals and folders new paths. A path in use fails only after the other moves.</summary>
+    public async Task MoveAsync(IEnumerable<(string From, string To)> moves)
     {
         List<(string From, string To)> files = [];
         foreach (var (from, to) in moves.Where(move => move.From != move.To))
@@ -68,7 +68,7 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
             var target = existing[file.To].FirstOrDefault(path => path != file.From) ?? file.To;
             if (!await TryMoveAsync(file.From, target)) skipped.Add(file.From);
         });
-        return (files.Count - skipped.Count, [.. skipped.Order(StringComparer.Ordinal)]);
+        if (!skipped.IsEmpty) throw CreateInUseError(files.Count - skipped.Count, skipped);
     }
 
     public Task DeleteAsync(IEnumerable<string> paths) => _requests.ForEachAsync([.. paths], async path =>
@@ -81,6 +81,12 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
         for (var hasMore = true; hasMore;)
             hasMore = (await _requests.PostAsync<OriginalDeletionDto>("delete-prefix", new { prefix = path })).More;
     });
+
+    private static ApiException CreateInUseError(int moved, IEnumerable<string> skipped) => new(
+        412, null,
+        (moved > 0 ? $"Moved {Format.Count(moved, "original")}. " : "")
+        + $"Did not move {Format.Abbreviate([.. skipped.Order(StringComparer.Ordinal)])}, because the new name is in "
+        + "use. Rename or delete the other image.");
 
     private async Task<bool> TryMoveAsync(string from, string path)
     {

@@ -8,8 +8,6 @@ namespace Millrace.WebConsole.Originals;
 /// <summary>The base class of the pages that delete or restore originals.</summary>
 public abstract class LibraryComponent : ConsoleComponent
 {
-    private const int NamedPathsMax = 3;
-
     [Inject] private protected UndoState Undo { get; set; } = null!;
 
     [Inject] private protected LibraryHistory History { get; set; } = null!;
@@ -53,10 +51,7 @@ public abstract class LibraryComponent : ConsoleComponent
     }
 
     protected static string DescribeSkipped(IReadOnlyList<SkippedEntry> entries) =>
-        Abbreviate([.. entries.Select(entry => entry.Path!)]);
-
-    protected static string Abbreviate(IReadOnlyList<string> names) => string.Join(", ", names.Take(NamedPathsMax))
-        + (names.Count > NamedPathsMax ? $" and {Format.Count(names.Count - NamedPathsMax)} more" : "");
+        Format.Abbreviate([.. entries.Select(entry => entry.Path!)]);
 
     // The period of the deletion is read from the trash, because the console's clock can differ from the edge's.
     private async Task DeleteWithUndoAsync(string subject, IReadOnlyList<string> paths)

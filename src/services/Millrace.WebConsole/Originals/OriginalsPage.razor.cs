@@ -59,7 +59,7 @@ public sealed partial class OriginalsPage
         if (await PromptAsync("Rename", MoveWarning, "Name", GetName(path).TrimEnd('/')) is not { Length: > 0 } name)
             return;
         var renamed = GetParent(path) + (IsFolder(path) ? ToFolder(name) : name);
-        await MoveAndReportAsync([(path, renamed)], $"Renamed to {renamed}.");
+        await ChangeAsync(() => Library.MoveAsync([(path, renamed)]), $"Renamed to {renamed}.");
     }
 
     private async Task MoveAsync(IReadOnlyList<string> paths)
@@ -68,16 +68,9 @@ public sealed partial class OriginalsPage
             $"Move {Describe(paths)}",
             new DialogParameters<MoveDialog> { { d => d.Paths, paths }, { d => d.Start, Folder } });
         if (await GetAnswerAsync(dialog) is not string target) return;
-        await MoveAndReportAsync(paths.Select(path => (path, target + GetName(path))), $"Moved {Describe(paths)}.");
+        await ChangeAsync(
+            () => Library.MoveAsync(paths.Select(path => (path, target + GetName(path)))), $"Moved {Describe(paths)}.");
     }
-
-    private Task MoveAndReportAsync(IEnumerable<(string, string)> moves, string success) => ChangeAsync(async () =>
-    {
-        var (moved, skipped) = await Library.MoveAsync(moves);
-        var failure = (moved > 0 ? $"Moved {Format.Count(moved, "original")}. " : "")
-            + $"Did not move {Abbreviate(skipped)}, because the new name is in use. Rename or delete the other image.";
-        Snackbar.Add(skipped.Count == 0 ? success : failure, skipped.Count == 0 ? Severity.Success : Severity.Error);
-    });
 
     private async Task DeleteAsync(IReadOnlyList<string> paths)
     {
@@ -99,7 +92,7 @@ public sealed partial class OriginalsPage
         {
             (false, 1) => names.First(),
             (false, var count) => Format.Count(count, "original"),
-            (true, var count) => $"the {(count == 1 ? "folder" : "folders")} {Abbreviate([.. names])}",
+            (true, var count) => $"the {(count == 1 ? "folder" : "folders")} {Format.Abbreviate([.. names])}",
         }));
 
     // A change that fails can still have affected some of the originals.

@@ -51,4 +51,8 @@ public static class Format
     /// <summary>Formats a quantity of a billing unit, such as <c>bytes-out</c>.</summary>
     public static string Units(long count, string unit) =>
         unit.Contains("bytes", StringComparison.Ordinal) ? Bytes(count) : Count(count);
+
+    /// <summary>Lists the first names, and counts the others.</summary>
+    public static string Abbreviate(IReadOnlyList<string> names, int shown = 3) => string.Join(", ", names.Take(shown))
+        + (names.Count > shown ? $" and {Count(names.Count - shown)} more" : "");
 }
