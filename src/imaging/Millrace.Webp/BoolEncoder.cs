@@ -10,12 +10,15 @@ internal sealed class BoolEncoder(int capacity)
     private const int Even = 128;
     private const int WordBits = 32;
 
+    // With the range stored at this bit, the leading zeros of its product are the shift that normalizes it.
+    private const int RangeShift = 24;
+
     private byte[] _bytes = new byte[capacity + sizeof(uint)];
     private int _length;
 
     // The low end of the interval has 8 + _pending significant bits, and a carry above them.
     private ulong _low;
-    private uint _range = 255;
+    private ulong _range = 255UL << RangeShift;
     private int _pending;
 
     /// <summary>Returns the cost of a bit in bits.</summary>
@@ -66,17 +69,18 @@ internal sealed class BoolEncoder(int capacity)
         return _bytes.AsSpan(0, Math.Min(end, _length));
     }
 
-    // The bits are unpredictable, so this code has no branches.
+    // The bits are unpredictable, so this code has no branches. Each decision waits for the range of the previous one,
+    // so the new range is a single product: 1 + (range - 1) × probability / 256 for a 0, and the rest for a 1.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void Encode(uint bit, uint probability, ref ulong low, ref uint range, ref int pending)
+    private static void Encode(uint bit, uint probability, ref ulong low, ref ulong range, ref int pending)
     {
-        var split = 1 + (((range - 1) * probability) >> 8);
         var mask = 0 - bit;
-        var next = (split & ~mask) | ((range - split) & mask);
-        var shift = BitOperations.LeadingZeroCount(next) - 24;
-        low = (low + (split & mask)) << shift;
-        range = next << shift;
-        pending += shift;
+        var share = (probability ^ (mask & 0xFF)) + bit;
+        var product = (range * share) + ((256 - bit - share) << RangeShift);
+        var (next, zeros) = (product >> WordBits, BitOperations.LeadingZeroCount(product));
+        low = (low + (((range >> RangeShift) - next) & mask)) << (zeros - RangeShift);
+        range = next << zeros;
+        pending += zeros - RangeShift;
     }
 
     // Writes the highest 32 bits of the low end, and returns the rest.

@@ -6,14 +6,14 @@ internal static class FirstPartition
     // A higher value would leave the blocks in skin and other slightly textured areas unfiltered.
     private const int FilterSharpness = 0;
 
-    /// <summary>Writes the partition, and returns the probability of each slot of <see cref="TokenTree"/>.</summary>
-    public static byte[] Write(BoolEncoder writer, SegmentMap map, FrameModes frame, ReadOnlySpan<ushort> decisions)
+    /// <param name="probabilities">The result of <see cref="ChooseProbabilities"/>.</param>
+    public static void Write(BoolEncoder writer, SegmentMap map, FrameModes frame, byte[] probabilities)
     {
         // The color space is YCbCr, and decoders must clamp samples.
         writer.WriteInteger(0, 2);
         var segmentProbabilities = WriteSegments(writer, map);
         WriteFilterAndQuantizers(writer, map.Segments);
-        var probabilities = WriteTokenProbabilities(writer, decisions);
+        WriteTokenProbabilities(writer, probabilities);
         var empty = frame.Macroblocks.Count(macroblock => macroblock.IsEmpty);
         var emptyProbability = GetProbability(frame.Macroblocks.Length - empty, empty);
         writer.Write(true);
@@ -28,6 +28,24 @@ internal static class FirstPartition
             if (macroblock.Luma is null)
                 WriteSubblockModes(writer, frame, frame.GetFirstSubblock(at % frame.Columns, at / frame.Columns));
             ModeCoding.WriteChroma(writer, macroblock.Chroma);
+        }
+    }
+
+    /// <summary>Returns the probability of each slot of <see cref="TokenTree"/> in each context.</summary>
+    public static byte[] ChooseProbabilities(ReadOnlySpan<ushort> decisions)
+    {
+        var probabilities = new byte[TokenRecorder.Contexts * TokenTree.SlotsPerContext];
+        var counts = new int[2 * probabilities.Length];
+        foreach (var decision in decisions) counts[decision]++;
+        for (var context = 0; context < TokenRecorder.Contexts; context++)
+        {
+            var first = context * TokenTree.SlotsPerContext;
+            TokenTree.FixedProbabilities.CopyTo(probabilities.AsSpan(first + TokenTree.Nodes));
+            for (var slot = first; slot < first + TokenTree.Nodes; slot++)
+            {
+                probabilities[slot] = ChooseProbability(
+                    (context * TokenTree.Nodes) + slot - first, counts[2 * slot], counts[(2 * slot) + 1]);
+            }
         }
         return probabilities;
     }
@@ -72,35 +90,26 @@ internal static class FirstPartition
         writer.Write(false);
     }
 
-    private static byte[] WriteTokenProbabilities(BoolEncoder writer, ReadOnlySpan<ushort> decisions)
+    private static void WriteTokenProbabilities(BoolEncoder writer, byte[] probabilities)
     {
-        var probabilities = new byte[TokenRecorder.Contexts * TokenTree.SlotsPerContext];
-        var counts = new int[2 * probabilities.Length];
-        foreach (var decision in decisions) counts[decision]++;
-        for (var context = 0; context < TokenRecorder.Contexts; context++)
+        for (var index = 0; index < TokenRecorder.Contexts * TokenTree.Nodes; index++)
         {
-            var first = context * TokenTree.SlotsPerContext;
-            TokenTree.FixedProbabilities.CopyTo(probabilities.AsSpan(first + TokenTree.Nodes));
-            for (var slot = first; slot < first + TokenTree.Nodes; slot++)
-            {
-                probabilities[slot] = WriteTokenProbability(
-                    writer, (context * TokenTree.Nodes) + slot - first, counts[2 * slot], counts[(2 * slot) + 1]);
-            }
+            var (context, node) = Math.DivRem(index, TokenTree.Nodes);
+            var chosen = probabilities[(context * TokenTree.SlotsPerContext) + node];
+            if (writer.Write(chosen != Vp8Tables.TokenProbabilities[index], Vp8Tables.UpdateProbabilities[index]))
+                writer.WriteInteger(chosen, 8);
         }
-        return probabilities;
     }
 
     // Replaces the default probability if that saves more bits than it costs.
-    private static byte WriteTokenProbability(BoolEncoder writer, int index, int zeros, int ones)
+    private static byte ChooseProbability(int index, int zeros, int ones)
     {
         var (initial, update) = (Vp8Tables.TokenProbabilities[index], Vp8Tables.UpdateProbabilities[index]);
         var best = GetProbability(zeros, ones);
         var isUpdated = zeros + ones > 0
             && GetCost(best) + BoolEncoder.GetCost(true, update) + 8
                 < GetCost(initial) + BoolEncoder.GetCost(false, update);
-        if (!writer.Write(isUpdated, update)) return initial;
-        writer.WriteInteger(best, 8);
-        return (byte)best;
+        return isUpdated ? (byte)best : initial;
 
         double GetCost(int probability) =>
             (zeros * BoolEncoder.GetCost(false, probability)) + (ones * BoolEncoder.GetCost(true, probability));

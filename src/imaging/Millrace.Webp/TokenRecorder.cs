@@ -7,12 +7,15 @@ using System.Runtime.Intrinsics;
 namespace Millrace.Webp;
 
 /// <summary>
-/// Records the binary decisions of all coefficients. The frame's probabilities are derived from the complete record, so
-/// the image is analyzed only once.
+/// Records the binary decisions of all coefficients. The frame's probabilities are derived from the record, so the
+/// image is analyzed only once. If the record fills up, they are derived from the decisions so far.
 /// </summary>
-internal sealed class TokenRecorder(int columns, int capacity) : IDisposable
+internal sealed class TokenRecorder(int columns, int rows) : IDisposable
 {
     public const int Contexts = 4 * Bands * 3;
+
+    // 16 MiB, which is enough for a file of about 700 KB.
+    private const int DecisionsMax = 8 << 20;
 
     private const int Bands = 8;
     private const int ContextStep = 2 * TokenTree.SlotsPerContext;
@@ -26,17 +29,19 @@ internal sealed class TokenRecorder(int columns, int capacity) : IDisposable
 
     // Two templates per level: the full path, and the path after a zero, where the block cannot end. The last element
     // of a template is its length.
-    private static readonly ushort[] Templates = CreateTemplates();
+    private static readonly Template[] Templates = CreateTemplates();
 
     private readonly byte[] _above = new byte[columns * Flags];
     private readonly byte[] _left = new byte[Flags];
-    private ushort[] _decisions = ArrayPool<ushort>.Shared.Rent(capacity + MacroblockDecisionsMax);
+
+    // Each decision is twice its slot among all contexts, plus its bit.
+    private readonly ushort[] _decisions =
+        ArrayPool<ushort>.Shared.Rent((int)Math.Min(DecisionsMax, (long)columns * rows * MacroblockDecisionsMax));
+
+    private (byte[] Probabilities, BoolEncoder Writer)? _output;
     private int _count;
 
     private enum BlockType { LumaAc, Y2, Chroma, Luma }
-
-    /// <summary>The decisions so far. Each is twice its slot among all contexts, plus its bit.</summary>
-    public ReadOnlySpan<ushort> Decisions => _decisions.AsSpan(0, _count);
 
     private static ReadOnlySpan<byte> BandOfPosition => [0, 1, 2, 3, 6, 4, 5, 6, 6, 6, 6, 6, 6, 6, 6, 7, 0];
 
@@ -53,12 +58,22 @@ internal sealed class TokenRecorder(int columns, int capacity) : IDisposable
             Array.Clear(left, 0, cleared);
             return true;
         }
-        if (_count + MacroblockDecisionsMax > _decisions.Length) Grow();
+        if (_count + MacroblockDecisionsMax > _decisions.Length) Flush();
         if (!y2.IsEmpty) AddBlocks(BlockType.Y2, y2, above.Span.Slice(Y2Flag, 1), left.AsSpan(Y2Flag, 1));
         AddBlocks(y2.IsEmpty ? BlockType.Luma : BlockType.LumaAc, luma, above.Span[..4], left.AsSpan(0, 4));
         AddBlocks(BlockType.Chroma, chroma.AsSpan(0, 4), above.Span[4..6], left.AsSpan(4, 2));
         AddBlocks(BlockType.Chroma, chroma.AsSpan(4), above.Span[6..8], left.AsSpan(6, 2));
         return false;
+    }
+
+    /// <summary>Encodes the recorded decisions. Returns their probabilities, and the partition so far.</summary>
+    public (byte[] Probabilities, BoolEncoder Writer) Flush()
+    {
+        var decisions = _decisions.AsSpan(0, _count);
+        var output = _output ??= (FirstPartition.ChooseProbabilities(decisions), new(_count / 8));
+        output.Writer.Write(decisions, output.Probabilities);
+        _count = 0;
+        return output;
     }
 
     public void Dispose() => ArrayPool<ushort>.Shared.Return(_decisions);
@@ -85,7 +100,8 @@ internal sealed class TokenRecorder(int columns, int capacity) : IDisposable
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void AddBlock(int firstContext, int context, ReadOnlySpan<short> levels, int position)
     {
-        var (decisions, templates, count, afterZero) = (_decisions, Templates, _count, 0);
+        var (templates, count, afterZero) = (Templates, _count, 0);
+        var decisions = _decisions.AsSpan();
         for (; position < levels.Length; position++)
         {
             int level = levels[position];
@@ -93,14 +109,16 @@ internal sealed class TokenRecorder(int columns, int capacity) : IDisposable
             var index = level + TemplateLevelMax;
             if ((uint)index > 2 * TemplateLevelMax)
             {
-                count += WriteLarge(level, offset, afterZero, decisions.AsSpan(count));
+                count += WriteLarge(level, offset, afterZero, decisions[count..]);
                 (context, afterZero) = (2, 0);
                 continue;
             }
-            var template = templates.AsSpan(((2 * index) + afterZero) * TemplateLength, TemplateLength);
-            (Vector256.Create<ushort>(template) + Vector256.Create((ushort)offset)).CopyTo(decisions, count);
-            count += template[^1];
-            context = template[^2];
+            ref readonly var template = ref templates[(2 * index) + afterZero];
+            (Vector256.Create<ushort>(template) + Vector256.Create((ushort)offset))
+                .CopyTo(decisions.Slice(count, TemplateLength));
+            count += template[TemplateLength - 1];
+            // Both templates have the context. Reading the first one does not have to wait for the previous level.
+            context = templates[2 * index][TemplateLength - 2];
             afterZero = 1 >> context;
         }
         if (position < 16)
@@ -116,12 +134,12 @@ internal sealed class TokenRecorder(int columns, int capacity) : IDisposable
         return count;
     }
 
-    private static ushort[] CreateTemplates()
+    private static Template[] CreateTemplates()
     {
-        var templates = new ushort[2 * ((2 * TemplateLevelMax) + 1) * TemplateLength];
-        for (var index = 0; index < templates.Length / TemplateLength; index++)
+        var templates = new Template[2 * ((2 * TemplateLevelMax) + 1)];
+        for (var index = 0; index < templates.Length; index++)
         {
-            var template = templates.AsSpan(index * TemplateLength, TemplateLength);
+            Span<ushort> template = templates[index];
             var level = (index / 2) - TemplateLevelMax;
             template[^1] = (ushort)WriteLarge(level, 0, index % 2, template);
             template[^2] = (ushort)Math.Min(Math.Abs(level), 2);
@@ -129,11 +147,9 @@ internal sealed class TokenRecorder(int columns, int capacity) : IDisposable
         return templates;
     }
 
-    private void Grow()
+    [InlineArray(TemplateLength)]
+    private struct Template
     {
-        var larger = ArrayPool<ushort>.Shared.Rent(2 * _decisions.Length);
-        Decisions.CopyTo(larger);
-        ArrayPool<ushort>.Shared.Return(_decisions);
-        _decisions = larger;
+        private ushort _first;
     }
 }

@@ -15,12 +15,9 @@ public static class WebpEncoder
     // The frame tag has 19 bits for the length of the first partition.
     private const int FirstPartitionBytesMax = (1 << 19) - 1;
 
-    // Limits the record of decisions to 32 MB. A file of this many decisions has more than a megabyte.
-    private const int DecisionsMax = 15_000_000;
-
     /// <summary>Encodes an image whose chroma planes have half the width and height.</summary>
     /// <param name="quality">The quality from 1 to 100. Equal values give files of about libwebp's size.</param>
-    /// <returns>The file, or null if it would exceed the limits of this encoder.</returns>
+    /// <returns>The file, or null if its prediction modes exceed the limit of the format.</returns>
     public static byte[]? Encode(SamplePlane y, SamplePlane cb, SamplePlane cr, int width, int height, int quality)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(Math.Max(width, height), SideMax);
@@ -28,15 +25,12 @@ public static class WebpEncoder
         var map = new SegmentMap(y, columns, rows, GetStep(quality));
         var frame = new FrameModes(columns, rows);
         var encoder = new MacroblockEncoder(y, cb, cr, frame);
-        using var tokens = new TokenRecorder(columns, Math.Min(width * height, DecisionsMax / 4));
+        using var tokens = new TokenRecorder(columns, rows);
         for (var at = 0; at < map.Indices.Length; at++)
-        {
             encoder.Encode(at % columns, at / columns, map.Segments[map.Indices[at]], tokens);
-            if (tokens.Decisions.Length > DecisionsMax) return null;
-        }
-        var (modes, coefficients) =
-            (new BoolEncoder(4 * map.Indices.Length), new BoolEncoder(tokens.Decisions.Length / 8));
-        coefficients.Write(tokens.Decisions, FirstPartition.Write(modes, map, frame, tokens.Decisions));
+        var (probabilities, coefficients) = tokens.Flush();
+        var modes = new BoolEncoder(4 * map.Indices.Length);
+        FirstPartition.Write(modes, map, frame, probabilities);
         var first = modes.Finish();
         return first.Length > FirstPartitionBytesMax ? null : CreateFile(first, coefficients.Finish(), width, height);
     }

@@ -1,3 +1,4 @@
+using System.Runtime.Intrinsics;
 using CsCheck;
 using Millrace.Jpeg.Codec;
 
@@ -37,6 +38,27 @@ public sealed class BlockQuantizerTests
             Assert.InRange(found.Skip(1).Max(value => Math.Abs((int)value)), 800, 1023);
         }
     }
+
+    [Fact]
+    public void BlockDecoder_MatchesReference() =>
+        Gen.Select(Gen.Short[-50, 50].Array[BlockGroup.Length], Gen.UShort[1, 20].Array[64]).Sample(
+            (levels, steps) =>
+            {
+                BlockGroup group = default;
+                levels.CopyTo((Span<short>)group);
+                var found = new Vector256<float>[64];
+
+                new BlockDecoder(steps).Decode(ref group, found, 8);
+
+                for (var i = 0; i < BlockGroup.Length; i++)
+                {
+                    var exact = Zigzag.NaturalOrder.Select(
+                        (place, number) => levels[(8 * number) + (i % 8)] * steps[number] * Basis(place, i / 8)).Sum();
+                    Assert.Equal(exact, found[i / 8][i % 8], tolerance: 0.01);
+                    Assert.Equal(0, group[i]);
+                }
+            },
+            iter: 20);
 
     // The DCT basis function from ITU-T T.81, section A.3.3.
     private static double Basis(int place, int pixel) => Wave(place / 8, pixel / 8) * Wave(place % 8, pixel % 8);

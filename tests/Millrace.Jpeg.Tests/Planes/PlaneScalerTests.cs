@@ -19,7 +19,7 @@ public sealed class PlaneScalerTests
             var source = Enumerable.Range(0, down.Padded(side)).Select(_ => Noise(across, side, random)).ToArray();
             var (horizontal, vertical) = (across.Taps(side), down.Taps(side));
 
-            using var scaled = Scale(source, across, down, side, isTransposed);
+            using var scaled = Scale(source, CreateScaling(across, down, side, isTransposed));
 
             for (var y = 0; y < down.Length; y++)
             {
@@ -32,6 +32,30 @@ public sealed class PlaneScalerTests
             }
         },
         iter: 300);
+
+    [Fact]
+    public void TakeResult_AtTheSameSize_CopiesTheSamples() => Gen.Select(Axes, Axes, Gen.Int[0, 40]).Sample(
+        (across, down, left) =>
+        {
+            var random = new Random(across.Source);
+            across = across with { Source = left + across.Length };
+            down = down with { Source = down.Length };
+            var source = Enumerable.Range(0, down.Padded(8)).Select(_ => Noise(across, 8, random)).ToArray();
+            var (origin, step) = across.IsReversed ? (across.Source, -1) : (left, 1);
+            var taps = new FilterTaps(left..across.Source, 1, origin, step, across.Length);
+            var scaling = CreateScaling(across, down, 8, false) with { Across = taps, Down = down.Taps(1) };
+
+            using var copy = Scale(source, scaling);
+
+            Assert.True(taps.IsCopy);
+            for (var y = 0; y < down.Length; y++)
+            {
+                var row = source[down.IsReversed ? down.Length - 1 - y : y][left..across.Source];
+                if (across.IsReversed) Array.Reverse(row);
+                Assert.Equal(row.Select(sample => (byte)(sample + 128.5f)), copy.Row(y).ToArray());
+            }
+        },
+        iter: 100);
 
     [Fact]
     public void Taps_EqualInverseDctFollowedByLanczos() => Gen.Select(Axes, Gen.Int[1, 8]).Sample(
@@ -55,19 +79,18 @@ public sealed class PlaneScalerTests
     {
         var across = new Axis(800, 400, 2, false);
 
-        var low = PlaneScaler.GetBufferSize(CreateScaling(across, across, 4));
-        var high = PlaneScaler.GetBufferSize(CreateScaling(across, new Axis(16_000, 8_000, 2, false), 4));
+        var low = PlaneScaler.GetBufferSize(CreateScaling(across, across, 4, false));
+        var high = PlaneScaler.GetBufferSize(CreateScaling(across, new Axis(16_000, 8_000, 2, false), 4, false));
 
         Assert.Equal(low, high);
     }
 
-    private static Scaling CreateScaling(Axis across, Axis down, int side) => new(
+    private static Scaling CreateScaling(Axis across, Axis down, int side, bool isTransposed) => new(
         side, new McuLayout(across.Padded(side) / (across.Blocks * side), across.Blocks * side, down.Blocks * side),
-        across.Taps(side), down.Taps(side));
+        across.Taps(side), down.Taps(side), isTransposed);
 
-    private static Plane Scale(float[][] source, Axis across, Axis down, int side, bool isTransposed)
+    private static Plane Scale(float[][] source, Scaling scaling)
     {
-        var scaling = CreateScaling(across, down, side);
         var (_, width, height) = scaling.Layout;
         using var scaler = new PlaneScaler(scaling);
         for (var y = 0; y < source.Length; y++)
@@ -80,7 +103,7 @@ public sealed class PlaneScalerTests
             }
             if ((y + 1) % height == 0) scaler.Advance();
         }
-        return scaler.TakeResult(isTransposed);
+        return scaler.TakeResult();
     }
 
     // Some values fall outside the range from black to white, which exercises clamping.

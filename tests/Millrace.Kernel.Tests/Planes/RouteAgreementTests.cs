@@ -15,12 +15,24 @@ public sealed class RouteAgreementTests(Kernels kernels)
 
     private static readonly Tolerance Limit = new(1.5, 4, 4);
 
+    private static readonly Lazy<byte[]> LargeSource = new(() =>
+    {
+        using var image = Raster.Paint(2451, 1803, (x, y) => new Color(
+            (byte)(60 + (x / 20)), (byte)(120 + (40 * Math.Sin((x + y) / 19.0))), (byte)(60 + (y / 15)))).ToMagick();
+        image.SetProfile(ColorProfiles.AdobeRGB1998);
+        image.Quality = 98;
+        return image.ToByteArray(MagickFormat.Jpeg);
+    });
+
     [Theory]
     [InlineData("")]
     [InlineData("crop=37,19,151,103")]
     [InlineData("crop=37,19,151,103&width=41")]
     [InlineData("crop=32,16,160,128&width=41")]
     [InlineData("crop=150,99&gravity=south-east&width=50&height=50&fit=cover")]
+    [InlineData("crop=38,20,151,103&flip=both&subsampling=on")]
+    [InlineData("width=613&enlarge=true")]
+    [InlineData("crop=37,19,151,103&width=400&height=60&fit=fill&enlarge=true&subsampling=on")]
     [InlineData("width=91&rotate=90")]
     [InlineData("width=91&rotate=180")]
     [InlineData("width=91&rotate=270&flip=horizontal")]
@@ -91,6 +103,50 @@ public sealed class RouteAgreementTests(Kernels kernels)
         image.Quality = 98;
 
         Assert.Null(await FindMismatchAsync(image.ToByteArray(MagickFormat.Jpeg), "width=201" + Output));
+    }
+
+    // Rows are scaled, converted from the profile and copied from libvips in bands. A seam would differ from its
+    // neighbors in a whole row or column.
+    [Theory]
+    [InlineData("format=jpeg", "fast")]
+    [InlineData("format=webp&width=2401", "fast")]
+    [InlineData("format=jpeg&width=2501&enlarge=true&rotate=90", "fast")]
+    [InlineData("format=jpeg&subsampling=on&width=2401&blur=1", "fast_encoder")]
+    public async Task LargeResult_HasNoSeams(string options, string route)
+    {
+        var found = await kernels.ConvertAsync(LargeSource.Value, options + "&quality=98");
+
+        var expected = await kernels.ConvertAsync(LargeSource.Value, options + "&quality=98" + ThroughLibvips);
+        Assert.Equal((route, "general"), (found.Route.Name, expected.Route.Name));
+        Assert.True((long)found.Width * found.Height > Route.PixelsMax);
+        using var one = NetVips.Image.NewFromBuffer(found.Bytes);
+        using var other = NetVips.Image.NewFromBuffer(expected.Bytes);
+        using var errors = (one - other).Abs().CopyMemory();
+        var sums = errors.Project();
+        Assert.InRange(errors.Avg(), 0, Limit.Mean);
+        Assert.InRange(((NetVips.Image)sums[0]).Max() / found.Height, 0, Limit.Mean);
+        Assert.InRange(((NetVips.Image)sums[1]).Max() / found.Width, 0, Limit.Mean);
+    }
+
+    // The encoders choose their codes from the start of such an image. Here the start lacks the symbols of the end.
+    [Theory]
+    [InlineData("format=jpeg&quality=100", 1)]
+    [InlineData("format=jpeg&quality=100&progressive=true", 1)]
+    [InlineData("format=webp&quality=100", 2)]
+    public async Task Output_WithMoreSymbolsThanTheEncoderBuffers_IsIntact(string query, double errorMax)
+    {
+        const int width = 2048, height = 1600;
+        var samples = new byte[width * height];
+        new Random(1).NextBytes(samples);
+        foreach (ref var sample in samples.AsSpan(0, width * 1400)) sample = (byte)(100 + (sample / 8));
+        samples.AsSpan(width * 1550).Fill(255);
+        using var source = NetVips.Image.NewFromMemory(samples, width, height, 1, NetVips.Enums.BandFormat.Uchar);
+
+        var found = await kernels.ConvertAsync(source.TiffsaveBuffer(), query);
+
+        Assert.True(found.Route.EncodesPlanes);
+        using var decoded = NetVips.Image.NewFromBuffer(found.Bytes, failOn: NetVips.Enums.FailOn.Warning);
+        Assert.InRange((decoded - source).Abs().Avg(), 0, errorMax);
     }
 
     [Fact]

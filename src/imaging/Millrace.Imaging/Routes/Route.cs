@@ -11,8 +11,16 @@ namespace Millrace.Imaging.Routes;
 /// <param name="Encoding">Why libvips encodes the result.</param>
 public readonly record struct Route(RouteReason Scaling, RouteReason Encoding)
 {
-    /// <summary>The most pixels in planes. This keeps the planes and the encoder below 120 MB in total.</summary>
+    /// <summary>
+    /// The most pixels for shortcuts that need more memory than libvips. This keeps them below 120 MB in total.
+    /// </summary>
     public const long PixelsMax = 4_000_000;
+
+    // The prediction modes of a larger photo are likely to exceed the 512 KiB that the WebP format allows for them.
+    private const long WebpPixelsMax = 25_000_000;
+
+    // The pixels and the file must each fit an array.
+    private const long JpegPixelsMax = 250_000_000;
 
     // All frames of an animation are in memory while they are compared and encoded.
     private const long AnimationPixelsMax = 16_000_000;
@@ -45,7 +53,7 @@ public readonly record struct Route(RouteReason Scaling, RouteReason Encoding)
         var result = facts.Result ?? new(Geometry.GetResultSize(transform, size.Width, size.Height).Pixels);
         var scaling = CheckSource(facts) ?? CheckSteps(transform, facts)
             ?? CheckScale(transform, facts, plan, transform.Turn(area.Width, area.Height))
-            ?? facts.Rejection;
+            ?? CheckSize(transform, facts, plan) ?? facts.Rejection;
         return new(
             scaling, CheckResult(transform, facts, result) ?? CheckEncoder(transform, facts) ?? RouteReason.None);
     }
@@ -73,11 +81,19 @@ public readonly record struct Route(RouteReason Scaling, RouteReason Encoding)
         var isJpeg = facts.Source.Format == ImageFormat.Jpeg;
         var isLossy = IsLossy(transform, facts.Format);
         var isReduced = plan.ScaledWidth < size.Width && plan.ScaledHeight < size.Height;
-        var isEnlarged = plan.ScaledWidth > size.Width || plan.ScaledHeight > size.Height;
-        if (isEnlarged || !(isReduced || (isJpeg && isLossy))) return RouteReason.NotReduced;
-        if ((long)plan.ScaledWidth * plan.ScaledHeight > PixelsMax) return RouteReason.Size;
-        if (isJpeg) return null;
+        if (isJpeg) return isReduced || isLossy ? null : RouteReason.NotReduced;
+        if (!isReduced) return RouteReason.NotReduced;
         return !isLossy ? RouteReason.LosslessOutput : CheckGraphic(facts);
+    }
+
+    // libvips streams a large image. Planes need less memory only if they reach the encoder without becoming RGB.
+    private static RouteReason? CheckSize(Transform transform, RouteFacts facts, ScalePlan plan)
+    {
+        var scaled = new ResultFacts((long)plan.ScaledWidth * plan.ScaledHeight);
+        return scaled.Pixels <= PixelsMax || (ConversionSteps.AllHave(StepTraits.SubsamplesEarly, transform, plan)
+            && (CheckResult(transform, facts, scaled) ?? CheckEncoder(transform, facts)) is null)
+            ? null
+            : RouteReason.Size;
     }
 
     private static RouteReason? CheckResult(Transform transform, RouteFacts facts, ResultFacts result) => result switch
@@ -89,8 +105,15 @@ public readonly record struct Route(RouteReason Scaling, RouteReason Encoding)
             RouteReason.Animation,
         { HasAlpha: true } when facts.Format != ImageFormat.Webp => RouteReason.Transparency,
         { HasSpecialColors: true } => RouteReason.Metadata,
-        { Pixels: > PixelsMax } => RouteReason.Size,
+        _ when result.Pixels > GetPixelsMax(facts, result) => RouteReason.Size,
         _ => CheckGraphic(facts),
+    };
+
+    private static long GetPixelsMax(RouteFacts facts, ResultFacts result) => facts switch
+    {
+        { Format: ImageFormat.Jpeg } => JpegPixelsMax,
+        { Format: ImageFormat.Webp, Frames: 1 } when !result.HasAlpha => WebpPixelsMax,
+        _ => PixelsMax,
     };
 
     private static RouteReason? CheckEncoder(Transform transform, RouteFacts facts)

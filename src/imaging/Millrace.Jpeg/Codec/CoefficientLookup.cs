@@ -11,7 +11,10 @@ namespace Millrace.Jpeg.Codec;
 /// <param name="ToFirst">The distance to the first coefficient.</param>
 /// <param name="ToLast">The distance to the last coefficient, plus <see cref="EndOfBlock"/> if an EOB follows.</param>
 /// <param name="First">The value of the first coefficient.</param>
-/// <param name="Last">The value of the last coefficient.</param>
+/// <param name="Last">
+/// The value of the last coefficient. In a <see cref="StepTable"/>, the step's bits must still be added to it as a
+/// number, so that the last additional bits need not be part of the index.
+/// </param>
 internal readonly record struct DecodeStep(byte Bits, byte ToFirst, ushort ToLast, short First, short Last)
 {
     /// <summary>
@@ -40,6 +43,9 @@ internal struct StepTable
 /// </summary>
 internal sealed class CoefficientLookup
 {
+    // The bit reader holds three steps and the index of the next one.
+    private const int StepBitsMax = 15;
+
     private const int SizeMax = 11;
     private const int ZeroRunSymbol = 0xF0;
     private const int CoefficientStride = BlockGroup.Mcus;
@@ -52,15 +58,11 @@ internal sealed class CoefficientLookup
     public CoefficientLookup(HuffmanTable dc, HuffmanTable ac)
     {
         (_dc, _ac) = (dc, ac);
-        StepTable singles = default;
-        for (var i = 0; i < 1 << StepTable.Bits; i++)
+        var singles = new Symbol[1 << StepTable.Bits];
+        for (var i = 0; i < singles.Length; i++) singles[i] = Describe(i, isDc: false);
+        for (var i = 0; i < singles.Length; i++)
         {
-            singles[i] = DecodeSymbol(
-                (uint)i << (32 - StepTable.Bits), false);
-        }
-        for (var i = 0; i < 1 << StepTable.Bits; i++)
-        {
-            _fromDc[i] = Extend(DecodeSymbol((uint)i << (32 - StepTable.Bits), true), i, singles);
+            _fromDc[i] = Extend(Describe(i, isDc: true), i, singles);
             _fromAc[i] = Extend(singles[i], i, singles);
         }
     }
@@ -100,20 +102,36 @@ internal sealed class CoefficientLookup
         return new DecodeStep((byte)(length + size), (byte)distance, (ushort)distance, value, value);
     }
 
-    // Adds a second coefficient and an EOB to an entry if their bits fit in the table index.
-    private static DecodeStep Extend(DecodeStep step, int index, in StepTable singles)
+    // Adds a second coefficient and an EOB to an entry if the table index determines them.
+    private static DecodeStep Extend(Symbol first, int index, Symbol[] singles)
     {
-        if (step.Bits > StepTable.Bits) return DecodeStep.None;
+        if (!first.Fits(0)) return DecodeStep.None;
+        var step = first.Step;
         var (bits, toLast, last) = ((int)step.Bits, (int)step.ToLast, step.Last);
-        while (toLast < DecodeStep.EndOfBlock)
+        while (toLast < DecodeStep.EndOfBlock && bits < StepTable.Bits)
         {
             ref readonly var next = ref singles[(index << bits) & ((1 << StepTable.Bits) - 1)];
-            if (next.Bits == 0 || bits + next.Bits > StepTable.Bits) break;
-            if (next.ToLast >= DecodeStep.EndOfBlock) toLast += DecodeStep.EndOfBlock;
-            else if (toLast == step.ToFirst) (toLast, last) = (toLast + next.ToLast, next.Last);
+            if (!next.Fits(bits)) break;
+            if (next.Step.ToLast >= DecodeStep.EndOfBlock) toLast += DecodeStep.EndOfBlock;
+            else if (toLast == step.ToFirst) (toLast, last) = (toLast + next.Step.ToLast, next.Step.Last);
             else break;
-            bits += next.Bits;
+            bits += next.Step.Bits;
         }
-        return new DecodeStep((byte)bits, step.ToFirst, (ushort)toLast, step.First, last);
+        var known = index << StepBitsMax >> (StepTable.Bits + StepBitsMax - bits);
+        return new DecodeStep((byte)bits, step.ToFirst, (ushort)toLast, step.First, (short)(last - known));
+    }
+
+    // Decodes a symbol as if the bits after the index were 0.
+    private Symbol Describe(int index, bool isDc)
+    {
+        var step = DecodeSymbol((uint)index << (32 - StepTable.Bits), isDc);
+        var code = step.Bits - SequentialWriter.GetCategory(step.First);
+        return new(step, step.Bits == 0 ? byte.MaxValue : Math.Min(step.Bits, code + 1));
+    }
+
+    // IndexBits covers the code and the sign. The value is linear in the remaining bits.
+    private readonly record struct Symbol(DecodeStep Step, int IndexBits)
+    {
+        public bool Fits(int before) => before + IndexBits <= StepTable.Bits && before + Step.Bits <= StepBitsMax;
     }
 }

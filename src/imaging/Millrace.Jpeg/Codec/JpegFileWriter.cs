@@ -10,29 +10,18 @@ internal sealed record OutputScan(int[] Components, (int First, int Last) Band, 
 /// <summary>Writes the segments and the scans of a JPEG file. A file with several scans is progressive.</summary>
 internal static class JpegFileWriter
 {
-    private const int Overhead = 1024;
-
-    /// <summary>An upper bound on the encoded bytes per pixel, at quality 100 without chroma subsampling.</summary>
-    private const int PixelBytesMax = 12;
-
-    private static readonly HuffmanCodes[] StandardCodes =
-    [
-        StandardHuffmanCodes.Luminance.DcCodes, StandardHuffmanCodes.Luminance.AcCodes,
-        StandardHuffmanCodes.Chrominance.DcCodes, StandardHuffmanCodes.Chrominance.AcCodes,
-    ];
-
     /// <param name="steps">The quantization tables in row-major order.</param>
-    /// <param name="optimised">Whether each scan gets optimal Huffman tables instead of the standard ones.</param>
-    public static byte[] Write(PlanarImage image, byte[][] steps, List<OutputScan> scans, bool optimised)
+    public static byte[] Write(PlanarImage image, byte[][] steps, List<OutputScan> scans)
     {
-        // The padding of the last blocks is encoded too.
-        var padded = (image.Width + (2L * Component.BlockSide)) * (image.Height + (2 * Component.BlockSide));
-        var bytesMax = Math.Min((padded * PixelBytesMax) + (64 * Overhead), Array.MaxLength);
-        var writer = new SequentialWriter(Overhead + (image.Width * image.Height / 2), (int)bytesMax);
-        var isWritten = writer.Append(BuildFrameHeader(image, steps, isProgressive: scans.Count > 1))
-            && scans.TrueForAll(scan => WriteScan(scan, writer, optimised)) && writer.Append([0xFF, 0xD9]);
-        if (!isWritten) throw new InvalidOperationException("The encoded JPEG exceeded its maximum possible size.");
-        return writer.ToArray();
+        List<byte[]> parts =
+            [BuildFrameHeader(image, steps, isProgressive: scans.Count > 1), .. scans.SelectMany(Finish), [0xFF, 0xD9]];
+        var (file, at) = (GC.AllocateUninitializedArray<byte>(parts.Sum(part => part.Length)), 0);
+        foreach (var part in parts)
+        {
+            part.CopyTo(file, at);
+            at += part.Length;
+        }
+        return file;
     }
 
     private static byte[] BuildFrameHeader(PlanarImage image, byte[][] steps, bool isProgressive)
@@ -53,22 +42,13 @@ internal static class JpegFileWriter
         ];
     }
 
-    private static bool WriteScan(OutputScan scan, SequentialWriter writer, bool optimised)
+    private static IEnumerable<byte[]> Finish(OutputScan scan)
     {
-        var codes = new HuffmanCodes?[BlockTokens.Tables];
-        var tables = new List<byte>();
-        for (var i = 0; i < codes.Length; i++)
-        {
-            var frequencies = scan.Tokens.GetFrequencies(i);
-            if (!frequencies.AsSpan().ContainsAnyExcept(0)) continue;
-            var table = codes[i] = optimised ? OptimalCodes.Build(frequencies) : StandardCodes[i];
-            tables.AddRange([(byte)(((i & 1) << 4) | (i >> 1)), .. table.Table]);
-        }
+        var data = scan.Tokens.Finish();
         var color = (scan.Band.First == 0 ? 0x10 : 0) | (scan.Band.Last > 0 ? 1 : 0);
         var components = scan.Components.SelectMany(i => new[] { (byte)(i + 1), (byte)(i == 0 ? 0 : color) });
         byte[] header = [(byte)scan.Components.Length, .. components, (byte)scan.Band.First, (byte)scan.Band.Last, 0];
-        return writer.Append([.. BuildSegment(0xC4, [.. tables]), .. BuildSegment(0xDA, header)])
-            && scan.Tokens.Write(codes, writer) && writer.EndScan();
+        return [BuildSegment(0xC4, [.. scan.Tokens.HuffmanTables]), BuildSegment(0xDA, header), .. data];
     }
 
     private static byte[] BuildSegment(byte code, byte[] body) =>

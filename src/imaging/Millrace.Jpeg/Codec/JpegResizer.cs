@@ -52,14 +52,14 @@ public sealed class JpegResizer
         return frame is { Width: <= SideMax, Height: <= SideMax } ? new JpegResizer(frame) : null;
     }
 
-    /// <summary>Downscales the image. The caller must dispose the result.</summary>
+    /// <summary>Scales the image. The caller must dispose the result.</summary>
     /// <returns>Null if the image is corrupt or needs too much memory. The caller then falls back to libvips.</returns>
     public PlanarImage? Resize(Framing framing)
     {
         var (across, down, isTransposed) = ScaleAxis.Create((_frame.Width, _frame.Height), Orientation, framing);
         // Cb and Cr have the same sampling factors.
-        var luma = CreateScaling(0, across, down, 1);
-        var color = IsGray ? luma : CreateScaling(1, across, down, framing.Sampling);
+        var luma = CreateScaling(0, across, down, 1, isTransposed);
+        var color = IsGray ? luma : CreateScaling(1, across, down, framing.Sampling, isTransposed);
         if (!PlaneScaler.FitsInMemory(luma) || !PlaneScaler.FitsInMemory(color)) return null;
         ScaledComponent[] components =
             [.. _frame.Sampling.Select(
@@ -67,7 +67,7 @@ public sealed class JpegResizer
         try
         {
             if (!_frame.Decode(components)) return null;
-            return new([.. components.Select(each => each.Scaler.TakeResult(isTransposed))], framing.Sampling);
+            return new([.. components.Select(each => each.Scaler.TakeResult())], framing.Sampling);
         }
         finally
         {
@@ -81,12 +81,14 @@ public sealed class JpegResizer
         return ((int)Math.Ceiling(_frame.Width * x), (int)Math.Ceiling(_frame.Height * y));
     }
 
-    private Scaling CreateScaling(int component, ScaleAxis across, ScaleAxis down, int sampling)
+    private Scaling CreateScaling(int component, ScaleAxis across, ScaleAxis down, int sampling, bool isTransposed)
     {
         var (side, blocks) = (ChooseBlockSize(component, across, down, sampling), _frame.Sampling[component]);
         var (x, y) = GetDensity(component, side);
         var layout = new McuLayout(PlanarFrames.CountMcus(_frame).Across, blocks.Across * side, blocks.Down * side);
-        return new Scaling(side, layout, across.Taps(side, x, sampling), down.Taps(side, y, sampling));
+        // Whole blocks reach the scaler as samples.
+        var waves = side == Component.BlockSide ? 1 : side;
+        return new(side, layout, across.Taps(waves, x, sampling), down.Taps(waves, y, sampling), isTransposed);
     }
 
     // Returns the smallest decoded block size that leaves enough samples for resampling.

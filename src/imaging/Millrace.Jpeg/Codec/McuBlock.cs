@@ -66,13 +66,15 @@ internal sealed class McuBlock(int component, int x, int y, CoefficientLookup co
                 }
                 if ((uint)(at + step.ToLast - DecodeStep.EndOfBlock) < LastCoefficientIndex)
                 {
-                    block.Store(step, ref bits, ref at);
+                    block.Store(step, bits.Read(step.Bits), ref at);
                     break;
                 }
                 // Slow path for a long code, or for the last coefficient of a block, where the lookup may have read
                 // into the next block.
                 bits.Fill(data);
-                block.Store(table.DecodeSymbol(bits.Lookahead, isDc: at < 0), ref bits, ref at);
+                var one = table.DecodeSymbol(bits.Lookahead, isDc: at < 0);
+                bits.Skip(one.Bits);
+                block.Store(one, 0, ref at);
                 if ((at & ~DecodeStep.EndOfBlock) > IndexMask) return false;
                 if (at >= LastCoefficientIndex) break;
                 step = ref table.PeekAc(bits);
@@ -90,10 +92,9 @@ internal sealed class McuBlock(int component, int x, int y, CoefficientLookup co
         for (var block = this; mcu < end; mcu += block._mcusToNext, block = block._next!)
         {
             ref readonly var first = ref block._codes.PeekDc(bits);
-            var (table, at) = (block._skips!, (first.ToLast / BlockGroup.Mcus) - 1);
+            var (table, at, index) = (block._skips!, (first.ToLast / BlockGroup.Mcus) - 1, mcu - BlockGroup.Mcus);
             bits.Fill(data);
-            bits.Skip(first.Bits);
-            block._group[mcu & IndexMask] = first.First;
+            block.Store(first, bits.Read(first.Bits), ref index);
             if (first.Bits == 0)
             {
                 var slow = block._codes.DecodeSymbol(bits.Lookahead, isDc: true);
@@ -137,17 +138,16 @@ internal sealed class McuBlock(int component, int x, int y, CoefficientLookup co
     private ref readonly DecodeStep StoreAndPeek(
         scoped in DecodeStep step, CoefficientLookup table, scoped ref UnstuffedBitReader bits, scoped ref int at)
     {
-        Store(step, ref bits, ref at);
+        Store(step, bits.Read(step.Bits), ref at);
         return ref table.PeekAc(bits);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void Store(in DecodeStep step, ref UnstuffedBitReader bits, ref int at)
+    private void Store(in DecodeStep step, int addend, ref int at)
     {
         var first = at + step.ToFirst;
         at += step.ToLast;
-        bits.Skip(step.Bits);
         _group[first & IndexMask] = step.First;
-        _group[at & IndexMask] = step.Last;
+        _group[at & IndexMask] = (short)(step.Last + addend);
     }
 }

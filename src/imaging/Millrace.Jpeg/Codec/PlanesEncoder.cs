@@ -12,15 +12,17 @@ public sealed class PlanesEncoder : IDisposable
     private const int CoarseLast = 2;
 
     private readonly PlanarImage _image;
+    private readonly Plane[] _planes;
+    private readonly bool _isOptimized;
     private readonly (int Across, int Down) _mcus;
     private readonly byte[][] _steps;
     private readonly BlockQuantizer[] _quantizers;
     private readonly short[] _coefficients = new short[Component.BlockSize];
     private readonly List<OutputScan> _scans = [];
 
-    private PlanesEncoder(PlanarImage image, int quality)
+    private PlanesEncoder(PlanarImage image, int quality, bool isOptimized)
     {
-        _image = image;
+        (_image, _planes, _isOptimized) = (image, [.. image.Planes], isOptimized);
         _mcus = (CountBlocks(image.Width, image.Sampling), CountBlocks(image.Height, image.Sampling));
         _steps = [.. Enumerable.Range(0, image.IsGray ? 1 : 2).Select(i => QuantizationTables.Create(i > 0, quality))];
         _quantizers = [.. _steps.Select(steps => new BlockQuantizer(steps))];
@@ -34,10 +36,10 @@ public sealed class PlanesEncoder : IDisposable
     /// </param>
     public static byte[] Encode(PlanarImage image, int quality, bool optimised, bool isProgressive = false)
     {
-        using var encoder = new PlanesEncoder(image, quality);
+        using var encoder = new PlanesEncoder(image, quality, optimised || isProgressive);
         if (isProgressive) encoder.QuantizeProgressive();
         else encoder.AddInterleavedScan(Last, encoder.Quantize);
-        return JpegFileWriter.Write(image, encoder._steps, encoder._scans, optimised || isProgressive);
+        return JpegFileWriter.Write(image, encoder._steps, encoder._scans);
     }
 
     public void Dispose() => _scans.ForEach(scan => scan.Tokens.Dispose());
@@ -49,14 +51,14 @@ public sealed class PlanesEncoder : IDisposable
     private OutputScan AddScan(int[] components, int first, int last)
     {
         var blocks = components.Sum(i => _mcus.Across * _mcus.Down * GetBlocksPerMcu(i) * GetBlocksPerMcu(i));
-        _scans.Add(new(components, (first, last), new BlockTokens(last > CoarseLast ? blocks : blocks / 4)));
+        _scans.Add(new(components, (first, last), new BlockTokens(blocks, _isOptimized)));
         return _scans[^1];
     }
 
     // Leaves the block's coefficients in _coefficients.
     private (int Dc, ulong NonZero) Quantize(int component, int x, int y)
     {
-        var plane = _image.Planes[component];
+        var plane = _planes[component];
         var nonZero = _quantizers[component == 0 ? 0 : 1].Quantize(
             plane.RowAt(y * Side)[(x * Side)..], plane.Stride, _coefficients);
         return (_coefficients[0], nonZero);

@@ -5,8 +5,8 @@ using Millrace.Jpeg.Planes;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>
-/// Dequantizes the blocks of one component and passes them to its scaler. Only the lowest frequencies are used, which
-/// yields a downscaled image.
+/// Dequantizes the blocks of one component and passes them to its scaler. If only the lowest frequencies are used,
+/// the scaler's filter includes the inverse DCT. Otherwise, the scaler gets samples.
 /// </summary>
 internal sealed class ScaledComponent : IDisposable
 {
@@ -14,6 +14,7 @@ internal sealed class ScaledComponent : IDisposable
     private readonly int _mcuWidth;
     private readonly (int Number, int Offset, float Step)[] _used;
     private readonly (int Across, int Down) _blocks;
+    private readonly BlockDecoder? _decoder;
 
     // The first MCU of the group, and the MCU row, that contain padded blocks. The value is -1 if there are none.
     private readonly int _paddedGroup;
@@ -27,6 +28,7 @@ internal sealed class ScaledComponent : IDisposable
         var side = scaling.Side;
         (_side, _mcuWidth, Scaler) = (side, scaling.Layout.Width, new PlaneScaler(scaling));
         _blocks = (scaling.Layout.Width / side, scaling.Layout.Height / side);
+        _decoder = side == Component.BlockSide ? new(steps) : null;
         Padding = new EdgePadding(steps, side, size);
         _paddedGroup = Padding.Column < 0 ? -1 : Padding.Column / _blocks.Across / BlockGroup.Mcus * BlockGroup.Mcus;
         _paddedRow = Padding.Row < 0 ? -1 : Padding.Row / _blocks.Down;
@@ -64,6 +66,11 @@ internal sealed class ScaledComponent : IDisposable
         }
         var source = MemoryMarshal.Cast<short, Vector128<short>>((Span<short>)blocks);
         var target = Scaler.Input[(vector + (((y * Scaler.Stride) + x) * _side))..];
+        if (_decoder is not null)
+        {
+            _decoder.Decode(ref blocks, target, Scaler.Stride);
+            return;
+        }
         if ((firstMcu == _paddedGroup || _row == _paddedRow) && TryDequantizePadded(ref blocks, firstMcu, x, y, target))
             return;
         foreach (var (number, offset, step) in _used)

@@ -91,16 +91,15 @@ internal sealed class SequentialWriter(int expectedBytes, int bytesMax)
         return true;
     }
 
-    /// <summary>Ensures capacity for one block. Returns false if the size limit is reached.</summary>
-    public bool TryReserveBlock() => _length <= _bytes.Length - BlockBytesMax || TryReserve(BlockBytesMax);
-
     /// <summary>Returns the magnitude category of a value, which is the bit length of its absolute value.</summary>
     public static int GetCategory(int value) =>
         (Width / 2) - BitOperations.LeadingZeroCount((uint)((value ^ (value >> 31)) - (value >> 31)));
 
-    /// <summary>Appends bits. The caller must first ensure capacity with <see cref="TryReserveBlock"/>.</summary>
+    private bool TryReserveBlock() => _length <= _bytes.Length - BlockBytesMax || TryReserve(BlockBytesMax);
+
+    // The caller must first ensure capacity.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public void WriteBits(BitString bits)
+    private void WriteBits(BitString bits)
     {
         _free -= bits.Length;
         if (_free >= 0)

@@ -42,6 +42,15 @@ internal struct UnstuffedBitReader
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly int Peek(int bits) => (int)(_buffer >> (Width - bits));
 
+    /// <summary>Consumes and returns buffered bits. The result is undefined for 0 bits.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public int Read(int bits)
+    {
+        var value = (int)(_buffer >> -bits);
+        Skip(bits);
+        return value;
+    }
+
     /// <summary>Consumes the given number of buffered bits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Skip(int bits)

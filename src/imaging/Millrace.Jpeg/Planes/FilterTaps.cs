@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
 
 namespace Millrace.Jpeg.Planes;
@@ -50,6 +51,7 @@ internal sealed class FilterTaps
             samples = FoldEdges(samples, first - start, end - last);
             Transform(i, samples, Math.Clamp(start, first, last), 1 / sum, Cosines[side - 1]);
         }
+        IsCopy = reach == 0 && side == 1 && End(length - 1) - First(0) == length;
     }
 
     /// <summary>The number of output samples.</summary>
@@ -60,6 +62,9 @@ internal sealed class FilterTaps
     /// </summary>
     public bool IsReversed { get; }
 
+    /// <summary>Whether the output consists of consecutive samples of the source, unchanged.</summary>
+    public bool IsCopy { get; }
+
     /// <summary>
     /// Returns the index of the first coefficient that an output sample uses, counted across all blocks.
     /// </summary>
@@ -68,6 +73,7 @@ internal sealed class FilterTaps
     /// <summary>Returns the exclusive end index of the coefficients that an output sample uses.</summary>
     public int End(int index) => _ranges[index].First + _ranges[index].Count;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ReadOnlySpan<float> Weights(int index) => _weights.AsSpan(index * _stride, _ranges[index].Count);
 
     private static float ComputeWeights(float[] table, Span<float> weights, float first, float step)

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using System.Runtime.Intrinsics.Arm;
 using System.Runtime.Intrinsics.X86;
@@ -14,29 +15,35 @@ internal struct FloatSquare
     private Vector256<float> _first;
 
     /// <summary>Writes the transpose of this matrix to <paramref name="target"/>.</summary>
-    public readonly void Transpose(ref FloatSquare target)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public readonly void Transpose(ref FloatSquare target) => Transpose(
+        MemoryMarshal.Cast<Vector256<float>, Vector128<float>>((ReadOnlySpan<Vector256<float>>)this), 2, target, 1);
+
+    /// <summary>Transposes a matrix whose rows are not adjacent.</summary>
+    /// <param name="source">The halves of the rows, which start at multiples of <paramref name="step"/>.</param>
+    /// <param name="target">Receives the columns, at multiples of <paramref name="stride"/>.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static void Transpose(
+        ReadOnlySpan<Vector128<float>> source, int step, Span<Vector256<float>> target, int stride)
     {
-        Transpose(Left(0), Left(1), Left(2), Left(3), target[..4]);
-        Transpose(Right(0), Right(1), Right(2), Right(3), target[4..]);
+        TransposeHalf(source, step, 0, target, stride);
+        TransposeHalf(source, step, 1, target, stride);
     }
 
+    // Transposes two 4 × 4 matrices, one above the other.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private readonly Vector256<float> Left(int row) => Vector256.Create(this[row].GetLower(), this[row + 4].GetLower());
-
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private readonly Vector256<float> Right(int row) =>
-        Vector256.Create(this[row].GetUpper(), this[row + 4].GetUpper());
-
-    // Transposes two adjacent 4 × 4 matrices.
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void Transpose(
-        Vector256<float> a, Vector256<float> b, Vector256<float> c, Vector256<float> d, Span<Vector256<float>> target)
+    private static void TransposeHalf(
+        ReadOnlySpan<Vector128<float>> source, int step, int half, Span<Vector256<float>> target, int stride)
     {
+        var a = Vector256.Create(source[half], source[(4 * step) + half]);
+        var b = Vector256.Create(source[step + half], source[(5 * step) + half]);
+        var c = Vector256.Create(source[(2 * step) + half], source[(6 * step) + half]);
+        var d = Vector256.Create(source[(3 * step) + half], source[(7 * step) + half]);
         var (low, lowNext, high, highNext) = (Low(a, c), Low(b, d), High(a, c), High(b, d));
-        target[0] = Low(low, lowNext);
-        target[1] = High(low, lowNext);
-        target[2] = Low(high, highNext);
-        target[3] = High(high, highNext);
+        target[4 * half * stride] = Low(low, lowNext);
+        target[((4 * half) + 1) * stride] = High(low, lowNext);
+        target[((4 * half) + 2) * stride] = Low(high, highNext);
+        target[((4 * half) + 3) * stride] = High(high, highNext);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -31,6 +31,28 @@ internal static class Packing
 
     /// <summary>Converts the first eight bytes to floats.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static Vector256<float> ToFloats(ReadOnlySpan<byte> bytes) => ToFloats(Vector128.WidenLower(
-        Vector128.CreateScalar(BinaryPrimitives.ReadUInt64LittleEndian(bytes)).AsByte()).AsInt16());
+    public static Vector256<float> ToFloats(ReadOnlySpan<byte> bytes)
+    {
+        var eight = Vector128.CreateScalar(BinaryPrimitives.ReadUInt64LittleEndian(bytes)).AsByte();
+        return Avx2.IsSupported
+            ? Vector256.ConvertToSingle(Avx2.ConvertToVector256Int32(eight))
+            : ToFloats(Vector128.WidenLower(eight).AsInt16());
+    }
+
+    /// <summary>
+    /// Clamps integers to the range 0 to 255. The four bytes of each result come from the four vectors, in order.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static Vector256<int> Interleave(Vector256<int> a, Vector256<int> b, Vector256<int> c, Vector256<int> d)
+    {
+        var order = Vector128.Create((byte)0, 4, 8, 12, 1, 5, 9, 13, 2, 6, 10, 14, 3, 7, 11, 15);
+        if (Avx2.IsSupported)
+        {
+            var bytes = Avx2.PackUnsignedSaturate(Avx2.PackSignedSaturate(a, b), Avx2.PackSignedSaturate(c, d));
+            return Avx2.Shuffle(bytes, Vector256.Create(order)).AsInt32();
+        }
+        var lower = ToBytes(ToWords(a.WithUpper(b.GetLower())), ToWords(c.WithUpper(d.GetLower())));
+        var upper = ToBytes(ToWords(b.WithLower(a.GetUpper())), ToWords(d.WithLower(c.GetUpper())));
+        return Vector256.Create(Vector128.Shuffle(lower, order), Vector128.Shuffle(upper, order)).AsInt32();
+    }
 }

@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace Millrace.Jpeg.Planes;
 
 /// <summary>An opaque image as full-range BT.601 (JFIF) planes. The image owns its planes.</summary>
@@ -5,6 +7,8 @@ namespace Millrace.Jpeg.Planes;
 /// <param name="sampling">The chroma subsampling factor in each direction: 1 or 2.</param>
 public sealed class PlanarImage(Plane[] planes, int sampling) : IDisposable
 {
+    private const int BandRows = 32;
+
     public IReadOnlyList<Plane> Planes => planes;
 
     /// <summary>The chroma subsampling factor in each direction, which is 1 for a grayscale image.</summary>
@@ -17,7 +21,28 @@ public sealed class PlanarImage(Plane[] planes, int sampling) : IDisposable
     public bool IsGray => planes.Length == 1;
 
     /// <summary>Returns the pixels in row-major order, with three bytes per pixel, or one for grayscale.</summary>
-    public byte[] ToPixels() => RgbPixels.FromPlanes(planes);
+    public byte[] ToPixels()
+    {
+        var pixels = GC.AllocateUninitializedArray<byte>(Width * Height * planes.Length);
+        RgbPixels.FromPlanes(planes, 0, pixels);
+        return pixels;
+    }
+
+    /// <summary>Changes the image in place, a band of rows at a time.</summary>
+    /// <param name="change">Changes pixels in the format of <see cref="ToPixels"/>.</param>
+    public void ChangePixels(Action<Span<byte>> change)
+    {
+        var rowBytes = Width * planes.Length;
+        var buffer = ArrayPool<byte>.Shared.Rent(BandRows * rowBytes);
+        for (var top = 0; top < Height; top += BandRows)
+        {
+            var band = buffer.AsSpan(0, Math.Min(BandRows, Height - top) * rowBytes);
+            RgbPixels.FromPlanes(planes, top, band);
+            change(band);
+            PlaneBuilder.Write(this, top, band, planes.Length);
+        }
+        ArrayPool<byte>.Shared.Return(buffer);
+    }
 
     public void Dispose()
     {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 
@@ -20,13 +21,14 @@ internal readonly record struct McuLayout(int Mcus, int Width, int Height)
 
 /// <summary>
 /// The scaling parameters of a plane. <c>Side</c> is the number of frequencies used per block in each direction.
+/// <c>IsTransposed</c> swaps the rows and columns of the result.
 /// </summary>
-internal sealed record Scaling(int Side, McuLayout Layout, FilterTaps Across, FilterTaps Down);
+internal sealed record Scaling(int Side, McuLayout Layout, FilterTaps Across, FilterTaps Down, bool IsTransposed);
 
 /// <summary>
-/// Produces a scaled plane directly from DCT coefficients as they are decoded. A ring buffer contains the input rows
-/// that the filter still needs. Output rows are filtered vertically and transposed in groups of 8, and then filtered
-/// horizontally in groups of 32.
+/// Produces a scaled plane from DCT coefficients or samples as they are decoded. A ring buffer contains the input
+/// rows that the filter still needs. Output rows are filtered vertically and transposed in groups of 8, and then
+/// filtered horizontally in bands of 32.
 /// </summary>
 internal sealed class PlaneScaler : IDisposable
 {
@@ -34,6 +36,10 @@ internal sealed class PlaneScaler : IDisposable
     public const int BufferBytesMax = 16 << 20;
 
     private const int Side = FloatSquare.Side;
+
+    // The vertical filter works on this many runs of eight rows at a time, whose input fits the first-level cache.
+    private const int TileRuns = 4;
+    private const int TileHalves = 2 * TileRuns * FloatRun.Vectors;
 
     private readonly FilterTaps _across;
     private readonly FilterTaps _down;
@@ -44,14 +50,16 @@ internal sealed class PlaneScaler : IDisposable
 
     // The vectors of a row that contain the columns in use.
     private readonly (int First, int End) _vectors;
-    private Plane? _transposed;
+    private readonly bool _isTransposed;
+    private readonly bool _isCopy;
+    private Plane? _result;
     private int _inputStart;
     private int _rowsIn;
     private int _rowsOut;
 
     public PlaneScaler(Scaling scaling)
     {
-        var (_, layout, across, down) = scaling;
+        var (_, layout, across, down, isTransposed) = scaling;
         (_layout, _across, _down, _ringRows) = (layout, across, down, ComputeRingRows(layout, down));
         Stride = layout.Runs * FloatRun.Vectors;
         var group = Side * layout.Width;
@@ -59,7 +67,9 @@ internal sealed class PlaneScaler : IDisposable
             (across.End(across.Length - 1) + group - 1) / group * layout.Width);
         _ring = new RunBuffer(_ringRows * layout.Runs);
         _columns = new RunBuffer(layout.Vectors * Side);
-        _transposed = new Plane(down.Length, across.Length);
+        _isTransposed = isTransposed;
+        _isCopy = across.IsCopy && down.IsCopy && !isTransposed && layout.Width % FloatRun.Vectors == 0;
+        _result = isTransposed ? new(down.Length, across.Length) : new(across.Length, down.Length);
     }
 
     /// <summary>The buffer for the next MCU row, with <see cref="Stride"/> vectors per row.</summary>
@@ -87,31 +97,30 @@ internal sealed class PlaneScaler : IDisposable
         _inputStart = _rowsIn % _ringRows * _layout.Runs;
         while (Math.Min(Side, _down.Length - _rowsOut) is > 0 and var rows && _down.End(_rowsOut + rows - 1) <= _rowsIn)
         {
-            FilterVertically(rows);
+            if (_isCopy) CopyRows(rows);
+            else Filter(rows);
             _rowsOut += rows;
-            if (_rowsOut % FloatRun.Length == 0 || _rowsOut == _down.Length) FilterHorizontally();
         }
     }
 
     /// <summary>
     /// Transfers ownership of the output plane to the caller. Call this method once, after the last row.
     /// </summary>
-    /// <param name="isTransposed">Whether to swap rows and columns.</param>
-    public Plane TakeResult(bool isTransposed)
+    public Plane TakeResult()
     {
-        if (_rowsOut < _down.Length || _transposed is not { } plane)
+        if (_rowsOut < _down.Length || _result is not { } plane)
             throw new InvalidOperationException("The scaled JPEG color plane is incomplete or was already retrieved.");
-        _transposed = null;
-        for (var x = 0; _down.IsReversed && x < plane.Height; x++) plane.Row(x).Reverse();
-        if (isTransposed) return plane;
-        using (plane) return plane.Transpose();
+        _result = null;
+        var isMirrored = _isTransposed ? _down.IsReversed : _across.IsReversed;
+        for (var y = 0; isMirrored && y < plane.Height; y++) plane.Row(y).Reverse();
+        return plane;
     }
 
     public void Dispose()
     {
         _ring.Dispose();
         _columns.Dispose();
-        _transposed?.Dispose();
+        _result?.Dispose();
     }
 
     // Returns a ring buffer height that covers all MCU rows needed by any group of eight output rows.
@@ -126,41 +135,121 @@ internal sealed class PlaneScaler : IDisposable
         return most * layout.Height;
     }
 
-    private void FilterVertically(int rows)
+    // Returns the row of the result for an index of the filter that runs down the result.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private Span<byte> GetRow(FilterTaps taps, int index) =>
+        _result!.RowAt(taps.IsReversed ? taps.Length - 1 - index : index);
+
+    private void CopyRows(int rows)
     {
-        var runs = _layout.Runs;
-        var ring = _ring.Runs;
-        Span<int> starts = stackalloc int[Side];
-        Span<FloatRun> sums = stackalloc FloatRun[Side];
-        FloatSquare square = default, turned = default;
-        for (var y = 0; y < rows; y++) starts[y] = _down.First(_rowsOut + y) % _ringRows * runs;
-        for (var vector = _vectors.First & -FloatRun.Vectors; vector < _vectors.End; vector++)
+        var (quads, (first, end)) = (_layout.Width / FloatRun.Vectors, _vectors);
+        var line = MemoryMarshal.Cast<FloatRun, int>(_columns.Runs);
+        for (var y = _rowsOut; y < _rowsOut + rows; y++)
         {
-            var (run, part) = Math.DivRem(vector, FloatRun.Vectors);
-            for (var y = 0; part == 0 && y < rows; y++)
-                FloatRun.Sum(ring, starts[y] + run, runs, _down.Weights(_rowsOut + y), ref sums[y]);
-            for (var y = 0; y < Side; y++) square[y] = sums[y][part];
-            square.Transpose(ref turned);
-            PutColumns(vector, turned);
+            var source = _ring.Runs.Slice(_down.First(y) % _ringRows * _layout.Runs, _layout.Runs);
+            for (var group = first / FloatRun.Vectors; group < end / FloatRun.Vectors; group += quads)
+            {
+                for (var quad = 0; quad < quads; quad++)
+                    Scatter(source[group + quad], line[((group * Side) + quad)..], quads);
+            }
+            MemoryMarshal.AsBytes(line).Slice(_across.First(0), _across.Length).CopyTo(GetRow(_down, y));
         }
     }
 
-    private void PutColumns(int vector, in FloatSquare columns)
+    // Writes four adjacent samples for each of eight MCUs.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Scatter(in FloatRun run, Span<int> target, int stride)
     {
-        var (width, part) = (_layout.Width, _rowsOut / Side % FloatRun.Vectors);
-        var (group, column) = Math.DivRem(vector, width);
-        var target = _columns.Runs[((group * Side * width) + column)..];
-        for (var mcu = 0; mcu < Side; mcu++) target[mcu * width][part] = columns[mcu];
+        var samples = FloatRun.Interleave(run[0], run[1], run[2], run[3]);
+        var (lower, upper) = (samples.GetLower(), samples.GetUpper());
+        (target[0], target[stride], target[2 * stride]) = (lower[0], lower[1], lower[2]);
+        (target[3 * stride], target[4 * stride], target[5 * stride]) = (lower[3], upper[0], upper[1]);
+        (target[6 * stride], target[7 * stride]) = (upper[2], upper[3]);
     }
 
-    private void FilterHorizontally()
+    private void Filter(int rows)
     {
-        var top = (_rowsOut - 1) & -FloatRun.Length;
-        FloatRun sum = default;
-        for (var x = 0; x < _across.Length; x++)
+        FilterVertically(rows);
+        var (top, end) = (_rowsOut & -FloatRun.Length, _rowsOut + rows);
+        if (end % FloatRun.Length != 0 && end != _down.Length) return;
+        if (_isTransposed) WriteColumns(top);
+        else WriteRows(top, end);
+    }
+
+    private void FilterVertically(int rows)
+    {
+        var (width, part) = (_layout.Width, _rowsOut / Side % FloatRun.Vectors);
+        var (first, end) = (_vectors.First / FloatRun.Vectors, ((_vectors.End - 1) / FloatRun.Vectors) + 1);
+        var columns = MemoryMarshal.Cast<FloatRun, Vector256<float>>(_columns.Runs)[part..];
+        Span<FloatRun> sums = stackalloc FloatRun[Side * TileRuns];
+        var halves = MemoryMarshal.Cast<FloatRun, Vector128<float>>(sums);
+        var (group, column) = Math.DivRem(first * FloatRun.Vectors, width);
+        for (var run = first; run < end; run += TileRuns)
         {
-            FloatRun.Sum(_columns.Runs, _across.First(x), 1, _across.Weights(x), ref sum);
-            sum.WriteSamples(_transposed!.RowAt(_across.IsReversed ? _across.Length - 1 - x : x)[top..]);
+            var count = Math.Min(TileRuns, end - run);
+            for (var y = 0; y < rows; y++) SumRows(_rowsOut + y, run, sums.Slice(y * TileRuns, count));
+            var vectors = Math.Min(count * FloatRun.Vectors, _vectors.End - (run * FloatRun.Vectors));
+            for (var vector = 0; vector < vectors; vector++)
+            {
+                FloatSquare.Transpose(
+                    halves.Slice(2 * vector, (7 * TileHalves) + 2), TileHalves,
+                    columns[(((group * Side * width) + column) * FloatRun.Vectors)..], width * FloatRun.Vectors);
+                if (++column == width) (group, column) = (group + 1, 0);
+            }
+        }
+    }
+
+    private void SumRows(int y, int firstRun, Span<FloatRun> sums)
+    {
+        var (runs, at) = (_layout.Runs, (_down.First(y) % _ringRows * _layout.Runs) + firstRun);
+        var ring = _ring.Runs;
+        var weights = _down.Weights(y);
+        foreach (ref var sum in sums) FloatRun.Sum(ring, at++, runs, weights, ref sum);
+    }
+
+    private void SumColumns(int first, Span<FloatRun> sums)
+    {
+        var across = _across;
+        var source = _columns.Runs;
+        foreach (ref var sum in sums)
+        {
+            var weights = across.Weights(first);
+            FloatRun.Sum(source.Slice(across.First(first++), weights.Length), weights, ref sum);
+        }
+    }
+
+    private void WriteColumns(int top)
+    {
+        Span<FloatRun> sums = stackalloc FloatRun[FloatRun.Length];
+        for (var left = 0; left < _across.Length; left += sums.Length)
+        {
+            var count = Math.Min(sums.Length, _across.Length - left);
+            SumColumns(left, sums[..count]);
+            for (var x = 0; x < count; x++) sums[x].WriteSamples(GetRow(_across, left + x)[top..]);
+        }
+    }
+
+    // Four columns are packed into 32-bit elements, so that one transposition yields 32 samples of eight rows.
+    private void WriteRows(int top, int end)
+    {
+        Span<FloatRun> sums = stackalloc FloatRun[FloatRun.Length];
+        FloatSquare square = default, turned = default;
+        for (var left = 0; left < _across.Length; left += sums.Length)
+        {
+            SumColumns(left, sums[..Math.Min(sums.Length, _across.Length - left)]);
+            for (var y = top; y < end; y += Side)
+            {
+                var part = (y / Side) & (FloatRun.Vectors - 1);
+                for (var i = 0; i < Side; i++)
+                {
+                    var four = sums.Slice(4 * i, 4);
+                    square[i] =
+                        FloatRun.Interleave(four[0][part], four[1][part], four[2][part], four[3][part]).AsSingle();
+                }
+                square.Transpose(ref turned);
+                for (var i = 0; i < Math.Min(Side, end - y); i++)
+                    turned[i].AsByte().CopyTo(GetRow(_down, y + i)[left..]);
+            }
         }
     }
 }

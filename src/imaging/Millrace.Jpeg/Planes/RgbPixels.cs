@@ -10,18 +10,18 @@ internal static class RgbPixels
     private const int Step = 8;
     private const byte None = 0xFF;
 
-    /// <summary>Returns the pixels in row-major order, with three bytes per pixel, or one for grayscale.</summary>
+    /// <summary>Writes whole rows of pixels, with three bytes per pixel, or one for grayscale.</summary>
     /// <param name="planes">
     /// The planes. The chroma planes have either the full size or half the width and height.
     /// </param>
-    public static byte[] FromPlanes(Plane[] planes)
+    /// <param name="top">The first row to convert.</param>
+    public static void FromPlanes(Plane[] planes, int top, Span<byte> pixels)
     {
         var luma = planes[0];
         var rowBytes = luma.Width * planes.Length;
-        var pixels = GC.AllocateUninitializedArray<byte>(rowBytes * luma.Height);
         var shift = (planes[^1].Width, planes[^1].Height) == (luma.Width, luma.Height) ? 0 : 1;
         var mixed = new byte[(luma.Stride * 3) + Step];
-        for (var y = 0; y < luma.Height; y++)
+        for (var y = top; !pixels.IsEmpty; y++, pixels = pixels[rowBytes..])
         {
             var row = luma.RowAt(y)[..luma.Stride];
             if (planes.Length > 1)
@@ -29,9 +29,8 @@ internal static class RgbPixels
                 ConvertRow(row, planes[1].RowAt(y >> shift), planes[2].RowAt(y >> shift), shift, mixed);
                 row = mixed;
             }
-            row[..rowBytes].CopyTo(pixels.AsSpan(y * rowBytes));
+            row[..rowBytes].CopyTo(pixels);
         }
-        return pixels;
     }
 
     private static void ConvertRow(

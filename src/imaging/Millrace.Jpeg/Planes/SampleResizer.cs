@@ -35,10 +35,9 @@ public sealed class SampleResizer : IDisposable
     private readonly SampleLayout _source;
     private readonly PlaneScaler[] _scalers;
     private readonly int _sampling;
-    private readonly bool _isTransposed;
 
-    private SampleResizer(SampleLayout source, PlaneScaler[] scalers, int sampling, bool isTransposed) =>
-        (_source, _scalers, _sampling, _isTransposed) = (source, scalers, sampling, isTransposed);
+    private SampleResizer(SampleLayout source, PlaneScaler[] scalers, int sampling) =>
+        (_source, _scalers, _sampling) = (source, scalers, sampling);
 
     /// <returns>Null if scaling needs too much memory.</returns>
     public static SampleResizer? Create(SampleLayout source, Framing framing)
@@ -49,12 +48,12 @@ public sealed class SampleResizer : IDisposable
         var color = source.IsGray ? luma : CreateScaling(source.Sampling, framing.Sampling);
         if (!PlaneScaler.FitsInMemory(luma) || !PlaneScaler.FitsInMemory(color)) return null;
         PlaneScaler[] scalers = source.IsGray ? [new(luma)] : [new(luma), new(color), new(color)];
-        return new(source, scalers, framing.Sampling, isTransposed);
+        return new(source, scalers, framing.Sampling);
 
         // A sample is a block with a single coefficient.
         Scaling CreateScaling((int Across, int Down) stored, int wanted) => new(
             1, new McuLayout((source.Width + stored.Across - 1) / stored.Across, 1, 1),
-            across.Taps(1, 1.0 / stored.Across, wanted), down.Taps(1, 1.0 / stored.Down, wanted));
+            across.Taps(1, 1.0 / stored.Across, wanted), down.Taps(1, 1.0 / stored.Down, wanted), isTransposed);
     }
 
     /// <summary>Adds the next row of one component: 0 for Y, 1 for Cb and 2 for Cr.</summary>
@@ -85,7 +84,7 @@ public sealed class SampleResizer : IDisposable
     }
 
     /// <summary>Returns the result after the last row. The caller must dispose it.</summary>
-    public PlanarImage Finish() => new([.. _scalers.Select(scaler => scaler.TakeResult(_isTransposed))], _sampling);
+    public PlanarImage Finish() => new([.. _scalers.Select(scaler => scaler.TakeResult())], _sampling);
 
     public void Dispose()
     {

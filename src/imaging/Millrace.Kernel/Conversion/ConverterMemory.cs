@@ -61,7 +61,9 @@ internal static class ConverterMemory
     /// <summary>Estimates the peak memory for an image that is scaled as planes.</summary>
     public static long Estimate(IPlanarSource source, Transform transform, ImageFormat format, long resultPixels) =>
         ((long)source.Size.Width * source.Size.Height * source.PixelBytes)
-        + (resultPixels * Math.Max(Avif, GetResultBytesPerPixel(transform, format, hasAlpha: false) + Held));
+        + Math.Max(
+            Math.Min(resultPixels, Route.PixelsMax) * Avif,
+            resultPixels * (GetResultBytesPerPixel(transform, format, hasAlpha: false) + Held));
 
     /// <summary>Estimates the peak memory for a vector image, which is rendered at the output size.</summary>
     public static long Estimate(VectorRenderer source, Transform transform, ImageFormat format, long resultPixels) =>

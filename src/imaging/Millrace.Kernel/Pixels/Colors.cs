@@ -52,9 +52,7 @@ internal static class Colors
         if (analysis is not { IsSrgb: false }) return;
         if (analysis.Matrix is { } matrix)
         {
-            var pixels = planes.ToPixels();
-            matrix.Apply(pixels);
-            picture.Replace(PlaneBuilder.FromPixels(pixels, planes.Width, planes.Height, planes.Sampling));
+            planes.ChangePixels(matrix.Apply);
             return;
         }
         picture.Apply(image => WithProfile(image, analysis.Profile));

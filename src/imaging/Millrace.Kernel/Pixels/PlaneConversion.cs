@@ -6,6 +6,8 @@ namespace Millrace.Kernel.Pixels;
 /// <summary>Converts between planes and opaque 8-bit libvips images. The caller must dispose the results.</summary>
 internal static class PlaneConversion
 {
+    private const int BandPixels = 2_000_000;
+
     public static Image ToImage(PlanarImage planes)
     {
         using var image = Image.NewFromMemory(
@@ -13,17 +15,25 @@ internal static class PlaneConversion
         return image.Copy(interpretation: planes.IsGray ? Enums.Interpretation.Bw : Enums.Interpretation.Srgb);
     }
 
+    /// <param name="image">An image in memory. Large images are copied in bands.</param>
     /// <param name="sampling">The chroma subsampling factor in each direction: 1 or 2.</param>
     public static unsafe PlanarImage FromImage(Image image, int sampling)
     {
-        var pixels = image.WriteToMemory(out var length);
-        try
+        var (width, height, bands) = (image.Width, image.Height, image.Bands);
+        var (planes, rows) = (PlaneBuilder.Create(width, height, bands == 1, sampling), (BandPixels / width) & ~1);
+        for (var top = 0; top < height; top += rows)
         {
-            return PlaneBuilder.FromPixels(new((void*)pixels, (int)length), image.Width, image.Height, sampling);
+            using var band = rows < height ? image.ExtractArea(0, top, width, Math.Min(rows, height - top)) : null;
+            var pixels = (band ?? image).WriteToMemory(out var length);
+            try
+            {
+                PlaneBuilder.Write(planes, top, new((void*)pixels, (int)length), bands);
+            }
+            finally
+            {
+                NetVips.NetVips.Free(pixels);
+            }
         }
-        finally
-        {
-            NetVips.NetVips.Free(pixels);
-        }
+        return planes;
     }
 }
