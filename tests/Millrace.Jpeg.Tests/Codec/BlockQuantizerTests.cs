@@ -11,8 +11,9 @@ public sealed class BlockQuantizerTests
         (pixels, quality) =>
         {
             var (steps, found) = (QuantizationTables.Create(isColor: false, quality), new short[64]);
+            using var quantizer = new BlockQuantizer(steps);
 
-            var nonZero = new BlockQuantizer(steps).Quantize(pixels, 8, found);
+            var nonZero = quantizer.Quantize(pixels, 8, found);
 
             for (var number = 0; number < 64; number++)
             {
@@ -28,7 +29,8 @@ public sealed class BlockQuantizerTests
     [Fact]
     public void Quantize_WithExtremePatterns_FitsInTenBits()
     {
-        var (quantizer, found) = (new BlockQuantizer(QuantizationTables.Create(isColor: false, 100)), new short[64]);
+        using var quantizer = new BlockQuantizer(QuantizationTables.Create(isColor: false, 100));
+        var found = new short[64];
         for (var place = 1; place < 64; place++)
         {
             byte[] pixels = [.. Enumerable.Range(0, 64).Select(i => (byte)(Basis(place, i) > 0 ? 255 : 0))];
@@ -47,8 +49,9 @@ public sealed class BlockQuantizerTests
                 BlockGroup group = default;
                 levels.CopyTo((Span<short>)group);
                 var found = new Vector256<float>[64];
+                using var decoder = new BlockDecoder(steps);
 
-                new BlockDecoder(steps).Decode(ref group, found, 8);
+                decoder.Decode(ref group, found, 8);
 
                 for (var i = 0; i < BlockGroup.Length; i++)
                 {

@@ -9,14 +9,15 @@ namespace Millrace.Jpeg.Codec;
 /// Converts blocks to samples at full size. Each vector element belongs to another block of a group, so the inverse DCT
 /// needs no shuffles.
 /// </summary>
-internal sealed class BlockDecoder
+internal sealed class BlockDecoder : IDisposable
 {
     private const int Side = Component.BlockSide;
 
     // The zigzag index and the factor of each coefficient, by column and then by row.
     private readonly Eight<Eight<(int Number, float Factor)>> _coefficients;
-    private Eight<FloatSquare> _rows;
-    private FloatSquare _column;
+
+    // A matrix for each row of the blocks, and one for the current column.
+    private readonly RunBuffer _buffer = new(2 * (Side + 1));
 
     /// <param name="steps">The quantization table in zigzag order.</param>
     public BlockDecoder(ushort[] steps)
@@ -33,7 +34,8 @@ internal sealed class BlockDecoder
     public void Decode(ref BlockGroup blocks, Span<Vector256<float>> target, int stride)
     {
         var source = MemoryMarshal.Cast<short, Vector128<short>>((Span<short>)blocks);
-        ref var column = ref _column;
+        var rows = _buffer.Squares[..(Side + 1)];
+        ref var column = ref rows[Side];
         for (var x = 0; x < Side; x++)
         {
             ref readonly var coefficients = ref _coefficients[x];
@@ -46,22 +48,24 @@ internal sealed class BlockDecoder
             column[6] = Dequantize(source, coefficients[6]);
             column[7] = Dequantize(source, coefficients[7]);
             Dct.Inverse(column, ref column);
-            _rows[0][x] = column[0];
-            _rows[1][x] = column[1];
-            _rows[2][x] = column[2];
-            _rows[3][x] = column[3];
-            _rows[4][x] = column[4];
-            _rows[5][x] = column[5];
-            _rows[6][x] = column[6];
-            _rows[7][x] = column[7];
+            rows[0][x] = column[0];
+            rows[1][x] = column[1];
+            rows[2][x] = column[2];
+            rows[3][x] = column[3];
+            rows[4][x] = column[4];
+            rows[5][x] = column[5];
+            rows[6][x] = column[6];
+            rows[7][x] = column[7];
         }
         for (var y = 0; y < Side; y++)
         {
             Dct.Inverse(
-                _rows[y], ref MemoryMarshal.Cast<Vector256<float>, FloatSquare>(target.Slice(y * stride, Side))[0]);
+                rows[y], ref MemoryMarshal.Cast<Vector256<float>, FloatSquare>(target.Slice(y * stride, Side))[0]);
         }
         blocks = default;
     }
+
+    public void Dispose() => _buffer.Dispose();
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector256<float> Dequantize(

@@ -5,7 +5,7 @@ using Millrace.Jpeg.Planes;
 namespace Millrace.Jpeg.Codec;
 
 /// <summary>Computes the forward DCT of a block and quantizes the result.</summary>
-internal sealed class BlockQuantizer
+internal sealed class BlockQuantizer : IDisposable
 {
     private const int Side = Component.BlockSide;
 
@@ -16,14 +16,13 @@ internal sealed class BlockQuantizer
     // An AC coefficient below this many steps becomes 0. Rounding it up to 1 would cost more than it improves.
     private const float DeadZone = 0.62f;
 
-    private readonly FloatSquare _factors;
-    private FloatSquare _rows;
-    private FloatSquare _columns;
+    // Three matrices: the factors, and the block after each pass.
+    private readonly RunBuffer _buffer = new(6);
 
     /// <param name="steps">The quantization table in row-major order.</param>
     public BlockQuantizer(byte[] steps)
     {
-        var factors = MemoryMarshal.Cast<Vector256<float>, float>((Span<Vector256<float>>)_factors);
+        var factors = MemoryMarshal.Cast<FloatRun, float>(_buffer.Runs);
         for (var i = 0; i < steps.Length; i++)
             factors[Transposed(i)] = (float)(1 / (steps[i] * Dct.GetScale(i)));
     }
@@ -44,25 +43,31 @@ internal sealed class BlockQuantizer
     /// <returns>A bit mask of the nonzero AC coefficients, in zigzag order.</returns>
     public ulong Quantize(ReadOnlySpan<byte> pixels, int stride, Span<short> coefficients)
     {
-        for (var y = 0; y < Side; y++) _rows[y] = Packing.ToFloats(pixels.Slice(y * stride, Side));
-        Dct.Forward(ref _rows);
+        var squares = _buffer.Squares[..3];
+        ref readonly var factors = ref squares[0];
+        ref var rows = ref squares[1];
+        ref var columns = ref squares[2];
+        for (int y = 0, at = 0; y < Side; y++, at += stride) rows[y] = Packing.ToFloats(pixels.Slice(at, Side));
+        Dct.Forward(ref rows);
         // Only the sum of the samples depends on their level shift.
-        _rows[0] -= Vector256.Create(Side * 128f);
-        _rows.Transpose(ref _columns);
-        Dct.Forward(ref _columns);
+        rows[0] -= Vector256.Create(Side * 128f);
+        rows.Transpose(ref columns);
+        Dct.Forward(ref columns);
         var target = MemoryMarshal.Cast<short, Vector128<short>>(coefficients)[..Side];
         var (masks, nonZero, magic) = (ZigzagMasks, 0UL, Vector256.Create(RoundingConstant));
         // The DC coefficient has no dead zone.
         var zone = Vector256.Create(DeadZone).WithElement(0, 0);
         for (var x = 0; x < Side; x++, zone = Vector256.Create(DeadZone))
         {
-            var scaled = _columns[x] * _factors[x];
+            var scaled = columns[x] * factors[x];
             var isKept = Vector256.GreaterThanOrEqual(Vector256.Abs(scaled), zone);
             target[x] = Packing.ToWords(((scaled + magic).AsInt32() - magic.AsInt32()) & isKept.AsInt32());
             nonZero |= masks[(x << Side) + (int)isKept.ExtractMostSignificantBits()];
         }
         return nonZero & ~1UL;
     }
+
+    public void Dispose() => _buffer.Dispose();
 
     private static int Transposed(int place) => (place % Side * Side) + (place / Side);
 

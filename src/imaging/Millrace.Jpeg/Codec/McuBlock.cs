@@ -145,9 +145,8 @@ internal sealed class McuBlock(int component, int x, int y, CoefficientLookup co
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Store(in DecodeStep step, int addend, ref int at)
     {
-        var first = at + step.ToFirst;
+        _group[(at + step.ToFirst) & IndexMask] = step.First;
         at += step.ToLast;
-        _group[first & IndexMask] = step.First;
         _group[at & IndexMask] = (short)(step.Last + addend);
     }
 }

@@ -42,7 +42,11 @@ public sealed class PlanesEncoder : IDisposable
         return JpegFileWriter.Write(image, encoder._steps, encoder._scans);
     }
 
-    public void Dispose() => _scans.ForEach(scan => scan.Tokens.Dispose());
+    public void Dispose()
+    {
+        _scans.ForEach(scan => scan.Tokens.Dispose());
+        foreach (var quantizer in _quantizers) quantizer.Dispose();
+    }
 
     private static int CountBlocks(int length, int perMcu = 1) => Component.DivideRoundingUp(length, Side * perMcu);
 

@@ -88,7 +88,11 @@ internal sealed class ScaledComponent : IDisposable
         Scaler.Advance();
     }
 
-    public void Dispose() => Scaler.Dispose();
+    public void Dispose()
+    {
+        _decoder?.Dispose();
+        Scaler.Dispose();
+    }
 
     private bool TryDequantizePadded(ref BlockGroup blocks, int firstMcu, int x, int y, Span<Vector256<float>> target)
     {

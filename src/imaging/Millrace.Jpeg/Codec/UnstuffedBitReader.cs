@@ -40,7 +40,7 @@ internal struct UnstuffedBitReader
 
     /// <summary>Returns the next bits without consuming them.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public readonly int Peek(int bits) => (int)(_buffer >> (Width - bits));
+    public readonly int Peek(int bits) => (int)(_buffer >> (Width - bits)) & ((1 << bits) - 1);
 
     /// <summary>Consumes and returns buffered bits. The result is undefined for 0 bits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -47,6 +47,7 @@ internal sealed class PlaneScaler : IDisposable
     private readonly int _ringRows;
     private readonly RunBuffer _ring;
     private readonly RunBuffer _columns;
+    private readonly RunBuffer _sums = new(Side * TileRuns);
 
     // The vectors of a row that contain the columns in use.
     private readonly (int First, int End) _vectors;
@@ -120,6 +121,7 @@ internal sealed class PlaneScaler : IDisposable
     {
         _ring.Dispose();
         _columns.Dispose();
+        _sums.Dispose();
         _result?.Dispose();
     }
 
@@ -181,7 +183,7 @@ internal sealed class PlaneScaler : IDisposable
         var (width, part) = (_layout.Width, _rowsOut / Side % FloatRun.Vectors);
         var (first, end) = (_vectors.First / FloatRun.Vectors, ((_vectors.End - 1) / FloatRun.Vectors) + 1);
         var columns = MemoryMarshal.Cast<FloatRun, Vector256<float>>(_columns.Runs)[part..];
-        Span<FloatRun> sums = stackalloc FloatRun[Side * TileRuns];
+        var sums = _sums.Runs;
         var halves = MemoryMarshal.Cast<FloatRun, Vector128<float>>(sums);
         var (group, column) = Math.DivRem(first * FloatRun.Vectors, width);
         for (var run = first; run < end; run += TileRuns)
@@ -220,7 +222,7 @@ internal sealed class PlaneScaler : IDisposable
 
     private void WriteColumns(int top)
     {
-        Span<FloatRun> sums = stackalloc FloatRun[FloatRun.Length];
+        var sums = _sums.Runs[..FloatRun.Length];
         for (var left = 0; left < _across.Length; left += sums.Length)
         {
             var count = Math.Min(sums.Length, _across.Length - left);
@@ -232,7 +234,7 @@ internal sealed class PlaneScaler : IDisposable
     // Four columns are packed into 32-bit elements, so that one transposition yields 32 samples of eight rows.
     private void WriteRows(int top, int end)
     {
-        Span<FloatRun> sums = stackalloc FloatRun[FloatRun.Length];
+        var sums = _sums.Runs[..FloatRun.Length];
         FloatSquare square = default, turned = default;
         for (var left = 0; left < _across.Length; left += sums.Length)
         {

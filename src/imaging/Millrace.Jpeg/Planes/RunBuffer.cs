@@ -27,5 +27,7 @@ internal sealed class RunBuffer : IDisposable
 
     public Span<FloatRun> Runs => MemoryMarshal.Cast<byte, FloatRun>(_bytes.AsSpan(_start, _length));
 
+    public Span<FloatSquare> Squares => MemoryMarshal.Cast<FloatRun, FloatSquare>(Runs);
+
     public void Dispose() => ArrayPool<byte>.Shared.Return(_bytes);
 }
