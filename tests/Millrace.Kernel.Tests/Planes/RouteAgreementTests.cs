@@ -17,8 +17,12 @@ public sealed class RouteAgreementTests(Kernels kernels)
 
     private static readonly Lazy<byte[]> LargeSource = new(() =>
     {
-        using var image = Raster.Paint(2451, 1803, (x, y) => new Color(
-            (byte)(60 + (x / 20)), (byte)(120 + (40 * Math.Sin((x + y) / 19.0))), (byte)(60 + (y / 15)))).ToMagick();
+        // The colors are within sRGB, and a shift by one pixel exceeds the limit.
+        using var image = Raster.Paint(2451, 1803, (x, y) =>
+        {
+            var level = 130 + (30 * Math.Sin((x + y) / 7.0));
+            return new Color((byte)(level + 10 + (x / 100)), (byte)level, (byte)(level - (y / 100)));
+        }).ToMagick();
         image.SetProfile(ColorProfiles.AdobeRGB1998);
         image.Quality = 98;
         return image.ToByteArray(MagickFormat.Jpeg);

@@ -86,6 +86,7 @@ internal sealed class PlaneScaler : IDisposable
     public static bool FitsInMemory(Scaling scaling) => GetBufferSize(scaling) <= BufferBytesMax;
 
     /// <summary>Returns whether the result depends on a vector of the next MCU row.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool Needs(int vector) => vector >= _vectors.First && vector < _vectors.End
         && _rowsOut < _down.Length && _rowsIn + _layout.Height > _down.First(0);
 
