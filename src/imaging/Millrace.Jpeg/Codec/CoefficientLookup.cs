@@ -43,8 +43,8 @@ internal struct StepTable
 /// </summary>
 internal sealed class CoefficientLookup
 {
-    // The bit reader holds three steps and the index of the next one.
-    private const int StepBitsMax = 15;
+    // Three steps and the index of the next one fit the 64 bits of the reader.
+    private const int StepBitsMax = 18;
 
     private const int SizeMax = 11;
     private const int ZeroRunSymbol = 0xF0;

@@ -91,16 +91,18 @@ internal sealed class McuBlock(int component, int x, int y, CoefficientLookup co
         var bits = source;
         for (var block = this; mcu < end; mcu += block._mcusToNext, block = block._next!)
         {
-            ref readonly var first = ref block._codes.PeekDc(bits);
-            var (table, at, index) = (block._skips!, (first.ToLast / BlockGroup.Mcus) - 1, mcu - BlockGroup.Mcus);
+            var table = block._skips!;
+            ref readonly var first = ref table.PeekFirst(bits);
             bits.Fill(data);
-            block.Store(first, bits.Read(first.Bits), ref index);
-            if (first.Bits == 0)
+            int at = first.Skip.Distance;
+            bits.Skip(first.Skip.Bits);
+            block._group[mcu & IndexMask] = first.Dc;
+            if (first.Skip.Bits == 0)
             {
                 var slow = block._codes.DecodeSymbol(bits.Lookahead, isDc: true);
                 if (slow.Bits == 0) return false;
                 bits.Skip(slow.Bits);
-                (block._group[mcu & IndexMask], at) = (slow.First, 0);
+                block._group[mcu & IndexMask] = slow.First;
             }
             while (at < last)
             {

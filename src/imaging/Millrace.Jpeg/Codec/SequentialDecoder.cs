@@ -5,6 +5,7 @@ internal sealed class SequentialDecoder
 {
     private readonly UnstuffedScan _coded;
     private readonly McuBlock[] _blocks;
+    private readonly McuBlock[][] _components;
     private readonly int[] _predicted;
     private readonly int _intervalMcus;
     private readonly bool _usesOnlyDc;
@@ -26,6 +27,7 @@ internal sealed class SequentialDecoder
                 new McuBlock(index, i % one.Across, i / one.Across, codes[(one.Dc, one.Ac)], skips[(one.Dc, one.Ac)]))),
         ];
         McuBlock.Link(_blocks);
+        _components = [.. frame.Components.Select((_, i) => Array.FindAll(_blocks, block => block.Component == i))];
     }
 
     // True if only the padding bits of the restart interval remain.
@@ -86,18 +88,23 @@ internal sealed class SequentialDecoder
 
     private bool SumDifferences(int first, int end)
     {
-        var (blocks, predicted) = (_blocks, _predicted);
-        for (var mcu = first; mcu < end; mcu++)
+        var used = 0;
+        for (var i = 0; i < _components.Length; i++)
         {
-            foreach (var block in blocks)
+            var (blocks, dc) = (_components[i], _predicted[i]);
+            for (var mcu = first; mcu < end; mcu++)
             {
-                ref var place = ref block.Group[mcu];
-                var dc = predicted[block.Component] += place;
-                if (dc != (short)dc) return false;
-                place = (short)dc;
+                foreach (var block in blocks)
+                {
+                    ref var place = ref block.Group[mcu & (BlockGroup.Mcus - 1)];
+                    place = (short)(dc += place);
+                    used |= dc - short.MinValue;
+                }
             }
+            _predicted[i] = dc;
         }
-        return true;
+        // Every sum must fit 16 bits.
+        return (uint)used <= ushort.MaxValue;
     }
 
     private bool Restart()

@@ -10,15 +10,19 @@ internal readonly record struct SkipStep(byte Bits, byte Distance)
     public const int EndOfBlock = DecodeStep.EndOfBlock / BlockGroup.Mcus;
 }
 
+/// <summary>The DC coefficient of a block, and the step that passes over it and the first AC symbols.</summary>
+internal readonly record struct FirstStep(short Dc, SkipStep Skip);
+
 /// <summary>
-/// An AC Huffman table, expanded to skip several symbols per lookup. Values are not needed, so the additional bits of
-/// the last symbol may lie beyond the index.
+/// A pair of Huffman tables, expanded to skip several symbols per lookup. AC values are not needed, so the additional
+/// bits of the last symbol may lie beyond the index.
 /// </summary>
 internal sealed class SkipLookup
 {
     private const int Bits = 12;
 
-    private readonly Table _steps;
+    private readonly Table<SkipStep> _steps;
+    private readonly Table<FirstStep> _firsts;
 
     public SkipLookup(CoefficientLookup codes)
     {
@@ -34,15 +38,10 @@ internal sealed class SkipLookup
         }
         for (var i = 0; i < singles.Length; i++)
         {
-            var (bits, distance) = (0, 0);
-            for (var at = i; distance < SkipStep.EndOfBlock && bits + lengths[at] <= Bits;)
-            {
-                if (distance + (singles[at].Distance % SkipStep.EndOfBlock) >= Component.BlockSize) break;
-                (bits, distance) = (bits + singles[at].Bits, distance + singles[at].Distance);
-                at = (i << bits) & ((1 << Bits) - 1);
-            }
             // The largest distance fits no block, which sends the decoder to its slow path.
-            _steps[i] = new((byte)bits, bits == 0 ? byte.MaxValue : (byte)distance);
+            _steps[i] = Extend(i, 0, singles, lengths) is { Bits: > 0 } step ? step : new(0, byte.MaxValue);
+            var dc = codes.DecodeSymbol((uint)i << (32 - Bits), isDc: true);
+            if ((int)dc.Bits is > 0 and <= Bits) _firsts[i] = new(dc.First, Extend(i, dc.Bits, singles, lengths));
         }
     }
 
@@ -50,9 +49,27 @@ internal sealed class SkipLookup
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ref readonly SkipStep Peek(UnstuffedBitReader bits) => ref _steps[bits.Peek(Bits)];
 
-    [InlineArray(1 << Bits)]
-    private struct Table
+    /// <summary>Looks up the start of a block. The step has no bits if the DC coefficient exceeds the index.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public ref readonly FirstStep PeekFirst(UnstuffedBitReader bits) => ref _firsts[bits.Peek(Bits)];
+
+    // Passes over the AC symbols that follow the first bits of an index.
+    private static SkipStep Extend(int index, int bits, SkipStep[] singles, byte[] lengths)
     {
-        private SkipStep _first;
+        var distance = 0;
+        while (distance < SkipStep.EndOfBlock)
+        {
+            var at = (index << bits) & ((1 << Bits) - 1);
+            if (bits + lengths[at] > Bits) break;
+            if (distance + (singles[at].Distance % SkipStep.EndOfBlock) >= Component.BlockSize - 1) break;
+            (bits, distance) = (bits + singles[at].Bits, distance + singles[at].Distance);
+        }
+        return new((byte)bits, (byte)distance);
+    }
+
+    [InlineArray(1 << Bits)]
+    private struct Table<T>
+    {
+        private T _first;
     }
 }

@@ -1,4 +1,7 @@
 using System.Buffers;
+using System.Numerics;
+using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
 
 namespace Millrace.Jpeg.Codec;
 
@@ -46,10 +49,10 @@ internal sealed class UnstuffedScan : IDisposable
     {
         while (true)
         {
-            var found = coded.IndexOf((byte)0xFF);
-            if (found < 0 || found + 1 == coded.Length) return false;
+            var found = AppendUntilEscape(coded);
+            if (found + 1 >= coded.Length) return false;
             var marker = coded[found + 1];
-            Append(marker == 0 ? coded[..(found + 1)] : coded[..found]);
+            _length += marker == 0 ? found + 1 : found;
             coded = coded[(found + 2)..];
             if (marker == 0) continue;
             _ends.Add(_length);
@@ -60,9 +63,21 @@ internal sealed class UnstuffedScan : IDisposable
         return true;
     }
 
-    private void Append(ReadOnlySpan<byte> bytes)
+    // Copies at least the bytes up to and including the first 0xFF, and returns its index or the length. That byte is
+    // too frequent for separate calls to search and copy.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private int AppendUntilEscape(ReadOnlySpan<byte> coded)
     {
-        bytes.CopyTo(_bytes.AsSpan(_length));
-        _length += bytes.Length;
+        var target = _bytes.AsSpan(_length);
+        var at = 0;
+        for (; at + Vector256<byte>.Count <= coded.Length; at += Vector256<byte>.Count)
+        {
+            var bytes = Vector256.Create(coded.Slice(at, Vector256<byte>.Count));
+            bytes.CopyTo(target.Slice(at, Vector256<byte>.Count));
+            var escapes = Vector256.Equals(bytes, Vector256<byte>.AllBitsSet).ExtractMostSignificantBits();
+            if (escapes != 0) return at + BitOperations.TrailingZeroCount(escapes);
+        }
+        while (at < coded.Length && (target[at] = coded[at]) != 0xFF) at++;
+        return at;
     }
 }
