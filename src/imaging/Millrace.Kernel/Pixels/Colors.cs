@@ -1,6 +1,5 @@
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
-using Millrace.Jpeg.Planes;
 using NetVips;
 
 namespace Millrace.Kernel.Pixels;
