@@ -128,8 +128,10 @@ public sealed class RouteAgreementTests(Kernels kernels)
         using var errors = (one - other).Abs().CopyMemory();
         var sums = errors.Project();
         Assert.InRange(errors.Avg(), 0, Limit.Mean);
-        Assert.InRange(((NetVips.Image)sums[0]).Max() / found.Height, 0, Limit.Mean);
-        Assert.InRange(((NetVips.Image)sums[1]).Max() / found.Width, 0, Limit.Mean);
+        // At any size, two WebP encoders differ most along the edges of macroblocks.
+        var lineMax = options.Contains("webp", StringComparison.Ordinal) ? Limit.Border : Limit.Mean;
+        Assert.InRange(((NetVips.Image)sums[0]).Max() / found.Height, 0, lineMax);
+        Assert.InRange(((NetVips.Image)sums[1]).Max() / found.Width, 0, lineMax);
     }
 
     // The encoders choose their codes from the start of such an image. Here the start lacks the symbols of the end.
