@@ -27,14 +27,14 @@ public sealed partial class InstructionTests(Kernels kernels)
     private static readonly TimeSpan ValgrindTimeout = TimeSpan.FromMinutes(5);
 
     [Theory]
-    [InlineData("p10-wine.jpg", "width=300", 40.8)]
-    [InlineData("p01-aitzgorri.jpg", "width=400&format=webp", 49.2)]
-    [InlineData("p01-aitzgorri.jpg", "width=100", 13.6, Traits = ["Length", "long"])]
-    [InlineData("p01-aitzgorri.jpg", "width=400&progressive=true&metadata=copyright&sharpen=1", 37.2)]
-    [InlineData("p01-aitzgorri.jpg", "crop=203,101,901,601&width=300&padding=15", 36.8, Traits = ["Length", "long"])]
-    [InlineData("p01-aitzgorri.jpg", "width=200&height=200&fit=cover&gravity=smart", 36.7, Traits = ["Length", "long"])]
-    [InlineData("p2x-kodak23.jpg", "", 48.5, Traits = ["Length", "long"])]
-    [InlineData("other/kodak23.png", "width=400&format=webp", 77.3, Traits = ["Length", "long"])]
+    [InlineData("p10-wine.jpg", "width=300", 35.7)]
+    [InlineData("p01-aitzgorri.jpg", "width=400&format=webp", 48.1)]
+    [InlineData("p01-aitzgorri.jpg", "width=100", 13.5, Traits = ["Length", "long"])]
+    [InlineData("p01-aitzgorri.jpg", "width=400&progressive=true&metadata=copyright&sharpen=1", 32.5)]
+    [InlineData("p01-aitzgorri.jpg", "crop=203,101,901,601&width=300&padding=15", 31.2, Traits = ["Length", "long"])]
+    [InlineData("p01-aitzgorri.jpg", "width=200&height=200&fit=cover&gravity=smart", 32.8, Traits = ["Length", "long"])]
+    [InlineData("p2x-kodak23.jpg", "", 31.4, Traits = ["Length", "long"])]
+    [InlineData("other/kodak23.png", "width=400&format=webp", 74.5, Traits = ["Length", "long"])]
     public async Task Conversion_ExecutesExpectedInstructionCount(
         string photo, string transform, double millions)
     {
