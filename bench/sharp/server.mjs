@@ -21,12 +21,24 @@ const convert = (source, query, format) => {
     const [left, top, width, height] = query.get('crop').split(',').map(Number);
     image.extract({ left, top, width, height });
   }
+  if (query.has('trim')) image.trim({ threshold: Number(query.get('trim')) });
+  if (query.has('rotate')) image.rotate(Number(query.get('rotate')));
   image.resize({
     width: Number(query.get('width') ?? 300),
-    withoutEnlargement: true,
+    withoutEnlargement: !query.has('enlarge'),
     fastShrinkOnLoad: fast === 'true',
     ...(query.has('smart') && { height: Number(query.get('smart')), position: sharp.strategy.attention }),
+    ...(query.has('fit') && { height: Number(query.get('height')), fit: query.get('fit'), background: 'white' }),
   });
+  if (query.has('flatten')) image.flatten({ background: 'white' });
+  if (query.has('flop')) image.flop();
+  if (query.has('gray')) image.grayscale();
+  if (query.has('contrast')) image.linear(Number(query.get('contrast')), 128 * (1 - Number(query.get('contrast'))));
+  if (query.has('blur')) image.blur(Number(query.get('blur')));
+  if (query.has('metadata')) image.keepMetadata();
+  if (query.has('watermark')) {
+    image.composite([{ input: path.join(folder, path.basename(query.get('watermark'))), gravity: 'southeast' }]);
+  }
   if (query.has('sharpen')) image.sharpen({ sigma: Number(query.get('sharpen')), m1: 0, m2: 3 });
   if (query.has('padding')) {
     const side = Number(query.get('padding'));

@@ -42,7 +42,7 @@ internal static class CompareCommand
         return command;
     }
 
-    private static async Task RunAsync(ParseResult parsed, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var paths = new BenchPaths(BenchOptions.GetRoot(parsed));
         var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
@@ -61,17 +61,33 @@ internal static class CompareCommand
         var servers = new Servers(millrace, sharp, baseline);
         await MeasureMemoryAsync(servers, jobs[0], load, cancellationToken);
         new Table([.. JobComparison.Columns, .. baseline is null ? [] : JobComparison.BaselineColumns]).PrintHeader();
-        var speedups = new List<double>();
-        foreach (var job in jobs.Where(job => wanted.Any(part => job.Name.Contains(part, StringComparison.Ordinal))))
+        var selected = jobs.Where(job => wanted.Any(part => job.Name.Contains(part, StringComparison.Ordinal)));
+        var (speedups, failures) = (new List<double>(), 0);
+        foreach (var job in selected)
         {
-            var comparison = new JobComparison(job, servers, load);
-            Table.PrintRow(await comparison.RunAsync(rounds, seconds, cancellationToken));
-            if (comparison.Speedup is { } speedup) speedups.Add(speedup);
+            try
+            {
+                var comparison = new JobComparison(job, servers, load);
+                Table.PrintRow(await comparison.RunAsync(rounds, seconds, cancellationToken));
+                if (comparison.Speedup is { } speedup) speedups.Add(speedup);
+            }
+            catch (HttpRequestException exception)
+            {
+                // The other rows of a long run are still worth having.
+                Table.PrintRow([job.Name, job.Width, $"Failed: {exception.Message}"]);
+                failures++;
+            }
         }
+        PrintSummary(speedups);
+        return Math.Sign(failures);
+    }
+
+    public static void PrintSummary(List<double> speedups)
+    {
         if (speedups.Count == 0) return;
         var (mean, worst) = (Statistics.GeometricMean(speedups), speedups.Min());
-        Console.Out.WriteLine(
-            FormattableString.Invariant($"\nSpeed vs. sharp: geometric mean {mean:0.00}, worst row {worst:0.00}"));
+        Console.Out.WriteLine(FormattableString.Invariant(
+            $"\nSpeed vs. sharp in {speedups.Count} rows: geometric mean {mean:0.00}, worst row {worst:0.00}"));
     }
 
     // The load also serves as the warm-up. Memory is read immediately, before an idle server releases any.
@@ -82,7 +98,7 @@ internal static class CompareCommand
         foreach (var server in new[] { servers.Millrace, servers.Sharp, servers.Baseline }.OfType<RunningServer>())
         {
             var contender = new Contender(server, job, load) { IsSharp = server == servers.Sharp };
-            await contender.RunAsync(WarmUpPasses, concurrency: 8, cancellationToken);
+            await contender.RunAsync(WarmUpPasses, cancellationToken);
             var tree = ProcessStats.Tree(server.ProcessId);
             table.Add(
                 server.Name, tree.Count, tree.Sum(process => process.ResidentBytes) / Megabyte,

@@ -6,61 +6,77 @@ using NetVips;
 
 namespace Millrace.Bench.Comparison;
 
-/// <summary>Creates the source images of the comparison in a temporary directory.</summary>
-internal sealed class CompareSources : IDisposable
+/// <summary>Creates source images in a temporary directory, each on first use.</summary>
+internal sealed class CompareSources(BenchPaths paths) : IDisposable
 {
+    private const string SmallJpeg = ".jpg[Q=92,subsample_mode=on,keep=none]";
+
     // These photos were not used to tune the encoders. All have at least 1,365 × 800 pixels.
     private static readonly string[] Untuned = ["p02", "p04", "p05", "p06", "p08", "p11", "p14", "p17"];
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("millrace-sources-");
 
-    public CompareSources(BenchPaths paths)
-    {
-        var all = Photo.Jpegs(paths);
-        Photos = [.. all.Where(photo => Untuned.Contains(photo.Name[..3])).Select(one => Save(one.Name, one.Bytes))];
-        Few = [.. Photos.Where((_, i) => i % 2 == 0)];
-        Mosaic = Save("mosaic.jpg", CreateMosaic(all));
-        Credited = [.. Photos.Select(photo => Save("artist-" + photo.Name, AddArtist(photo.Bytes)))];
-        DisplayP3 = [.. Photos.Select(photo => Save("p3-" + photo.Name, AddDisplayP3(photo.Bytes)))];
-        Small = Recode(Few, "small.jpg", 800, image => image.WriteToBuffer(".jpg[Q=92,subsample_mode=on,keep=none]"));
-        Png = Recode(Few, "opaque.png", 1600, image => image.WriteToBuffer(".png[keep=none]"));
-        Transparent = Recode(Few.Take(2), "transparent.png", 1600, SaveTransparent);
-        Webp = Recode(Few, "photo.webp", 1600, image => image.WriteToBuffer(".webp[Q=80,effort=2,keep=none]"));
-        Avif = Recode(Few, "photo.avif", 1600, image => image.WriteToBuffer(".avif[Q=60,effort=0]"));
-        Animation = Recode(Few.Take(1), "pan.gif", 640, SavePan)[0];
-        Drawings = [.. Graphics.All.Select(drawing => Save(drawing.Name.Replace(' ', '-') + ".png", drawing.Bytes))];
-        var heic = Convert(paths, Mosaic, "mosaic.heic", "--quality", "50");
-        Heic = (heic, Convert(paths, heic, "mosaic.png", "--effort", "0", "--palette", "false"));
-    }
-
     public string Folder => _folder.FullName;
 
-    public IReadOnlyList<Photo> Photos { get; }
+    public IReadOnlyList<Photo> Photos => field ??=
+        [.. Photo.Jpegs(paths).Where(photo => Untuned.Contains(photo.Name[..3])).Select(Save)];
 
     /// <summary>Half of the photos, for slow conversions.</summary>
-    public IReadOnlyList<Photo> Few { get; }
+    public IReadOnlyList<Photo> Few => [.. Photos.Where((_, i) => i % 2 == 0)];
 
-    public Photo Mosaic { get; }
+    public Photo Mosaic => field ??= Save("mosaic.jpg", CreateMosaic(Photo.Jpegs(paths)));
 
-    public IReadOnlyList<Photo> Credited { get; }
+    /// <summary>A camera's photo of 5312 × 2988 pixels.</summary>
+    public Photo Large => field ??= Save(Photo.All(paths).Single(photo => photo.Name == "seeding-full-16MP.jpg"));
 
-    public IReadOnlyList<Photo> DisplayP3 { get; }
+    public IReadOnlyList<Photo> Credited => field ??=
+        [.. Photos.Select(photo => Save("artist-" + photo.Name, AddArtist(photo.Bytes)))];
 
-    public IReadOnlyList<Photo> Small { get; }
+    public IReadOnlyList<Photo> DisplayP3 => field ??=
+        [.. Photos.Select(photo => Save("p3-" + photo.Name, AddDisplayP3(photo.Bytes)))];
 
-    public IReadOnlyList<Photo> Png { get; }
+    public IReadOnlyList<Photo> Small => field ??= Recode(Few, "small.jpg", 800, SmallJpeg);
 
-    public IReadOnlyList<Photo> Transparent { get; }
+    /// <summary>A JPEG of 682 × 1024 pixels.</summary>
+    public IReadOnlyList<Photo> Portrait => field ??= Recode(Few.Take(1), "portrait.jpg", 682, SmallJpeg);
 
-    public IReadOnlyList<Photo> Webp { get; }
+    public IReadOnlyList<Photo> Png => field ??= Recode(Few, "opaque.png", 1600, ".png[keep=none]");
 
-    public IReadOnlyList<Photo> Avif { get; }
+    public IReadOnlyList<Photo> Transparent => field ??=
+        Recode(Few.Take(2), "transparent.png", 1600, image => AddAlpha(image).PngsaveBuffer());
 
-    public Photo Animation { get; }
+    public IReadOnlyList<Photo> Webp => field ??= Recode(Few, "photo.webp", 1600, ".webp[Q=80,effort=2,keep=none]");
 
-    public IReadOnlyList<Photo> Drawings { get; }
+    public IReadOnlyList<Photo> Avif => field ??= Recode(Few, "photo.avif", 1600, ".avif[Q=60,effort=0]");
 
-    public (Photo File, Photo Decoded) Heic { get; }
+    public IReadOnlyList<Photo> Tiff => field ??= Recode(Few, "photo.tiff", 1600, ".tiff[compression=lzw,keep=none]");
+
+    public Photo Animation => field ??= Recode(Few.Take(1), "pan.gif", 640, SavePan)[0];
+
+    public IReadOnlyList<Photo> Drawings => field ??=
+        [.. Graphics.All.Select(one => Save(one with { Name = one.Name + ".png" }))];
+
+    public Photo Icon => field ??= Save(Graphics.Icon);
+
+    public Photo Heic => field ??= Convert(Mosaic, "mosaic.heic", "--quality", "50");
+
+    public Photo DecodedHeic => field ??= Convert(Heic, "mosaic.png", "--effort", "0", "--palette", "false");
+
+    /// <summary>Makes everything outside a circle transparent.</summary>
+    public static Image AddAlpha(Image image)
+    {
+        using var mask = Image.Black(image.Width, image.Height).Mutate(canvas =>
+            canvas.DrawCircle([255], image.Width / 2, image.Height / 2, image.Height * 9 / 20, fill: true));
+        return image.Bandjoin(mask.Gaussblur(2));
+    }
+
+    /// <summary>Saves a copy of an image that is at most as wide as the limit.</summary>
+    public Photo Recode(Photo photo, string name, int widthMax, Func<Image, byte[]> save)
+    {
+        using var small = Image.ThumbnailBuffer(photo.Bytes, widthMax, height: 10_000, size: Enums.Size.Down);
+        using var pixels = small.CopyMemory();
+        return Save(name, save(pixels));
+    }
 
     public void Dispose() => _folder.Delete(recursive: true);
 
@@ -91,13 +107,6 @@ internal sealed class CompareSources : IDisposable
         return [0xFF, 0xD8, 0xFF, marker, (byte)(length >> 8), (byte)length, .. content, .. bare.AsSpan(2)];
     }
 
-    private static byte[] SaveTransparent(Image image)
-    {
-        using var mask = Image.Black(image.Width, image.Height).Mutate(canvas =>
-            canvas.DrawCircle([255], image.Width / 2, image.Height / 2, image.Height * 9 / 20, fill: true));
-        return image.Bandjoin(mask.Gaussblur(2)).PngsaveBuffer();
-    }
-
     // Twelve frames of a camera that moves across the photo.
     private static byte[] SavePan(Image image)
     {
@@ -107,24 +116,22 @@ internal sealed class CompareSources : IDisposable
         return frames.GifsaveBuffer(pageHeight: height, effort: 1);
     }
 
+    private Photo Save(Photo photo) => Save(photo.Name.Replace(' ', '-'), photo.Bytes);
+
     private Photo Save(string name, byte[] bytes)
     {
         File.WriteAllBytes(Path.Combine(Folder, name), bytes);
         return new(name, bytes);
     }
 
+    private List<Photo> Recode(IEnumerable<Photo> photos, string suffix, int widthMax, string format) =>
+        Recode(photos, suffix, widthMax, image => image.WriteToBuffer(format));
+
     private List<Photo> Recode(IEnumerable<Photo> photos, string suffix, int widthMax, Func<Image, byte[]> save) =>
-    [
-        .. photos.Select(photo =>
-        {
-            using var small = Image.ThumbnailBuffer(photo.Bytes, widthMax, height: 10_000, size: Enums.Size.Down);
-            using var pixels = small.CopyMemory();
-            return Save($"{photo.Name[..3]}-{suffix}", save(pixels));
-        }),
-    ];
+        [.. photos.Select(photo => Recode(photo, $"{photo.Name[..3]}-{suffix}", widthMax, save))];
 
     // The bundled libvips cannot read or write HEIC.
-    private Photo Convert(BenchPaths paths, Photo source, string name, params string[] options)
+    private Photo Convert(Photo source, string name, params string[] options)
     {
         var target = Path.Combine(Folder, name);
         var start = new ProcessStartInfo(

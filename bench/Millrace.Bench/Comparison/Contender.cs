@@ -32,12 +32,12 @@ internal sealed class Contender(RunningServer server, CompareJob job, LoadGenera
         load.SendAsync(GetAddress(photo, quality, format ?? job.Format), null, cancellationToken);
 
     /// <summary>Converts every image a number of times, and records the rates.</summary>
-    public async Task RunAsync(int passes, int concurrency, CancellationToken cancellationToken)
+    public async Task RunAsync(int passes, CancellationToken cancellationToken)
     {
         var (count, cpu) = (job.Photos.Count, ProcessStats.GetCpuTime(server.ProcessId));
         var run = await load.RunAsync(
             i => (GetAddress(i % count, _qualities.GetValueOrDefault(i % count), job.Format), null), passes * count,
-            concurrency, cancellationToken);
+            job.Concurrency, cancellationToken);
         Cpu.Add((ProcessStats.GetCpuTime(server.ProcessId) - cpu).TotalMilliseconds / (passes * count));
         PerSecond.Add(run.PerSecond);
     }

@@ -3,12 +3,20 @@ using NetVips;
 
 namespace Millrace.Bench.Comparison;
 
-/// <summary>Generates PNG files that are not photos. No dimension is a multiple of 16.</summary>
+/// <summary>Generates images that are not photos.</summary>
 internal static class Graphics
 {
     private const string Sentence = "Sphinx of black quartz, judge my vow: 1,234.56 units in 78 boxes. ";
 
+    /// <summary>PNG files. No dimension is a multiple of 16.</summary>
     public static IEnumerable<Photo> All => [Text, Screenshot, RedOnBlue, Gradient];
+
+    public static Photo Icon => new("icon.svg", Encoding.UTF8.GetBytes(
+        """
+        <svg xmlns='http://www.w3.org/2000/svg' width='512' height='512' viewBox='0 0 24 24'>
+        <rect x='1' y='3' width='22' height='18' rx='3' fill='#1e3c8c'/><circle cx='8' cy='9' r='2' fill='#fc3'/>
+        <path d='M4 18l5-5 3 3q3-7 8 2z' fill='#2a5' stroke='#fff' stroke-linejoin='round'/></svg>
+        """));
 
     private static Photo Text => Render("text", "<rect width='100%' height='100%' fill='white'/>" + Lines("black", 40));
 

@@ -19,23 +19,23 @@ internal sealed class JobComparison(CompareJob job, Servers servers, LoadGenerat
     public static readonly string[] BaselineColumns = ["CPU time vs. baseline", "Bytes vs. baseline at equal score"];
 
     private const string Absent = "-";
-    private const int Concurrency = 8;
+    private const int RoundsMin = 3;
 
     private readonly QualityMeter _meter = new(job);
     private readonly Contender _ours = new(servers.Millrace, job, load);
     private readonly Contender _sharp = new(servers.Sharp, job, load) { IsSharp = true, Effort = job.SharpEffort };
     private readonly Contender? _baseline = servers.Baseline is null ? null : new(servers.Baseline, job, load);
 
-    /// <summary>The median ratio of the request rates, or null if sharp cannot read the images.</summary>
-    public double? Speedup => CanSharpRead ? Statistics.Ratio(_ours.PerSecond, _sharp.PerSecond) : null;
+    /// <summary>The median ratio of the request rates, or null if sharp cannot do the conversion.</summary>
+    public double? Speedup => HasSharp ? Statistics.Ratio(_ours.PerSecond, _sharp.PerSecond) : null;
 
-    private bool CanSharpRead => ReferenceEquals(job.Photos, job.Originals);
+    private bool HasSharp => job.Options.Sharp is not null;
 
     /// <summary>Returns the workload's row of the table.</summary>
     public async Task<object[]> RunAsync(int rounds, int seconds, CancellationToken cancellationToken)
     {
         var ours = await _meter.MeasureDefaultsAsync(_ours, cancellationToken);
-        var results = CanSharpRead ? await CompareWithSharpAsync(ours, cancellationToken) : [Absent, Absent, Absent];
+        var results = HasSharp ? await CompareWithSharpAsync(ours, cancellationToken) : [Absent, Absent, Absent];
         var baseline = _baseline is null ? null : await _meter.MeasureCurvesAsync(_baseline, cancellationToken);
         await RunRoundsAsync(rounds, seconds, cancellationToken);
         return
@@ -76,20 +76,21 @@ internal sealed class JobComparison(CompareJob job, Servers servers, LoadGenerat
         ];
     }
 
-    // Many short rounds spread changes in the machine's speed evenly over the servers.
+    // Many short rounds spread changes in the machine's speed evenly over the servers. A round must fill every
+    // connection, so slow conversions get fewer and longer rounds.
     private async Task RunRoundsAsync(int rounds, int seconds, CancellationToken cancellationToken)
     {
-        var contenders = new[] { _ours, CanSharpRead ? _sharp : null, _baseline }.OfType<Contender>().ToList();
-        var least = ((2 * Concurrency) + job.Photos.Count - 1) / job.Photos.Count;
-        foreach (var contender in contenders) await contender.RunAsync(least, Concurrency, cancellationToken);
-        var passes =
-            contenders.ConvertAll(one => Math.Max(least, (int)(one.PerSecond[0] * seconds / job.Photos.Count)));
+        var contenders = new[] { _ours, HasSharp ? _sharp : null, _baseline }.OfType<Contender>().ToList();
+        var least = (job.Concurrency + job.Photos.Count - 1) / job.Photos.Count;
+        foreach (var contender in contenders) await contender.RunAsync(least, cancellationToken);
+        var rates = contenders.ConvertAll(one => one.PerSecond[0] / job.Photos.Count);
+        var passes = rates.ConvertAll(rate => Math.Max(least, (int)(rate * seconds)));
+        var affordable = (int)(rounds * seconds / rates.Average(rate => least / rate));
         contenders.ForEach(one => one.PerSecond.Clear());
         contenders.ForEach(one => one.Cpu.Clear());
-        for (var round = 0; round < rounds; round++)
+        for (var round = 0; round < Math.Min(rounds, Math.Max(RoundsMin, affordable)); round++)
         {
-            foreach (var (one, count) in contenders.Zip(passes))
-                await one.RunAsync(count, Concurrency, cancellationToken);
+            foreach (var (one, count) in contenders.Zip(passes)) await one.RunAsync(count, cancellationToken);
         }
     }
 }

@@ -2,12 +2,27 @@ using NetVips;
 
 namespace Millrace.Bench.Comparison;
 
-/// <summary>An opaque image as interleaved red, green and blue values in linear light.</summary>
-internal sealed record LinearImage(int Width, int Height, float[] Samples)
+/// <summary>
+/// An opaque image as interleaved red, green and blue values in linear light. It retains its other representations,
+/// because a reference is compared with many results.
+/// </summary>
+internal sealed class LinearImage(int width, int height, float[] samples)
 {
     private const float Bias = 0.0037930733f;
 
     private static readonly double[] Backdrop = [128, 128, 128];
+
+    public int Width => width;
+
+    public int Height => height;
+
+    /// <summary>The image with the average of every 2 × 2 pixels.</summary>
+    public LinearImage Half => field ??= Halve();
+
+    /// <summary>The three planes of the XYB color space, shifted to positive values.</summary>
+    public float[][] Xyb => field ??= ToXyb();
+
+    public float[] Luma => field ??= ToLuma();
 
     /// <summary>Decodes a file, and composites any transparency onto gray.</summary>
     public static LinearImage Decode(byte[] file)
@@ -26,32 +41,40 @@ internal sealed record LinearImage(int Width, int Height, float[] Samples)
         return Decode(encoded.PngsaveBuffer(compression: 0));
     }
 
-    /// <summary>Averages 2 × 2 pixels.</summary>
-    public LinearImage Halve()
+    private LinearImage Halve()
     {
-        var (width, height) = ((Width + 1) / 2, (Height + 1) / 2);
-        var halved = new float[3 * width * height];
-        for (var y = 0; y < 2 * height; y++)
+        var (columns, rows) = ((Width + 1) / 2, (Height + 1) / 2);
+        var halved = new float[3 * columns * rows];
+        for (var y = 0; y < 2 * rows; y++)
         {
-            for (var x = 0; x < 2 * width; x++)
+            for (var x = 0; x < 2 * columns; x++)
             {
                 var (from, to) =
-                    ((Math.Min(y, Height - 1) * Width) + Math.Min(x, Width - 1), (y / 2 * width) + (x / 2));
+                    ((Math.Min(y, Height - 1) * Width) + Math.Min(x, Width - 1), (y / 2 * columns) + (x / 2));
                 for (var channel = 0; channel < 3; channel++)
-                    halved[(3 * to) + channel] += Samples[(3 * from) + channel] / 4;
+                    halved[(3 * to) + channel] += samples[(3 * from) + channel] / 4;
             }
         }
-        return new(width, height, halved);
+        return new(columns, rows, halved);
     }
 
-    /// <summary>Returns the three planes of the XYB color space, shifted to positive values.</summary>
-    public float[][] ToXyb()
+    private float[] ToLuma()
+    {
+        var luma = new float[Width * Height];
+        for (var i = 0; i < luma.Length; i++)
+            luma[i] = (0.299f * Get(3 * i)) + (0.587f * Get((3 * i) + 1)) + (0.114f * Get((3 * i) + 2));
+        return luma;
+
+        float Get(int at) => MathF.Pow(samples[at], 1 / 2.2f);
+    }
+
+    private float[][] ToXyb()
     {
         float[][] planes = [new float[Width * Height], new float[Width * Height], new float[Width * Height]];
         var offset = MathF.Cbrt(Bias);
         for (var i = 0; i < Width * Height; i++)
         {
-            var (red, green, blue) = (Samples[3 * i], Samples[(3 * i) + 1], Samples[(3 * i) + 2]);
+            var (red, green, blue) = (samples[3 * i], samples[(3 * i) + 1], samples[(3 * i) + 2]);
             var l = MathF.Cbrt((0.30f * red) + (0.622f * green) + (0.078f * blue) + Bias);
             var m = MathF.Cbrt((0.23f * red) + (0.692f * green) + (0.078f * blue) + Bias);
             var s = MathF.Cbrt((0.24342269f * red) + (0.20476744f * green) + (0.55180987f * blue) + Bias);

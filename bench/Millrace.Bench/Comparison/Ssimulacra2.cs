@@ -42,8 +42,8 @@ internal static class Ssimulacra2
         var (sums, scale) = (new List<double[]>[] { [], [], [] }, 0);
         for (; scale < Scales && Math.Min(image.Width, image.Height) >= SideMin; scale++)
         {
-            if (scale > 0) (reference, image) = (reference.Halve(), image.Halve());
-            var (expected, found) = (reference.ToXyb(), image.ToXyb());
+            if (scale > 0) (reference, image) = (reference.Half, image.Half);
+            var (expected, found) = (reference.Xyb, image.Xyb);
             for (var channel = 0; channel < sums.Length; channel++)
                 sums[channel].Add(Compare(expected[channel], found[channel], image.Width));
         }
