@@ -33,6 +33,14 @@ public sealed class EffectTests(Kernels kernels)
     }
 
     [Fact]
+    public async Task Blur_WithOpaqueAlpha_EqualsTheResultWithoutAlpha()
+    {
+        var expected = await kernels.RasterAsync(Noise.Encode(ImageMagick.MagickFormat.Png24), "blur=2");
+
+        Assert.Equal(expected.Rgba, (await kernels.RasterAsync(Noise.Png(), "blur=2")).Rgba);
+    }
+
+    [Fact]
     public async Task Blur_WithLargerSigma_BlursMore()
     {
         var little = await kernels.RasterAsync(Noise.Png(), "blur=0.5");

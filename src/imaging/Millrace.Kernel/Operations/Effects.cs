@@ -1,3 +1,4 @@
+using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Planes;
 using Millrace.Kernel.Pixels;
@@ -14,10 +15,15 @@ internal static class Effects
 
     private const int ExactSigmaMax = 100;
 
-    public static void Blur(WorkingImage picture, double sigma) =>
+    public static void Blur(WorkingImage picture, double sigma)
+    {
+        // Premultiplied values need floating point, which is several times slower.
+        var hadAlpha = RemoveUnusedAlpha(picture);
         picture.ApplyToFrames(image => sigma > ExactSigmaMax
             ? Blurring.BlurCoarsely(image, sigma, image.Width, image.Height)
             : WithPremultipliedAlpha(image, x => x.Gaussblur(sigma)));
+        if (hadAlpha) picture.Apply(Colors.WithAlpha);
+    }
 
     public static void Pixelate(WorkingImage picture, int side) =>
         picture.ApplyToFrames(image => WithPremultipliedAlpha(image, x => Pixelate(x, side)));
@@ -43,6 +49,17 @@ internal static class Effects
         using var sharpened = sharpen(colors);
         using var joined = sharpened.Bandjoin(alpha);
         return joined.Copy(interpretation: image.Interpretation);
+    }
+
+    // Screenshots and GIF files often have an alpha channel that is opaque everywhere.
+    private static bool RemoveUnusedAlpha(WorkingImage picture)
+    {
+        if (!picture.HasAlpha || (long)picture.Width * picture.Height * picture.Frames > Route.PixelsMax) return false;
+        picture.Materialize();
+        using var alpha = picture.Image.ExtractBand(picture.Image.Bands - 1);
+        if (alpha.Format != Enums.BandFormat.Uchar || alpha.Min() < byte.MaxValue) return false;
+        picture.Apply(image => image.ExtractBand(0, n: image.Bands - 1));
+        return true;
     }
 
     private static Image SharpenOpaque(Image image, double sigma)
