@@ -14,6 +14,10 @@ public sealed class SharedDecodeTests
         { "same size in several formats", ["width=400&format=webp", "width=400", "width=400&format=avif"], [1, 2] },
         { "very different sizes need separate decodes", ["width=200", "width=800", "width=2000"], [] },
         { "only similar sizes share a decode", ["width=300", "width=1500", "width=400"], [2] },
+        {
+            "all sizes share a search for faces",
+            ["width=200&height=200&fit=cover&gravity=face", "width=200", "width=1500&blur-faces=5"], [2]
+        },
         { "the number of results per decode is limited", [.. Enumerable.Repeat("width=100", 9)], [1, 2, 3] },
         { "a crop needs the full-size image", ["width=100", "width=100&crop=9,9,500,500"], [] },
         { "a watermark needs a second image", ["width=100", "width=100&watermark=upload"], [] },

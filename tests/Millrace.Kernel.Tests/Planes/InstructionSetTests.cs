@@ -1,3 +1,5 @@
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Info;
 using Millrace.Testing;
 using Millrace.Worker.Pool;
 
@@ -31,5 +33,22 @@ public sealed class InstructionSetTests(Kernels kernels)
                 Assert.Equal((await kernels.ConvertAsync(photo, transform)).Bytes, image?.Bytes.ToArray());
             }
         }
+    }
+
+    // The positions are floats, so they show a difference in the last bit.
+    [Fact]
+    public async Task Inspect_WithDifferentBuild_FindsSameFaces()
+    {
+        var options = new KernelPoolOptions { Kernels = 1, KernelPath = TestFiles.FaultyKernel };
+        await using var other = await RunningPool.StartAsync(options);
+        var portrait = await kernels.ConvertAsync(Portraits.Svg(180, 120, (90, 60, 50)), "format=png");
+        var info = new InfoRequest(InfoParts.Faces, 0, 0, 0);
+
+        var outcome = await other.Pool.ConvertAsync(
+            ConversionRequest.CreateInspection(portrait.Bytes, info), TestContext.Current.CancellationToken);
+
+        using var found = outcome.Image;
+        var expected = Assert.Single((await kernels.DescribeAsync(portrait.Bytes, info)).Faces!);
+        Assert.Equal([expected], ImageMetadata.Read(found!.Bytes.Span)!.Faces);
     }
 }

@@ -51,10 +51,28 @@ public sealed class SharedDecodeTests
         await AssertSameAsync(photo[..(photo.Length * 9 / 10)]);
     }
 
-    private static async Task AssertSameAsync(byte[] source)
+    // Only blurring finds the small face, and a rotation adds a second search.
+    [Fact]
+    [Trait("Suite", "engines")]
+    public async Task SharedDecode_WithFaces_MatchesSeparateRequests()
+    {
+        const string Crop = "fit=cover&gravity=face";
+        await using var kernel = await StartAsync();
+        var drawing = Portraits.Svg(1_500, 900, (200, 190, 170), (1_000, 120, 30));
+        var source = await ConvertSeparatelyAsync(kernel, drawing, "format=jpeg");
+
+        await AssertSameAsync(source!, [
+            [
+                $"width=100&height=200&{Crop}", "width=900&blur-faces=9", $"width=400&height=800&{Crop}",
+                $"width=200&height=100&rotate=90&{Crop}",
+            ],
+        ]);
+    }
+
+    private static async Task AssertSameAsync(byte[] source, string[][]? jobs = null)
     {
         await using var kernel = await StartAsync();
-        foreach (var job in Jobs)
+        foreach (var job in jobs ?? Jobs)
         {
             var request = TestKernel.Request(source, job[0]) with
             {

@@ -1,3 +1,4 @@
+using Millrace.Imaging.Faces;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;
@@ -6,7 +7,8 @@ namespace Millrace.Imaging.KernelProtocol;
 
 /// <summary>
 /// Decides which transforms of a source image can share one decode. Transforms are grouped only if they need identical
-/// decoder output, because each result must be byte-identical to the result of a separate request.
+/// decoder output, because each result must be byte-identical to the result of a separate request. Transforms that
+/// need faces are grouped at any size, because they share the search, which costs more than a decode.
 /// </summary>
 public static class SharedDecode
 {
@@ -44,7 +46,7 @@ public static class SharedDecode
     }
 
     /// <summary>Returns a key that is equal for transforms that can share decoded pixels.</summary>
-    /// <returns>The decoder's shrink factor, or null if the decoded pixels cannot be shared.</returns>
+    /// <returns>The decoder's shrink factor, 0 for a search for faces, or null if nothing can be shared.</returns>
     private static int? GetSharingKey(ImageHeader source, Transform transform)
     {
         // WebP is excluded because its decoder scales to the output size. GIF and TIFF are loaded by page.
@@ -58,8 +60,11 @@ public static class SharedDecode
             (DecodeSize.GetShrinkFactor(source, transform), DecodeSize.GetShrinkFactor(turned, transform));
         var pixels = source.PixelsPerFrame / (Math.Min(shrink, other) * Math.Min(shrink, other));
         var result = Math.Max(GetOutputPixelCount(source, transform), GetOutputPixelCount(turned, transform));
-        return pixels <= PixelsMax && result <= ResultPixelsMax ? shrink : null;
+        if (pixels > PixelsMax || result > ResultPixelsMax) return null;
+        return NeedsFaces(transform) ? 0 : shrink;
     }
+
+    private static bool NeedsFaces(Transform transform) => transform.BlurFaces > 0 || FaceFraming.IsNeeded(transform);
 
     private static long GetOutputPixelCount(ImageHeader source, Transform transform) =>
         Geometry.GetResultSize(transform, source.Width, source.Height).Pixels;

@@ -127,7 +127,7 @@ internal sealed class Converter
     private ConversionOutcome RunPipeline(ConversionRequest request, SourceScaler source, bool keepsDamaged)
     {
         var (transform, header) = (request.Transform, source.Header);
-        var faces = FaceSearch.Find(transform, header, source.GetFacts(transform).Frames, source.CreatePreview);
+        var faces = FaceSearch.Find(transform, source);
         var zoomed = FaceFraming.ApplyZoom(transform, faces, header);
         var (picture, facts) = source.Scale(zoomed, faces);
         using (picture)

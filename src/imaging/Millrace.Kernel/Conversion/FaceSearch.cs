@@ -16,19 +16,17 @@ namespace Millrace.Kernel.Conversion;
 internal static class FaceSearch
 {
     /// <summary>Returns the faces that a transform crops around or blurs, in fractions of the oriented image.</summary>
-    /// <param name="decode">Decodes and scales the source image.</param>
     /// <exception cref="ImageDecodeException">Faces must be blurred, but that is impossible.</exception>
-    public static IReadOnlyList<FaceBox> Find(
-        Transform transform, ImageHeader source, int frames, Func<Transform, WorkingImage> decode)
+    public static IReadOnlyList<FaceBox> Find(Transform transform, SourceScaler source)
     {
         if (transform.BlurFaces == 0)
         {
             return FaceFraming.IsNeeded(transform) && FaceNetwork.IsInstalled
-                ? Search(transform, source, DetectionEffort.Subjects, decode)
+                ? Search(transform, source.Header, DetectionEffort.Subjects, source.CreatePreview, source.Cache)
                 : [];
         }
-        return frames == 1
-            ? FindAll(transform, source, decode)
+        return source.GetFacts(transform).Frames == 1
+            ? FindAll(transform, source.Header, source.CreatePreview, source.Cache)
             : throw new ImageDecodeException(
                 ConversionFailure.TransformImpossible,
                 "Faces cannot be blurred in an animation. Request only the first frame, or a still image format.");
@@ -37,17 +35,19 @@ internal static class FaceSearch
     /// <summary>Returns all faces, including small ones.</summary>
     /// <exception cref="ImageDecodeException">The model is missing.</exception>
     public static IReadOnlyList<FaceBox> FindAll(
-        Transform transform, ImageHeader source, Func<Transform, WorkingImage> decode) => FaceNetwork.IsInstalled
-        ? Search(transform, source, DetectionEffort.Everyone, decode)
-        : throw new ImageDecodeException(
-            ConversionFailure.TransformImpossible,
-            $"Face detection is not available on this server. The operator must {KernelBuild.FaceModelAdvice}.");
+        Transform transform, ImageHeader source, Func<Transform, WorkingImage> decode, DecodeCache? cache = null) =>
+        FaceNetwork.IsInstalled
+            ? Search(transform, source, DetectionEffort.Everyone, decode, cache)
+            : throw new ImageDecodeException(
+                ConversionFailure.TransformImpossible,
+                $"Face detection is not available on this server. The operator must {KernelBuild.FaceModelAdvice}.");
 
     public static ImageWarnings GetWarnings(Transform transform) =>
         FaceFraming.IsNeeded(transform) && !FaceNetwork.IsInstalled ? ImageWarnings.FaceModel : ImageWarnings.None;
 
     private static List<FaceBox> Search(
-        Transform transform, ImageHeader source, DetectionEffort effort, Func<Transform, WorkingImage> decode)
+        Transform transform, ImageHeader source, DetectionEffort effort, Func<Transform, WorkingImage> decode,
+        DecodeCache? cache)
     {
         // A request that ignores the Exif orientation refers to the stored pixels, in which faces are not upright.
         var upright = transform.AutoOrient || source.Shape is not { } shape
@@ -65,14 +65,19 @@ internal static class FaceSearch
 
         List<FaceBox> Detect(Transform view)
         {
-            using var preview = decode(view.WithSourceOf(transform) with
+            var reduction = view.WithSourceOf(transform) with
             {
                 Width = effort.Sides[^1],
                 Height = effort.Sides[^1],
                 Enlarge = source.Format.IsVector(),
                 Format = ImageFormat.Jpeg,
-            });
-            return FaceDetector.Detect(preview, effort);
+            };
+            // The size of the preview identifies the effort.
+            if (cache?.Faces.GetValueOrDefault(reduction) is { } known) return known;
+            using var preview = decode(reduction);
+            var found = FaceDetector.Detect(preview, effort);
+            cache?.Faces.Add(reduction, found);
+            return found;
         }
     }
 

@@ -32,6 +32,8 @@ internal sealed class SourceScaler(
     /// <summary>Whether the source image was reduced from PQ or HLG to the standard dynamic range.</summary>
     public bool IsToneMapped => _sources.OfType<SourceImage>().Any(source => source.IsToneMapped);
 
+    public DecodeCache? Cache => pixels;
+
     public RouteFacts GetFacts(Transform transform) => new(Header, transform.GetOutputFormat(header.Format))
     {
         IsGraphic = ContentHeuristics.IsGraphic(bytes.Length, header),

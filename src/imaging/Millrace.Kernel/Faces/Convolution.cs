@@ -1,130 +1,149 @@
 using System.Numerics;
+using static Millrace.Kernel.Faces.ExactMath;
 
 namespace Millrace.Kernel.Faces;
 
 /// <summary>
-/// A convolution with TensorFlow's "same" padding. Each vector lane adds its products in the same order and without
-/// fused operations, so all processors compute identical results.
+/// A convolution with TensorFlow's "same" padding, together with the operations around it. It works on a few rows at a
+/// time, so that intermediate values stay in the processor's cache. Each vector lane adds its products in the same
+/// order with <see cref="ExactMath"/>, so all processors compute identical results.
 /// </summary>
 internal sealed unsafe class Convolution
 {
-    private const int PixelsPerStep = 4;
-
     private readonly float[] _weights;
-    private readonly float[] _bias;
     private readonly int _side;
     private readonly int _stride;
     private readonly int _inputs;
-    private readonly bool _isDepthwise;
+    private readonly int _outputs;
 
-    /// <param name="shape">The shape of the weights: output channels (1 if depthwise), rows, columns, inputs.</param>
-    public Convolution(float[] weights, int[] shape, float[] bias, int stride, bool isDepthwise)
+    /// <param name="shape">
+    /// The shape of the weights: output channels, rows, columns and input channels. Only a pointwise convolution can
+    /// have more than four input channels.
+    /// </param>
+    public Convolution(float[] weights, int[] shape, float[] bias, int stride)
     {
-        (_side, _inputs, _stride, _isDepthwise) = (shape[1], shape[3], stride, isDepthwise);
-        _bias = new float[Tensor.Pad(bias.Length)];
-        bias.CopyTo(_bias, 0);
-        // The weights that one input value has for all output channels become consecutive.
-        var terms = weights.Length / bias.Length;
-        _weights = new float[terms * _bias.Length];
-        for (var i = 0; i < weights.Length; i++)
+        (_side, _inputs, _stride, _outputs) = (shape[1], shape[3], stride, Tensor.Pad(bias.Length));
+        // Each vector of output channels has its bias and then its weights, in the order in which they are read.
+        _weights = new float[(1 + Terms) * _outputs];
+        for (var output = 0; output < bias.Length; output++)
         {
-            var (term, output) = isDepthwise ? (i / bias.Length, i % bias.Length) : (i % terms, i / terms);
-            _weights[(term * _bias.Length) + output] = weights[i];
+            var (vector, lane) = Math.DivRem(output, Vector<float>.Count);
+            var start = (vector * (1 + Terms) * Vector<float>.Count) + lane;
+            _weights[start] = bias[output];
+            for (var term = 0; term < Terms; term++)
+                _weights[start + ((1 + term) * Vector<float>.Count)] = weights[(output * Terms) + term];
         }
     }
 
+    /// <summary>The filter that precedes a pointwise convolution, or null.</summary>
+    public DepthwiseFilter? Filter { get; init; }
+
+    /// <summary>Whether negative results become zero (ReLU).</summary>
+    public bool IsRectified { get; set; }
+
+    private int Terms => _side * _side * _inputs;
+
     /// <param name="input">A tensor whose dimensions are multiples of the stride.</param>
-    public Tensor Apply(Tensor input)
+    /// <param name="residual">
+    /// Values to add before rectifying, or null. Missing channels count as zero. If none is missing, the result
+    /// overwrites the residual.
+    /// </param>
+    public Tensor Apply(Tensor input, Tensor? residual)
     {
-        var output = new Tensor(input.Width / _stride, input.Height / _stride, _bias.Length);
-        fixed (float* weights = _weights, bias = _bias)
+        var stride = Filter?.Stride ?? _stride;
+        var output = CreateOutput(input.Width / stride, input.Height / stride, residual);
+        // Only the last band can end within a group.
+        var rows = output.Width % Tensor.GroupPixels == 0 ? 1 : Tensor.GroupPixels;
+        using var band = Filter is null && _side == 1 ? null : new Tensor(output.Width, rows, Terms);
+        for (var top = 0; top < output.Height; top += rows)
         {
-            if (_isDepthwise)
-            {
-                for (var y = 0; y < output.Height; y++) FilterRow(input, output, y, weights, bias);
-                return output;
-            }
-            using var patches = _side == 1 ? null : GatherPatches(input);
-            Mix(patches ?? input, output, weights, bias);
+            var count = Math.Min(rows, output.Height - top);
+            var source = band is null ? input.At(0, top) : FillBand(input, top, count, band);
+            var sourceChannels = (band ?? input).Channels;
+            for (var x = 0; x < count * output.Width; x += Tensor.GroupPixels)
+                Mix(source + (x * sourceChannels), sourceChannels, output.At(x, top), residual, (x, top));
         }
         return output;
     }
 
-    // Returns the first input coordinate for an output coordinate. An odd amount of padding has its excess at the end.
-    private int GetStart(int output) => (output * _stride) - ((_side - _stride) / 2);
+    private Tensor CreateOutput(int width, int height, Tensor? residual) =>
+        residual?.Channels == _outputs ? residual : new(width, height, _outputs);
 
-    private void FilterRow(Tensor input, Tensor output, int y, float* weights, float* bias)
+    private float* FillBand(Tensor input, int top, int count, Tensor band)
     {
-        var (top, channels) = (GetStart(y), output.Channels);
-        var (firstRow, rows) = (Math.Max(0, -top), Math.Min(_side, input.Height - top));
-        for (var x = 0; x < output.Width; x++)
+        for (var row = 0; row < count; row++)
         {
-            var left = GetStart(x);
-            var (firstColumn, columns) = (Math.Max(0, -left), Math.Min(_side, input.Width - left));
-            var target = output.At(x, y);
-            for (var channel = 0; channel < channels; channel += Vector<float>.Count)
+            if (Filter is null) GatherRow(input, top + row, band.At(0, row), band.Channels);
+            else Filter.Apply(input, top + row, band.At(0, row));
+        }
+        return band.At(0, 0);
+    }
+
+    // Makes each pixel's neighborhood its channels, which turns any convolution into a pointwise one. Each copy of a
+    // whole vector overwrites the padding of the previous one. Odd padding of the image has its excess at the end.
+    private void GatherRow(Tensor input, int y, float* target, int channels)
+    {
+        var (margin, side, inputs) = ((_side - _stride) / 2, _side, _inputs);
+        for (var left = -margin; left < input.Width - margin; left += _stride, target += channels)
+        {
+            var at = target;
+            for (var row = (y * _stride) - margin; row < (y * _stride) - margin + side; row++)
             {
-                var sum = Vector.Load(bias + channel);
-                for (var row = firstRow; row < rows; row++)
+                for (var column = left; column < left + side; column++, at += inputs)
                 {
-                    var values = input.At(left, top + row) + channel;
-                    var factors = weights + (row * _side * channels) + channel;
-                    for (var at = firstColumn * channels; at < columns * channels; at += channels)
-                        sum += Vector.Load(values + at) * Vector.Load(factors + at);
+                    var isInside = (uint)row < (uint)input.Height && (uint)column < (uint)input.Width;
+                    (isInside ? Round(Vector.Load(input.At(column, row))) : Vector<float>.Zero).Store(at);
                 }
-                sum.Store(target + channel);
             }
         }
     }
 
-    // Makes each pixel's neighborhood its channels, which turns any convolution into a pointwise one.
-    private Tensor GatherPatches(Tensor input)
+    // Computes one group of pixels. Eight independent sums hide the latency of an addition.
+    private void Mix(float* source, nint step, float* target, Tensor? residual, (int X, int Y) pixel)
     {
-        var patches = new Tensor(input.Width / _stride, input.Height / _stride, _side * _side * _inputs);
-        for (var y = 0; y < patches.Height; y++)
+        var floor = IsRectified ? Vector<float>.Zero : new(float.NegativeInfinity);
+        nint outputs = _outputs, terms = Terms, added = residual?.Channels ?? 0, triple = 3 * step;
+        var addends = residual is null ? null : residual.At(pixel.X, pixel.Y);
+        fixed (float* weights = _weights)
         {
-            for (var tap = 0; tap < _side * _side; tap++)
+            var factors = (Vector<float>*)weights;
+            for (nint channel = 0; channel < outputs; channel += Vector<float>.Count)
             {
-                var (row, shift) = (GetStart(y) + (tap / _side), tap % _side);
-                for (var x = 0; x < patches.Width && (uint)row < input.Height; x++)
+                Vector<float> s0 = *factors++, s1 = s0, s2 = s0, s3 = s0, s4 = s0, s5 = s0, s6 = s0, s7 = s0;
+                for (float* a = source, b = a + (4 * step), end = a + terms; a < end; a++, b++, factors++)
                 {
-                    if ((uint)(GetStart(x) + shift) >= input.Width) continue;
-                    var source = input.At(GetStart(x) + shift, row);
-                    var target = patches.At(x, y) + (tap * _inputs);
-                    for (var channel = 0; channel < _inputs; channel++) target[channel] = source[channel];
+                    var factor = *factors;
+                    s0 = AddProduct(s0, factor, new(a[0]));
+                    s1 = AddProduct(s1, factor, new(a[step]));
+                    s2 = AddProduct(s2, factor, new(a[2 * step]));
+                    s3 = AddProduct(s3, factor, new(a[triple]));
+                    s4 = AddProduct(s4, factor, new(b[0]));
+                    s5 = AddProduct(s5, factor, new(b[step]));
+                    s6 = AddProduct(s6, factor, new(b[2 * step]));
+                    s7 = AddProduct(s7, factor, new(b[triple]));
                 }
+                if (channel < added)
+                {
+                    var from = addends + channel;
+                    s0 += Vector.Load(from);
+                    s1 += Vector.Load(from += added);
+                    s2 += Vector.Load(from += added);
+                    s3 += Vector.Load(from += added);
+                    s4 += Vector.Load(from += added);
+                    s5 += Vector.Load(from += added);
+                    s6 += Vector.Load(from += added);
+                    s7 += Vector.Load(from + added);
+                }
+                var to = target + channel;
+                Round(Vector.MaxNative(s0, floor)).Store(to);
+                Round(Vector.MaxNative(s1, floor)).Store(to += outputs);
+                Round(Vector.MaxNative(s2, floor)).Store(to += outputs);
+                Round(Vector.MaxNative(s3, floor)).Store(to += outputs);
+                Round(Vector.MaxNative(s4, floor)).Store(to += outputs);
+                Round(Vector.MaxNative(s5, floor)).Store(to += outputs);
+                Round(Vector.MaxNative(s6, floor)).Store(to += outputs);
+                Round(Vector.MaxNative(s7, floor)).Store(to + outputs);
             }
         }
-        return patches;
-    }
-
-    private void Mix(Tensor input, Tensor output, float* weights, float* bias)
-    {
-        var (pixels, terms, channels) = (input.Width * input.Height, _side * _side * _inputs, output.Channels);
-        for (var pixel = 0; pixel < pixels; pixel += PixelsPerStep)
-        {
-            // Past the end, the last pixel is computed repeatedly.
-            var (p1, p2, p3) = (Limit(pixel + 1), Limit(pixel + 2), Limit(pixel + 3));
-            float* in0 = input.At(pixel, 0), in1 = input.At(p1, 0), in2 = input.At(p2, 0), in3 = input.At(p3, 0);
-            for (var channel = 0; channel < channels; channel += Vector<float>.Count)
-            {
-                Vector<float> sum0 = Vector.Load(bias + channel), sum1 = sum0, sum2 = sum0, sum3 = sum0;
-                var factors = weights + channel;
-                for (nint term = 0; term < terms; term++, factors += channels)
-                {
-                    var factor = Vector.Load(factors);
-                    sum0 += factor * in0[term];
-                    sum1 += factor * in1[term];
-                    sum2 += factor * in2[term];
-                    sum3 += factor * in3[term];
-                }
-                sum0.Store(output.At(pixel, 0) + channel);
-                sum1.Store(output.At(p1, 0) + channel);
-                sum2.Store(output.At(p2, 0) + channel);
-                sum3.Store(output.At(p3, 0) + channel);
-            }
-        }
-
-        int Limit(int index) => Math.Min(index, pixels - 1);
     }
 }

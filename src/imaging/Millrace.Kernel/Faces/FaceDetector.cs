@@ -88,10 +88,14 @@ internal static class FaceDetector
         scaled.Apply(whole => Resampling.Resize(whole, width, height, Interpolation.Cubic));
         var pixels = scaled.Image.WriteToMemory<byte>();
         var tensor = new Tensor(RoundUp(width), RoundUp(height), channels: 3);
-        for (var at = 0; at < width * height; at++)
+        tensor.Vectors.Clear();
+        for (int y = 0, at = 0; y < height; y++)
         {
-            var target = tensor.At(at % width, at / width);
-            for (var channel = 0; channel < 3; channel++) target[channel] = (pixels[(at * 3) + channel] / 127.5f) - 1;
+            for (var x = 0; x < width; x++, at += 3)
+            {
+                var color = new Vector4(pixels[at], pixels[at + 1], pixels[at + 2], 0);
+                ((color / 127.5f) - Vector4.One).Store(tensor.At(x, y));
+            }
         }
         return tensor;
 

@@ -21,8 +21,12 @@ internal sealed class FaceNetwork
     private readonly int[] _outputs;
     private readonly List<Step> _steps = [];
 
-    // Maps the result of an operation that changes no value to its input.
+    // Maps the result of an operation that has no step of its own to the tensor that replaces it.
     private readonly Dictionary<int, int> _aliases = [];
+
+    // By result: the convolutions, and the depthwise filters with their inputs.
+    private readonly Dictionary<int, Convolution> _convolutions = [];
+    private readonly Dictionary<int, (int Input, DepthwiseFilter Filter)> _filters = [];
 
     // The numbers are the field indices of the TensorFlow Lite schema.
     private FaceNetwork(byte[] file)
@@ -34,10 +38,8 @@ internal sealed class FaceNetwork
         {
             var kind = (Operation)codes[operation.GetInteger(0)].GetByte(0);
             var (inputs, output) = (Resolve(operation.GetIntegers(1)), operation.GetIntegers(2)[0]);
-            if (kind is Operation.Dequantize or Operation.Reshape)
-                _aliases[output] = inputs[0];
-            else
-                _steps.Add(new(kind == Operation.Add ? inputs : inputs[..1], output, Compile(kind, operation, inputs)));
+            if (Fuse(kind, inputs) is { } replacement) _aliases[output] = replacement;
+            else Compile(kind, operation, inputs, output);
         }
         _outputs = Resolve(graph.GetIntegers(2));
     }
@@ -69,10 +71,10 @@ internal sealed class FaceNetwork
         var uses = _steps.SelectMany(step => step.Inputs).CountBy(index => index).ToDictionary();
         foreach (var step in _steps)
         {
-            values[step.Output] = step.Run(Array.ConvertAll(step.Inputs, index => values[index]));
+            values[step.Output] = step.Run(step.Inputs.ConvertAll(index => values[index]));
             foreach (var index in step.Inputs)
             {
-                if (--uses[index] == 0) values[index].Dispose();
+                if (--uses[index] == 0 && values[index] != values[step.Output]) values[index].Dispose();
             }
         }
         return (values[_outputs[0]], values[_outputs[1]]);
@@ -86,28 +88,55 @@ internal sealed class FaceNetwork
         return file;
     }
 
-    private Func<Tensor[], Tensor> Compile(Operation kind, FlatTable operation, int[] inputs)
+    // Makes an operation part of an earlier convolution, and returns the tensor that replaces its result, or null. In
+    // this model, no other operation needs the unchanged result of such a convolution. Only residuals are padded, and
+    // nothing needs a residual after its addition.
+    private int? Fuse(Operation kind, int[] inputs)
     {
-        var channels = GetShape(operation.GetIntegers(2)[0])[^1];
-        return kind switch
+        switch (kind)
         {
-            Operation.Add => tensors => Layers.Add(tensors[0], tensors[1]),
-            Operation.Relu => tensors => Layers.Rectify(tensors[0]),
-            Operation.MaxPool => tensors => Layers.Pool(tensors[0]),
-            Operation.ResizeBilinear => tensors => Layers.Enlarge(tensors[0]),
-            Operation.Pad => tensors => Layers.Widen(tensors[0], channels),
-            Operation.Convolution or Operation.DepthwiseConvolution => CompileConvolution(kind, operation, inputs),
-            _ => throw new InvalidDataException($"The face model uses the unsupported operation {kind}."),
-        };
+            case Operation.Dequantize or Operation.Reshape or Operation.Pad:
+                return inputs[0];
+            case Operation.Relu:
+                _convolutions[inputs[0]].IsRectified = true;
+                return inputs[0];
+            case Operation.Add when _convolutions.ContainsKey(inputs[1]):
+                _steps.Single(step => step.Output == inputs[1]).Inputs.Add(inputs[0]);
+                return inputs[1];
+            default:
+                return null;
+        }
     }
 
-    private Func<Tensor[], Tensor> CompileConvolution(Operation kind, FlatTable operation, int[] inputs)
+    private void Compile(Operation kind, FlatTable operation, int[] inputs, int output)
     {
-        var convolution = new Convolution(
-            GetValues(inputs[1]), GetShape(inputs[1]), GetValues(inputs[2]), operation.GetTable(4).GetInteger(1),
-            kind == Operation.DepthwiseConvolution);
-        return tensors => convolution.Apply(tensors[0]);
+        if (kind == Operation.DepthwiseConvolution)
+        {
+            _filters[output] = (inputs[0], new(GetValues(inputs[1]), GetValues(inputs[2]), GetStride(operation)));
+            return;
+        }
+        _steps.Add(kind switch
+        {
+            Operation.Add => new([.. inputs], output, tensors => Layers.Add(tensors[0], tensors[1])),
+            Operation.MaxPool => new([inputs[0]], output, tensors => Layers.Pool(tensors[0])),
+            Operation.ResizeBilinear => new([inputs[0]], output, tensors => Layers.Enlarge(tensors[0])),
+            Operation.Convolution => CompileConvolution(operation, inputs, output),
+            _ => throw new InvalidDataException($"The face model uses the unsupported operation {kind}."),
+        });
     }
+
+    private Step CompileConvolution(FlatTable operation, int[] inputs, int output)
+    {
+        var (input, filter) = _filters.TryGetValue(inputs[0], out var before) ? before : (inputs[0], null);
+        var convolution = _convolutions[output] =
+            new(GetValues(inputs[1]), GetShape(inputs[1]), GetValues(inputs[2]), GetStride(operation))
+            {
+                Filter = filter,
+            };
+        return new([input], output, tensors => convolution.Apply(tensors[0], tensors.ElementAtOrDefault(1)));
+    }
+
+    private static int GetStride(FlatTable convolution) => convolution.GetTable(4).GetInteger(1);
 
     private int[] Resolve(int[] tensors) => Array.ConvertAll(tensors, each => _aliases.GetValueOrDefault(each, each));
 
@@ -117,5 +146,5 @@ internal sealed class FaceNetwork
         MemoryMarshal.Cast<byte, Half>(_buffers[_tensors[tensor].GetInteger(2)].GetBytes(0).Span).ToArray(),
         value => (float)value);
 
-    private sealed record Step(int[] Inputs, int Output, Func<Tensor[], Tensor> Run);
+    private sealed record Step(List<int> Inputs, int Output, Func<List<Tensor>, Tensor> Run);
 }

@@ -4,12 +4,18 @@ using System.Runtime.InteropServices;
 namespace Millrace.Kernel.Faces;
 
 /// <summary>
-/// The interleaved values of a network layer, in native memory. The channels of each pixel are padded with zeros to
-/// whole vectors.
+/// The interleaved values of a network layer, in native memory that is not initialized. The channels of each pixel are
+/// padded to whole vectors.
 /// </summary>
 internal sealed unsafe class Tensor(int width, int height, int channels) : IDisposable
 {
-    private float* _values = (float*)NativeMemory.AllocZeroed((nuint)(width * height * Pad(channels)), sizeof(float));
+    /// <summary>The number of pixels that are computed together. A group may extend past the last pixel.</summary>
+    public const int GroupPixels = 8;
+
+    private const int CacheLineBytes = 64;
+
+    private float* _values = (float*)NativeMemory.AlignedAlloc(
+        (nuint)(((width * height) + GroupPixels) * Pad(channels)) * sizeof(float), CacheLineBytes);
 
     public int Width => width;
 
@@ -30,7 +36,7 @@ internal sealed unsafe class Tensor(int width, int height, int channels) : IDisp
 
     public void Dispose()
     {
-        NativeMemory.Free(_values);
+        NativeMemory.AlignedFree(_values);
         _values = null;
     }
 }

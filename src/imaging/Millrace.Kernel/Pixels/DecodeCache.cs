@@ -1,3 +1,5 @@
+using Millrace.Imaging.Faces;
+using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
 using NetVips;
 
@@ -13,6 +15,9 @@ internal sealed class DecodeCache : IDisposable
     private Image? _pixels;
     private double _scale;
     private bool _isDamaged;
+
+    /// <summary>The faces that have been found, by the transform of the preview that was searched.</summary>
+    public Dictionary<Transform, List<FaceBox>> Faces { get; } = [];
 
     /// <summary>
     /// Transcodes a progressive JPEG to sequential and caches the result. Returns null if transcoding fails.
