@@ -22,6 +22,17 @@ public sealed class TransformSerializerTests
             Assert.Equal(a == b, TransformSerializer.Write(a) == TransformSerializer.Write(b)), iter: 5_000);
 
     [Fact]
+    public void ToString_AffectsNeitherEqualityNorTheTextOfACopy()
+    {
+        var (written, fresh) = (new Transform { Width = 10 }, new Transform { Width = 10 });
+
+        Assert.Same(written.ToString(), written.ToString());
+
+        Assert.True(written == fresh && written.GetHashCode() == fresh.GetHashCode());
+        Assert.Equal("width=20", (written with { Width = 20 }).ToString());
+    }
+
+    [Fact]
     public void Write_WithEmptyTransform_ReturnsEmptyString() => Assert.Equal("", Transform.None.ToString());
 
     [Theory]

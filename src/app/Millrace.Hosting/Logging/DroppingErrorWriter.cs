@@ -17,7 +17,7 @@ internal sealed partial class DroppingErrorWriter : TextWriter
     private const int WouldBlock = 11;
 
     private static readonly TimeSpan ExitWait = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan RetryWait = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan PauseTime = TimeSpan.FromMilliseconds(10);
     private static readonly Meter Meter = new("Millrace.Hosting");
     private static readonly BlockingCollection<string> Messages = [];
     private static readonly Lazy<DroppingErrorWriter> Instance = new(() => new());
@@ -66,7 +66,8 @@ internal sealed partial class DroppingErrorWriter : TextWriter
         foreach (var message in Messages.GetConsumingEnumerable())
         {
             if (!TryWrite(Encoding.GetBytes(message))) Interlocked.Increment(ref _dropped);
-            Interlocked.Add(ref _pending, -message.Length);
+            // While this thread pauses, new messages collect without waking it one by one.
+            if (Interlocked.Add(ref _pending, -message.Length) == 0) Pause();
         }
     }
 
@@ -77,13 +78,15 @@ internal sealed partial class DroppingErrorWriter : TextWriter
         {
             var count = (int)WriteFile(StandardError, bytes, bytes.Length);
             if (count >= 0) bytes = bytes[count..];
-#pragma warning disable RS0030 // This thread has no other work, and a full non-blocking pipe sends no signal.
-            else if (Marshal.GetLastPInvokeError() is Interrupted or WouldBlock) Thread.Sleep(RetryWait);
-#pragma warning restore RS0030
+            else if (Marshal.GetLastPInvokeError() is Interrupted or WouldBlock) Pause();
             else return false;
         }
         return true;
     }
+
+#pragma warning disable RS0030 // This thread has no other work, and a full non-blocking pipe sends no signal.
+    private static void Pause() => Thread.Sleep(PauseTime);
+#pragma warning restore RS0030
 
     [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
     private static partial nint WriteFile(int file, ReadOnlySpan<byte> bytes, nint count);

@@ -21,6 +21,8 @@ public sealed record Transform
     /// <summary>The maximum width or height that can be requested, in pixels.</summary>
     public const int SideMax = 65_535;
 
+    private CachedText _text;
+
     /// <summary>
     /// The default transform, which auto-orients the image, strips metadata and keeps the source format.
     /// </summary>
@@ -308,5 +310,5 @@ public sealed record Transform
     public PaletteUse Palette { get; init; }
 
     /// <summary>Returns the canonical text: a query string of the non-default parameters, in a fixed order.</summary>
-    public override string ToString() => TransformSerializer.Write(this);
+    public override string ToString() => _text.Get(this);
 }

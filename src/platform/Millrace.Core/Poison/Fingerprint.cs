@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Millrace.Core.Caching;
 
 namespace Millrace.Core.Poison;
 
@@ -18,6 +19,8 @@ public readonly record struct Fingerprint(string Text)
 
     private const int DigestBytes = 8;
 
+    private static readonly RecentResults<string> Digests = new(ComputeDigest);
+
     /// <summary>
     /// Creates the fingerprint of an image, regardless of the transform. Used when a kernel is terminated by a signal,
     /// because any transform of the image may crash a kernel again.
@@ -25,7 +28,7 @@ public readonly record struct Fingerprint(string Text)
     /// <param name="contentHash">The SHA-256 hash of the image, in lowercase hexadecimal.</param>
     /// <param name="build">The build identifier reported by the kernel.</param>
     public static Fingerprint ForImage(string contentHash, string build) =>
-        new($"{contentHash}/{ComputeDigest(build)}");
+        new($"{contentHash}/{Digests.Get(build)}");
 
     /// <summary>
     /// Creates the fingerprint of an image combined with one transform. Used when the kernel exceeded its time or
@@ -36,7 +39,7 @@ public readonly record struct Fingerprint(string Text)
     /// <param name="build">The build identifier reported by the kernel.</param>
     /// <param name="transform">The canonical text of the transform.</param>
     public static Fingerprint ForRequest(string contentHash, string build, string transform) =>
-        new($"{contentHash}/{ComputeDigest(build)}/{ComputeDigest(transform)}");
+        new($"{contentHash}/{Digests.Get(build)}/{Digests.Get(transform)}");
 
     /// <summary>The SHA-256 hash of the image.</summary>
     public string ContentHash => Text[..Math.Min(Text.Length, 2 * SHA256.HashSizeInBytes)];

@@ -11,10 +11,10 @@ public sealed class StrikeHistory
     private readonly List<Strike> _strikes;
     private readonly List<Strike> _active;
 
-    internal StrikeHistory(IEnumerable<Strike> strikes, PoisonState state, PoisonRules rules, DateTimeOffset now)
+    internal StrikeHistory(IReadOnlyList<Strike> strikes, PoisonState state, PoisonRules rules, DateTimeOffset now)
     {
         (_state, _rules, _now) = (state, rules, now);
-        _strikes = [.. strikes.Where(strike => strike.At > now - rules.StrikeLifetime
+        _strikes = strikes.Count == 0 ? [] : [.. strikes.Where(strike => strike.At > now - rules.StrikeLifetime
             && (strike.IsCrash || !state.IsWithdrawn(strike.Id)))];
         _active = _strikes.Count == 0 ? [] : [.. _strikes.Except(AcquittedRounds.SelectMany(round => round))];
     }
@@ -81,7 +81,7 @@ public sealed class StrikeHistory
     /// <summary>Returns a history that also counts strikes that the ledger may not have stored yet.</summary>
     public StrikeHistory With(IReadOnlyList<Strike> unstored) => unstored.Count == 0
         ? this
-        : new(Sort(_strikes.UnionBy(unstored, strike => strike.Id)), _state, _rules, _now);
+        : new([.. Sort(_strikes.UnionBy(unstored, strike => strike.Id))], _state, _rules, _now);
 
     /// <summary>Returns whether a strike was withdrawn, so that its ID cannot be used for a new strike.</summary>
     public bool IsWithdrawn(Guid strike) => _state.IsWithdrawn(strike);

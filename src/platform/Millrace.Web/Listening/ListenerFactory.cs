@@ -13,10 +13,15 @@ public sealed class ListenerFactory(SocketTransportFactory sockets, bool isOpen,
 {
     /// <summary>Replaces Kestrel's transport. Call this after adding Kestrel.</summary>
     /// <param name="isOpen">Whether the server runs without API keys, and must listen only on loopback.</param>
-    public static void AddTo(IServiceCollection services, bool isOpen = false) =>
+    public static void AddTo(IServiceCollection services, bool isOpen = false)
+    {
+        // A request runs on the pool thread that received it, and sends its response itself. This saves two thread
+        // switches. The runtime's socket threads still run no handlers, so a slow handler delays no other connection.
+        services.Configure<SocketTransportOptions>(options => options.UnsafePreferInlineScheduling = true);
         services.AddSingleton<IConnectionListenerFactory>(provider => new ListenerFactory(
             ActivatorUtilities.CreateInstance<SocketTransportFactory>(provider), isOpen,
             provider.GetRequiredService<ILogger<ListenerFactory>>()));
+    }
 
     public async ValueTask<IConnectionListener> BindAsync(
         EndPoint endpoint, CancellationToken cancellationToken = default)

@@ -42,6 +42,7 @@ internal sealed class SingleFlight
         var (flight, isFollower) = Enter(work, needsBody);
         try
         {
+            if (!isFollower) flight.Start();
             return new(await flight.Result.WaitAsync(cancellationToken), isFollower, () => Leave(flight));
         }
         catch
@@ -85,13 +86,15 @@ internal sealed class SingleFlight
     private sealed class Flight : IAsyncDisposable
     {
         private readonly CancellationTokenSource _abandoned = new();
+        private readonly Task<Task<ImageResult>> _start;
         private readonly CacheLease _lease;
         private readonly bool _isConditional;
 
         public Flight(ImagePipeline pipeline, ImageWork work, CacheLease lease)
         {
             (_lease, _isConditional) = (lease, !work.Conditions.IsEmpty);
-            Result = Task.Run(() => pipeline.RunAsync(work, lease, _abandoned.Token));
+            _start = new(() => pipeline.RunAsync(work, lease, _abandoned.Token));
+            Result = _start.Unwrap();
         }
 
         public Task<ImageResult> Result { get; }
@@ -99,6 +102,9 @@ internal sealed class SingleFlight
         public UInt128 Key => _lease.Key;
 
         public int Requests { get; set; } = 1;
+
+        /// <summary>Starts the work on the calling thread, which must not hold the lock.</summary>
+        public void Start() => _start.RunSynchronously(TaskScheduler.Default);
 
         public bool CanJoin(bool needsBody) =>
             !Result.IsCompleted && !_lease.IsRevoked && !(needsBody && _isConditional);

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Caching;
 using Millrace.Core.Http;
 using Millrace.Core.Retries;
 using Millrace.Core.WorkerProtocol;
@@ -26,6 +27,9 @@ internal sealed class EdgeConnector : IDisposable
     private readonly TimeProvider _time;
     private readonly SslClientAuthenticationOptions _tls;
     private readonly HttpMessageInvoker _calls;
+
+    private readonly RecentResults<Uri?> _addresses =
+        new(text => Uri.TryCreate(text, UriKind.Absolute, out var address) ? address : null);
 
     /// <summary>Loads the cluster secret and the certificates.</summary>
     /// <exception cref="IOException">A file cannot be read.</exception>
@@ -57,7 +61,7 @@ internal sealed class EdgeConnector : IDisposable
     /// HTTP.
     /// </summary>
     public Uri? ParseAddress(string source) =>
-        Uri.TryCreate(source, UriKind.Absolute, out var address)
+        _addresses.Get(source) is { } address
         && (address.Scheme == Uri.UriSchemeHttps || (address.Scheme == Uri.UriSchemeHttp && !RequiresTls))
             ? address
             : null;

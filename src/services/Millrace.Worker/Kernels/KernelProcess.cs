@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using System.Text;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.KernelProtocol;
@@ -234,8 +235,13 @@ internal sealed class KernelProcess : IAsyncDisposable
             KernelArguments.Write(request), _sent.AsSpan(KernelFrames.RequestHeaderBytes));
         new KernelRequestHeader(_sequence, text, request.Source.Length, request.Watermark.Length, request.Operation)
             .Write(_sent);
-        await SendAllAsync(_sent.AsMemory(0, KernelFrames.RequestHeaderBytes + text));
-        await SendAllAsync(request.Source);
+        var head = new ArraySegment<byte>(_sent, 0, KernelFrames.RequestHeaderBytes + text);
+        // With one write, the kernel does not wake up for the header and then wait again for the image.
+        var sent = MemoryMarshal.TryGetArray(request.Source, out var source)
+            ? await _child.Frames.SendAsync([head, source])
+            : 0;
+        await SendAllAsync(head[Math.Min(sent, head.Count)..]);
+        await SendAllAsync(request.Source[Math.Max(0, sent - head.Count)..]);
         await SendAllAsync(request.Watermark);
     }
 

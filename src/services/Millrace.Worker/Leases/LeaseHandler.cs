@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Caching;
 using Millrace.Core.Retries;
 using Millrace.Core.Tickets;
 using Millrace.Core.WorkerProtocol;
@@ -31,6 +32,9 @@ internal sealed partial class LeaseHandler(
     private readonly LeaseOptions _options = options.Value;
     private readonly Lock _lock = new();
     private long? _unsupportedLaneLoggedAt;
+
+    private readonly RecentResults<ConversionRequest?> _operations =
+        new(text => OperationSerializer.Read(text, source: default, watermark: default));
 
     // The tickets that have reached a kernel. An edge grants a second copy of such a ticket, because it cannot tell the
     // copy from a retried fetch. Waiting tickets are not listed: if their lease is lost, the copy is the only one left.
@@ -118,13 +122,13 @@ internal sealed partial class LeaseHandler(
         Ticket ticket, PoisonSuspect suspect, ClaimResult fetched, KernelSlot slot, CancellationToken stopping)
     {
         using var buffers = fetched;
-        var request = OperationSerializer.Read(ticket.Transform, fetched.Source, fetched.Watermark);
-        if (request is not { Transform.Format.IsAuto: false })
+        if (_operations.Get(ticket.Transform) is not { Transform.Format.IsAuto: false } request)
         {
             LogNoTransform(ticket.Id);
             return new(
                 ConversionOutcome.From(ConversionFailure.TransformImpossible, "The transform could not be parsed."));
         }
+        request = request with { Source = fetched.Source, Watermark = fetched.Watermark };
         if (HeaderProbe.DetectFormat(fetched.Source.Span) is { } format)
             suspect = suspect.WithWorkKind(format, request.Workload);
         try

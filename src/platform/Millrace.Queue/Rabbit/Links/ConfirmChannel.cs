@@ -39,7 +39,9 @@ internal sealed class ConfirmChannel : IAsyncDisposable
         _writeTimeout = options.CallTimeout;
         _inFlightMax = options.InFlightMax;
         _confirmed = confirmed;
-        _inbox = Channel.CreateBounded<PublishAttempt>(options.InFlightMax);
+        // An idle writer continues on the publisher's thread, which saves a thread switch. It never blocks.
+        _inbox = Channel.CreateBounded<PublishAttempt>(
+            new BoundedChannelOptions(options.InFlightMax) { AllowSynchronousContinuations = true });
         _writing = RunAsync();
     }
 
@@ -87,7 +89,7 @@ internal sealed class ConfirmChannel : IAsyncDisposable
         try
         {
             var channel = await OpenAsync().WaitAsync(_writeTimeout, _time);
-            await foreach (var next in _inbox.Reader.ReadAllAsync(_stop.Token))
+            await foreach (var next in _inbox.Reader.ReadAllAsync(CancellationToken.None))
             {
                 if (next.Publication.IsAbandoned) next.Finish(PublishOutcome.Unsent);
                 else await WriteAsync(channel, next);

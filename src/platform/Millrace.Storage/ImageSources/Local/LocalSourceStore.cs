@@ -75,8 +75,7 @@ public sealed class LocalSourceStore : ISourceStore
         var modified = new DateTimeOffset(File.GetLastWriteTimeUtc(file));
         var length = RandomAccess.GetLength(file);
         var version = FormatVersion(modified.UtcDateTime, length);
-        if (version != knownVersion)
-            return new SourceFile(new FileStream(file, FileAccess.Read, bufferSize: 0), length, version, modified);
+        if (version != knownVersion) return new SourceFile(new InlineFileStream(file), length, version, modified);
         file.Dispose();
         return SourceFile.NotModified(version);
     }

@@ -86,7 +86,7 @@ internal sealed class CacheDirectory
         {
             Write(temporary, parts);
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            File.Move(temporary, path);
+            File.Move(temporary, path, overwrite: true);
         }
         catch
         {
