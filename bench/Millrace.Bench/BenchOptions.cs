@@ -18,6 +18,11 @@ internal static class BenchOptions
         Recursive = true,
     };
 
+    public static readonly Option<FileInfo?> Baseline = new("--baseline")
+    {
+        Description = "Path of another build of millrace to compare with.",
+    };
+
     public static bool IsShort(ParseResult parsed) => parsed.GetValue(Short);
 
     public static string GetRoot(ParseResult parsed) => parsed.GetRequiredValue(Root);

@@ -42,16 +42,21 @@ internal sealed record ProcessStats(
         Tree(root).Aggregate(TimeSpan.Zero, (sum, process) => sum + process.Own + process.Reaped);
 
     /// <summary>Returns the proportional set size (PSS), or 0 if the process has exited.</summary>
-    public long ProportionalBytes()
-    {
-        var line = ReadText($"/proc/{Id}/smaps_rollup")?.Split('\n')
-            .FirstOrDefault(line => line.StartsWith("Pss:", StringComparison.Ordinal));
-        return line is null ? 0 : Number(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1]) * 1024;
-    }
+    public long ProportionalBytes() => ReadField($"/proc/{Id}/smaps_rollup", "Pss:") * 1024;
+
+    /// <summary>Returns how often each thread has gone to sleep, by the thread's directory in /proc.</summary>
+    public IEnumerable<(string, long)> CountSwitchesByThread() => Directory.GetDirectories($"/proc/{Id}/task")
+        .Select(thread => (thread, Count: ReadField($"{thread}/status", "voluntary_ctxt_switches:")))
+        .Where(thread => thread.Count > 0);
 
     /// <summary>Returns whether a seccomp filter is active. A kernel installs its filter after warming up.</summary>
     public bool IsSandboxed() =>
         ReadText($"/proc/{Id}/status")?.Contains("Seccomp:\t2", StringComparison.Ordinal) ?? false;
+
+    private static long ReadField(string path, string name) =>
+        ReadText(path)?.Split('\n').FirstOrDefault(line => line.StartsWith(name, StringComparison.Ordinal)) is { } found
+            ? Number(found[name.Length..].Trim().Split(' ')[0])
+            : 0;
 
     private static string? ReadText(string path)
     {

@@ -11,11 +11,12 @@ using Millrace.Bench.Identity;
 using Millrace.Bench.Memory;
 using Millrace.Bench.Metering;
 using Millrace.Bench.Queues;
+using Millrace.Bench.Serving;
 using Millrace.Bench.SideBySide;
 
 var root = new RootCommand("Measure the figures that the manual publishes. See docs/internals/performance.md.")
 {
-    BenchOptions.Short, BenchOptions.Root,
+    BenchOptions.Short, BenchOptions.Root, ServingCommand.Create(),
     CompareCommand.Create(), EncodersCommand.Create(), DecodesCommand.Create(), ImageUrlsCommand.Create(),
     RegionCommand.Create(), DurableCommand.Create(), MemoryCommand.Create(), KernelCrashCommand.Create(),
     FairnessCommand.Create(), IdentityCommand.Create(), MeteringCommand.Create(), BillingCommand.Create(),

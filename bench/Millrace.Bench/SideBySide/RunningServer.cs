@@ -60,35 +60,27 @@ internal sealed class RunningServer : IAsyncDisposable
         port => [paths.SharpServer, $"{port}", "true", "2", "1", "true", paths.Images],
         "/", Directory.CreateTempSubdirectory("millrace-bench-"), cancellationToken);
 
-    /// <summary>Starts nginx to serve the given static files.</summary>
+    /// <summary>Starts nginx to serve the given static files. It answers an upload like a GET request.</summary>
     public static Task<RunningServer> NginxAsync(
         IReadOnlyDictionary<string, byte[]> files, CancellationToken cancellationToken)
     {
         var folder = Directory.CreateTempSubdirectory("millrace-bench-");
         foreach (var (name, bytes) in files) File.WriteAllBytes(Path.Combine(folder.FullName, name), bytes);
-        string[] Arguments(int port)
-        {
-            var configuration = Path.Combine(folder.FullName, "nginx.conf");
-            File.WriteAllText(configuration, $$"""
-                daemon off;
-                user {{Environment.UserName}};
-                worker_processes {{Environment.ProcessorCount}};
-                pid {{folder.FullName}}/pid;
-                events { }
-                http {
-                    access_log off;
-                    sendfile on;
-                    tcp_nopush on;
-                    keepalive_requests 1000000;
-                    types { image/jpeg jpg; }
-                    server { listen 127.0.0.1:{{port}}; root {{folder.FullName}}; }
-                }
-                """);
-            return ["-e", "stderr", "-c", configuration];
-        }
-
-        return StartAsync("nginx, static files", "nginx", Arguments, "/", folder, cancellationToken);
+        return StartNginxAsync(
+            "nginx, static files", folder, http: "", $"root {folder.FullName}; error_page 405 =200 $uri;",
+            cancellationToken);
     }
+
+    /// <summary>Starts nginx as a reverse proxy that buffers uploads in memory.</summary>
+    public static Task<RunningServer> NginxProxyAsync(Uri origin, CancellationToken cancellationToken) =>
+        StartNginxAsync(
+            "nginx, proxy", Directory.CreateTempSubdirectory("millrace-bench-"),
+            $"client_body_buffer_size 1m; upstream origin {{ server {origin.Authority}; keepalive 64; }}",
+            "location / { proxy_pass http://origin; proxy_http_version 1.1; proxy_set_header Connection ''; }",
+            cancellationToken);
+
+    /// <summary>Returns the IDs of the server and its children.</summary>
+    public int[] GetProcessIds() => [.. ProcessStats.Tree(ProcessId).Select(process => process.Id)];
 
     /// <summary>Sends SIGTERM, and kills the process tree if the server does not exit in time.</summary>
     public async ValueTask DisposeAsync()
@@ -108,6 +100,38 @@ internal sealed class RunningServer : IAsyncDisposable
         }
         _process.Dispose();
         _folder.Delete(recursive: true);
+    }
+
+    private static async Task<RunningServer> StartNginxAsync(
+        string name, DirectoryInfo folder, string http, string server, CancellationToken cancellationToken)
+    {
+        string[] Arguments(int port)
+        {
+            var configuration = Path.Combine(folder.FullName, "nginx.conf");
+            File.WriteAllText(configuration, $$"""
+                daemon off;
+                user {{Environment.UserName}};
+                worker_processes {{Environment.ProcessorCount}};
+                pid {{folder.FullName}}/pid;
+                events { }
+                http {
+                    access_log off;
+                    sendfile on;
+                    tcp_nopush on;
+                    keepalive_requests 1000000;
+                    types { image/jpeg jpg; }
+                    {{http}}
+                    server { listen 127.0.0.1:{{port}}; {{server}} }
+                }
+                """);
+            return ["-e", "stderr", "-c", configuration];
+        }
+
+        var nginx = await StartAsync(name, "nginx", Arguments, "/", folder, cancellationToken);
+        // The port opens before the worker processes exist.
+        while (!nginx._process.HasExited && nginx.GetProcessIds().Length <= Environment.ProcessorCount)
+            await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
+        return nginx;
     }
 
     private static async Task<RunningServer> StartAsync(
