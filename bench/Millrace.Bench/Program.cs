@@ -20,6 +20,7 @@ var root = new RootCommand("Measure the figures that the manual publishes. See d
     CompareCommand.Create(), EncodersCommand.Create(), DecodesCommand.Create(), ImageUrlsCommand.Create(),
     RegionCommand.Create(), DurableCommand.Create(), MemoryCommand.Create(), KernelCrashCommand.Create(),
     FairnessCommand.Create(), IdentityCommand.Create(), MeteringCommand.Create(), BillingCommand.Create(),
+    SweepCommand.Create(),
 };
 
 // After Ctrl+C, allow time for the child servers to stop.
