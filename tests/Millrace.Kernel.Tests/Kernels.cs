@@ -15,6 +15,8 @@ public class Kernels : IAsyncLifetime
 {
     private RunningPool _running = null!;
 
+    internal string Build => _running.Pool.Build;
+
     protected virtual ImageLimits Limits => new();
 
     public async ValueTask InitializeAsync() => _running = await RunningPool.StartAsync(

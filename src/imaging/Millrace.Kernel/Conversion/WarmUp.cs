@@ -3,6 +3,8 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Heif;
+using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
@@ -99,7 +101,10 @@ internal static class WarmUp
     private static void LoadVideo(Converter converter)
     {
         FFmpegLibrary.Load();
-        if (VideoRequests.IsAvailable) Convert(converter, CodecSamples.Webm, [], "format=jpeg");
+        if (!VideoRequests.IsAvailable) return;
+        Convert(converter, CodecSamples.Webm, [], "format=jpeg");
+        var heic = CodecSamples.Heic;
+        HevcDecoder.Test(HeifImage.Read(heic, HeaderProbe.Read(heic).Header!)!.Tiles[0]);
     }
 
     private static void Decode(Converter converter, ImageFormat format, byte[] sample)

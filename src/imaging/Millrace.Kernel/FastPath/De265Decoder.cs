@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Millrace.Imaging.Formats.Heif;
 using Millrace.Kernel.Decode;
@@ -11,10 +10,6 @@ internal static unsafe class De265Decoder
     private const int SuppressFaultyPictures = 6;
     private const int DisableDeblocking = 7;
     private const int DisableSampleOffsets = 8;
-
-    // The positions in the hvcC box of the size of a NAL unit's length field, and of the arrays of parameter sets.
-    private const int LengthSizeAt = 21;
-    private const int ArraysAt = 23;
 
     private static nint Library;
 
@@ -45,7 +40,7 @@ internal static unsafe class De265Decoder
             set(context, SuppressFaultyPictures, 1);
             set(context, DisableDeblocking, skipsFilters ? 1 : 0);
             set(context, DisableSampleOffsets, skipsFilters ? 1 : 0);
-            return PushParameterSets(context, tile.Configuration) && PushUnits(context, tile.Data.Span)
+            return HevcUnits.Read(tile, unit => Push(context, unit)) && Call("de265_flush_data", context) == 0
                 && DecodePicture(context) is not 0 and var image && Describe(image) is { } decoded && consumer(decoded);
         }
         finally
@@ -54,43 +49,10 @@ internal static unsafe class De265Decoder
         }
     }
 
-    // Each array has a type, a count, and NAL units with 16-bit lengths.
-    private static bool PushParameterSets(nint context, ReadOnlySpan<byte> configuration)
+    private static bool Push(nint context, ReadOnlySpan<byte> unit)
     {
-        if (configuration.Length < ArraysAt || (configuration[LengthSizeAt] & 3) != sizeof(uint) - 1) return false;
-        var rest = configuration[ArraysAt..];
-        for (var arrays = configuration[ArraysAt - 1]; arrays > 0; arrays--)
-        {
-            if (rest.Length < 3) return false;
-            var count = BinaryPrimitives.ReadUInt16BigEndian(rest[1..]);
-            for (rest = rest[3..]; count > 0; count--)
-            {
-                if (!BinaryPrimitives.TryReadUInt16BigEndian(rest, out var length)) return false;
-                if (!Push(context, ref rest, sizeof(ushort), length)) return false;
-            }
-        }
-        return true;
-    }
-
-    private static bool PushUnits(nint context, ReadOnlySpan<byte> rest)
-    {
-        while (!rest.IsEmpty)
-        {
-            if (!BinaryPrimitives.TryReadUInt32BigEndian(rest, out var length)) return false;
-            if (!Push(context, ref rest, sizeof(uint), length)) return false;
-        }
-        return Call("de265_flush_data", context) == 0;
-    }
-
-    private static bool Push(nint context, scoped ref ReadOnlySpan<byte> rest, int prefix, long length)
-    {
-        if (length == 0 || length > rest.Length - prefix) return false;
-        fixed (byte* start = rest[prefix..])
-        {
-            rest = rest[(prefix + (int)length)..];
-            var push = (delegate* unmanaged<nint, byte*, int, long, nint, int>)Find("de265_push_NAL");
-            return push(context, start, (int)length, 0, 0) == 0;
-        }
+        var push = (delegate* unmanaged<nint, byte*, int, long, nint, int>)Find("de265_push_NAL");
+        fixed (byte* start = unit) return push(context, start, unit.Length, 0, 0) == 0;
     }
 
     // Returns the first picture, or 0 after any error or warning.

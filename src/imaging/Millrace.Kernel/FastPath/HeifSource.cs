@@ -3,11 +3,12 @@ using Millrace.Imaging.Formats.Heif;
 using Millrace.Jpeg.Planes;
 using Millrace.Kernel.Decode;
 using Millrace.Kernel.Pixels;
+using Millrace.Kernel.Video;
 
 namespace Millrace.Kernel.FastPath;
 
 /// <summary>
-/// An opaque 8-bit AVIF or HEIC with the BT.601 matrix, which dav1d or libde265 decodes tile by tile.
+/// An opaque 8-bit AVIF or HEIC with the BT.601 matrix, which dav1d, FFmpeg or libde265 decodes tile by tile.
 /// </summary>
 internal sealed class HeifSource(byte[] bytes, ImageHeader header, HeifImage image) : IPlanarSource
 {
@@ -43,6 +44,7 @@ internal sealed class HeifSource(byte[] bytes, ImageHeader header, HeifImage ima
     {
         var skipsFilters = framing.GetReduction(Size) >= UnfilteredReductionMin
             && header.PixelsPerFrame <= UnfilteredPixelsPerByteMax * image.Tiles.Sum(tile => (long)tile.Data.Length);
+        var pixelsMax = TileOverhang * header.PixelsPerFrame;
         TileAssembler? assembler = null;
         try
         {
@@ -53,8 +55,9 @@ internal sealed class HeifSource(byte[] bytes, ImageHeader header, HeifImage ima
             assembler?.Dispose();
         }
 
-        bool Decode(HeifTile tile) => header.Format == ImageFormat.Avif
-            ? Dav1dDecoder.Decode([tile.Data], TileOverhang * header.PixelsPerFrame, Add)
+        bool Decode(HeifTile tile) =>
+            header.Format == ImageFormat.Avif ? Dav1dDecoder.Decode([tile.Data], pixelsMax, Add)
+            : HevcDecoder.IsWorking ? HevcDecoder.Decode(tile, skipsFilters, pixelsMax, Add)
             : De265Decoder.Decode(tile, skipsFilters, Add);
 
         bool Add(DecodedTile tile) =>
