@@ -53,7 +53,10 @@ want_fonts() {
 want_node() { check_node; want node nodejs; want npm npm; }
 want_swift() { want memcached memcached; want /usr/lib/python3/dist-packages/swift/__init__.py python3-swift; }
 # These encoders create test inputs, and their packages provide the decoders that the kernel loads.
-want_encoders() { want heif-enc libheif-examples; want cjxl libjxl-tools; want avifenc libavif-bin; }
+want_encoders() {
+  want heif-enc libheif-examples; want cjxl libjxl-tools; want avifenc libavif-bin
+  want '/usr/lib/*/libdeflate.so.0' libdeflate0
+}
 want_imagemagick() { want /usr/bin/convert imagemagick; }
 # The conformance tests compare SVG with Chromium and PDF with poppler.
 want_renderers() { want chromium chromium; want pdftoppm poppler-utils; want_fonts; }

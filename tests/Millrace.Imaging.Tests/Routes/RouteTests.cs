@@ -27,7 +27,8 @@ public sealed class RouteTests
     [InlineData("jpeg", "width=300&rotate=10", "fast_encoder", "geometry")]
     [InlineData("jpeg", "width=300&metadata=keep", "general", "metadata")]
     [InlineData("png", "width=300", "general", "lossless_output")]
-    [InlineData("tiff", "width=300&format=jpeg", "fast_encoder", "source_format")]
+    [InlineData("tiff", "width=300&format=jpeg", "fast", "none")]
+    [InlineData("bmp", "width=300&format=jpeg", "fast_encoder", "source_format")]
     public void Choose_NamesTheRouteAndTheFirstReason(string source, string query, string name, string reason)
     {
         var (transform, format) = (TransformParser.Parse(query).Transform!, ImageFormats.ParseSource(source)!.Value);

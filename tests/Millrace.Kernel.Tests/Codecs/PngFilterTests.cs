@@ -31,8 +31,47 @@ public sealed class PngFilterTests(Kernels kernels)
         var result = await kernels.ConvertAsync(photo, transform + "&format=png");
 
         Assert.True(result.Bytes.AsSpan(0, 50).IndexOf("pHYs"u8) < 0, "libvips wrote the file.");
-        var expected = await kernels.RasterAsync(photo, transform + "&format=png&effort=1");
+        var expected = await kernels.RasterAsync(photo, transform + "&format=png&dpi=72");
         Assert.True(expected.Rgba.AsSpan().SequenceEqual(Raster.From(result.Bytes).Rgba));
+    }
+
+    [Theory]
+    [InlineData("", "", 3)]
+    [InlineData("&background=ffffff", "", 3)]
+    [InlineData("", "&palette=false", 6)]
+    [InlineData("", "&palette=false&effort=9", 6)]
+    [InlineData("&grayscale=true", "", 4)]
+    public async Task Convert_Icon_HasThePixelsOfLibvips(string edit, string encoding, byte colorType)
+    {
+        var icon = """
+            <svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 24 24'><path d='M2 3l19 2-7 17z' fill='#2a5'/></svg>
+            """u8.ToArray();
+
+        var result = await kernels.ConvertAsync(icon, "width=45&format=png" + edit + encoding);
+
+        Assert.Equal(colorType, result.Bytes[25]);
+        Assert.True(result.Bytes.AsSpan().IndexOf("pHYs"u8) < 0, "libvips wrote the file.");
+        var expected = await kernels.RasterAsync(icon, $"width=45&format=png{edit}&palette=false&dpi=72");
+        Assert.Equal(expected.Rgba, Raster.From(result.Bytes).Rgba);
+    }
+
+    [Fact]
+    public async Task Convert_RowsThatFavorEachFilter_KeepsEachPixel()
+    {
+        // The bands are noise, horizontal ramps, vertical ramps, a smooth surface and sparse dots.
+        var noise = Raster.Noise(77, 50);
+        var picture = Raster.Paint(77, 50, (x, y) => (y / 10) switch
+        {
+            0 => noise[x, y],
+            1 => noise[0, y] with { Red = (byte)(noise[0, y].Red + x) },
+            2 => noise[x, 0] with { Green = (byte)(noise[x, 0].Green + y) },
+            3 => new((byte)(x * y / 9), (byte)((3 * x) + y), (byte)(x * x / 20)),
+            _ => (x + y) % 7 == 0 ? noise[x, y] : new(0, 0, 0),
+        });
+
+        var result = await kernels.ConvertAsync(picture.Encode(MagickFormat.Bmp3), "format=png");
+
+        Assert.Equal(picture.Rgba, Raster.From(result.Bytes).Rgba);
     }
 
     [Theory]

@@ -12,7 +12,7 @@ namespace Millrace.Kernel.Tests.Formats;
 /// <summary>Tests that an unusable optional library disables only its own format.</summary>
 [SupportedOSPlatform("linux")]
 [Trait("Suite", "engines")]
-public sealed class BrokenLibraryTests
+public sealed class BrokenLibraryTests(Kernels kernels)
 {
     private static readonly Raster Picture = Raster.Noise(32, 24);
 
@@ -74,6 +74,23 @@ public sealed class BrokenLibraryTests
         await using var running = await libraries.StartAsync();
 
         await AssertDisabledAsync(running, ImageFormat.Heic, ImageFormat.Jxl);
+    }
+
+    [Fact]
+    public async Task Convert_WithoutLibdeflate_GivesTheSamePixels()
+    {
+        using var libraries = new ReplacedLibraries(heif: [], jxl: [], pdfium: null);
+        libraries.Replace("libdeflate.so.0", []);
+        await using var running = await libraries.StartAsync();
+        var photo = Raster.From(TestFiles.Photo("p2x-kodak5.jpg")).Crop(0, 0, 300, 200).Encode(MagickFormat.Png32);
+
+        Assert.Contains("libdeflate", kernels.Build, StringComparison.Ordinal);
+        Assert.DoesNotContain("libdeflate", running.Pool.Build, StringComparison.Ordinal);
+        foreach (var query in (string[])["width=200", "width=200&format=jpeg", "width=12", "width=40"])
+        {
+            using var found = (await running.ConvertAsync(photo, query)).Image;
+            Assert.Equal((await kernels.RasterAsync(photo, query)).Rgba, Raster.From(found!.Bytes.ToArray()).Rgba);
+        }
     }
 
     private static async Task AssertDisabledAsync(RunningPool running, params ImageFormat[] formats)

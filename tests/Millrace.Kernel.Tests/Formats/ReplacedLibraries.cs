@@ -36,6 +36,9 @@ internal sealed class ReplacedLibraries : IDisposable
     public static byte[] Compile(ReadOnlySpan<byte> source) =>
         Gcc.Run(source.ToArray(), "a.c", "a.so", "-shared", "-fPIC", "a.c", "-o", "a.so");
 
+    /// <summary>Replaces another library of the system.</summary>
+    public void Replace(string name, byte[] content) => File.WriteAllBytes(Locate(name), content);
+
     public Task<RunningPool> StartAsync()
     {
         var program = KernelProgram.Find(Locate(Path.GetFileName(TestFiles.ProductionKernel)));

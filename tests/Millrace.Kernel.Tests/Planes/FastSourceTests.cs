@@ -1,10 +1,11 @@
 using ImageMagick;
+using Millrace.Imaging.Formats.Tiff;
 using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Tests.Samples;
 
 namespace Millrace.Kernel.Tests.Planes;
 
-/// <summary>Tests that the fast path decodes PNG, WebP, AVIF and HEIC as the libvips pipeline does.</summary>
+/// <summary>Tests that the fast path decodes PNG, TIFF, WebP, AVIF and HEIC as the libvips pipeline does.</summary>
 public sealed class FastSourceTests(Kernels kernels)
 {
     private const string Query = "width=61&format=jpeg&quality=98";
@@ -90,6 +91,63 @@ public sealed class FastSourceTests(Kernels kernels)
         Assert.Equal(isTurned, (await kernels.ConvertAsync(webp.Bytes, Query)).Height > 61);
     }
 
+    [Theory]
+    [InlineData("plain", true)]
+    [InlineData("tiled", true)]
+    [InlineData("gray", true)]
+    [InlineData("turned", true)]
+    [InlineData("mirrored", true)]
+    [InlineData("profile", true)]
+    [InlineData("deep", false)]
+    [InlineData("alpha", false)]
+    public Task Tiff_MatchesLibvips(string kind, bool isFast)
+    {
+        using var image = new MagickImage(Png);
+        image.Settings.Compression = CompressionMethod.LZW;
+        image.Depth = kind == "deep" ? 16u : 8u;
+        if (kind == "tiled") image.Settings.SetDefine(MagickFormat.Tiff, "tile-geometry", "48x48");
+        if (kind == "gray") image.Grayscale();
+        if (kind == "turned") image.Orientation = Orientation.RightTop;
+        if (kind == "mirrored") image.Orientation = Orientation.TopRight;
+        if (kind == "profile") image.SetProfile(new ColorProfile(TestIccProfiles.P3NamedSrgb()));
+        image.HasAlpha = kind == "alpha";
+        return AssertMatchesAsync(image.ToByteArray(MagickFormat.Tiff), isFast);
+    }
+
+    [Fact]
+    public async Task Tiff_InCmyk_UsesLibvips()
+    {
+        using var image = new MagickImage(Png) { ColorSpace = ColorSpace.CMYK };
+
+        Assert.False((await kernels.ConvertAsync(image.ToByteArray(MagickFormat.Tiff), Query)).Route.ScalesPlanes);
+    }
+
+    // libvips decodes the tiles. The flat rows give long LZW strings, and the noise fills the table.
+    [Theory]
+    [InlineData(CompressionMethod.NoCompression, 1, 1000, false)]
+    [InlineData(CompressionMethod.LZW, 1, 1000, false)]
+    [InlineData(CompressionMethod.LZW, 2, 7, false)]
+    [InlineData(CompressionMethod.LZW, 2, 1, true)]
+    [InlineData(CompressionMethod.Zip, 2, 32, false)]
+    [InlineData(CompressionMethod.RLE, 1, 32, false)]
+    public async Task Tiff_InStrips_GivesTheBytesOfTiles(
+        CompressionMethod compression, int predictor, int rows, bool isGray)
+    {
+        var noise = Raster.Noise(131, 67);
+        using var image = Raster.Paint(131, 67, (x, y) => y < 20 ? noise[0, y / 9] : noise[x, y]).ToMagick();
+        (image.HasAlpha, image.Depth, image.Settings.Compression) = (false, 8, compression);
+        if (isGray) image.Grayscale();
+        image.Settings.SetDefine(MagickFormat.Tiff, "predictor", predictor);
+        image.Settings.SetDefine(MagickFormat.Tiff, "rows-per-strip", rows);
+        var strips = image.ToByteArray(MagickFormat.Tiff);
+        image.Settings.SetDefine(MagickFormat.Tiff, "tile-geometry", "48x48");
+
+        var found = await kernels.ConvertAsync(strips, Query);
+
+        Assert.Equal(predictor == 2, TiffStrips.Read(strips, 67, isGray ? 1 : 3)!.HasPredictor);
+        Assert.Equal((await kernels.ConvertAsync(image.ToByteArray(MagickFormat.Tiff), Query)).Bytes, found.Bytes);
+    }
+
     [Fact]
     public Task Webp_Lossless_UsesLibvips() =>
         AssertMatchesAsync(Picture.Encode(MagickFormat.WebP, 100), isFast: false);
@@ -154,12 +212,14 @@ public sealed class FastSourceTests(Kernels kernels)
     [InlineData("avif")]
     [InlineData("heic")]
     [InlineData("webp")]
+    [InlineData("tiff")]
     [Trait("Suite", "engines")]
     public async Task DamagedFiles_NeverFailOnlyOnTheFastPath(string format)
     {
         var source = format switch
         {
             "png" => Picture.Crop(0, 0, 90, 40).Encode(MagickFormat.Png24),
+            "tiff" => LzwTiff(Picture.Crop(0, 0, 90, 40)),
             "webp" => Picture.Crop(0, 0, 90, 40).Encode(MagickFormat.WebP, 80),
             "avif" => Avif(Picture.Crop(0, 0, 128, 64).Encode(MagickFormat.Png24), "-y 420 -g 2x1"),
             _ => Encoders.Heic(Picture.Crop(0, 0, 91, 65).Encode(MagickFormat.Png24), "-q", "50"),
@@ -195,6 +255,13 @@ public sealed class FastSourceTests(Kernels kernels)
         Assert.Equal((2, 30_000), (jpeg.Width, jpeg.Height));
 
         byte Extreme() => (byte)(255 * random.Next(2));
+    }
+
+    private static byte[] LzwTiff(Raster picture)
+    {
+        using var image = picture.ToMagick();
+        (image.HasAlpha, image.Depth, image.Settings.Compression) = (false, 8, CompressionMethod.LZW);
+        return image.ToByteArray(MagickFormat.Tiff);
     }
 
     private static byte[] Avif(byte[] png, string options) =>

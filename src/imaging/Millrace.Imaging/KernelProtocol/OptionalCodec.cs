@@ -40,10 +40,13 @@ public sealed record OptionalCodec(string Name, string Library, ImageFormat Form
     public static OptionalCodec FastWebpInput { get; } =
         new("Fast WebP input", "libwebp", ImageFormat.Webp, false) { IsAccelerator = true };
 
+    public static OptionalCodec FastPng { get; } =
+        new("Fast PNG input and output", "libdeflate", ImageFormat.Png, false) { IsAccelerator = true };
+
     public static IReadOnlyList<OptionalCodec> All { get; } =
     [
         HeicInput, HeicOutput, JxlInput, JxlOutput, PdfInput, FastAvifInput, FastAvifOutput, FastHeicInput,
-        FastWebpInput, VideoInput,
+        FastWebpInput, FastPng, VideoInput,
     ];
 
     /// <summary>Whether the format also works without this codec, but more slowly.</summary>

@@ -62,7 +62,7 @@ public readonly record struct Route(RouteReason Scaling, RouteReason Encoding)
     {
         _ when facts.Frames > 1 => RouteReason.Animation,
         ImageFormat.Png or ImageFormat.Webp when facts.Source.Frames > 1 => RouteReason.Animation,
-        ImageFormat.Jpeg or ImageFormat.Png => null,
+        ImageFormat.Jpeg or ImageFormat.Png or ImageFormat.Tiff => null,
         ImageFormat.Webp or ImageFormat.Avif or ImageFormat.Heic =>
             facts.HasDecoder ? null : RouteReason.MissingLibrary,
         _ => RouteReason.SourceFormat,
@@ -83,7 +83,7 @@ public readonly record struct Route(RouteReason Scaling, RouteReason Encoding)
         var isReduced = plan.ScaledWidth < size.Width && plan.ScaledHeight < size.Height;
         if (isJpeg) return isReduced || isLossy ? null : RouteReason.NotReduced;
         if (!isReduced) return RouteReason.NotReduced;
-        return !isLossy ? RouteReason.LosslessOutput : CheckGraphic(facts);
+        return isLossy ? null : RouteReason.LosslessOutput;
     }
 
     // libvips streams a large image. Planes need less memory only if they reach the encoder without becoming RGB.

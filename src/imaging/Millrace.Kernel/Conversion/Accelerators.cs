@@ -26,6 +26,11 @@ internal static class Accelerators
             AomEncoder.Load();
             if (AomEncoder.Version is not null) Confirm(OptionalCodec.FastAvifOutput, CanEncode());
         });
+        OptionalCodecs.Load(OptionalCodec.FastPng, announce, () =>
+        {
+            DeflateLibrary.Load();
+            if (DeflateLibrary.IsInstalled) Confirm(OptionalCodec.FastPng, CanRestore(getSample(ImageFormat.Png)));
+        });
 
         void LoadDecoder(
             OptionalCodec codec, Action load, Func<Version?> version, Func<byte[], ImageHeader, IPlanarSource?> open) =>
@@ -44,15 +49,24 @@ internal static class Accelerators
     public static string DescribeBuild() => Describe(OptionalCodec.FastAvifInput, Dav1dDecoder.Version)
         + Describe(OptionalCodec.FastHeicInput, De265Decoder.Version)
         + Describe(OptionalCodec.FastWebpInput, WebpSource.Version)
-        + Describe(OptionalCodec.FastAvifOutput, AomEncoder.Version);
+        + Describe(OptionalCodec.FastAvifOutput, AomEncoder.Version)
+        + Describe(OptionalCodec.FastPng, version: null);
 
     private static string Describe(OptionalCodec codec, Version? version) =>
-        OptionalCodecs.IsWorking(codec) ? $"; {codec.Library} {version}" : "";
+        OptionalCodecs.IsWorking(codec) ? $"; {codec.Library} {version}".TrimEnd() : "";
 
     private static void Confirm(OptionalCodec codec, bool works)
     {
         if (!works) throw new InvalidOperationException("The library failed to process a test image.");
         OptionalCodecs.Confirm(codec);
+    }
+
+    private static bool CanRestore(byte[] data)
+    {
+        using var packed = new MemoryStream();
+        DeflateLibrary.Compress(data, level: 1, packed);
+        var restored = new byte[data.Length];
+        return DeflateLibrary.TryDecompress(packed.ToArray(), restored) && restored.SequenceEqual(data);
     }
 
     private static bool CanEncode()

@@ -59,6 +59,7 @@ internal static class PlanarScaler
     {
         ImageFormat.Jpeg => JpegSource.Open(bytes, header, shared),
         ImageFormat.Png => PngSource.Open(bytes, header),
+        ImageFormat.Tiff => TiffSource.Open(bytes, header),
         ImageFormat.Webp => WebpSource.Open(bytes, header),
         _ => ExternalCodecs.CanRead(header.Format) ? HeifSource.Open(bytes, header) : null,
     };

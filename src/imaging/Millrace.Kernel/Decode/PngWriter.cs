@@ -11,12 +11,14 @@ internal sealed class PngWriter : IDisposable
 {
     private const int ChunkHeader = 8;
     private const int BlockBytes = 4096;
+    private const byte IndexedColor = 3;
 
     // The PNG color types for 1 to 4 channels.
     private static ReadOnlySpan<byte> ColorTypes => [0, 4, 2, 6];
 
     private readonly MemoryStream _file;
-    private readonly ZLibStream _rows;
+    private readonly Stream _rows;
+    private readonly int _level;
     private readonly long _pixelsAt;
 
     /// <param name="channels">1 or 3, plus one for straight (not premultiplied) alpha.</param>
@@ -31,16 +33,21 @@ internal sealed class PngWriter : IDisposable
         var pixels = (RowBytes + 1L) * height;
         var size = pixels + (pixels / BlockBytes * 6) + notes.Bytes + (2 * BlockBytes);
         if (size > Array.MaxLength) throw ImageDecodeException.Unsupported("The image is too large to decode.");
-        _file = new MemoryStream((int)(compression is null ? size : size / 2));
+        var isBuffered = compression is not null && DeflateLibrary.Accepts(2 * pixels);
+        _file = new MemoryStream(isBuffered ? 0 : (int)(compression is null ? size : size / 2));
         _file.Write([0x89, .. "PNG\r\n"u8, 0x1A, (byte)'\n']);
         Span<byte> header = stackalloc byte[13];
         BinaryPrimitives.WriteInt32BigEndian(header, width);
         BinaryPrimitives.WriteInt32BigEndian(header[4..], height);
-        (header[8], header[9]) = ((byte)bits, ColorTypes[channels - 1]);
+        (header[8], header[9]) = ((byte)bits, notes.Palette is null ? ColorTypes[channels - 1] : IndexedColor);
         Write("IHDR"u8, header);
         WriteMetadata(notes);
+        WritePalette(notes.Palette);
         _pixelsAt = Begin("IDAT"u8);
-        _rows = new ZLibStream(_file, compression ?? new() { CompressionLevel = 0 }, leaveOpen: true);
+        compression ??= new() { CompressionLevel = 0 };
+        // libdeflate has no strategies, but its lowest level is as fast as a search for runs.
+        _level = Math.Max(1, compression.CompressionLevel);
+        _rows = isBuffered ? new NativeBuffer((int)pixels) : new ZLibStream(_file, compression, leaveOpen: true);
     }
 
     /// <summary>The length of a row in bytes.</summary>
@@ -66,6 +73,7 @@ internal sealed class PngWriter : IDisposable
     /// <summary>Completes the file after the last row and returns it. The array may have trailing zeros.</summary>
     public byte[] Finish()
     {
+        if (_rows is NativeBuffer rows) DeflateLibrary.Compress(rows.Bytes[..(int)rows.Position], _level, _file);
         _rows.Dispose();
         End(_pixelsAt);
         Write("IEND"u8, []);
@@ -98,6 +106,15 @@ internal sealed class PngWriter : IDisposable
         }
         if (notes.Exif is { } exif) Write("eXIf"u8, exif);
         if (notes.Xmp is { } xmp) Write("iTXt"u8, [.. "XML:com.adobe.xmp\0\0\0\0\0"u8, .. xmp]);
+    }
+
+    private void WritePalette(uint[]? colors)
+    {
+        if (colors is null) return;
+        Write("PLTE"u8, [.. colors.SelectMany(rgb => new[] { (byte)rgb, (byte)(rgb >> 8), (byte)(rgb >> 16) })]);
+        // Colors without an alpha value are opaque.
+        var alpha = Array.ConvertAll(colors, color => (byte)(color >> 24)).AsSpan().TrimEnd(byte.MaxValue);
+        if (!alpha.IsEmpty) Write("tRNS"u8, alpha);
     }
 
     private void Write(ReadOnlySpan<byte> kind, ReadOnlySpan<byte> body)
@@ -139,6 +156,9 @@ internal sealed record EmbeddedMetadata
     public byte[]? Exif { get; init; }
 
     public byte[]? Xmp { get; init; }
+
+    /// <summary>The RGBA colors as little-endian integers, if the rows consist of indices.</summary>
+    public uint[]? Palette { get; init; }
 
     public int Bytes => (Profile?.Length ?? 0) + (Exif?.Length ?? 0) + (Xmp?.Length ?? 0);
 }

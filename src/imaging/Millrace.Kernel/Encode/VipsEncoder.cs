@@ -115,24 +115,37 @@ internal static class VipsEncoder
                 compression: compression, interlace: transform.Progressive, palette: true, bitdepth: int.Log2(colors),
                 keep: keep);
         }
+        var isPlain = IsPlain(image, transform, keep) && compression > 0;
+        if (isPlain && PngPalette.FindColors(image, transform.Palette) is { } palette)
+            return PlainPng.EncodeIndexed(image, palette, compression);
         var hasPalette = image.Format == Enums.BandFormat.Uchar && PngPalette.ShouldUse(image, transform.Palette);
         // Filters do not help with palette indices or without compression.
-        return hasPalette || compression == 0
-            ? Save(image, Enums.ForeignPngFilter.None, keep, compression)
-            : PngFilters.Encode(
-                image, (pixels, filter, isFinal) => Save(pixels, filter, isFinal ? keep : default, compression),
-                SavePhoto);
+        if (hasPalette || compression == 0)
+        {
+            return image.PngsaveBuffer(
+                compression: compression, interlace: transform.Progressive, filter: Enums.ForeignPngFilter.None,
+                palette: hasPalette, keep: keep);
+        }
+        return isPlain ? EncodePlainPng(image, transform, compression) : SavePng(image, transform, compression, keep);
+    }
 
-        byte[] SavePhoto() =>
-            transform is { Effort: null, Progressive: false, Dpi: null } && keep == Enums.ForeignKeep.None
-            && image.Format == Enums.BandFormat.Uchar
-                ? PhotoPng.Encode(image)
-                : Save(image, Enums.ForeignPngFilter.All, keep, transform.Effort is null ? PhotoLevel : compression);
+    private static byte[] EncodePlainPng(Image image, Transform transform, int level) => PngFilters.Encode(
+        image, (pixels, filter, _) => PlainPng.Encode(pixels, filter == Enums.ForeignPngFilter.All, level),
+        () => transform.Effort is null ? PlainPng.EncodePhoto(image) : PlainPng.Encode(image, isFiltered: true, level));
+
+    private static byte[] SavePng(Image image, Transform transform, int compression, Enums.ForeignKeep keep)
+    {
+        return PngFilters.Encode(
+            image, (pixels, filter, isFinal) => Save(pixels, filter, isFinal ? keep : default, compression),
+            () => Save(image, Enums.ForeignPngFilter.All, keep, transform.Effort is null ? PhotoLevel : compression));
 
         byte[] Save(Image pixels, Enums.ForeignPngFilter filter, Enums.ForeignKeep kept, int level) =>
-            pixels.PngsaveBuffer(
-                compression: level, interlace: transform.Progressive, filter: filter, palette: hasPalette, keep: kept);
+            pixels.PngsaveBuffer(compression: level, interlace: transform.Progressive, filter: filter, keep: kept);
     }
+
+    private static bool IsPlain(Image image, Transform transform, Enums.ForeignKeep keep) =>
+        transform is { Progressive: false, Dpi: null } && keep == Enums.ForeignKeep.None
+        && image.Format == Enums.BandFormat.Uchar;
 
     private static Enums.ForeignSubsample ToSubsampleMode(Subsampling subsampling) => subsampling switch
     {

@@ -68,7 +68,19 @@ internal sealed class PngRows(Stream inflated, int rowBytes, int pixelBytes)
         }
     }
 
-    private readonly struct Left : IPredictor
+    internal readonly struct Zero : IPredictor
+    {
+        public static Vector128<short> Predict(Vector128<short> left, Vector128<short> top, Vector128<short> corner) =>
+            default;
+    }
+
+    internal readonly struct Up : IPredictor
+    {
+        public static Vector128<short> Predict(Vector128<short> left, Vector128<short> top, Vector128<short> corner) =>
+            top;
+    }
+
+    internal readonly struct Left : IPredictor
     {
         public static Vector128<short> Predict(Vector128<short> left, Vector128<short> top, Vector128<short> corner) =>
             left;
@@ -85,11 +97,11 @@ internal sealed class PngRows(Stream inflated, int rowBytes, int pixelBytes)
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public static Vector128<short> Predict(Vector128<short> left, Vector128<short> top, Vector128<short> corner)
         {
-            var (toLeft, toTop) = (Vector128.Abs(top - corner), Vector128.Abs(left - corner));
-            var toCorner = Vector128.Abs(left + (top - corner - corner));
-            var other = Vector128.ConditionalSelect(Vector128.GreaterThan(toTop, toCorner), corner, top);
-            return Vector128.ConditionalSelect(
-                Vector128.GreaterThan(toLeft, Vector128.Min(toTop, toCorner)), other, left);
+            // This equals the comparison of three distances in the standard, in fewer steps that depend on the left.
+            var threshold = corner + corner + corner - top - left;
+            var (low, high) = (Vector128.Min(left, top), Vector128.Max(left, top));
+            var other = Vector128.ConditionalSelect(Vector128.GreaterThan(high, threshold), corner, low);
+            return Vector128.ConditionalSelect(Vector128.GreaterThan(threshold, low), other, high);
         }
     }
 }

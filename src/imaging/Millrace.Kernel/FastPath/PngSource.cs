@@ -5,6 +5,7 @@ using System.Text;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Probing;
 using Millrace.Jpeg.Planes;
+using Millrace.Kernel.Decode;
 using Millrace.Kernel.Pixels;
 
 namespace Millrace.Kernel.FastPath;
@@ -15,6 +16,9 @@ internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes
     private const int FirstChunk = 8;
     private const int ChunkOverhead = 12;
     private const int ProfileBytesMax = 1 << 20;
+
+    // zlib-ng is slower if it returns single rows, because it must then copy most matches from its own window.
+    private const int BatchBytes = 80_000;
 
     private static readonly string[] HarmlessChunks =
         ["IHDR", "IEND", "gAMA", "cHRM", "sRGB", "cICP", "pHYs", "tIME", "bKGD", "sBIT", "iDOT", "eXIf"];
@@ -51,6 +55,8 @@ internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes
 
     public PlanarImage? Resize(Framing framing)
     {
+        // Most transparent images have transparent pixels in the first row. Finding them there saves decompression.
+        if (pixelBytes == 4 && !ReadRows(Transparency.IsOpaque, count: 1)) return null;
         using var resizer = SampleResizer.Create(_layout, framing);
         return resizer is not null && ReadRows(row =>
         {
@@ -61,22 +67,40 @@ internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes
     }
 
     /// <summary>Decodes all rows. Returns false if the data is corrupt or the consumer rejects a row.</summary>
-    public bool ReadRows(Func<ReadOnlySpan<byte>, bool> consumer)
+    public bool ReadRows(Func<ReadOnlySpan<byte>, bool> consumer) => ReadRows(consumer, header.Height);
+
+    private bool ReadRows(Func<ReadOnlySpan<byte>, bool> consumer, int count)
     {
         try
         {
-            using var inflated = new ZLibStream(new ChunkStream(bytes, _data), CompressionMode.Decompress);
+            using var inflated = (count == header.Height ? InflateWhole() : null) ?? (Stream)InflateInBatches();
             var rows = new PngRows(inflated, header.Width * pixelBytes, pixelBytes);
-            for (var y = 0; y < header.Height; y++)
+            for (var y = 0; y < count; y++)
             {
                 if (!consumer(rows.Read())) return false;
             }
-            return inflated.ReadByte() < 0;
+            return count < header.Height || inflated.ReadByte() < 0;
         }
         catch (Exception exception) when (exception is InvalidDataException or IOException)
         {
             return false;
         }
+    }
+
+    private BufferedStream InflateInBatches() =>
+        new(new ZLibStream(new ChunkStream(bytes, _data), CompressionMode.Decompress), BatchBytes);
+
+    // Returns null if libdeflate is missing, or if the data is too large or corrupt.
+    private NativeBuffer? InflateWhole()
+    {
+        var length = (((long)header.Width * pixelBytes) + 1) * header.Height;
+        if (!DeflateLibrary.Accepts(length + bytes.Length)) return null;
+        using var packed = new NativeBuffer(bytes.Length);
+        foreach (var part in _data) packed.Write(bytes.AsSpan(part));
+        var inflated = new NativeBuffer((int)length);
+        if (DeflateLibrary.TryDecompress(packed.Bytes[..(int)packed.Position], inflated.Bytes)) return inflated;
+        inflated.Dispose();
+        return null;
     }
 
     private bool ReadChunks()

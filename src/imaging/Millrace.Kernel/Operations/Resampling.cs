@@ -3,6 +3,7 @@ using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Planes;
 using Millrace.Kernel.FastPath;
+using Millrace.Kernel.Pixels;
 using NetVips;
 
 namespace Millrace.Kernel.Operations;
@@ -10,9 +11,6 @@ namespace Millrace.Kernel.Operations;
 /// <summary>Resizes images of any sample format.</summary>
 internal static class Resampling
 {
-    // Smaller than the threshold of the large object heap.
-    private const int BatchBytes = 80_000;
-
     /// <summary>Resizes an image. Returns the same instance if it already has the given dimensions.</summary>
     /// <param name="png">The file of an unchanged image, if Millrace's faster PNG decoder can read it.</param>
     public static Image Resize(
@@ -54,7 +52,7 @@ internal static class Resampling
     private static Image ReduceRgba(Image image, int width, int height, PngSource? png)
     {
         using var scaler = new RgbaScaler((image.Width, image.Height), (width, height));
-        if (png is null) ReadRows(image, scaler);
+        if (png is null) ImageRows.Read(image, scaler.AddRow);
         else if (!png.ReadRows(Add)) return ReduceRgba(image, width, height, png: null);
         using var pixels = Image.NewFromMemoryCopy(scaler.Pixels, width, height, image.Bands, image.Format);
         // The result gets the metadata of the source image, whose pixels are covered and therefore not read again.
@@ -65,18 +63,6 @@ internal static class Resampling
         {
             scaler.AddRow(row);
             return true;
-        }
-    }
-
-    private static void ReadRows(Image image, RgbaScaler scaler)
-    {
-        using var region = Region.New(image);
-        var rowBytes = image.Width * RgbaScaler.PixelBytes;
-        var batch = Math.Max(1, BatchBytes / rowBytes);
-        for (var top = 0; top < image.Height; top += batch)
-        {
-            var rows = region.Fetch(0, top, image.Width, Math.Min(batch, image.Height - top));
-            for (var at = 0; at < rows.Length; at += rowBytes) scaler.AddRow(rows.AsSpan(at, rowBytes));
         }
     }
 
